@@ -1,10 +1,10 @@
 import type { ClusterMaps, ClusterReader } from '../inspection/cluster-reader'
 import type { RegionFacts } from '../inspection/region-facts'
 import { factsOfMaps } from '../inspection/region-facts'
-import { keyRangeOf } from '../rpc/wire-range'
+import { keyRangeOf } from '../rpc/messages/region'
 import { problemWords } from '../shared/words/problems'
 import { counted } from '../shared/counted'
-import { isEmptyRange } from '../shared/key-range'
+import { isEmptyRange } from '../shared/model/key-range'
 import type { Output } from './command'
 
 /** Says that a result is incomplete, unless `count` is 0. */

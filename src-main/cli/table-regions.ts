@@ -3,7 +3,7 @@ import type { ClusterClient } from '../client/cluster-client'
 import type { CatalogueTable } from '../inspection/catalogue'
 import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { RangeDistributionSchema } from '../rpc/generated/dingodb/meta_pb'
-import { keyRangeOf } from '../rpc/wire-range'
+import { keyRangeOf } from '../rpc/messages/region'
 import { Budget } from '../shared/budget'
 import { Slots } from '../shared/queues'
 

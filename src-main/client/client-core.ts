@@ -1,6 +1,6 @@
 import { retryPauseMs } from './retry-policy'
-import { rangeContains } from '../shared/key-range'
-import type { KeyRange } from '../shared/key-range'
+import { rangeContains } from '../shared/model/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Clock, Random } from '../env'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'

@@ -1,7 +1,7 @@
 import type { Message, DescMessage, DescMethodUnary, JsonValue, MessageShape } from '@bufbuild/protobuf'
 import { create, fromJson } from '@bufbuild/protobuf'
 import { parseExactJson } from '../shared/exact-json'
-import { rangeContains } from '../shared/key-range'
+import { rangeContains } from '../shared/model/key-range'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { ContextSchema, StoreService } from '../rpc/generated/dingodb/store_pb'

@@ -1,6 +1,6 @@
 import { Budget } from '../shared/budget'
-import { rangeContains } from '../shared/key-range'
-import type { KeyRange } from '../shared/key-range'
+import { rangeContains } from '../shared/model/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import { compareBytes, keyAfter, noBytes, smallerKey } from '../shared/bytes'
 import type { KeyValue } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'

@@ -1,6 +1,6 @@
 import { formatHostPort } from '../shared/host-port'
-import { keyRangeOf } from '../rpc/wire-range'
-import type { KeyRange } from '../shared/key-range'
+import { keyRangeOf } from '../rpc/messages/region'
+import type { KeyRange } from '../shared/model/key-range'
 import type { Location, Peer } from '../rpc/generated/dingodb/common_pb'
 import { PeerRole, RegionType } from '../rpc/generated/dingodb/common_pb'
 import type { ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'

@@ -1,6 +1,6 @@
 import { MEBIBYTE } from '../shared/budget'
-import { rangeContains, rangesOverlap, isEmptyRange } from '../shared/key-range'
-import type { KeyRange } from '../shared/key-range'
+import { rangeContains, rangesOverlap, isEmptyRange } from '../shared/model/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import { bytesToHex } from '../shared/hex'
 import { SandboxError } from '../shared/sandbox-error'
 import { backOffMs } from '../shared/back-off'

@@ -1,5 +1,5 @@
-import { rangeContains } from '../shared/key-range'
-import type { KeyRange } from '../shared/key-range'
+import { rangeContains } from '../shared/model/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import { keyAfter, smallerKey } from '../shared/bytes'
 import type { KeyValue } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'

@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import { wireRangeOf } from '../rpc/wire-range'
+import { wireRangeOf } from '../rpc/messages/region'
 import { bytesToHex, hexToBytes } from '../shared/hex'
 import type { CodecVersion, RowColumn } from '../shared/rows/row-columns'
 import { newTableCodec, parseSqlType } from '../shared/rows/row-columns'
@@ -14,8 +14,8 @@ import type {
   TableDefinitionSchema,
 } from '../rpc/generated/dingodb/meta_pb'
 import { EntityType, PartitionStrategy, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
-import { isEmptyRange, prefixRange, rangesOverlap } from '../shared/key-range'
-import type { KeyRange } from '../shared/key-range'
+import { isEmptyRange, prefixRange, rangesOverlap } from '../shared/model/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import { compareBytes, endOfPrefix, noBytes, concatBytes } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'

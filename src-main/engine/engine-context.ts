@@ -1,12 +1,5 @@
+import type { Epoch } from '../shared/model/epoch'
 import type { RequestTrace } from '../tracing/trace-probe'
-
-/** The version of a region (common.proto). */
-export interface RegionEpoch {
-  /** Increases with each change of peers. Splits, merges and moves compare it, requests for keys do not. */
-  readonly confVersion: number
-  /** Increases with each split or merge. Compared with each request, because the region may have lost its keys. */
-  readonly version: number
-}
 
 /**
  * How a read proves that it is up to date, strongest first:
@@ -21,7 +14,7 @@ export const readModes: readonly ReadMode[] = ['read-index', 'lease', 'leader', 
 export interface EngineContext {
   readonly regionId: number
   /** Checked again when the command is applied. */
-  readonly epoch: RegionEpoch
+  readonly epoch: Epoch
   /** Default: the engine's setting. */
   readonly readMode?: ReadMode | undefined
   /** Proposed writes continue. */

@@ -1,6 +1,6 @@
-import type { KeyRange } from '../shared/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import type { Tracer } from '../tracing/stage'
-import type { RegionEpoch } from './engine-context'
+import type { Epoch } from '../shared/model/epoch'
 import type { FrozenRegion, RegionEvent } from './region-change'
 
 export interface EngineRegionState {
@@ -13,7 +13,7 @@ export interface EngineRegionState {
 export interface EngineRegion {
   readonly id: number
   /** Compared with each command when it is applied. */
-  readonly epoch: RegionEpoch
+  readonly epoch: Epoch
   /** Not encoded. */
   readonly range: KeyRange
   readonly state: EngineRegionState

@@ -1,7 +1,7 @@
 import { noBytes } from '../shared/bytes'
-import type { KeyRange } from '../shared/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import type { VersionBounds } from './version-bounds'
-import type { RegionEpoch } from './engine-context'
+import type { Epoch } from '../shared/model/epoch'
 
 /** Has no keys. DingoDB's ranges of such regions also end before they start. */
 export const PLACEHOLDER: KeyRange = { start: new Uint8Array(9).fill(0xff), end: noBytes }
@@ -41,7 +41,7 @@ export interface MergeChange extends ChangeOfJob {
   readonly kind: 'merge'
   readonly sourceId: number
   readonly sourceRange: KeyRange
-  readonly sourceEpoch: RegionEpoch
+  readonly sourceEpoch: Epoch
   readonly source: FrozenRegion
 }
 

@@ -1,6 +1,6 @@
 import type { KeyValue } from '../shared/bytes'
-import type { KeyRange } from '../shared/key-range'
-import type { RegionEpoch } from './engine-context'
+import type { KeyRange } from '../shared/model/key-range'
+import type { Epoch } from '../shared/model/epoch'
 import type { EngineRegion, EngineRegionPeers } from './engine-region'
 import type { FrozenRegion } from './region-change'
 
@@ -10,7 +10,7 @@ export interface RegionUpdate {
   /** For a new region, which otherwise equals its parent. */
   readonly parentId?: number
   readonly range?: KeyRange
-  readonly epoch?: RegionEpoch
+  readonly epoch?: Epoch
   readonly members?: EngineRegionPeers
   /** `merged` regions have no keys and are about to disappear. */
   readonly state?: 'normal' | 'frozen' | 'merged'

@@ -1,5 +1,5 @@
 import type { KeyValue } from '../shared/bytes'
-import type { KeyRange } from '../shared/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 
 export interface PutDatum {
   readonly kind: 'put'

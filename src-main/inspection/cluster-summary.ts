@@ -1,7 +1,7 @@
 import { StoreState } from '../rpc/generated/dingodb/common_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
-import { enumName } from './plain-message'
+import { enumName } from '../rpc/messages/enums'
 
 /** The nodes of a cluster, and the number of its regions. All addresses are `host:port`. */
 export interface ClusterSummary {

@@ -1,4 +1,4 @@
-import { epochText } from '../shared/epoch-text'
+import { epochText } from '../shared/model/epoch'
 import { compareBytes, noBytes } from '../shared/bytes'
 import { groupBy } from '../shared/collections'
 import type { DifferenceKind, RegionDifference } from '../shared/region-differences'
@@ -8,7 +8,7 @@ import type { Region as StoreRegion } from '../rpc/generated/dingodb/store_inter
 import type { Catalogue } from './catalogue'
 import { keyViewOf } from './key-view'
 import { tableOfRegion } from './locks'
-import { enumName } from './plain-message'
+import { enumName } from '../rpc/messages/enums'
 import type { StoreIdOfPeer } from './region-facts'
 import { isPlanned, LAGGING_ENTRIES, runningLeader } from './region-facts'
 

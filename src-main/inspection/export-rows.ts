@@ -1,5 +1,5 @@
 import { noBytes } from '../shared/bytes'
-import { rangeContains } from '../shared/key-range'
+import { rangeContains } from '../shared/model/key-range'
 import type { RowFileFormat } from '../shared/row-files/file-table'
 import { rowWriter } from '../shared/row-files/write-rows'
 import { isUnreadable } from '../shared/rows/cells'

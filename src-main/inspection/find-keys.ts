@@ -1,5 +1,5 @@
 import { Budget } from '../shared/budget'
-import { prefixRange } from '../shared/key-range'
+import { prefixRange } from '../shared/model/key-range'
 import type { CatalogueTable } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import type { KeyView } from './key-view'

@@ -85,10 +85,5 @@ export function messageJson<Schema extends DescMessage>(schema: Schema, message:
   return JSON.stringify(json, (_, value: unknown) => withIds(value), 2)
 }
 
-/** The number if this version does not know the name. */
-export function enumName(names: object, value: number): string {
-  return (names as Readonly<Record<number, string | undefined>>)[value] ?? String(value)
-}
-
 export const numberOf = (value: bigint | undefined): number | undefined =>
   value === undefined ? undefined : Number(value)

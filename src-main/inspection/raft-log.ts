@@ -14,7 +14,7 @@ import type { TableNames } from './key-view'
 import { decodeStoredKey } from './key-view'
 import type { ShortEntry } from './log-entry'
 import { shortEntry } from './log-entry'
-import { enumName } from './plain-message'
+import { enumName } from '../rpc/messages/enums'
 
 /** Consecutive entries of one replica's Raft log, and the state of the whole log. */
 export interface RaftLogPage {

@@ -6,7 +6,7 @@ import { RegionCmdStatus, RegionCmdType } from '../rpc/generated/dingodb/coordin
 import type { Store } from '../rpc/generated/dingodb/common_pb'
 import { RaftNodeState, StoreRegionState, StoreState } from '../rpc/generated/dingodb/common_pb'
 import type { RegionChangeRecord } from '../rpc/generated/dingodb/store_internal_pb'
-import { enumName } from './plain-message'
+import { enumName } from '../rpc/messages/enums'
 import type { ClusterClient } from '../client/cluster-client'
 
 /** A job of the coordinators, in DingoDB's terms. */

@@ -1,6 +1,6 @@
-import { rangeContains } from '../shared/key-range'
+import { rangeContains } from '../shared/model/key-range'
 import type { Region } from '../rpc/generated/dingodb/common_pb'
-import { keyRangeOf } from '../rpc/wire-range'
+import { keyRangeOf } from '../rpc/messages/region'
 
 /** Finds the region whose range contains a key. */
 export const findRegionOfKey = (regions: readonly Region[], key: Uint8Array): Region | undefined =>

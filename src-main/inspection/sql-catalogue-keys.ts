@@ -1,4 +1,4 @@
-import type { KeyRange } from '../shared/key-range'
+import type { KeyRange } from '../shared/model/key-range'
 import { decodeGroups, encodedLengthAt } from '../shared/memcomparable'
 
 // DingoDB's SQL layer keeps its tables in transactional keys, as TiDB does (dingo, CodecKvUtil.java): namespace `t`,

@@ -13,7 +13,7 @@ import { hasLeader } from '../client/region-client'
 import { PASSING_ERRORS } from '../client/region-creations'
 import type { Table } from '../client/table-client'
 import type { ClusterReader } from './cluster-reader'
-import { enumName } from './plain-message'
+import { enumName } from '../rpc/messages/enums'
 import type { TableJob } from './tables'
 import { readRegionsById, readTableRegions } from './tables'
 

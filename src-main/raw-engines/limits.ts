@@ -1,4 +1,4 @@
-import type { KeyBounds } from '../shared/key-range'
+import type { KeyBounds } from '../shared/model/key-range'
 import { shortHex } from '../shared/hex'
 import { compareBytes, copyBytes } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'

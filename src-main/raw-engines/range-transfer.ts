@@ -1,4 +1,4 @@
-import type { KeyBounds } from '../shared/key-range'
+import type { KeyBounds } from '../shared/model/key-range'
 
 // Export and ingest copy the data of a region between nodes, also between different engines.
 //

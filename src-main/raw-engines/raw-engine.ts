@@ -1,5 +1,5 @@
 import type { KeyValue } from '../shared/bytes'
-import type { KeyBounds } from '../shared/key-range'
+import type { KeyBounds } from '../shared/model/key-range'
 import type { IngestOptions, IngestResult, IncompleteIngest, RangeSource, RangeSelection } from './range-transfer'
 import type { RawEngineLimits } from './limits'
 import type { KeyPosition, RawEngineProperties, RocksInspection } from './raw-engine-properties'

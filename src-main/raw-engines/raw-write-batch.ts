@@ -1,4 +1,4 @@
-import type { KeyBounds } from '../shared/key-range'
+import type { KeyBounds } from '../shared/model/key-range'
 import { defaultColumnFamily } from './column-family'
 import { checkKey, checkRange, checkValue } from './limits'
 

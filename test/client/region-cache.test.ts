@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { RegionType } from '../../src-main/rpc/generated/dingodb/common_pb'
-import { rangeContains } from '../../src-main/shared/key-range'
+import { rangeContains } from '../../src-main/shared/model/key-range'
 import { RegionCache } from '../../src-main/client/region-router'
 import type { RegionRoute } from '../../src-main/client/region-route'
 

@@ -1,5 +1,5 @@
 import { create } from '@bufbuild/protobuf'
-import { keyRangeOf } from '../../src-main/rpc/wire-range'
+import { keyRangeOf } from '../../src-main/rpc/messages/region'
 import { expect, it } from 'vitest'
 import type { Deadline } from '../../src-main/client/deadline'
 import { SeededRandom } from '../../src-main/env/seeded-random'

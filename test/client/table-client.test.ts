@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { wireRangeOf } from '../../src-main/rpc/wire-range'
+import { wireRangeOf } from '../../src-main/rpc/messages/region'
 import type { RegionProgress } from '../../src-main/client/cluster-client'
 import { bytes, FakeCluster, refusedCreations, text } from './support/fake-cluster'
 

@@ -3,7 +3,7 @@ import { ClusterRole, RegionType } from '../../src-main/rpc/generated/dingodb/co
 import { Op } from '../../src-main/rpc/generated/dingodb/store_pb'
 import { simulatedEnv } from '../../src-main/env/simulated'
 import { bytesToHex } from '../../src-main/shared/hex'
-import type { KeyRange } from '../../src-main/shared/key-range'
+import type { KeyRange } from '../../src-main/shared/model/key-range'
 import type { FakeDingoDBOptions } from '../support/fake-dingodb/fake-dingodb'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 import { bytesOf, recordedLines } from '../support/fake-dingodb/recorded-data'

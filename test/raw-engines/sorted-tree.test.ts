@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rangeContains } from '../../src-main/shared/key-range'
-import type { KeyBounds } from '../../src-main/shared/key-range'
+import { rangeContains } from '../../src-main/shared/model/key-range'
+import type { KeyBounds } from '../../src-main/shared/model/key-range'
 import { SortedTree, entriesOf, getFrom } from '../../src-main/raw-engines/memory/sorted-tree'
 import type { FrozenTree } from '../../src-main/raw-engines/memory/sorted-tree'
 

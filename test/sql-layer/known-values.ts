@@ -1,6 +1,6 @@
 import { bytesToHex } from '../../src-main/shared/hex'
-import type { KeyBounds } from '../../src-main/shared/key-range'
-import { rangeContains } from '../../src-main/shared/key-range'
+import type { KeyBounds } from '../../src-main/shared/model/key-range'
+import { rangeContains } from '../../src-main/shared/model/key-range'
 import { USER_KEY_AT } from '../../src-main/shared/store-key'
 import { bytesOf } from './recorded-tables'
 

@@ -3,7 +3,7 @@ import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordin
 import { MetaService } from '../../src-main/rpc/generated/dingodb/meta_pb'
 import { VersionService } from '../../src-main/rpc/generated/dingodb/version_pb'
 import { keyAfter, noBytes } from '../../src-main/shared/bytes'
-import type { KeyBounds } from '../../src-main/shared/key-range'
+import type { KeyBounds } from '../../src-main/shared/model/key-range'
 import type { RecordedPair } from './known-values'
 import { bytesFromBase64, KnownValues } from './known-values'
 import type { RecordedCall } from './recorded-calls'

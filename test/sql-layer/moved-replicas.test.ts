@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import type { RegionEpoch } from '../../src-main/engine/engine-context'
+import type { Epoch } from '../../src-main/shared/model/epoch'
 import { IsolationLevel, StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
 import { errorName, storeUnderTest } from '../store/service/support/store-under-test'
 import { bytesOf, defaultDirectory } from './recorded-tables'
@@ -10,12 +10,12 @@ interface Key {
   readonly hex: string
 }
 interface RecordedScan {
-  readonly context: { readonly regionEpoch: RegionEpoch }
+  readonly context: { readonly regionEpoch: Epoch }
   readonly range: { readonly range: { readonly startKey: Key; readonly endKey: Key } }
   readonly error: {
     readonly errcode: string
     readonly storeRegionInfo: {
-      readonly currentRegionEpoch: RegionEpoch
+      readonly currentRegionEpoch: Epoch
       readonly currentRange: { readonly startKey: Key; readonly endKey: Key }
     } | null
   } | null

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { timestampAt } from '../../src-main/shared/timestamp'
-import { keyRangeOf } from '../../src-main/rpc/wire-range'
+import { keyRangeOf } from '../../src-main/rpc/messages/region'
 import type { WriteDatum } from '../../src-main/engine/write-data'
 import type { RaftStore } from './node/support/raft-stores'
 import { newRaftStores } from './node/support/raft-stores'

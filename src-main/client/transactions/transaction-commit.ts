@@ -6,7 +6,7 @@ import {
 } from '../../rpc/generated/dingodb/store_pb'
 import { compareBytes } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
-import { rangeContains } from '../../shared/key-range'
+import { rangeContains } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { storeKeyText } from '../../shared/store-key'
 import type { Text } from '../../shared/words/text'

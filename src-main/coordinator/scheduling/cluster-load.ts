@@ -9,7 +9,7 @@ import {
   StoreState,
 } from '../../rpc/generated/dingodb/common_pb'
 import { noBytes } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { ControlContext } from '../coordinator-node-options'
 import type { RegionReports } from '../liveness/region-reports'
 import type { Liveness } from '../liveness/liveness'

@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 
 /** As the coordinators know it. Counts include replicas that are being created. */
 export interface StoreLoad {

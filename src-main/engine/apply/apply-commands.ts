@@ -1,10 +1,10 @@
-import { epochText } from '../../shared/epoch-text'
+import { epochText } from '../../shared/model/epoch'
 import type { SandboxError } from '../../shared/sandbox-error'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { RaftCommand } from '../command/decode-command'
 import type { LoggedTransaction } from '../command/transaction-command'
-import type { RegionEpoch } from '../engine-context'
+import type { Epoch } from '../../shared/model/epoch'
 import { transactionTooOld } from '../engine-errors'
 import type { EngineRegion } from '../engine-region'
 import type { MvccStore } from '../mvcc/mvcc-store'
@@ -142,7 +142,7 @@ function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>): readonly 
 }
 
 /** The region may have been frozen, split or merged since the request was checked. */
-export function regionRefusalOf(epoch: RegionEpoch, region: EngineRegion): SandboxError | undefined {
+export function regionRefusalOf(epoch: Epoch, region: EngineRegion): SandboxError | undefined {
   // Some stores have merged it already, but all must decide the same.
   if (region.frozen !== undefined || region.state.name === 'TOMBSTONE') {
     return dingoError(Errno.EREGION_MERGEING, text('storeErrors.merging', { region: region.id }), {
@@ -160,7 +160,7 @@ export function regionRefusalOf(epoch: RegionEpoch, region: EngineRegion): Sandb
   return epoch.version === region.epoch.version ? undefined : wrongEpoch(epoch, region)
 }
 
-export function wrongEpoch(epoch: RegionEpoch, { id, epoch: { confVersion, version } }: EngineRegion): SandboxError {
+export function wrongEpoch(epoch: Epoch, { id, epoch: { confVersion, version } }: EngineRegion): SandboxError {
   const given = epochText(epoch)
   const current = epochText({ confVersion, version })
   return dingoError(Errno.EREGION_VERSION, text('storeErrors.otherEpoch', { region: id, epoch: current, given }), {

@@ -1,10 +1,10 @@
 import { assert } from '../../shared/assert'
 import { compareBytes } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { SandboxError } from '../../shared/sandbox-error'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
-import type { RegionEpoch } from '../engine-context'
+import type { Epoch } from '../../shared/model/epoch'
 import type { EngineRegion, EngineRegionPeers } from '../engine-region'
 import { PLACEHOLDER } from '../region-change'
 import type { MergeChange, RegionChange, RegionEvent, SplitChange } from '../region-change'
@@ -42,11 +42,7 @@ interface ChangeContext {
  * @param epoch for which the change was planned
  * @returns or the error that refuses it everywhere
  */
-export function decideChange(
-  change: RegionChange,
-  epoch: RegionEpoch,
-  context: ChangeContext,
-): DecidedChange | SandboxError {
+export function decideChange(change: RegionChange, epoch: Epoch, context: ChangeContext): DecidedChange | SandboxError {
   const { region, bounds, index } = context
   const { id: regionId } = region
   const { jobId } = change
@@ -72,7 +68,7 @@ export function decideChange(
 
 function decideSplit(
   { jobId, childId, key }: SplitChange,
-  epoch: RegionEpoch,
+  epoch: Epoch,
   { region, records, bounds, members }: ChangeContext,
 ): DecidedChange | SandboxError {
   const { id: regionId, range } = region

@@ -1,5 +1,5 @@
 import { timestampWallMs } from '../../shared/timestamp'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { CommandRequest } from '../command/decode-command'
 import {
   encodeKey,

@@ -3,15 +3,15 @@ import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import { timestampWallMs } from '../../shared/timestamp'
 import { noBytes } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import { CmdType } from '../../rpc/generated/dingodb/raft_pb'
 import { RegionChangeCommandSchema } from '../../rpc/generated/sandbox/region_change_pb'
-import type { RegionEpoch } from '../engine-context'
+import type { Epoch } from '../../shared/model/epoch'
 import type { RegionChange } from '../region-change'
 import { DECIDED_AT_FIELD } from './encode-command'
-import { epochOf } from '../epoch-messages'
+import { epochOf } from '../../rpc/messages/region'
 import { decodeRegionChange, regionChangeTypes } from './region-change-codec'
 import type { LoggedTransaction } from './transaction-command'
 import { decodeTransaction } from './transaction-command'
@@ -50,7 +50,7 @@ export interface CommandRequest extends Readonly<RequestBody> {
 /** See RaftCmdRequest in raft.proto. Applied completely or not at all. */
 export interface RaftCommand {
   readonly regionId: number
-  readonly epoch: RegionEpoch
+  readonly epoch: Epoch
   readonly requests: readonly CommandRequest[]
   /** A command with a change of the region has no requests. */
   readonly change?: RegionChange
@@ -92,7 +92,7 @@ type OtherCommand = 'change' | 'transaction'
 
 function readCommand(reader: BinaryReader): RaftCommand | OtherCommand {
   let regionId = 0
-  let epoch: RegionEpoch = { confVersion: 0, version: 0 }
+  let epoch: Epoch = { confVersion: 0, version: 0 }
   const requests: CommandRequest[] = []
   while (reader.pos < reader.len) {
     const [field, wireType] = reader.tag()
@@ -113,7 +113,7 @@ function readCommand(reader: BinaryReader): RaftCommand | OtherCommand {
   return { regionId, epoch, requests }
 }
 
-function readEpoch(reader: BinaryReader): RegionEpoch {
+function readEpoch(reader: BinaryReader): Epoch {
   let confVersion = 0
   let version = 0
   const end = messageEnd(reader)

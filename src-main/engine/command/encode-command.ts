@@ -1,7 +1,7 @@
 import { CmdType } from '../../rpc/generated/dingodb/raft_pb'
 import type { KeyValue } from '../../shared/bytes'
 import { bytesFieldSize, numberFieldSize, ProtobufWriter, tagSize, varint64Size } from '../../shared/protobuf-writer'
-import type { RegionEpoch } from '../engine-context'
+import type { Epoch } from '../../shared/model/epoch'
 import { encodeRange, storedValueLength, versionKeyLength, writeValue, writeVersionKey } from '../mvcc/version-codec'
 import type { WriteDatum } from '../write-data'
 
@@ -43,7 +43,7 @@ const bodies = {
 
 export interface CommandSource {
   readonly regionId: number
-  readonly epoch: RegionEpoch
+  readonly epoch: Epoch
   readonly ts: bigint
   readonly datums: readonly WriteDatum[]
 }

@@ -2,13 +2,13 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { CmdType } from '../../rpc/generated/dingodb/raft_pb'
 import type { RegionChangeRequest } from '../../rpc/generated/sandbox/region_change_pb'
 import { RegionChangeCommandSchema } from '../../rpc/generated/sandbox/region_change_pb'
-import { keyRangeOf, wireRangeOf } from '../../rpc/wire-range'
+import { epochMessage, epochOf, wireRangeOf, keyRangeOf } from '../../rpc/messages/region'
 import { noBytes } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import type { RegionEpoch } from '../engine-context'
+import type { Epoch } from '../../shared/model/epoch'
 import type { RegionChange } from '../region-change'
-import { epochMessage, epochOf, frozenMessage, frozenOf } from '../epoch-messages'
+import { frozenMessage, frozenOf } from '../epoch-messages'
 
 /** In log entries with these types, {@link RegionChange} is the whole command. */
 export const regionChangeTypes: ReadonlySet<CmdType> = new Set([
@@ -19,7 +19,7 @@ export const regionChangeTypes: ReadonlySet<CmdType> = new Set([
 ])
 
 /** @param epoch the change has no effect at another one */
-export function encodeRegionChange(regionId: number, epoch: RegionEpoch, change: RegionChange): Uint8Array {
+export function encodeRegionChange(regionId: number, epoch: Epoch, change: RegionChange): Uint8Array {
   const command = create(RegionChangeCommandSchema, {
     header: { regionId: BigInt(regionId), epoch: epochMessage(epoch) },
     request: requestOf(regionId, epoch, change),
@@ -27,7 +27,7 @@ export function encodeRegionChange(regionId: number, epoch: RegionEpoch, change:
   return toBinary(RegionChangeCommandSchema, command)
 }
 
-function requestOf(regionId: number, epoch: RegionEpoch, change: RegionChange) {
+function requestOf(regionId: number, epoch: Epoch, change: RegionChange) {
   const jobId = BigInt(change.jobId)
   switch (change.kind) {
     case 'split': {

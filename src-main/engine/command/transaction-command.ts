@@ -4,8 +4,8 @@ import type { TransactionCommand } from '../../rpc/generated/sandbox/transaction
 import { TransactionCommandSchema } from '../../rpc/generated/sandbox/transaction_pb'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import type { RegionEpoch } from '../engine-context'
-import { epochMessage } from '../epoch-messages'
+import type { Epoch } from '../../shared/model/epoch'
+import { epochMessage } from '../../rpc/messages/region'
 import type { TransactionRequest } from '../transactions/transaction-request'
 
 /** A request of a transaction in the log. */
@@ -19,7 +19,7 @@ export interface LoggedTransaction {
 
 export function encodeTransaction(
   regionId: number,
-  epoch: RegionEpoch,
+  epoch: Epoch,
   { request, leaderTs, leaderTerm }: LoggedTransaction,
 ): Uint8Array {
   // The command has its own epoch.

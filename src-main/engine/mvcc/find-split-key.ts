@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { SplitPosition } from '../engine-reader'
 import type { RawReader } from '../../raw-engines/raw-engine'
 import { decodeVersionKey, encodeRange } from './version-codec'

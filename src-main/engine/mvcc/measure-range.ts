@@ -1,6 +1,6 @@
 import type { KeyValue } from '../../shared/bytes'
 import { compareBytes } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { RangeMeasure } from '../engine-reader'
 import type { RawIterator, RawReader } from '../../raw-engines/raw-engine'
 import { decodeVersionKey, encodeRange, keyAfterVersions, versionKeyAt } from './version-codec'

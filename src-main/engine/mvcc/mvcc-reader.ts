@@ -3,7 +3,7 @@ import { stage } from '../../tracing/stage'
 import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
 import type { StageDatum } from '../../tracing/stage-event'
 import type { CallCause, RawReader } from '../../raw-engines/raw-engine'
-import type { KeyBounds, KeyRange } from '../../shared/key-range'
+import type { KeyBounds, KeyRange } from '../../shared/model/key-range'
 import type {
   EngineReader,
   EngineScan,

@@ -1,5 +1,5 @@
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { CallCause, RawEngine, RawReader, WriteOptions } from '../../raw-engines/raw-engine'
 import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { encodeKey, encodeVersionKey, isRangeOfOneKey, versionRange, versionTimestamp } from './version-codec'

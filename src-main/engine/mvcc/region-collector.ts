@@ -1,5 +1,5 @@
 import { timestampWallMs, timestampAt } from '../../shared/timestamp'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { EngineContext } from '../engine-context'
 import { decodeValue, mayEnd, versionTimestamp } from './version-codec'
 import type { RawEngine } from '../../raw-engines/raw-engine'

@@ -1,5 +1,5 @@
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import { Op } from '../../rpc/generated/dingodb/store_pb'
 import { defaultColumnFamily } from '../../raw-engines/column-family'
 import type { RawEngine } from '../../raw-engines/raw-engine'

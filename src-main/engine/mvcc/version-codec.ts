@@ -1,4 +1,4 @@
-import type { KeyBounds, KeyRange } from '../../shared/key-range'
+import type { KeyBounds, KeyRange } from '../../shared/model/key-range'
 import { keyAfter } from '../../shared/bytes'
 import { shortHex } from '../../shared/hex'
 import { encodedKeyLength, encodeKey, writeKey } from '../../shared/memcomparable'

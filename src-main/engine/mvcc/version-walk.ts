@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import { keyAfter } from '../../shared/bytes'
 import { isSameKey, versionKeyAt, versionTimestamp } from './version-codec'
 import type { RawReader } from '../../raw-engines/raw-engine'

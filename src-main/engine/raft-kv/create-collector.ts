@@ -1,5 +1,5 @@
 import type { RawEngine } from '../../raw-engines/raw-engine'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { CollectedReplica, Collector } from '../mvcc/region-collector'
 import { RegionCollector } from '../mvcc/region-collector'
 import { encodeRange } from '../mvcc/version-codec'

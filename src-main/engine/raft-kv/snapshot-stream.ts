@@ -2,13 +2,14 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { noBytes, concatBytes } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { SnapshotPreamble as PreambleMessage } from '../../rpc/generated/sandbox/storage_pb'
 import { SnapshotPreambleSchema } from '../../rpc/generated/sandbox/storage_pb'
 import type { VersionBounds } from '../version-bounds'
 import { versionBoundsOf } from '../apply/raft-record'
-import { epochOf, frozenMessage, frozenOf } from '../epoch-messages'
-import type { RegionEpoch } from '../engine-context'
+import { frozenMessage, frozenOf } from '../epoch-messages'
+import { epochOf } from '../../rpc/messages/region'
+import type { Epoch } from '../../shared/model/epoch'
 import type { EngineRegionPeers } from '../engine-region'
 import type { FrozenRegion } from '../region-change'
 
@@ -21,7 +22,7 @@ export interface SnapshotPreamble extends VersionBounds {
   readonly regionId: number
   /** Undefined in older snapshots. */
   readonly range: KeyRange | undefined
-  readonly epoch: RegionEpoch
+  readonly epoch: Epoch
   /** As recorded; undefined in older snapshots. */
   readonly members: EngineRegionPeers | undefined
   readonly lastChangeJobId: number

@@ -1,5 +1,5 @@
-import { rangeContains } from '../../shared/key-range'
-import type { KeyRange } from '../../shared/key-range'
+import { rangeContains } from '../../shared/model/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import { nameOfKey } from '../mvcc/newest-timestamps'
 
 /** The keys or the range of a snapshot read. */

@@ -6,7 +6,7 @@ import type {
   TxnBatchGetRequest,
   TxnScanRequest,
 } from '../../rpc/generated/dingodb/store_pb'
-import { keyRangeOf } from '../../rpc/wire-range'
+import { keyRangeOf } from '../../rpc/messages/region'
 import type { KeyValue } from '../../shared/bytes'
 import { keyAfter, noBytes } from '../../shared/bytes'
 import { notSaved } from './not-saved'

@@ -1,4 +1,4 @@
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import type { KeyValue } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'
 import { visibleFamilies } from '../column-family'

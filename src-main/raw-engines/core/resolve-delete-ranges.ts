@@ -1,5 +1,5 @@
-import type { KeyBounds } from '../../shared/key-range'
-import { rangeContains } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
+import { rangeContains } from '../../shared/model/key-range'
 import type { RawWriteOperation } from '../raw-write-batch'
 import type { SharedExclusiveLock } from './shared-exclusive-lock'
 

@@ -1,5 +1,5 @@
 import type { Iterator as LevelIterator, Snapshot } from 'classic-level'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import { noBytes } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
 import type { Disk } from '../../env'

@@ -1,5 +1,5 @@
 import sortedBTree from 'sorted-btree'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import { compareBytes } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
 

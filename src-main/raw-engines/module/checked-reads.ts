@@ -1,5 +1,5 @@
 import type { KeyValue } from '../../shared/bytes'
-import { rangeContains } from '../../shared/key-range'
+import { rangeContains } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { plainBytes } from '../core/raw-driver'
 import { bytesLiteral } from '../operations/operation-text'

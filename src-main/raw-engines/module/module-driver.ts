@@ -1,6 +1,6 @@
 import { keyAfter, largerKey, smallerKey } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import type { Disk } from '../../env'
 import { directoryBytes } from '../core/raw-driver'
 import type { CursorRequest, DriverProperties, RawCursor, RawDriver } from '../core/raw-driver'

@@ -1,6 +1,6 @@
 import { copyBytes, keyAfter } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { entriesOf, SortedTree } from '../memory/sorted-tree'
 import type { RawWriteOperation } from '../raw-write-batch'

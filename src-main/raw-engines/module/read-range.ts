@@ -1,6 +1,6 @@
 import { keyAfter } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import type { EngineSnapshot } from './storage-engine'
 
 const PAGE_ENTRIES = 256

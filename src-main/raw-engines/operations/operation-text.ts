@@ -1,6 +1,6 @@
 import { hexToBytes } from '../../shared/hex'
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'

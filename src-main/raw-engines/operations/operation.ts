@@ -1,5 +1,5 @@
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import type { RawWriteOperation } from '../raw-write-batch'
 import type { DeleteMany, PutMany } from './many-keys'
 

@@ -1,5 +1,5 @@
 import type { KeyValue } from '../../shared/bytes'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import { crc32c } from '../../shared/crc32c'
 
 // The format of an exported range. All numbers are little-endian. It consists of one header frame, any number of entries

@@ -1,4 +1,4 @@
-import { rangeContains } from '../../shared/key-range'
+import { rangeContains } from '../../shared/model/key-range'
 import { compareBytes, copyBytes, noBytes } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'

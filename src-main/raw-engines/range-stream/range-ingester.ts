@@ -1,6 +1,6 @@
 import type { KeyValue } from '../../shared/bytes'
-import { prefixRange, rangeCovers, rangesOverlap } from '../../shared/key-range'
-import type { KeyBounds } from '../../shared/key-range'
+import { prefixRange, rangeCovers, rangesOverlap } from '../../shared/model/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import { systemColumnFamily } from '../column-family'

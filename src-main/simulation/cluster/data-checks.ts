@@ -1,5 +1,5 @@
 import { bytesToHex } from '../../shared/hex'
-import { rangeContains } from '../../shared/key-range'
+import { rangeContains } from '../../shared/model/key-range'
 import { META_REGION_ID } from '../../coordinator/meta/meta-table'
 import { dataFamilies, META_FAMILY, readRecord } from '../../engine/apply/raft-record'
 import { encodeRange, mayEnd, versionTimestamp } from '../../engine/mvcc/version-codec'

@@ -11,7 +11,7 @@ import {
   isTransactional,
   transactionFamilies,
 } from '../../engine/transactions/transaction-records'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { isPlaceholder } from '../../store/region/store-region'
 import { StoreNode } from '../../store/store-node'

@@ -1,4 +1,4 @@
-import { epochText } from '../../shared/epoch-text'
+import { epochText } from '../../shared/model/epoch'
 import { compareBytes } from '../../shared/bytes'
 import { groupBy } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
@@ -11,7 +11,7 @@ import type { Job } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import type { Region } from '../../rpc/generated/dingodb/store_internal_pb'
 import type { StoreRegion } from '../../store/region/store-region'
-import { isPlaceholder, memberIdOfPeer } from '../../store/region/store-region'
+import { isPlaceholder, memberIdOfPeerMessage } from '../../store/region/store-region'
 import { StoreNode } from '../../store/store-node'
 import type { ClusterWatch } from './cluster-watch'
 import { text } from '../../shared/words/text'
@@ -128,7 +128,7 @@ export class MetadataChecks {
     )
     const members = new Map([[META_REGION_ID, coordinators]])
     for (const [regionId, { definition }] of expected)
-      members.set(regionId, definition?.peers.map(memberIdOfPeer) ?? [])
+      members.set(regionId, definition?.peers.map(memberIdOfPeerMessage) ?? [])
     return [...members].map(([regionId, nodeIds]) => this.#lagging(regionId, nodeIds)).find(Boolean)
   }
 
@@ -231,7 +231,7 @@ const epochName = (place: string, regionId: bigint): string => `${place} region 
 function describe(definition: RegionDefinition | undefined): string {
   if (definition === undefined) return 'without a definition'
   const { epoch, range, peers } = definition
-  const stores = peers.map((peer) => String(memberIdOfPeer(peer))).sort()
+  const stores = peers.map((peer) => String(memberIdOfPeerMessage(peer))).sort()
   const keys = [range?.startKey, range?.endKey].map((key) => (key === undefined ? '' : bytesToHex(key)))
   return `${epochText(epoch)} from ${keys.join(' to ')} on ${stores.join(', ')}`
 }

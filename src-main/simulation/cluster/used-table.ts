@@ -1,5 +1,5 @@
 import type { Table, TableKeys } from '../../client/cluster-client'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()

@@ -1,5 +1,5 @@
-import type { KeyRange } from '../../shared/key-range'
-import { rangeContains } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
+import { rangeContains } from '../../shared/model/key-range'
 import type { UsedTable } from './used-table'
 
 /** The number of versions that are remembered for each key. */

@@ -1,24 +1,24 @@
-import { epochOf, frozenOf } from '../../engine/epoch-messages'
+import { frozenOf } from '../../engine/epoch-messages'
 import type { EngineContext } from '../../engine/engine-context'
 import type { RegionChange } from '../../engine/region-change'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { MergePhase } from '../../rpc/generated/sandbox/region_command_pb'
 import { toNumber } from '../../rpc/int64'
-import { keyRangeOf } from '../../rpc/wire-range'
+import { epochOf, keyRangeOf } from '../../rpc/messages/region'
 import { noBytes } from '../../shared/bytes'
 import { haveSameItems } from '../../shared/collections'
 import type { StoreRegion } from '../region/store-region'
 import { enginePeers } from '../region/store-region'
 import type { RegionCommand, RegionCommandContext, RegionCommandHandler } from './region-command'
-import { commandName, regionOf, requestOf } from './region-command'
+import { commandName, requireReplica, requestOf } from './region-command'
 
 // Commands for the leader of a region. The coordinators repeat them until the stores report their effect, so each must do
 // nothing the second time.
 
 /** @throws SandboxError DINGODB_ERROR ENOT_SUPPORT, EREGION_DISABLE_CHANGE, EREGION_VERSION, ERAFT_NOTLEADER */
 function requireChangeable(command: RegionCommand, context: RegionCommandContext): StoreRegion {
-  const region = regionOf(command, context)
+  const region = requireReplica(command, context)
   const { id: regionId, leaderStoreId, record } = region
   const name = commandName(command.type)
   if (!context.storage.engineOf(region).supports.replicated) {

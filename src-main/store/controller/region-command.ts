@@ -84,7 +84,7 @@ export function requestOf<Case extends RequestCase>(command: RegionCommand, requ
 }
 
 /** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
-export function regionOf(command: RegionCommand, context: RegionCommandContext): StoreRegion {
+export function requireReplica(command: RegionCommand, context: RegionCommandContext): StoreRegion {
   const region = context.meta.find(command.regionId)
   if (region !== undefined) return region
   const message = `Store ${String(context.storeId)} has no region ${String(command.regionId)} for ${commandName(command.type)} ${String(command.id)}.`

@@ -6,14 +6,14 @@ import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { toNumber } from '../../rpc/int64'
 import { peerStateMoves } from '../../rpc/region-moves'
-import { keyRangeOf } from '../../rpc/wire-range'
+import { keyRangeOf } from '../../rpc/messages/region'
 import { compareBytes, noBytes } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { StoreRegion } from '../region/store-region'
 import { foundingPeers, isPlaceholder, removableStates, storeRegionStateName } from '../region/store-region'
 import { changePeers, mergeRegion, splitRegion } from './propose-region-change'
 import type { RegionCommand, RegionCommandContext, RegionCommandHandler } from './region-command'
-import { commandName, regionOf, requestOf } from './region-command'
+import { commandName, requireReplica, requestOf } from './region-command'
 
 const { CMD_CREATE, CMD_DELETE, CMD_PURGE } = RegionCmdType
 const { NEW, NORMAL, SPLITTING, MERGING, DELETING, DELETED, ORPHAN } = StoreRegionState
@@ -116,7 +116,7 @@ const deleteRegion: RegionCommandHandler = {
       throw dingoError(Errno.EREGION_DELETING, message, { details: { regionId } })
     }
     // A pending creation runs first. After "not found", the coordinator would consider the region deleted.
-    if (!context.isPending(regionId, CMD_CREATE)) validateDestroy(command, regionOf(command, context))
+    if (!context.isPending(regionId, CMD_CREATE)) validateDestroy(command, requireReplica(command, context))
   },
   run: destroyRegion,
 }
@@ -124,7 +124,7 @@ const deleteRegion: RegionCommandHandler = {
 /** For regions that are no longer served. */
 const purgeRegion: RegionCommandHandler = {
   validate(command, context) {
-    const region = regionOf(command, context)
+    const region = requireReplica(command, context)
     if (removableStates.has(region.peerState)) return
     const message = `Region ${String(region.id)} is ${storeRegionStateName(region.peerState)}, but only regions in state NEW, DELETED, ORPHAN or TOMBSTONE can be purged. Delete it instead.`
     throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
@@ -192,7 +192,7 @@ async function endRequests(regionId: number, { env, requests, scans }: RegionCom
 
 const transferLeader: RegionCommandHandler = {
   validate(command, context) {
-    const region = regionOf(command, context)
+    const region = requireReplica(command, context)
     const target = targetOf(command)
     const regionId = region.id
     if (target === context.storeId || !region.peers.some(({ storeId }) => storeId === BigInt(target))) {
@@ -209,7 +209,7 @@ const transferLeader: RegionCommandHandler = {
   },
   async run(command, context) {
     await context.stage(command, 'region.validateTransfer')
-    const engine = context.storage.engineOf(regionOf(command, context))
+    const engine = context.storage.engineOf(requireReplica(command, context))
     await engine.transferLeader(command.regionId, targetOf(command), context.traceOf(command))
   },
 }
@@ -220,11 +220,11 @@ const targetOf = (command: RegionCommand): number =>
 /** DingoDB defines this command but refuses it. */
 const saveSnapshot: RegionCommandHandler = {
   validate(command, context) {
-    regionOf(command, context)
+    requireReplica(command, context)
   },
   async run(command, context) {
     try {
-      await context.storage.engineOf(regionOf(command, context)).saveSnapshot(command.regionId)
+      await context.storage.engineOf(requireReplica(command, context)).saveSnapshot(command.regionId)
     } catch (thrown) {
       // Nothing has changed since the last snapshot, or there is no log.
       if (errnoOf(thrown) !== Errno.ERAFT_NOT_NEED_SNAPSHOT) throw thrown
@@ -237,12 +237,12 @@ const stopRegion: RegionCommandHandler = {
   validate: validateStop,
   async run(command, context) {
     validateStop(command, context)
-    await context.storage.engineOf(regionOf(command, context)).removeRegion(command.regionId)
+    await context.storage.engineOf(requireReplica(command, context)).removeRegion(command.regionId)
   },
 }
 
 function validateStop(command: RegionCommand, context: RegionCommandContext): void {
-  const region = regionOf(command, context)
+  const region = requireReplica(command, context)
   if (region.peerState === ORPHAN) return
   const message = `Region ${String(region.id)} is ${storeRegionStateName(region.peerState)}: only the replica of an ORPHAN can be stopped, because its group does not need it.`
   throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
@@ -251,7 +251,7 @@ function validateStop(command: RegionCommand, context: RegionCommandContext): vo
 /** Keeps range, epoch, peers and engines. */
 const updateDefinition: RegionCommandHandler = {
   validate(command, context) {
-    const region = regionOf(command, context)
+    const region = requireReplica(command, context)
     const definition = requestOf(command, 'updateDefinitionRequest').newRegionDefinition
     if (definition?.id === BigInt(region.id)) return
     const message = `The new definition for region ${String(region.id)} is ${definition === undefined ? 'missing' : `that of region ${String(definition.id)}`}.`
@@ -267,7 +267,7 @@ const updateDefinition: RegionCommandHandler = {
 /** Forbids or allows splits, merges and changes of peers. */
 const switchSplit: RegionCommandHandler = {
   validate(command, context) {
-    regionOf(command, context)
+    requireReplica(command, context)
   },
   run: (command, { meta }) =>
     meta.regions.updateDisableChange(command.regionId, requestOf(command, 'switchSplitRequest').disableSplit),

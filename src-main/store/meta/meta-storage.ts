@@ -1,7 +1,7 @@
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { KeyValue } from '../../shared/bytes'
-import { prefixRange } from '../../shared/key-range'
+import { prefixRange } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 

@@ -1,8 +1,8 @@
 import { assert } from '../../shared/assert'
 import { compareBytes } from '../../shared/bytes'
 import { lowerBound } from '../../shared/collections'
-import type { KeyRange } from '../../shared/key-range'
-import { isEmptyRange, rangesOverlap } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
+import { isEmptyRange, rangesOverlap } from '../../shared/model/key-range'
 
 interface TakenRange {
   readonly regionId: number

@@ -1,6 +1,6 @@
 import type { Timer } from '../../env'
 import type { StoreContext } from '../store-node-options'
-import { enginePeers, memberIdOfPeer } from './store-region'
+import { enginePeers, memberIdOfPeerMessage } from './store-region'
 
 /** Until the others have started their replicas. */
 const RETRY_MS = 10
@@ -68,7 +68,7 @@ export class FirstElection {
     if (this.#isStopped || region === undefined) return
     const own = region.peers.find((peer) => Number(peer.storeId) === storeId)
     const { voters } = enginePeers(region)
-    const position = own === undefined ? -1 : voters.indexOf(memberIdOfPeer(own))
+    const position = own === undefined ? -1 : voters.indexOf(memberIdOfPeerMessage(own))
     // Without a preference, the first voter is enough: a new group starts on all its stores.
     if (position < 0 || (isPreferred === undefined && position > 0)) return
     const status = storage.statusOf(region)

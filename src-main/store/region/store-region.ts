@@ -5,9 +5,9 @@ import type { Peer, RegionDefinition } from '../../rpc/generated/dingodb/common_
 import { PeerRole, StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import type { Region } from '../../rpc/generated/dingodb/store_internal_pb'
 import { toNumber } from '../../rpc/int64'
-import { keyRangeOf } from '../../rpc/wire-range'
+import { keyRangeOf } from '../../rpc/messages/region'
 import { compareBytes, noBytes } from '../../shared/bytes'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 
 /** A replica of a region on this store. Changes with the metadata. */
 export interface StoreRegion extends EngineRegion {
@@ -49,11 +49,11 @@ export function storeRegionStateName(state: StoreRegionState): string {
 /** DingoDB uses ranges that end before their start for regions without data, in splits and merges. */
 export const isPlaceholder = ({ start, end }: KeyRange): boolean => compareBytes(start, end) > 0
 
-export const memberIdOfPeer = ({ storeId, raftLocation }: Peer): number =>
+export const memberIdOfPeerMessage = ({ storeId, raftLocation }: Peer): number =>
   memberIdOf(Number(storeId), raftLocation?.index ?? 0)
 
 export function enginePeers({ peers }: Pick<StoreRegion, 'peers'>): EngineRegionPeers {
-  const idsOf = (role: PeerRole) => peers.filter((peer) => peer.role === role).map(memberIdOfPeer)
+  const idsOf = (role: PeerRole) => peers.filter((peer) => peer.role === role).map(memberIdOfPeerMessage)
   return { voters: idsOf(PeerRole.VOTER), learners: idsOf(PeerRole.LEARNER) }
 }
 

@@ -6,7 +6,7 @@ import type { Context } from '../../rpc/generated/dingodb/store_pb'
 import type { KeyValue } from '../../shared/bytes'
 import { noBytes } from '../../shared/bytes'
 import { counted } from '../../shared/counted'
-import { intersectRanges } from '../../shared/key-range'
+import { intersectRanges } from '../../shared/model/key-range'
 import type { RegionRequestContext, StoreServiceContext } from './region-handler'
 import { regionHandler } from './region-handler'
 import {

@@ -1,6 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { PeerSchema } from '../../rpc/generated/dingodb/common_pb'
-import { wireRangeOf } from '../../rpc/wire-range'
+import { wireRangeOf } from '../../rpc/messages/region'
 import type { SandboxError } from '../../shared/sandbox-error'
 import { dingoError, dingoErrorHints, errnoOf } from '../../rpc/dingo-error'
 import type { StoreRegionInfoSchema } from '../../rpc/generated/dingodb/error_pb'

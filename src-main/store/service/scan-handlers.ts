@@ -1,5 +1,5 @@
-import { intersectRanges } from '../../shared/key-range'
-import type { KeyRange } from '../../shared/key-range'
+import { intersectRanges } from '../../shared/model/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import { dingoError } from '../../rpc/dingo-error'
 import type { RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'

@@ -6,7 +6,7 @@ import type { StreamRequestMeta, StreamResponseMetaSchema } from '../../rpc/gene
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { keyAfter } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
-import type { KeyRange } from '../../shared/key-range'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { StoreRegion } from '../region/store-region'
 
 const IDLE_MS = 60_000

@@ -1,4 +1,4 @@
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { bytes, fillEngine, getText, keysOf, numberKey, putAll } from './conformance-context'

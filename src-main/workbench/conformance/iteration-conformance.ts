@@ -1,4 +1,4 @@
-import { prefixRange } from '../../shared/key-range'
+import { prefixRange } from '../../shared/model/key-range'
 import { compareBytes, keyAfter } from '../../shared/bytes'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import type { RawEngine, RawIterator } from '../../raw-engines/raw-engine'

@@ -3,7 +3,7 @@ import type { RawEngineLimits } from '../../raw-engines/limits'
 import type { RawEngineSupport } from '../../raw-engines/raw-engine'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
 import { compareBytes } from '../../shared/bytes'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import type { ReadPoint, EngineOperation, OperationList } from '../../raw-engines/operations/operation'
 
 /** The keys of a family `a` collide with those of `aa` in an engine that only joins the two. */

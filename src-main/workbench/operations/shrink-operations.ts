@@ -1,7 +1,7 @@
 import { noBytes } from '../../shared/bytes'
 import { batchesOf, keyOfNumber, keysIn, numberOfKey } from '../../raw-engines/operations/many-keys'
 import type { DeleteMany, PutMany } from '../../raw-engines/operations/many-keys'
-import type { KeyBounds } from '../../shared/key-range'
+import type { KeyBounds } from '../../shared/model/key-range'
 import type { ReadPoint, EngineOperation, OperationList } from '../../raw-engines/operations/operation'
 
 /**

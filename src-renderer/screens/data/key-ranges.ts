@@ -1,6 +1,6 @@
 import { compareBytes } from '../../../src-main/shared/bytes'
-import { rangesOverlap } from '../../../src-main/shared/key-range'
-import type { KeyBounds } from '../../../src-main/shared/key-range'
+import { rangesOverlap } from '../../../src-main/shared/model/key-range'
+import type { KeyBounds } from '../../../src-main/shared/model/key-range'
 import type { KeySegment } from '../../../src-main/inspection/key-line'
 import type { KeyView } from '../../../src-main/inspection/key-view'
 import type { RegionRange } from '../../services/rows-store'

@@ -1,5 +1,5 @@
 import { bytesToHex } from '../../../src-main/shared/hex'
-import { LONGEST_KEY } from '../../../src-main/shared/key-range'
+import { LONGEST_KEY } from '../../../src-main/shared/model/key-range'
 import type { KeyInput } from '../../../src-main/inspection/keyspace'
 import type { BytesInput } from '../../ui/typed-bytes'
 import { bytesOfInput, typedOfInput } from '../../ui/typed-bytes'

@@ -6,7 +6,7 @@ import { useReportedFigures } from '../../services/reported-figures'
 import type { Entity } from '../../services/entity'
 import type { Inspected } from './inspected'
 import type { InspectorField } from './inspector-field'
-import { epochText } from '../../../src-main/shared/epoch-text'
+import { epochText } from '../../../src-main/shared/model/epoch'
 
 type Of<Kind extends Inspected['kind']> = Extract<Inspected, { kind: Kind }>
 

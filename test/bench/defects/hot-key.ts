@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import type { KeyRange } from '../../../src-main/shared/key-range'
+import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import type { ClusterClient } from '../../../src-main/client/cluster-client'
 import { directoryBytes } from '../../../src-main/raw-engines/core/raw-driver'
 import { realEnv } from '../../../src-main/env/real'

@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { KeyRange } from '../../../src-main/shared/key-range'
+import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { errnoOf } from '../../../src-main/rpc/dingo-error'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import type { Engine } from '../../../src-main/engine/engine'
-import type { EngineContext, ReadMode, RegionEpoch } from '../../../src-main/engine/engine-context'
+import type { EngineContext, ReadMode } from '../../../src-main/engine/engine-context'
+import type { Epoch } from '../../../src-main/shared/model/epoch'
 import type { EngineReader } from '../../../src-main/engine/engine-reader'
 import type { EngineRegion, EngineRegionPeers, EngineRegionState } from '../../../src-main/engine/engine-region'
 import type { WriteDatum, WriteResult } from '../../../src-main/engine/write-data'
@@ -35,7 +36,7 @@ export const DELETING: EngineRegionState = { name: 'DELETING', mayApply: false }
 
 /** A region whose metadata the suite changes as a store would. */
 export interface TestRegion extends EngineRegion {
-  epoch: RegionEpoch
+  epoch: Epoch
   state: EngineRegionState
   readonly peers: EngineRegionPeers
 }

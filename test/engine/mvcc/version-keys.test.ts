@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rangeContains } from '../../../src-main/shared/key-range'
+import { rangeContains } from '../../../src-main/shared/model/key-range'
 import { compareBytes } from '../../../src-main/shared/bytes'
 import {
   decodeKey,

@@ -1,8 +1,8 @@
 import type { EngineRegion } from '../../../src-main/engine/engine-region'
 import type { RegionRecords, RegionUpdate } from '../../../src-main/engine/region-update'
 import type { KeyValue } from '../../../src-main/shared/bytes'
-import type { KeyRange } from '../../../src-main/shared/key-range'
-import { isEmptyRange, rangesOverlap } from '../../../src-main/shared/key-range'
+import type { KeyRange } from '../../../src-main/shared/model/key-range'
+import { isEmptyRange, rangesOverlap } from '../../../src-main/shared/model/key-range'
 
 type MutableRegion = { -readonly [Name in keyof EngineRegion]: EngineRegion[Name] }
 

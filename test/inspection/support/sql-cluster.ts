@@ -9,7 +9,7 @@ import { RegionSchema } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { SchemaSchema } from '../../../src-main/rpc/generated/dingodb/meta_pb'
 import type { KeyValue } from '../../../src-main/shared/bytes'
 import { compareBytes } from '../../../src-main/shared/bytes'
-import { rangeContains } from '../../../src-main/shared/key-range'
+import { rangeContains } from '../../../src-main/shared/model/key-range'
 import { bytesOf, defaultDirectory, readLines } from '../../sql-layer/recorded-tables'
 
 export const recordedCatalogue = readLines(defaultDirectory, 'catalog.tsv').map(([key, value]) => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { KeyRange } from '../../../src-main/shared/key-range'
+import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { TakenRanges } from '../../../src-main/store/meta/taken-ranges'
 
 const key = (number: number) => new TextEncoder().encode(`k${String(number).padStart(8, '0')}`)

@@ -2,7 +2,7 @@ import { fromJsonString } from '@bufbuild/protobuf'
 import { RegionType } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { CreateRegionRequestSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { noBytes } from '../../../src-main/shared/bytes'
-import type { KeyRange } from '../../../src-main/shared/key-range'
+import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { bytesOf, recordedDefinitions, recordedFile, recordedSchemas } from './recorded-data'
 
 /** A region as the coordinators see it. */

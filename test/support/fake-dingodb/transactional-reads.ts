@@ -6,7 +6,7 @@ import { IsolationLevel } from '../../../src-main/rpc/generated/dingodb/store_pb
 import type { StreamRequestMeta } from '../../../src-main/rpc/generated/dingodb/stream_pb'
 import type { ServiceHandlers } from '../../../src-main/rpc/call'
 import { endOfPrefix, keyAfter, noBytes } from '../../../src-main/shared/bytes'
-import type { KeyRange } from '../../../src-main/shared/key-range'
+import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import type { TransactionalRead } from '../../../src-main/engine/transactions/read-rule'
 import { TransactionReader } from '../../../src-main/engine/transactions/transaction-reader'
 import type { FakeDingoDB } from './fake-dingodb'

@@ -1,7 +1,7 @@
 import type { Disk } from '../../../src-main/env'
 import { copyBytes, keyAfter } from '../../../src-main/shared/bytes'
 import type { KeyValue } from '../../../src-main/shared/bytes'
-import type { KeyBounds } from '../../../src-main/shared/key-range'
+import type { KeyBounds } from '../../../src-main/shared/model/key-range'
 import { entriesOf, SortedTree } from '../../../src-main/raw-engines/memory/sorted-tree'
 import type {
   EngineModule,

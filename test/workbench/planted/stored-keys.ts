@@ -1,6 +1,6 @@
 import { concatBytes, copyBytes, endOfPrefix } from '../../../src-main/shared/bytes'
 import type { KeyValue } from '../../../src-main/shared/bytes'
-import type { KeyBounds } from '../../../src-main/shared/key-range'
+import type { KeyBounds } from '../../../src-main/shared/model/key-range'
 import type { PlantedDefect } from './defects'
 
 /** All column families are in one sorted map: their names, which contain no zero byte, are prefixes of the keys. */

@@ -1,7 +1,7 @@
 import type { Disk, DiskFile } from '../../../src-main/env'
 import { compareBytes, copyBytes } from '../../../src-main/shared/bytes'
 import type { KeyValue } from '../../../src-main/shared/bytes'
-import type { KeyBounds } from '../../../src-main/shared/key-range'
+import type { KeyBounds } from '../../../src-main/shared/model/key-range'
 import { damaged, decodeRecord, encodeRecord } from './entries'
 import type { Source } from './merge'
 

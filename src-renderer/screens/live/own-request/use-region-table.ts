@@ -1,7 +1,7 @@
 import { computed, shallowRef, watch } from 'vue'
 import type { KeySegment } from '../../../../src-main/inspection/key-line'
 import type { RegionTile } from '../../../../src-main/inspection/overview'
-import { rangeContains } from '../../../../src-main/shared/key-range'
+import { rangeContains } from '../../../../src-main/shared/model/key-range'
 import type { RowColumn } from '../../../../src-main/shared/rows/row-columns'
 import { isTransactionalKey } from '../../../../src-main/shared/store-key'
 import { useApiClient } from '../../../services/api-client'

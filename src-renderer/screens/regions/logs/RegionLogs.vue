@@ -17,7 +17,7 @@ import type { HappenedEvent } from './HowThisHappened.vue'
 import LogLanes from './LogLanes.vue'
 import type { RegionLogs } from './use-region-logs'
 import { useVerdict } from './use-verdict'
-import { epochText } from '../../../../src-main/shared/epoch-text'
+import { epochText } from '../../../../src-main/shared/model/epoch'
 
 const { region, detail, selected } = defineProps<{
   region: RegionLogs

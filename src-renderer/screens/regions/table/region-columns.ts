@@ -1,5 +1,5 @@
 import type { RegionRow } from '../../../../src-main/inspection/region-rows'
-import { epochText } from '../../../../src-main/shared/epoch-text'
+import { epochText } from '../../../../src-main/shared/model/epoch'
 import type { RegionSortField } from '../../../../src-main/shared/region-choices'
 import type { en } from '../../../../src-main/shared/words/regions/en'
 import type { ColumnSet } from './region-query'

@@ -1,6 +1,6 @@
 import type { RegionUpdate } from '../../../../src-main/engine/region-update'
 import { PLACEHOLDER } from '../../../../src-main/engine/region-change'
-import type { KeyRange } from '../../../../src-main/shared/key-range'
+import type { KeyRange } from '../../../../src-main/shared/model/key-range'
 import type { ClusterMutant } from './mutant'
 import { engineOf, inStore, replaceMethod, withStateMachines } from './mutant'
 

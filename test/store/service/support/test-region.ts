@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf'
-import { wireRangeOf } from '../../../../src-main/rpc/wire-range'
-import type { KeyRange } from '../../../../src-main/shared/key-range'
-import type { RegionEpoch } from '../../../../src-main/engine/engine-context'
+import { wireRangeOf } from '../../../../src-main/rpc/messages/region'
+import type { KeyRange } from '../../../../src-main/shared/model/key-range'
+import type { Epoch } from '../../../../src-main/shared/model/epoch'
 import type { EngineRegionState } from '../../../../src-main/engine/engine-region'
 import type { Peer, RegionDefinition } from '../../../../src-main/rpc/generated/dingodb/common_pb'
 import {
@@ -19,7 +19,7 @@ export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text
 /** A region whose fields a test can change. */
 export class TestRegion implements StoreRegion {
   readonly id: number
-  epoch: RegionEpoch = { confVersion: 1, version: 1 }
+  epoch: Epoch = { confVersion: 1, version: 1 }
   range: KeyRange
   peerState = StoreRegionState.NORMAL
   leaderStoreId = 20_001

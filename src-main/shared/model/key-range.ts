@@ -1,4 +1,4 @@
-import { compareBytes, endOfPrefix, largerKey, smallerKey } from './bytes'
+import { compareBytes, endOfPrefix, largerKey, smallerKey } from '../bytes'
 
 /** The keys from `start` (included) to `end` (excluded), in byte order. Empty unless `start` is less than `end`. */
 export interface KeyRange {

@@ -1,0 +1,17 @@
+/**
+ * The version of a region (`RegionEpoch` in DingoDB's common.proto). A new region begins at 1-1. The replicas change it when
+ * they apply a change of the region, and the coordinators learn it from their heartbeats.
+ */
+export interface Epoch {
+  /** Increases with each change of peers. Splits, merges and moves compare it, requests for keys do not. */
+  readonly confVersion: number
+  /** Increases with each split or merge. Compared with each request, because the region may have lost its keys. */
+  readonly version: number
+}
+
+export const isSameEpoch = (one: Epoch, other: Epoch): boolean =>
+  one.confVersion === other.confVersion && one.version === other.version
+
+/** Such as `1-4`: changes of the peers, then splits and merges. `0-0` without an epoch. */
+export const epochText = (epoch: Record<keyof Epoch, number | bigint> | undefined): string =>
+  `${String(epoch?.confVersion ?? 0)}-${String(epoch?.version ?? 0)}`

@@ -1,0 +1,18 @@
+import type { NodeLocation } from '../host-port'
+import { memberIdOf } from '../member-id'
+
+/** A member of a region's Raft group: which store has a replica, and how to reach it (`Peer` in DingoDB's common.proto). */
+export interface Peer {
+  readonly storeId: number
+  /** A learner gets the log, but does not vote. */
+  readonly role: 'voter' | 'learner'
+  /** For clients. The host is empty and the port is 0 if it is unknown. */
+  readonly serverLocation: NodeLocation
+  /** For the other replicas. */
+  readonly raftLocation: NodeLocation
+  /** 0 for the region's first replica on this store, more for one that returned. On the wire, `raft_location.index`. */
+  readonly incarnation: number
+}
+
+/** The id of the peer in its Raft group. */
+export const memberIdOfPeer = ({ storeId, incarnation }: Peer): number => memberIdOf(storeId, incarnation)

@@ -1,0 +1,75 @@
+import type { DingoName } from './dingo-name'
+import type { Epoch } from './epoch'
+import type { KeyRange } from './key-range'
+import type { Peer } from './peer'
+
+/**
+ * A range of keys with its own Raft group. This is what coordinators, stores and clients agree on (`RegionDefinition` in
+ * DingoDB's common.proto). The coordinators keep it in a {@link RegionEntry}, each store in a `Replica`.
+ */
+export interface Region {
+  readonly id: number
+  readonly name: string
+  readonly epoch: Epoch
+  /** As clients write keys, not as the engine encodes them. */
+  readonly range: KeyRange
+  readonly peers: readonly Peer[]
+  readonly storeEngine: DingoName<'STORE_ENG_RAFT_STORE' | 'STORE_ENG_MONO_STORE' | 'STORE_ENG_MEMORY'>
+  readonly rawEngine: DingoName<'RAW_ENG_ROCKSDB' | 'RAW_ENG_BDB' | 'RAW_ENG_XDPROCKS'>
+  readonly tenantId: number
+  /** This and the next three ids are 0 if the region belongs to no such thing. */
+  readonly schemaId: number
+  readonly tableId: number
+  readonly indexId: number
+  readonly partitionId: number
+  /** For the region of an index: DingoDB's `IndexParameter`, encoded. */
+  readonly indexParameter: Uint8Array | undefined
+  /** The revision of DingoDB's metadata in which the region was defined; 0 if it is not recorded. */
+  readonly revision: number
+}
+
+/** A region in the coordinators' map: what they know about it beyond its definition. */
+export interface RegionEntry extends Region {
+  readonly type: RegionTypeName
+  readonly state: RegionStateName
+  /** How often the coordinators have changed this entry. DingoDB calls it `epoch`, but it is not the region's epoch. */
+  readonly changeCount: number
+  /** Wall time; 0 if it is unknown. */
+  readonly createdAtMs: number
+  /** Wall time; 0 while the region exists. */
+  readonly deletedAtMs: number
+}
+
+/** Decides which kind of node has the region, and which service answers for it. */
+export type RegionTypeName = DingoName<'STORE_REGION' | 'INDEX_REGION' | 'DOCUMENT_REGION'>
+
+/** The state of a region in the coordinators. The spelling is DingoDB's. */
+export type RegionStateName = DingoName<`REGION_${
+  | 'NONE'
+  | 'NEW'
+  | 'NORMAL'
+  | 'EXPAND'
+  | 'EXPANDING'
+  | 'EXPANDED'
+  | 'SHRINK'
+  | 'SHIRINKING'
+  | 'SHRANK'
+  | 'DELETE'
+  | 'DELETING'
+  | 'DELETED'
+  | 'SPLIT'
+  | 'SPLITTING'
+  | 'SPLITED'
+  | 'MERGE'
+  | 'MERGING'
+  | 'MERGED'
+  | 'ILLEGAL'
+  | 'STANDBY'
+  | 'TOMBSTONE'}`>
+
+/** The stores that have a replica, in the order of the peers. */
+export const storeIdsOf = ({ peers }: Pick<Region, 'peers'>): number[] => peers.map(({ storeId }) => storeId)
+
+/** The peer on a store; undefined if the store has no replica. */
+export const peerOn = ({ peers }: Pick<Region, 'peers'>, storeId: number): Peer | undefined =>
+  peers.find((peer) => peer.storeId === storeId)
