@@ -1,7 +1,8 @@
 import type { KeyRange } from '../shared/model/key-range'
 import type { Tracer } from '../tracing/stage'
 import type { Epoch } from '../shared/model/epoch'
-import type { FrozenRegion, RegionEvent } from './region-change'
+import type { RegionEvent } from './region-change'
+import type { Freeze } from '../shared/model/replica'
 
 export interface EngineRegionState {
   readonly name: string
@@ -29,7 +30,7 @@ export interface EngineRegion {
   /** The last job that changed the region's range, state or peers. */
   readonly lastChangeJobId?: number | undefined
   /** Set while another region is about to take this one over. Then no command is applied. */
-  readonly frozen?: FrozenRegion | undefined
+  readonly frozen?: Freeze | undefined
 }
 
 /** Member ids, see `memberIdOf`. */

@@ -1,16 +1,10 @@
 import { noBytes } from '../shared/bytes'
 import type { KeyRange } from '../shared/model/key-range'
-import type { VersionBounds } from './version-bounds'
+import type { Freeze } from '../shared/model/replica'
 import type { Epoch } from '../shared/model/epoch'
 
 /** Has no keys. DingoDB's ranges of such regions also end before they start. */
 export const PLACEHOLDER: KeyRange = { start: new Uint8Array(9).fill(0xff), end: noBytes }
-
-/** A region that another one is about to take over. The same on every replica. */
-export interface FrozenRegion extends VersionBounds {
-  /** The log entry that froze it. */
-  readonly logIndex: number
-}
 
 interface ChangeOfJob {
   /** Later jobs have greater ids. */
@@ -42,7 +36,7 @@ export interface MergeChange extends ChangeOfJob {
   readonly sourceId: number
   readonly sourceRange: KeyRange
   readonly sourceEpoch: Epoch
-  readonly source: FrozenRegion
+  readonly source: Freeze
 }
 
 /** A change of regions by a log entry. */

@@ -2,7 +2,7 @@ import type { KeyValue } from '../shared/bytes'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Epoch } from '../shared/model/epoch'
 import type { EngineRegion, EngineRegionPeers } from './engine-region'
-import type { FrozenRegion } from './region-change'
+import type { Freeze } from '../shared/model/replica'
 
 /** New values for the record of a region. Everything else stays. */
 export interface RegionUpdate {
@@ -15,7 +15,7 @@ export interface RegionUpdate {
   /** `merged` regions have no keys and are about to disappear. */
   readonly state?: 'normal' | 'frozen' | 'merged'
   /** Only for the state `frozen`. */
-  readonly frozen?: FrozenRegion
+  readonly frozen?: Freeze
   readonly jobId?: number
 }
 

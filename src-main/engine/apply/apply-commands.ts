@@ -14,7 +14,7 @@ import { decideTransaction, wantedKeys } from '../transactions/decide-transactio
 import { KeyStates } from '../transactions/key-states'
 import { applyRequest, keysRead } from './apply-request'
 import { PendingChanges } from './pending-changes'
-import type { VersionBounds } from '../version-bounds'
+import type { VersionBounds } from '../../shared/model/replica'
 import { text } from '../../shared/words/text'
 import { markCovered } from '../../shared/coverage-points'
 

@@ -14,7 +14,7 @@ import {
 import type { MvccStore } from '../mvcc/mvcc-store'
 import { nameOfKey } from '../mvcc/newest-timestamps'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
-import type { VersionBounds } from '../version-bounds'
+import type { VersionBounds } from '../../shared/model/replica'
 
 /**
  * Collects the changes of several commands for one write. Later commands see the changes of earlier ones. A command's

@@ -8,7 +8,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Epoch } from '../../shared/model/epoch'
 import type { RegionChange } from '../region-change'
-import { frozenMessage, frozenOf } from '../epoch-messages'
+import { freezeMessage, freezeOf } from '../../rpc/messages/freeze'
 
 /** In log entries with these types, {@link RegionChange} is the whole command. */
 export const regionChangeTypes: ReadonlySet<CmdType> = new Set([
@@ -49,7 +49,7 @@ function requestOf(regionId: number, epoch: Epoch, change: RegionChange) {
         sourceRegionRange: wireRangeOf(change.sourceRange),
         prepareMergeLogId: BigInt(change.source.logIndex),
       }
-      const source = frozenMessage(change.source)
+      const source = freezeMessage(change.source)
       return { cmdType: CmdType.COMMIT_MERGE, change: { case: 'commitMerge', value }, source } as const
     }
   }
@@ -81,7 +81,7 @@ function changeOf({ change, source }: RegionChangeRequest): RegionChange | undef
         sourceId: Number(sourceRegionId),
         sourceEpoch: epochOf(sourceRegionEpoch),
         sourceRange: keyRangeOf(sourceRegionRange ?? { startKey: noBytes, endKey: noBytes }),
-        source: frozenOf(source),
+        source: freezeOf(source),
       }
     }
     default:

@@ -35,7 +35,7 @@ import {
   recordKey,
 } from '../apply/raft-record'
 import type { RaftRecord } from '../apply/raft-record'
-import type { VersionBounds } from '../version-bounds'
+import type { VersionBounds } from '../../shared/model/replica'
 import type { RegionChange, RegionEvent } from '../region-change'
 import type { RegionRecords, RegionUpdate } from '../region-update'
 import { text } from '../../shared/words/text'

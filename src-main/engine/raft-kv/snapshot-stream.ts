@@ -5,13 +5,12 @@ import { text } from '../../shared/words/text'
 import type { KeyRange } from '../../shared/model/key-range'
 import type { SnapshotPreamble as PreambleMessage } from '../../rpc/generated/sandbox/storage_pb'
 import { SnapshotPreambleSchema } from '../../rpc/generated/sandbox/storage_pb'
-import type { VersionBounds } from '../version-bounds'
+import type { Freeze, VersionBounds } from '../../shared/model/replica'
 import { versionBoundsOf } from '../apply/raft-record'
-import { frozenMessage, frozenOf } from '../epoch-messages'
+import { freezeMessage, freezeOf } from '../../rpc/messages/freeze'
 import { epochOf } from '../../rpc/messages/region'
 import type { Epoch } from '../../shared/model/epoch'
 import type { EngineRegionPeers } from '../engine-region'
-import type { FrozenRegion } from '../region-change'
 
 // Format of a region's snapshot: length of the preamble (4 bytes), preamble, exported range.
 
@@ -26,7 +25,7 @@ export interface SnapshotPreamble extends VersionBounds {
   /** As recorded; undefined in older snapshots. */
   readonly members: EngineRegionPeers | undefined
   readonly lastChangeJobId: number
-  readonly frozen: FrozenRegion | undefined
+  readonly frozen: Freeze | undefined
 }
 
 export async function* encodeSnapshot(
@@ -41,7 +40,7 @@ export async function* encodeSnapshot(
     ...(range && { startKey: range.start, endKey: range.end }),
     ...(members && { members: { voters: members.voters.map(BigInt), learners: members.learners.map(BigInt) } }),
     lastChangeJobId: BigInt(lastChangeJobId),
-    ...(frozen && { frozen: frozenMessage(frozen) }),
+    ...(frozen && { frozen: freezeMessage(frozen) }),
   })
   const encoded = toBinary(SnapshotPreambleSchema, preamble)
   const first = new Uint8Array(LENGTH_BYTES + encoded.length)
@@ -78,7 +77,7 @@ function readPreambleMessage(preamble: PreambleMessage): SnapshotPreamble {
     epoch: epochOf(preamble),
     members: members && { voters: members.voters.map(Number), learners: members.learners.map(Number) },
     lastChangeJobId: Number(lastChangeJobId),
-    frozen: frozen && frozenOf(frozen),
+    frozen: frozen && freezeOf(frozen),
   }
 }
 

@@ -1,4 +1,4 @@
-import { frozenOf } from '../../engine/epoch-messages'
+import { freezeOf } from '../../rpc/messages/freeze'
 import type { EngineContext } from '../../engine/engine-context'
 import type { RegionChange } from '../../engine/region-change'
 import { dingoError } from '../../rpc/dingo-error'
@@ -99,7 +99,7 @@ function mergeStep(command: RegionCommand): RegionChange {
     sourceId: toNumber(sourceRegionId, 'The id of the source region'),
     sourceEpoch: epochOf(sourceEpoch),
     sourceRange: keyRangeOf(sourceRange ?? { startKey: noBytes, endKey: noBytes }),
-    source: frozenOf(source),
+    source: freezeOf(source),
   }
 }
 

@@ -1,6 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { create } from '@bufbuild/protobuf'
-import { frozenMessage } from '../../engine/epoch-messages'
+import { freezeMessage } from '../../rpc/messages/freeze'
 import { raftStatusMessage } from '../../engine/raft-status-message'
 import { noBytes } from '../../shared/bytes'
 import type { RegionMetrics, StoreOwnMetricsSchema } from '../../rpc/generated/dingodb/common_pb'
@@ -115,7 +115,7 @@ export class StoreReporter {
       sandbox: {
         lastChangeJobId: region.record.lastChangeJobId,
         isClosed: storage.isClosed(region),
-        ...(region.frozen && { frozen: frozenMessage(region.frozen) }),
+        ...(region.frozen && { frozen: freezeMessage(region.frozen) }),
         ...(known && { currentSize: BigInt(known.currentBytes) }),
       },
       ...(status && { braftStatus: raftStatusMessage(status, (id) => meta.server.raftLocationOf(id)) }),

@@ -1,6 +1,6 @@
 import { clone, create } from '@bufbuild/protobuf'
 import { encodeRange } from '../../engine/mvcc/version-codec'
-import { frozenMessage } from '../../engine/epoch-messages'
+import { freezeMessage } from '../../rpc/messages/freeze'
 import type { RegionUpdate } from '../../engine/region-update'
 import { epochText } from '../../shared/model/epoch'
 import { incarnationOf, nodeOfMember } from '../../shared/member-id'
@@ -61,7 +61,7 @@ export function applyRegionUpdate(base: Region, update: RegionUpdate, locate: Lo
     record.state = next
     details.isJoining = false
     if (frozen === undefined) delete details.frozen
-    else details.frozen = create(FrozenRegionSchema, frozenMessage(frozen))
+    else details.frozen = create(FrozenRegionSchema, freezeMessage(frozen))
   }
   if (jobId !== undefined) record.lastChangeJobId = BigInt(jobId)
   return record

@@ -1,4 +1,4 @@
-import { frozenOf } from '../../engine/epoch-messages'
+import { freezeOf } from '../../rpc/messages/freeze'
 import type { EngineRegion, EngineRegionPeers } from '../../engine/engine-region'
 import { memberIdOf } from '../../shared/member-id'
 import type { Peer, RegionDefinition } from '../../rpc/generated/dingodb/common_pb'
@@ -92,6 +92,6 @@ export function propertiesOf(record: Region) {
     state: { name: storeRegionStateName(state), mayApply: applyingStates.has(state) },
     incarnation: record.sandbox?.incarnation ?? 0,
     lastChangeJobId: Number(record.lastChangeJobId),
-    frozen: record.sandbox?.frozen && frozenOf(record.sandbox.frozen),
+    frozen: record.sandbox?.frozen && freezeOf(record.sandbox.frozen),
   }
 }

@@ -12,7 +12,7 @@ import { MvccStore } from '../../../src-main/engine/mvcc/mvcc-store'
 import { nameOfKey } from '../../../src-main/engine/mvcc/newest-timestamps'
 import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engine'
 import type { RawEngine } from '../../../src-main/raw-engines/raw-engine'
-import type { VersionBounds } from '../../../src-main/engine/version-bounds'
+import type { VersionBounds } from '../../../src-main/shared/model/replica'
 import type { WriteDatum } from '../../../src-main/engine/write-data'
 
 const bytes = (text: string) => new TextEncoder().encode(text)

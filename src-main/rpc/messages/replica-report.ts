@@ -1,0 +1,111 @@
+import { noBytes } from '../../shared/bytes'
+import type { DingoName } from '../../shared/model/dingo-name'
+import type { Region } from '../../shared/model/region'
+import type { Freeze, ReplicaStateName } from '../../shared/model/replica'
+import type { BRaftStatus, RegionMetrics } from '../generated/dingodb/common_pb'
+import { RegionMetricsSchema, StoreRegionState } from '../generated/dingodb/common_pb'
+import { enumName, enumValue } from './enums'
+import { freezeOf } from './freeze'
+import type { Plain } from './plain'
+import { messageOf, plainOf } from './plain'
+import { definitionMessage, regionOf } from './region'
+
+/** One replica in the heartbeat of its store (`RegionMetrics` in DingoDB's common.proto). */
+export interface ReplicaReport {
+  readonly regionId: number
+  readonly state: DingoName<ReplicaStateName>
+  /** As the replica has applied it. Undefined if the store has removed the replica. */
+  readonly region: Region | undefined
+  /** 0 if the replica knows no leader. */
+  readonly leaderStoreId: number
+  /** See `Replica`. */
+  readonly lastChangeJobId: number
+  readonly frozen: Freeze | undefined
+  /** The store opens the replica when it is needed. Its region has no leader until then. */
+  readonly isClosed: boolean
+  /** Undefined unless the replica runs. Peers are named as in braft: `host:port:incarnation`. */
+  readonly raft: Plain<BRaftStatus> | undefined
+  /** Undefined until the store has measured the replica. */
+  readonly figures: ReplicaFigures | undefined
+}
+
+/** The size of a replica. A store measures it now and then, because that is expensive. */
+export interface ReplicaFigures {
+  /** Compressed, with old versions, as estimated by the raw engine. */
+  readonly sizeBytes: number
+  /** Without old versions; as exact as the number of keys. DingoDB's stores do not report it: then it is `sizeBytes`. */
+  readonly currentBytes: number
+  /**
+   * Exact for regions up to about 512 KiB, otherwise extrapolated. A large value counts until it is removed, even if it
+   * has expired.
+   */
+  readonly keyCount: number
+  /** Undefined without keys. */
+  readonly minKey?: Uint8Array | undefined
+  /** Also undefined if the last 64 keys of a large region are deleted. */
+  readonly maxKey?: Uint8Array | undefined
+  /** The replica's applied index when it was measured. */
+  readonly appliedIndex: number
+  /** The version of its epoch when it was measured. */
+  readonly epochVersion: number
+  /** Wall time. */
+  readonly collectedAtMs: number
+}
+
+/** DingoDB's value unless snapshots are checkpoints. */
+const ANY_EPOCH_VERSION = 0x7fff_ffff_ffff_ffffn
+
+/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a number above 2^53 */
+export function replicaReportOf(message: RegionMetrics): ReplicaReport {
+  const { regionDefinition, braftStatus, sandbox } = message
+  const ids = { regionId: message.id, leaderStoreId: message.leaderStoreId }
+  return {
+    ...plainOf({ ...ids, lastChangeJobId: sandbox?.lastChangeJobId ?? 0n }),
+    state: enumName(StoreRegionState, message.storeRegionState),
+    region: regionDefinition && regionOf(regionDefinition),
+    frozen: sandbox?.frozen && freezeOf(sandbox.frozen),
+    isClosed: sandbox?.isClosed === true,
+    raft: braftStatus && plainOf(braftStatus),
+    figures: figuresOf(message),
+  }
+}
+
+function figuresOf(message: RegionMetrics): ReplicaFigures | undefined {
+  const { regionSize, rowCount, minKey, maxKey, lastUpdateMetricsTimestamp, sandbox } = message
+  const hasFigures = regionSize !== 0n || rowCount !== 0n || lastUpdateMetricsTimestamp !== 0n
+  if (!hasFigures && sandbox?.currentSize === undefined) return undefined
+  return plainOf({
+    sizeBytes: regionSize,
+    currentBytes: sandbox?.currentSize ?? regionSize,
+    keyCount: rowCount,
+    minKey: minKey.length === 0 ? undefined : minKey,
+    maxKey: maxKey.length === 0 ? undefined : maxKey,
+    appliedIndex: message.lastUpdateMetricsLogIndex,
+    epochVersion: message.lastUpdateMetricsVersion,
+    collectedAtMs: lastUpdateMetricsTimestamp,
+  })
+}
+
+/** The reverse of {@link replicaReportOf}. Of a removed replica, the message has only the id and the state. */
+export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
+  const { regionId: id, region, lastChangeJobId, frozen, isClosed, figures } = report
+  const storeRegionState = enumValue(StoreRegionState, report.state)
+  if (region === undefined) return messageOf(RegionMetricsSchema, { id, storeRegionState })
+  const message = messageOf(RegionMetricsSchema, {
+    id,
+    storeRegionState,
+    leaderStoreId: report.leaderStoreId,
+    braftStatus: report.raft,
+    snapshotEpochVersion: ANY_EPOCH_VERSION,
+    sandbox: { lastChangeJobId, frozen, isClosed, currentSize: figures?.currentBytes },
+    rowCount: figures?.keyCount,
+    regionSize: figures?.sizeBytes,
+    minKey: figures?.minKey ?? noBytes,
+    maxKey: figures?.maxKey ?? noBytes,
+    lastUpdateMetricsLogIndex: figures?.appliedIndex,
+    lastUpdateMetricsVersion: figures?.epochVersion,
+    lastUpdateMetricsTimestamp: figures?.collectedAtMs,
+  })
+  message.regionDefinition = definitionMessage(region)
+  return message
+}

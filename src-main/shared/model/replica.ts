@@ -1,0 +1,58 @@
+import type { Region } from './region'
+
+/**
+ * The copy of a region on one store. The fields of {@link Region} are as this replica has applied them, so they can be older or
+ * newer than the coordinators'. A store has one object per replica and changes it in place: after an `await`, it may say
+ * something else.
+ */
+export interface Replica extends Region {
+  readonly state: ReplicaStateName
+  /** The states that it had before, oldest first. */
+  readonly earlierStates: readonly ReplicaStateName[]
+  /** 0 for the region's first replica on this store, more for one that returned. See `memberIdOf`. */
+  readonly incarnation: number
+  /** True until a replica that joins a running group has got keys and members from it. */
+  readonly isJoining: boolean
+  /**
+   * Only for a replica that was lost with its disk: no leader was elected in this or a later term before the loss. 0 if the
+   * group had never been used, so that this replica may found it.
+   */
+  readonly lostBeforeTerm: number | undefined
+  /** Set while another region is about to take this one over. Then no command is applied. */
+  readonly frozen: Freeze | undefined
+  /** The last job that changed the region's range, state or peers; 0 if there was none. */
+  readonly lastChangeJobId: number
+  /** The region from which this replica was split off; 0 if the coordinators had it created. */
+  readonly parentId: number
+  /** An operator has forbidden splits, merges and changes of peers. */
+  readonly isChangeDisabled: boolean
+  /** 0 if the replica knows no leader. */
+  readonly leaderStoreId: number
+}
+
+/** `StoreRegionState` in DingoDB's common.proto. docs/regions.md explains the states. */
+export type ReplicaStateName =
+  'NEW' | 'NORMAL' | 'STANDBY' | 'SPLITTING' | 'MERGING' | 'DELETING' | 'DELETED' | 'ORPHAN' | 'TOMBSTONE'
+
+/** Limits of the timestamps of all versions in a region. */
+export interface VersionBounds {
+  /** 0 if there was no write. */
+  readonly maxAppliedTs: bigint
+  /** Greatest timestamp of a tombstone or of a value with a TTL; 0 if there was none. */
+  readonly maxEndingTs: bigint
+  /** Old versions are removed up to here, so earlier reads are refused; 0 if none was removed. */
+  readonly safePoint: bigint
+}
+
+/** Where a region stopped, so that its neighbour can take it over. The same on every replica. */
+export interface Freeze extends VersionBounds {
+  /** The log entry that froze the region. */
+  readonly logIndex: number
+}
+
+/**
+ * Whether the replica applies commands. All replicas must decide the same, but stores create and delete theirs at different
+ * times, so NEW and DELETING count.
+ */
+export const appliesCommands = ({ state }: Pick<Replica, 'state'>): boolean =>
+  state === 'NORMAL' || state === 'NEW' || state === 'SPLITTING' || state === 'DELETING'
