@@ -200,7 +200,7 @@ export class NodeInspection {
 
   /** @param regionId 0 for a coordinator */
   raftState(regionId: number, options: OperationOptions = {}): Promise<GetRaftStateResponse> {
-    return this.#call(InspectionService.method.getRaftState, { regionId: BigInt(regionId) }, options)
+    return this.#call(InspectionService.method.getRaftState, { regionId }, options)
   }
 
   raftLog(
@@ -208,17 +208,15 @@ export class NodeInspection {
     page: { readonly fromIndex: number; readonly limit: number },
     options: OperationOptions = {},
   ): Promise<ReadRaftLogResponse> {
-    const request = { regionId: BigInt(regionId), fromIndex: BigInt(page.fromIndex), limit: page.limit }
-    return this.#call(InspectionService.method.readRaftLog, request, options)
+    return this.#call(InspectionService.method.readRaftLog, { regionId, ...page }, options)
   }
 
   raftLogEntry(regionId: number, index: number, options: OperationOptions = {}): Promise<ReadRaftLogEntryResponse> {
-    const request = { regionId: BigInt(regionId), index: BigInt(index) }
-    return this.#call(InspectionService.method.readRaftLogEntry, request, options)
+    return this.#call(InspectionService.method.readRaftLogEntry, { regionId, index }, options)
   }
 
   regionRecord(regionId: number, options: OperationOptions = {}): Promise<GetRegionRecordResponse> {
-    return this.#call(InspectionService.method.getRegionRecord, { regionId: BigInt(regionId) }, options)
+    return this.#call(InspectionService.method.getRegionRecord, { regionId }, options)
   }
 
   engine(options: OperationOptions = {}): Promise<GetEngineResponse> {

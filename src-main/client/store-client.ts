@@ -1,5 +1,4 @@
 import { ControlService } from '../rpc/generated/sandbox/control_pb'
-import { toNumber } from '../rpc/int64'
 import type { ClientCore } from './client-core'
 import type { OperationOptions } from './deadline'
 
@@ -30,7 +29,7 @@ export class StoreClient {
   async add(options: OperationOptions = {}): Promise<AddedStore> {
     const deadline = this.#core.deadline(options, CHANGE_TIMEOUT_MS)
     const { storeId, name, serverAddress } = await this.#core.changeOnce(ControlService.method.addStore, {}, deadline)
-    return { storeId: toNumber(storeId, 'The id of the store'), name, serverAddress }
+    return { storeId, name, serverAddress }
   }
 
   /**
@@ -41,7 +40,7 @@ export class StoreClient {
    */
   async remove(storeId: number, options: OperationOptions & { readonly force?: boolean } = {}): Promise<void> {
     const deadline = this.#core.deadline(options, CHANGE_TIMEOUT_MS)
-    const request = { storeId: BigInt(storeId), force: options.force ?? false }
+    const request = { storeId, force: options.force ?? false }
     await this.#core.changeOnce(ControlService.method.removeStore, request, deadline)
   }
 }

@@ -3,7 +3,6 @@ import type { EngineCall, EngineCallKey } from '../rpc/generated/sandbox/inspect
 import { WatchEngineCallsResponseSchema } from '../rpc/generated/sandbox/inspection_pb'
 import type { TableNames } from './key-view'
 import { keyViewOf, decodeStoredKey } from './key-view'
-import { numberOf } from './plain-message'
 import type { ClusterReader } from './cluster-reader'
 import { inspectNode } from './inspect-node'
 
@@ -52,7 +51,7 @@ export const engineCallView = (call: EngineCall, names: TableNames): EngineCallV
   kind: call.kind as EngineCallKind,
   keys: call.keys.map((key) => keyView(key, names)),
   keyCount: call.keyCount,
-  valueBytes: Number(call.valueBytes),
+  valueBytes: call.valueBytes,
   answer: call.answer,
   hasFailed: call.hasFailed,
   traceIds: call.traceIds,
@@ -68,7 +67,7 @@ function keyView({ kind, columnFamily, key, end, valueBytes }: EngineCallKey, na
     columnFamily,
     key: text(key),
     end: text(end),
-    valueBytes: numberOf(valueBytes),
+    valueBytes,
   }
 }
 

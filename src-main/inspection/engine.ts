@@ -7,7 +7,6 @@ import type {
 } from '../rpc/generated/sandbox/inspection_pb'
 import type { KeyView, TableNames } from './key-view'
 import { keyViewOf, decodeStoredKey } from './key-view'
-import { numberOf } from './plain-message'
 import type { ClusterReader } from './cluster-reader'
 import { inspectNode } from './inspect-node'
 import type { KeyInput } from './keyspace'
@@ -156,20 +155,20 @@ function engineView(nodeId: number, takenAtMs: number, response: GetEngineRespon
     takenAtMs,
     engine: response.engine,
     directory: response.directory,
-    diskBytes: numberOf(response.diskBytes),
+    diskBytes: response.diskBytes,
     openSnapshots: response.openSnapshots,
     openIterators: response.openIterators,
     columnFamilies: response.columnFamilies.map((family) => familyView(family, names)),
     writeAheadLog: writeAheadLog && {
-      bytes: Number(writeAheadLog.bytes),
-      files: writeAheadLog.files.map(({ name, bytes }) => ({ name, bytes: Number(bytes) })),
+      bytes: writeAheadLog.bytes,
+      files: writeAheadLog.files.map(({ name, bytes }) => ({ name, bytes })),
     },
     runningCompactions: response.runningCompactions,
     runningFlushes: response.runningFlushes,
     oldVersions: oldVersions && {
       safePointMs: oldVersions.safePoint === 0n ? undefined : timestampWallMs(oldVersions.safePoint),
-      removedVersions: Number(oldVersions.removedVersions),
-      removedBytes: Number(oldVersions.removedBytes),
+      removedVersions: oldVersions.removedVersions,
+      removedBytes: oldVersions.removedBytes,
     },
     native: response.native,
   }
@@ -179,23 +178,23 @@ function familyView(family: ColumnFamily, names: TableNames): ColumnFamilyView {
   const { memtable } = family
   return {
     name: family.name,
-    estimatedEntries: numberOf(family.estimatedEntries),
-    liveBytes: numberOf(family.liveBytes),
-    storedBytes: numberOf(family.storedBytes),
+    estimatedEntries: family.estimatedEntries,
+    liveBytes: family.liveBytes,
+    storedBytes: family.storedBytes,
     memtable: {
-      activeBytes: numberOf(memtable?.activeBytes),
-      activeEntries: numberOf(memtable?.activeEntries),
+      activeBytes: memtable?.activeBytes,
+      activeEntries: memtable?.activeEntries,
       immutableCount: memtable?.immutableCount,
-      unflushedBytes: numberOf(memtable?.unflushedBytes),
+      unflushedBytes: memtable?.unflushedBytes,
       flushPending: memtable?.flushPending,
-      capacityBytes: numberOf(memtable?.capacityBytes),
+      capacityBytes: memtable?.capacityBytes,
     },
-    levels: family.levels.map(({ level, files, bytes }) => ({ level, files, bytes: Number(bytes) })),
+    levels: family.levels.map(({ level, files, bytes }) => ({ level, files, bytes })),
     files: family.files.map((file) => fileView(file, names)),
-    pendingCompactionBytes: numberOf(family.pendingCompactionBytes),
+    pendingCompactionBytes: family.pendingCompactionBytes,
     blockCache: {
-      usedBytes: numberOf(family.blockCacheUsedBytes),
-      capacityBytes: numberOf(family.blockCacheCapacityBytes),
+      usedBytes: family.blockCacheUsedBytes,
+      capacityBytes: family.blockCacheCapacityBytes,
     },
   }
 }
@@ -204,7 +203,7 @@ function fileView({ name, level, smallestKey, largestKey, ...file }: TableFile, 
   return {
     name,
     level,
-    bytes: Number(file.bytes),
+    bytes: file.bytes,
     smallestKey,
     largestKey,
     smallestText: decodeStoredKey(smallestKey, names).text,
@@ -220,7 +219,7 @@ function placeView(place: Place, names: TableNames): KeyPlace {
     columnFamily,
     storedKey: columnFamily === 'default' ? decodeStoredKey(storedKey, names) : keyViewOf(storedKey, names),
     value,
-    valueBytes: value === undefined ? undefined : Number(valueBytes),
+    valueBytes: value === undefined ? undefined : valueBytes,
     versionAtMs: timestamp === undefined ? undefined : timestampWallMs(timestamp),
     timestamp: timestamp === undefined ? undefined : String(timestamp),
     isDeletion,

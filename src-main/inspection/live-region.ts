@@ -41,7 +41,7 @@ export interface ReplicaMoment {
   readonly heartbeats?: number
   /** Its group is idle, so it expects no heartbeats. */
   readonly isAsleep?: boolean
-  /** The last 8 entries of its log. */
+  /** The last 16 entries of its log. */
   readonly entries: readonly ShortEntry[]
 }
 
@@ -62,21 +62,18 @@ function momentView(message: MomentMessage, regionId: number, storeId: number): 
     // Both ends have the same version.
     event: event === undefined ? undefined : (JSON.parse(event) as ReplicaEvent),
     role: state.role as ReplicaRole,
-    term: Number(state.term),
-    leaderId: Number(state.leaderId),
-    votedFor: Number(state.votedFor),
+    term: state.term,
+    leaderId: state.leaderId,
+    votedFor: state.votedFor,
     silentMs,
-    votes: state.votes.map(({ voter, isGranted }) => ({ storeId: Number(voter), granted: isGranted })),
-    firstIndex: Number(state.firstIndex),
-    lastIndex: Number(state.lastIndex),
-    savedIndex: Number(state.durableIndex),
-    committedIndex: Number(state.committedIndex),
-    appliedIndex: Number(state.appliedIndex),
-    followers: state.followers.map(({ nodeId, durableIndex }) => ({
-      storeId: Number(nodeId),
-      savedIndex: Number(durableIndex),
-    })),
-    heartbeats: Number(state.heartbeats),
+    votes: state.votes.map((vote) => ({ storeId: vote.storeId, granted: vote.granted })),
+    firstIndex: state.firstIndex,
+    lastIndex: state.lastIndex,
+    savedIndex: state.savedIndex,
+    committedIndex: state.committedIndex,
+    appliedIndex: state.appliedIndex,
+    followers: state.followers.map((follower) => ({ storeId: follower.storeId, savedIndex: follower.savedIndex })),
+    heartbeats: state.heartbeats,
     isAsleep: state.isAsleep,
     entries: entries.map(shortEntry),
   }

@@ -54,9 +54,7 @@ export async function readLockWaits(
     ),
   )
   if (answers.every((waits) => waits === undefined)) return undefined
-  const longestFirst = answers
-    .flatMap((waits) => waits ?? [])
-    .sort((one, other) => Number(other.waitingMs - one.waitingMs))
+  const longestFirst = answers.flatMap((waits) => waits ?? []).sort((one, other) => other.waitingMs - one.waitingMs)
   // Several stores can report the same two transactions.
   const waits = new Map<string, LockWait>()
   for (const wait of longestFirst) {
@@ -67,7 +65,7 @@ export async function readLockWaits(
   const waiterOf = ({ startTs, lockTs, key, waitingMs }: LockWait): LockWaiter => ({
     startTs,
     key: keyViewOf(key, names),
-    waitingMs: Number(waitingMs),
+    waitingMs,
     isDeadlock: waitsFor(lockTs, startTs, byWaiting),
   })
   const byHolder = groupBy(waits.values(), ({ lockTs }) => lockTs)

@@ -42,8 +42,8 @@ export interface ShortEntry {
 const MOST_VALUE_BYTES = 48
 
 export const shortEntry = (entry: LogEntry): ShortEntry => ({
-  index: Number(entry.index),
-  term: Number(entry.term),
+  index: entry.index,
+  term: entry.term,
   kind: kindOf(entry),
   key: entry.key && userKeyText(entry.key),
   value: entry.value && valueText(entry.value),

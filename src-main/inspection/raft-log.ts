@@ -68,17 +68,13 @@ export async function readLogPage(
   const { entries, state } = await asNotFound(regionId, node.raftLog(regionId, { fromIndex, limit }))
   return {
     storeId,
-    firstIndex: Number(state?.firstIndex ?? 0n),
-    lastIndex: Number(state?.lastIndex ?? 0n),
-    durableIndex: Number(state?.durableIndex ?? 0n),
-    committedIndex: Number(state?.committedIndex ?? 0n),
-    appliedIndex: Number(state?.appliedIndex ?? 0n),
+    firstIndex: state?.firstIndex ?? 0,
+    lastIndex: state?.lastIndex ?? 0,
+    durableIndex: state?.savedIndex ?? 0,
+    committedIndex: state?.committedIndex ?? 0,
+    appliedIndex: state?.appliedIndex ?? 0,
     entries: entries.map((entry) => entryView(entry, maps.names)),
-    segments: (state?.segments ?? []).map(({ name, firstIndex, bytes }) => ({
-      name,
-      firstIndex: Number(firstIndex),
-      bytes: Number(bytes),
-    })),
+    segments: (state?.segments ?? []).map(({ name, firstIndex, bytes }) => ({ name, firstIndex, bytes })),
   }
 }
 
@@ -103,16 +99,16 @@ function entryView(entry: LogEntry, names: TableNames): RaftLogEntryView {
   return {
     ...shortEntry(entry),
     commands: isWholeCommand(entry) ? decodeCommands(entry.data, names).commands : [],
-    dataBytes: Number(entry.dataBytes),
+    dataBytes: entry.dataBytes,
     segment: entry.segment,
-    offset: isStored ? Number(entry.offset) : undefined,
-    recordBytes: isStored ? Number(entry.recordBytes) : undefined,
+    offset: isStored ? entry.offset : undefined,
+    recordBytes: isStored ? entry.recordBytes : undefined,
   }
 }
 
 /** In a list of entries, the store cuts long data, which then cannot be decoded. */
 const isWholeCommand = ({ kind, data, dataBytes }: LogEntry): boolean =>
-  kind === EntryKind.NORMAL && BigInt(data.length) === dataBytes
+  kind === EntryKind.NORMAL && data.length === dataBytes
 
 async function asNotFound<Answer>(regionId: number, answer: Promise<Answer>): Promise<Answer> {
   try {

@@ -236,11 +236,11 @@ const valueOf = <Value>(settled: PromiseSettledResult<Value>): Value | undefined
 
 const idOf = (id: bigint): number | undefined => (id > 0n ? Number(id) : undefined)
 
-const raftView = (status: BRaftStatus, votedFor: bigint | undefined, storeIdOf: StoreIdOfPeer): ReplicaRaft => ({
+const raftView = (status: BRaftStatus, votedFor: number | undefined, storeIdOf: StoreIdOfPeer): ReplicaRaft => ({
   state: enumName(RaftNodeState, status.raftState),
   leaderStoreId: storeIdOf(status.leaderPeerId),
   term: Number(status.term),
-  votedFor: idOf(votedFor ?? 0n),
+  votedFor: votedFor === 0 ? undefined : votedFor,
   firstIndex: Number(status.firstIndex),
   lastIndex: Number(status.lastIndex),
   durableIndex: Number(status.diskIndex),

@@ -232,7 +232,7 @@ export class LessonCluster {
     await this.until('noLeader', LEADER_WITHIN_MS, async () => {
       const sound = this.#stores.filter((nodeId) => nodeId !== this.#disconnected)
       const states = await Promise.all(sound.map((nodeId) => this.#raftState(nodeId)))
-      leader = sound.find((nodeId, position) => Number(states[position]?.leaderId ?? 0) === nodeId)
+      leader = sound.find((nodeId, position) => states[position]?.leaderId === nodeId)
       return leader !== undefined
     })
     if (leader === undefined || leader === this.#stores[0]) return
@@ -242,12 +242,12 @@ export class LessonCluster {
 
   /** Until all stores of the region have applied what the leader has in its log now. */
   async waitCopies(): Promise<void> {
-    let lastIndex: bigint | undefined
+    let lastIndex: number | undefined
     await this.until('notCaughtUp', COPIES_WITHIN_MS, async () => {
       const states = await Promise.all(this.#stores.map((nodeId) => this.#raftState(nodeId)))
       const [leader] = states
       const target = (lastIndex ??= leader?.lastIndex)
-      return target !== undefined && states.every((state) => (state?.appliedIndex ?? -1n) >= target)
+      return target !== undefined && states.every((state) => (state?.appliedIndex ?? -1) >= target)
     })
   }
 

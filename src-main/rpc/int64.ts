@@ -13,3 +13,14 @@ export function toNumber(value: bigint, what: string): number {
   const message = `${what} is ${String(value)}, but this program supports only 53 bits.`
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
 }
+
+/**
+ * Checks a field of our own services that is a double, but stands for an id, an index or a count.
+ *
+ * @param field names it in the error
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS unless it is a whole number from 0 to 2^53 - 1
+ */
+export function checkWhole(value: number, field: string): number {
+  if (Number.isSafeInteger(value) && value >= 0) return value
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `${field} is ${String(value)}. Give a whole number, 0 or more.`)
+}

@@ -75,10 +75,7 @@ class ReplicaStream {
   constructor(regionId: number, storeId: number, opening: Promise<ByteStream>, listener: ReplicaStreamListener) {
     let answer: () => void = () => undefined
     this.answered = new Promise((resolve) => (answer = resolve))
-    const request = toBinary(
-      WatchReplicaRequestSchema,
-      create(WatchReplicaRequestSchema, { regionId: BigInt(regionId) }),
-    )
+    const request = toBinary(WatchReplicaRequestSchema, create(WatchReplicaRequestSchema, { regionId }))
     this.#watch = new NodeWatch(opening, request, {
       frame: (bytes) => {
         const moments = readMoments(bytes, regionId, storeId)

@@ -77,11 +77,11 @@ function entriesBehindLeaders(
 ): MetricsSample['entriesBehind'] {
   const led = [...stores.values()].flatMap(({ ledLogs }) => ledLogs)
   return [...logs].flatMap(([storeId, own]) => {
-    const expected = led.filter(({ nodeId }) => Number(nodeId) === storeId)
-    const sum = (pick: (each: RaftLogs) => bigint) => expected.reduce((total, each) => total + pick(each), 0n)
+    const expected = led.filter(({ nodeId }) => nodeId === storeId)
+    const sum = (pick: (each: RaftLogs) => number) => expected.reduce((total, each) => total + pick(each), 0)
     if (sum(({ count }) => count) !== own.count) return []
     // The stores are not read at exactly the same time.
-    return { storeId, entries: Math.max(0, Number(sum(({ entries }) => entries) - own.entries)) }
+    return { storeId, entries: Math.max(0, sum(({ entries }) => entries) - own.entries) }
   })
 }
 
@@ -122,25 +122,25 @@ export function storeSample(
     raft: {
       committedPerSecond:
         known === undefined ? undefined : perSecond(now.committedEntries - known.committedEntries, intervalMs),
-      regionCount: Number(now.regionCount),
-      leaderCount: Number(now.leaderCount),
-      largestLag: Number(now.largestLag),
+      regionCount: now.regionCount,
+      leaderCount: now.leaderCount,
+      largestLag: now.largestLag,
     },
     engine: {
-      diskBytes: numberOf(now.engineDiskBytes),
-      memtableBytes: numberOf(now.engineMemtableBytes),
-      pendingCompactionBytes: numberOf(now.enginePendingCompactionBytes),
+      diskBytes: now.engineDiskBytes,
+      memtableBytes: now.engineMemtableBytes,
+      pendingCompactionBytes: now.enginePendingCompactionBytes,
     },
     eventLoopMeanMs: now.eventLoopDelayMeanMs,
     eventLoopMaxMs: now.eventLoopDelayMaxMs,
-    heapUsedBytes: Number(now.heapUsedBytes),
+    heapUsedBytes: now.heapUsedBytes,
   }
 }
 
 function hasRestarted(before: GetMetricsResponse, now: GetMetricsResponse): boolean {
   if (now.readAtMs < before.readAtMs || now.committedEntries < before.committedEntries) return true
   const calls = new Map(now.methods.map((each) => [each.method, each.calls]))
-  return before.methods.some(({ method, calls: callsBefore }) => (calls.get(method) ?? 0n) < callsBefore)
+  return before.methods.some(({ method, calls: callsBefore }) => (calls.get(method) ?? 0) < callsBefore)
 }
 
 function methodRates(before: GetMetricsResponse, now: GetMetricsResponse, intervalMs: number): MethodRate[] {
@@ -149,7 +149,7 @@ function methodRates(before: GetMetricsResponse, now: GetMetricsResponse, interv
 }
 
 function methodRate(before: MethodCounters | undefined, now: MethodCounters, intervalMs: number): MethodRate {
-  const calls = now.calls - (before?.calls ?? 0n)
+  const calls = now.calls - (before?.calls ?? 0)
   const quantile = quantilesBetween(before, now)
   return {
     method: now.method,
@@ -157,7 +157,7 @@ function methodRate(before: MethodCounters | undefined, now: MethodCounters, int
     p50Ms: quantile(0.5),
     p95Ms: quantile(0.95),
     p99Ms: quantile(0.99),
-    errorsPerSecond: perSecond(now.errors - (before?.errors ?? 0n), intervalMs),
+    errorsPerSecond: perSecond(now.errors - (before?.errors ?? 0), intervalMs),
   }
 }
 
@@ -166,10 +166,10 @@ function quantilesBetween(
   before: MethodCounters | undefined,
   now: MethodCounters,
 ): (share: number) => number | undefined {
-  const earlier = new Map(before?.boundsMs.map((bound, position) => [bound, Number(before.counts[position] ?? 0n)]))
+  const earlier = new Map(before?.boundsMs.map((bound, position) => [bound, before.counts[position] ?? 0]))
   const buckets = now.boundsMs.map((upToMs, position) => ({
     upToMs,
-    count: Number(now.counts[position] ?? 0n) - (earlier.get(upToMs) ?? 0),
+    count: (now.counts[position] ?? 0) - (earlier.get(upToMs) ?? 0),
   }))
   const total = buckets.reduce((sum, { count }) => sum + count, 0)
   return (share) => {
@@ -183,5 +183,4 @@ function quantilesBetween(
   }
 }
 
-const perSecond = (count: bigint, intervalMs: number): number => (Number(count) * 1000) / intervalMs
-const numberOf = (value: bigint | undefined): number | undefined => (value === undefined ? undefined : Number(value))
+const perSecond = (count: number, intervalMs: number): number => (count * 1000) / intervalMs

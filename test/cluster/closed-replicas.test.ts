@@ -73,7 +73,7 @@ test('the log of a closed replica can be read', async () => {
   const { cluster, regionId } = await restartedCluster()
   const [address = ''] = cluster.host.addresses().stores
   const read = cluster.client.inspection.node(address).raftLog(regionId, { fromIndex: 0, limit: 10 })
-  expect((await cluster.run(read)).entries.map(({ index }) => index)).toContain(2n)
+  expect((await cluster.run(read)).entries.map(({ index }) => index)).toContain(2)
 })
 
 test('closed replicas wake for a store that has lost its disk', async () => {

@@ -26,7 +26,7 @@ describe('a region with a single replica on a store in its own process', () => {
     ])
     expect(await host.nodeStatus(STORE_1)).toMatchObject({ regionCount: 2, leaderCount: 2 })
     const inside = client.inspection.node(host.addresses().stores[0] ?? '')
-    expect(await inside.metrics()).toMatchObject({ regionCount: 2n, leaderCount: 2n })
+    expect(await inside.metrics()).toMatchObject({ regionCount: 2, leaderCount: 2 })
     await expect(inside.raftLog(monoId, { fromIndex: 1, limit: 10 })).rejects.toMatchObject({
       details: { name: 'ENOT_SUPPORT' },
       message: expect.stringMatching(/storage engine works without Raft, and has a single replica/),

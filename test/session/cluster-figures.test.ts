@@ -258,16 +258,16 @@ describe('OverviewPoll', () => {
 })
 
 describe('storeSample', () => {
-  const counters = (calls: bigint, counts: readonly bigint[], readAtMs: number) =>
+  const counters = (calls: number, counts: readonly number[], readAtMs: number) =>
     create(GetMetricsResponseSchema, {
       readAtMs,
       committedEntries: calls,
-      methods: [{ method: 'KvPut', calls, errors: calls / 10n, boundsMs: [1, 2, 4], counts: [...counts] }],
+      methods: [{ method: 'KvPut', calls, errors: Math.floor(calls / 10), boundsMs: [1, 2, 4], counts: [...counts] }],
     })
 
   it('calculates rates from the calls between two reads', () => {
-    const before = counters(100n, [100n, 0n, 0n], 500)
-    const sample = storeSample(1, before, counters(200n, [150n, 45n, 5n], 2_500))
+    const before = counters(100, [100, 0, 0], 500)
+    const sample = storeSample(1, before, counters(200, [150, 45, 5], 2_500))
     expect(sample.methods).toEqual([
       { method: 'KvPut', perSecond: 50, p50Ms: 1, p95Ms: 2, p99Ms: 4, errorsPerSecond: 5 },
     ])
@@ -277,7 +277,7 @@ describe('storeSample', () => {
   })
 
   it('returns no rates across a restart of the store', () => {
-    const sample = storeSample(1, counters(100n, [100n, 0n, 0n], 500), counters(5n, [5n, 0n, 0n], 2_500))
+    const sample = storeSample(1, counters(100, [100, 0, 0], 500), counters(5, [5, 0, 0], 2_500))
     expect(sample).toMatchObject({ methods: [], raft: { committedPerSecond: undefined } })
   })
 })
@@ -288,12 +288,12 @@ describe('ClusterMetricsRecorder', () => {
     const session = new SwitchedSession()
     const figures = { residentBytes: 1, heapUsedBytes: 2 }
     const hostFigures = () => ({ ...figures, cpuMs: clock.monotonicMs() / 4 })
-    let calls = 0n
+    let calls = 0
     session.metrics = () => {
-      calls += 1n
-      const method = { method: 'KvPut', calls, errors: 0n, boundsMs: [1], counts: [calls] }
+      calls += 1
+      const method = { method: 'KvPut', calls, errors: 0, boundsMs: [1], counts: [calls] }
       return Promise.resolve(
-        create(GetMetricsResponseSchema, { readAtMs: clock.monotonicMs(), regionCount: 7n, methods: [method] }),
+        create(GetMetricsResponseSchema, { readAtMs: clock.monotonicMs(), regionCount: 7, methods: [method] }),
       )
     }
     const recorder = new ClusterMetricsRecorder({ clock, session, hostFigures })
@@ -339,7 +339,7 @@ describe('ClusterMetricsRecorder', () => {
 
   it('takes few samples while the stores have nothing to do', async () => {
     const { clock, session, told } = recorded()
-    let committedEntries = 0n
+    let committedEntries = 0
     session.metrics = () => Promise.resolve(create(GetMetricsResponseSchema, { committedEntries }))
     session.become('running')
     await clock.advance(2 * BUSY_INTERVAL_MS + 2 * QUIET_INTERVAL_MS)
@@ -347,7 +347,7 @@ describe('ClusterMetricsRecorder', () => {
     session.become('running')
     await clock.advance(BUSY_INTERVAL_MS)
     expect(told).toHaveLength(5)
-    committedEntries = 1n
+    committedEntries = 1
     await clock.advance(QUIET_INTERVAL_MS + BUSY_INTERVAL_MS)
     expect(told).toHaveLength(7)
   })
@@ -362,10 +362,10 @@ describe('ClusterMetricsRecorder', () => {
 
   it('counts the entries that a store misses while it is down, but not while a region has no leader', async () => {
     const { clock, session, told } = recorded()
-    const logs = (nodeId: bigint, entries: bigint) => ({ nodeId, count: 1n, entries })
+    const logs = (nodeId: number, entries: number) => ({ nodeId, count: 1, entries })
     const answers = {
-      'store:1': { raftLogs: logs(20_001n, 40n) },
-      'store:2': { raftLogs: logs(20_002n, 40n), ledLogs: [logs(20_001n, 40n), logs(20_002n, 40n)] },
+      'store:1': { raftLogs: logs(20_001, 40) },
+      'store:2': { raftLogs: logs(20_002, 40), ledLogs: [logs(20_001, 40), logs(20_002, 40)] },
     }
     session.storeIds = [20_001, 20_002]
     session.metrics = (address) => {
@@ -375,7 +375,7 @@ describe('ClusterMetricsRecorder', () => {
     session.become('running')
     await clock.advance(BUSY_INTERVAL_MS)
     session.storeIds = [20_002]
-    answers['store:2'] = { raftLogs: logs(20_002n, 55n), ledLogs: [logs(20_001n, 55n), logs(20_002n, 55n)] }
+    answers['store:2'] = { raftLogs: logs(20_002, 55), ledLogs: [logs(20_001, 55), logs(20_002, 55)] }
     await clock.advance(QUIET_INTERVAL_MS)
     answers['store:2'].ledLogs = []
     await clock.advance(QUIET_INTERVAL_MS)

@@ -71,7 +71,7 @@ export function callMessage(call: EngineCall, text: CallText, nowMs: number): Ca
     keyCount: keys.length,
     answer: text.answer(result),
     hasFailed: result instanceof Error,
-    valueBytes: keys.reduce((sum, { valueBytes = 0n }) => sum + valueBytes, 0n),
+    valueBytes: keys.reduce((sum, { valueBytes = 0 }) => sum + valueBytes, 0),
     traceIds: [...traceIds],
   }
 }
@@ -99,4 +99,4 @@ function rangeMessage(
   return { kind, columnFamily, ...(start && { key: start }), ...(end && { end }) }
 }
 
-const sizeOf = (value: Uint8Array | undefined) => (value === undefined ? {} : { valueBytes: BigInt(value.length) })
+const sizeOf = (value: Uint8Array | undefined) => (value === undefined ? {} : { valueBytes: value.length })

@@ -14,7 +14,7 @@ import type {
 } from '../../../rpc/generated/sandbox/inspection_pb'
 import type { GarbageFigures } from '../../../store/garbage-collector'
 
-/** Per column family. The levels count all files. */
+/** The most files that are listed for a column family. Its levels still count all files. */
 const MAX_FILES = 1000
 
 type FamilyMessage = MessageInitShape<typeof ColumnFamilySchema>
@@ -32,7 +32,7 @@ export async function inspectEngine(
     engine,
     ...defined({
       directory,
-      diskBytes: int64(diskBytes),
+      diskBytes: rounded(diskBytes),
       runningCompactions: compaction?.running,
       runningFlushes: compaction?.runningFlushes,
     }),
@@ -44,8 +44,8 @@ export async function inspectEngine(
     ...(garbage && {
       oldVersions: {
         safePoint: garbage.safePoint,
-        removedVersions: BigInt(garbage.versions),
-        removedBytes: BigInt(garbage.bytes),
+        removedVersions: garbage.versions,
+        removedBytes: garbage.bytes,
       },
     }),
   }
@@ -55,7 +55,7 @@ export async function inspectEngine(
 export const fileName = ({ number }: SstFile): string => `${String(number).padStart(6, '0')}.sst`
 
 function walMessage({ writeAheadLog: { bytes, files } }: RocksInspection) {
-  return { bytes: BigInt(bytes), files: files.map((file) => ({ name: file.name, bytes: BigInt(file.bytes) })) }
+  return { bytes, files: files.map((file) => ({ name: file.name, bytes: file.bytes })) }
 }
 
 function families({ columnFamilies }: RawEngineProperties, inside: RocksInspection | undefined): FamilyMessage[] {
@@ -71,22 +71,22 @@ function familyMessage(
   return {
     name,
     ...defined({
-      estimatedEntries: int64(inside?.estimatedEntries ?? estimatedEntries),
-      liveBytes: int64(inside?.estimatedLiveBytes),
-      storedBytes: int64(storedBytes),
-      pendingCompactionBytes: int64(compaction?.estimatedPendingBytes),
-      blockCacheUsedBytes: int64(blockCache?.usedBytes),
-      blockCacheCapacityBytes: int64(blockCache?.capacityBytes),
+      estimatedEntries: rounded(inside?.estimatedEntries ?? estimatedEntries),
+      liveBytes: rounded(inside?.estimatedLiveBytes),
+      storedBytes: rounded(storedBytes),
+      pendingCompactionBytes: rounded(compaction?.estimatedPendingBytes),
+      blockCacheUsedBytes: rounded(blockCache?.usedBytes),
+      blockCacheCapacityBytes: rounded(blockCache?.capacityBytes),
     }),
     memtable: defined({
-      activeBytes: int64(memtables?.activeBytes),
-      activeEntries: int64(memtables?.activeEntries),
+      activeBytes: rounded(memtables?.activeBytes),
+      activeEntries: rounded(memtables?.activeEntries),
       immutableCount: memtables?.immutableCount,
-      unflushedBytes: int64(memtables?.unflushedBytes ?? memtableBytes),
+      unflushedBytes: rounded(memtables?.unflushedBytes ?? memtableBytes),
       flushPending: memtables?.flushPending,
-      capacityBytes: int64(memtables?.capacityBytes),
+      capacityBytes: rounded(memtables?.capacityBytes),
     }),
-    levels: (inside?.levels ?? []).map(({ level, files, bytes }) => ({ level, files, bytes: BigInt(bytes) })),
+    levels: (inside?.levels ?? []).map(({ level, files, bytes }) => ({ level, files, bytes })),
     files: [...(inside?.files ?? [])]
       .sort((left, right) => left.level - right.level || left.number - right.number)
       .slice(0, MAX_FILES)
@@ -99,7 +99,7 @@ function fileMessage(file: SstFile): MessageInitShape<typeof TableFileSchema> {
   return {
     name: fileName(file),
     level,
-    bytes: BigInt(bytes),
+    bytes,
     smallestKey,
     largestKey,
     smallestSequence,
@@ -107,9 +107,8 @@ function fileMessage(file: SstFile): MessageInitShape<typeof TableFileSchema> {
   }
 }
 
-/** Rounds: some engines report fractions. */
-const int64 = (value: number | undefined): bigint | undefined =>
-  value === undefined ? undefined : BigInt(Math.round(value))
+/** Some engines report fractions. */
+const rounded = (value: number | undefined): number | undefined => (value === undefined ? undefined : Math.round(value))
 
 type Defined<T> = { [K in keyof T]?: Exclude<T[K], undefined> }
 

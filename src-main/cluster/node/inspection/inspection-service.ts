@@ -6,7 +6,7 @@ import type { ServiceHandlers } from '../../../rpc/call'
 import { dingoError } from '../../../rpc/dingo-error'
 import { Errno } from '../../../rpc/generated/dingodb/error_pb'
 import type { InspectionService } from '../../../rpc/generated/sandbox/inspection_pb'
-import { toNumber } from '../../../rpc/int64'
+import { checkWhole } from '../../../rpc/int64'
 import type { GarbageCollector } from '../../../store/garbage-collector'
 import type { LockWait, LockWaits } from '../../../store/service/lock-waits'
 import { storeMetaKey, metaColumnFamily, metaKeyText } from '../../../store/meta/meta-storage'
@@ -33,17 +33,15 @@ export interface InspectedNode {
 export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof InspectionService> {
   const { rawEngine, metrics } = node
   const raft = new RaftInspection(node)
-  const regionIdOf = ({ regionId }: { readonly regionId: bigint }) => toNumber(regionId, 'region_id')
   return {
-    getRaftState: (request) => raft.state(regionIdOf(request)),
+    getRaftState: ({ regionId }) => raft.state(regionId),
 
-    readRaftLog: ({ fromIndex, limit, ...request }) =>
-      raft.entries(regionIdOf(request), toNumber(fromIndex, 'from_index'), limit),
+    readRaftLog: ({ regionId, fromIndex, limit }) => raft.entries(regionId, checkWhole(fromIndex, 'from_index'), limit),
 
-    readRaftLogEntry: ({ index, ...request }) => raft.entry(regionIdOf(request), toNumber(index, 'index')),
+    readRaftLogEntry: ({ regionId, index }) => raft.entry(regionId, checkWhole(index, 'index')),
 
-    async getRegionRecord(request) {
-      const key = storeMetaKey('region', regionIdOf(request))
+    async getRegionRecord({ regionId }) {
+      const key = storeMetaKey('region', checkWhole(regionId, 'region_id'))
       const record = await rawEngine.get(key, { columnFamily: metaColumnFamily })
       if (record !== undefined) return { key: metaKeyText(key), record }
       const message = `This node has no record ${metaKeyText(key)}: the region has no replica here.`
@@ -88,5 +86,5 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
 async function unlessEnded(rawEngine: RawEngine, { waitingMs, ...wait }: LockWait) {
   const stored = await rawEngine.get(lockKey(wait.key), { columnFamily: transactionFamilies.lock })
   if (stored === undefined || decodeLock(stored).lockTs !== wait.lockTs) return undefined
-  return { ...wait, waitingMs: BigInt(Math.round(waitingMs)) }
+  return { ...wait, waitingMs: Math.round(waitingMs) }
 }

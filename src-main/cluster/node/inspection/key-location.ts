@@ -37,7 +37,7 @@ export async function locateKey(rawEngine: RawEngine, key: Uint8Array): Promise<
 interface FoundValue {
   readonly storedKey: Uint8Array
   readonly value?: Uint8Array
-  readonly valueBytes?: bigint
+  readonly valueBytes?: number
   readonly timestamp?: bigint
   readonly isDeletion?: boolean
 }
@@ -67,7 +67,7 @@ async function plainValue(
 
 const shortened = (value: Uint8Array) => ({
   value: value.subarray(0, MAX_VALUE_BYTES),
-  valueBytes: BigInt(value.length),
+  valueBytes: value.length,
 })
 
 /** RocksDB checks memtables, the files of level 0 from the newest, then one file per level. */

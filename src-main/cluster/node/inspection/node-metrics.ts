@@ -27,9 +27,9 @@ export interface NodeMetricsOptions {
 }
 
 interface EngineFigures {
-  readonly engineDiskBytes?: bigint
-  readonly engineMemtableBytes?: bigint
-  readonly enginePendingCompactionBytes?: bigint
+  readonly engineDiskBytes?: number
+  readonly engineMemtableBytes?: number
+  readonly enginePendingCompactionBytes?: number
 }
 
 /** At the last read. */
@@ -60,7 +60,7 @@ export class NodeMetrics {
       ...engine,
       eventLoopDelayMeanMs: delay.meanMs,
       eventLoopDelayMaxMs: delay.maxMs,
-      heapUsedBytes: BigInt(heapUsedBytes()),
+      heapUsedBytes: heapUsedBytes(),
       readAtMs: clock.monotonicMs(),
     }
   }
@@ -84,10 +84,10 @@ export class NodeMetrics {
     }
     this.#led = led
     return {
-      committedEntries: BigInt(this.#committedEntries),
-      regionCount: BigInt(regionCount),
-      leaderCount: BigInt(withoutRaft + led.size),
-      largestLag: BigInt(largestLag),
+      committedEntries: this.#committedEntries,
+      regionCount,
+      leaderCount: withoutRaft + led.size,
+      largestLag,
       ...(logs.all[0] && { raftLogs: logs.all[0] }),
       ledLogs: ledLogs.all,
     }
@@ -131,11 +131,7 @@ class LogCounts {
   }
 
   get all(): Array<MessageInitShape<typeof RaftLogsSchema>> {
-    return [...this.#counts].map(([nodeId, { count, entries }]) => ({
-      nodeId: BigInt(nodeId),
-      count: BigInt(count),
-      entries: BigInt(entries),
-    }))
+    return [...this.#counts].map(([nodeId, counts]) => ({ nodeId, ...counts }))
   }
 }
 
@@ -145,9 +141,9 @@ async function engineFigures(rawEngine: RawEngine): Promise<EngineFigures> {
   const memtableBytes = sum(columnFamilies.map((family) => family.memtableBytes))
   const pendingBytes = sum((inside?.columnFamilies ?? []).map((family) => family.compaction.estimatedPendingBytes))
   return {
-    ...(diskBytes !== undefined && { engineDiskBytes: BigInt(diskBytes) }),
-    ...(memtableBytes !== undefined && { engineMemtableBytes: BigInt(memtableBytes) }),
-    ...(pendingBytes !== undefined && { enginePendingCompactionBytes: BigInt(pendingBytes) }),
+    ...(diskBytes !== undefined && { engineDiskBytes: diskBytes }),
+    ...(memtableBytes !== undefined && { engineMemtableBytes: memtableBytes }),
+    ...(pendingBytes !== undefined && { enginePendingCompactionBytes: pendingBytes }),
   }
 }
 
@@ -161,9 +157,9 @@ function counters({ method, latency, errors }: MethodMetrics): MessageInitShape<
   const buckets = latency.filledBuckets()
   return {
     method,
-    calls: BigInt(latency.count),
-    errors: BigInt(errors),
+    calls: latency.count,
+    errors,
     boundsMs: buckets.map(({ upToMs }) => upToMs),
-    counts: buckets.map(({ count }) => BigInt(count)),
+    counts: buckets.map(({ count }) => count),
   }
 }

@@ -60,11 +60,7 @@ export class RaftInspection {
     const node = await this.#find(regionId)
     return {
       ...stateOf(node),
-      segments: node.log.segments().map(({ name, firstIndex, bytes }) => ({
-        name,
-        firstIndex: BigInt(firstIndex),
-        bytes: BigInt(bytes),
-      })),
+      segments: node.log.segments().map(({ name, firstIndex, bytes }) => ({ name, firstIndex, bytes })),
     }
   }
 
@@ -144,14 +140,14 @@ function stateOf(node: ManagedNode) {
     node.status()
   return {
     raftState,
-    term: BigInt(term),
-    votedFor: BigInt(nodeOfMember(node.coreStatus().vote)),
-    leaderId: BigInt(nodeOfMember(leaderPeerId)),
-    firstIndex: BigInt(firstIndex),
-    lastIndex: BigInt(lastIndex),
-    durableIndex: BigInt(diskIndex),
-    committedIndex: BigInt(committedIndex),
-    appliedIndex: BigInt(knownAppliedIndex),
+    term,
+    votedFor: nodeOfMember(node.coreStatus().vote),
+    leaderId: nodeOfMember(leaderPeerId),
+    firstIndex,
+    lastIndex,
+    savedIndex: diskIndex,
+    committedIndex,
+    appliedIndex: knownAppliedIndex,
   } satisfies RaftState
 }
 
@@ -179,17 +175,17 @@ export function entryMessage(node: ManagedNode, entry: Entry, maxBytes: number):
   const place = durablePlace(node, entry.index)
   return {
     ...describeEntry(entry, maxBytes),
-    ...(place && { segment: place.segment, offset: BigInt(place.offset), recordBytes: BigInt(place.length) }),
+    ...(place && { segment: place.segment, offset: place.offset, recordBytes: place.length }),
   }
 }
 
 export function describeEntry({ index, term, type, data }: Entry, maxBytes: number): EntryMessage {
   const kind = type !== 'EntryNormal' ? EntryKind.CONF_CHANGE : data.length === 0 ? EntryKind.EMPTY : EntryKind.NORMAL
   return {
-    index: BigInt(index),
-    term: BigInt(term),
+    index,
+    term,
     kind,
-    dataBytes: BigInt(data.length),
+    dataBytes: data.length,
     data: data.subarray(0, maxBytes),
     ...(kind === EntryKind.NORMAL && effectOf(data)),
   }

@@ -12,7 +12,6 @@ import {
   WatchReplicaRequestSchema,
   WatchReplicaResponseSchema,
 } from '../../../rpc/generated/sandbox/inspection_pb'
-import { toNumber } from '../../../rpc/int64'
 import type { EntryMessage } from './raft-inspection'
 import { entryMessage, readExisting } from './raft-inspection'
 import { replicaState, storesInEvent } from './replica-state'
@@ -41,7 +40,7 @@ export interface WatchedNode {
 
 /** Serves InspectionService.WatchReplica. @returns ends the watch */
 export function watchReplica(node: WatchedNode, request: Uint8Array, stream: Pick<ByteStream, 'write'>): () => void {
-  const regionId = toNumber(fromBinary(WatchReplicaRequestSchema, request).regionId, 'region_id')
+  const { regionId } = fromBinary(WatchReplicaRequestSchema, request)
   const watch = new ReplicaWatch(node, regionId, (moments) => {
     stream.write(toBinary(WatchReplicaResponseSchema, create(WatchReplicaResponseSchema, { moments })))
   })
@@ -114,7 +113,7 @@ class ReplicaWatch {
       news.map((moment) => ({
         ...moment,
         // The log may have grown since an event.
-        entries: this.#entries.filter(({ index = 0n }) => index <= (moment.state.lastIndex ?? 0n)),
+        entries: this.#entries.filter(({ index = 0 }) => index <= (moment.state.lastIndex ?? 0)),
       })),
     )
   }
@@ -128,27 +127,16 @@ class ReplicaWatch {
 
   #momentOf(status: RaftStatus): Moment {
     const { clock, tickMs, raftManager } = this.#node
-    const { role, votes, followers, ...numbers } = replicaState(status)
+    const state = replicaState(status)
     return {
       atMs: clock.wallTimeMs(),
-      silentMs: role === 'leader' ? 0 : Math.round(status.electionElapsed * tickMs),
+      silentMs: state.role === 'leader' ? 0 : Math.round(status.electionElapsed * tickMs),
       state: {
-        role,
-        term: BigInt(numbers.term),
-        leaderId: BigInt(numbers.leaderId),
-        votedFor: BigInt(numbers.votedFor),
-        votes: votes.map(({ storeId, granted }) => ({ voter: BigInt(storeId), isGranted: granted })),
-        firstIndex: BigInt(numbers.firstIndex),
-        lastIndex: BigInt(numbers.lastIndex),
-        durableIndex: BigInt(numbers.savedIndex),
-        committedIndex: BigInt(numbers.committedIndex),
-        appliedIndex: BigInt(numbers.appliedIndex),
-        heartbeats: BigInt(raftManager.find(this.#regionId)?.heartbeats ?? 0),
+        ...state,
+        votes: [...state.votes],
+        followers: [...state.followers],
+        heartbeats: raftManager.find(this.#regionId)?.heartbeats ?? 0,
         isAsleep: status.isAsleep,
-        followers: followers.map(({ storeId, savedIndex }) => ({
-          nodeId: BigInt(storeId),
-          durableIndex: BigInt(savedIndex),
-        })),
       },
     }
   }
@@ -159,8 +147,8 @@ class ReplicaWatch {
     const { lastIndex, firstIndex } = log
     const entries: EntryMessage[] = []
     for (let index = Math.max(firstIndex, lastIndex - SHOWN_ENTRIES + 1); index <= lastIndex; index++) {
-      const known = this.#entries.find((entry) => entry.index === BigInt(index))
-      if (known !== undefined && known.term === BigInt(log.term(index))) entries.push(known)
+      const known = this.#entries.find((entry) => entry.index === index)
+      if (known !== undefined && known.term === log.term(index)) entries.push(known)
       else {
         const [entry] = await readExisting(replica, index, index + 1, 1)
         if (entry !== undefined) entries.push(entryMessage(replica, entry, 0))
