@@ -1,0 +1,68 @@
+import type { DingoName } from './dingo-name'
+import type { KeyRange } from './key-range'
+import type { Peer } from './peer'
+import type { RegionStateName } from './region'
+import type { CommandError, RegionCommand } from './region-command'
+import type { ReplicaStateName } from './replica'
+
+/** A change of regions that the coordinators carry out step by step (`Job` in DingoDB's coordinator.proto). */
+export interface Job {
+  readonly id: number
+  /** Such as `SplitRegion`. */
+  readonly name: string
+  /** Such as `RUNNING` or `DONE`. DingoDB uses other words, such as `success`. */
+  readonly status: string
+  /** A step begins when all operations of the previous one are done. DingoDB calls a step a `Task`. */
+  readonly steps: ReadonlyArray<readonly JobOperation[]>
+  /** The position of the first step that is not done; the number of steps after the last. */
+  readonly nextStep: number
+  /** Wall time in whole seconds, like the next two; 0 if it is unknown. */
+  readonly createdAtMs: number
+  readonly updatedAtMs: number
+  /** Undefined while the job is open. */
+  readonly finishedAtMs: number | undefined
+}
+
+/** The part of a step that concerns one store: either commands or a check (`StoreOperation` in coordinator.proto). */
+export interface JobOperation {
+  /** 0 for a check that concerns no particular store. */
+  readonly storeId: number
+  readonly commands: readonly RegionCommand[]
+  readonly check: JobCheck | undefined
+  readonly isDone: boolean
+  /** How often its commands have failed. */
+  readonly retryCount: number
+  /** The latest errors, oldest first. */
+  readonly errors: readonly CommandError[]
+}
+
+/** A condition that a job waits for (`TaskPreCheck` in coordinator.proto). It holds when all fields that are set match. */
+export type JobCheck = EntryCheck | ReplicaCheck
+
+interface RegionCondition {
+  readonly regionId: number
+  readonly range?: KeyRange | undefined
+  /** In any order. */
+  readonly peers?: readonly Peer[] | undefined
+}
+
+/** Compares with the region's entry in the coordinators' map. */
+export interface EntryCheck extends RegionCondition {
+  readonly kind: 'entry'
+  readonly state?: RegionStateName | undefined
+}
+
+/** Compares with a store's latest report of its replica. */
+export interface ReplicaCheck extends RegionCondition {
+  readonly kind: 'replica'
+  /** 0 for the store that leads the region. */
+  readonly storeId: number
+  readonly state?: DingoName<ReplicaStateName> | undefined
+  /** If true, the replica must lead its group. */
+  readonly mustLead?: boolean | undefined
+  /** The last job that changed the replica's range, state or peers. */
+  readonly lastChangeJobId?: number | undefined
+}
+
+/** The commands of all steps, in order. */
+export const commandsOf = (job: Job): readonly RegionCommand[] => job.steps.flat().flatMap(({ commands }) => commands)
