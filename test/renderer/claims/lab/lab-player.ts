@@ -9,7 +9,7 @@ import type { Sentence } from '../sentences'
 import { Sentences } from '../sentences'
 import type { LabScene } from './lab-truth'
 import { LabTruth } from './lab-truth'
-import { LightPage } from './light-page'
+import { LightLab } from './light-lab'
 import type { SimulatedRun } from './simulate-runs'
 
 /** The claim of such a sentence checks the entries that it names, which are no actions and no envelopes. */
@@ -18,7 +18,7 @@ const namesEntries = /^lab\.(story\.(applied|committed)|notOnDisk|perhapsOnDisk)
 /** One screen of the Lab, which shows one simulated run after the other. */
 export class LabPlayer {
   readonly api = new FakeApi()
-  readonly page: LightPage
+  readonly page: LightLab
   readonly lab
   readonly sentences: Sentences
   readonly #claims: ClaimCheck
@@ -39,7 +39,7 @@ export class LabPlayer {
     const translator = createTranslator('en')
     this.sentences = new Sentences(translator)
     this.#claims = claims
-    this.page = new LightPage(api.plugin('en', translator))
+    this.page = new LightLab(api.plugin('en', translator))
     this.lab = useLabStore(api.pinia)
   }
 

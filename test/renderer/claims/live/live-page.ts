@@ -16,7 +16,7 @@ import { notice } from '../../../../src-renderer/services/notice'
 import { createTranslator } from '../../../support/translator'
 import { apiError, FakeApi } from '../../support/fake-api'
 import { Sentences } from '../sentences'
-import { LightApp } from './light-app'
+import { LightLive } from './light-live'
 import { readMomentBar } from './moment-bar'
 import type { ProgramProcess } from './program-process'
 import type { LivePlace, ShownSentence } from './read-screen'
@@ -54,7 +54,7 @@ export class LivePage {
   readonly #sentences = new Sentences(this.#translator)
   readonly #calls: PageCall[] = []
   readonly #listeners = new Map<number, (answer: ProgramAnswer) => void>()
-  readonly #app = new LightApp(() => [h(LiveScreen), notice.value?.kind === 'reason' && notice.value.text])
+  readonly #screen = new LightLive(() => [h(LiveScreen), notice.value?.kind === 'reason' && notice.value.text])
   /** By moment: the event at which the page has learned of it. */
   readonly #learnedAt = new Map<number, number>()
   #isBusy = true
@@ -69,7 +69,7 @@ export class LivePage {
     await this.#program.call('open', stores)
     await this.router.push('/live')
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
-    const { app, root } = this.#app
+    const { app, root } = this.#screen.light
     app.use(this.#pinia).use(this.router).use(this.#translator).provide(apiClientKey, this.client).mount(root)
     watch(
       () => this.lesson,
@@ -80,7 +80,7 @@ export class LivePage {
   }
 
   close(): void {
-    this.#app.close()
+    this.#screen.light.close()
     disposePinia(this.#pinia)
     vi.useRealTimers()
   }
@@ -122,12 +122,12 @@ export class LivePage {
   }
 
   get headline(): string {
-    return this.#sentences.in(this.#app.root.querySelector('.headline')?.textContent ?? '')[0]?.english ?? ''
+    return this.#sentences.in(this.#screen.light.root.querySelector('.headline')?.textContent ?? '')[0]?.english ?? ''
   }
 
   /** @param label its text, or the id of that @returns whether there is such a button that can be clicked */
   click(label: string): boolean {
-    const buttons = this.#app.root.querySelectorAll('button')
+    const buttons = this.#screen.light.root.querySelectorAll('button')
     const button = [...buttons].find(
       ({ textContent: text }) => (this.#sentences.in(text)[0]?.id ?? text.trim()) === label,
     )
@@ -151,10 +151,13 @@ export class LivePage {
 
   /** Notes each text on the bar of moments as a screen of the time that it is about. Call it last. */
   async lookAtBar(): Promise<void> {
-    this.#app.hasBar.value = true
+    this.#screen.hasBar.value = true
     await flushPromises()
     const { regionId = 0 } = this.live
-    for (const { sentence, momentId } of readMomentBar(this.#app.root.querySelector('.bar'), this.#sentences)) {
+    for (const { sentence, momentId } of readMomentBar(
+      this.#screen.light.root.querySelector('.bar'),
+      this.#sentences,
+    )) {
       const since = this.#learnedAt.get(momentId) ?? 0
       const sentences = [{ sentence, place: { shownAt: this.#event, momentId } }]
       this.screens.push({ since, until: since, past: undefined, regionId, sentences })
@@ -177,14 +180,14 @@ export class LivePage {
     if (last !== undefined) last.until = this.#event
     const { shown, moments, isNow, regionId = 0 } = this.live
     for (const { id } of moments) if (!this.#learnedAt.has(id)) this.#learnedAt.set(id, this.#event)
-    if (!this.#app.takeChange()) return
+    if (!this.#screen.takeChange()) return
     // The page knows the time of other moments only roughly.
     const next = moments.find(({ id, news }) => id > (shown?.id ?? 0) && isReported(news))
-    const { messages = [], ownIndex } = (this.#app.propsOf(LiveStage) ?? {}) as StageProps
+    const { messages = [], ownIndex } = (this.#screen.propsOf(LiveStage) ?? {}) as StageProps
     this.screens.push({
       ...{ since: this.#event, until: this.#event, regionId },
       past: isNow || shown === undefined ? undefined : [shown.atMs, next?.atMs ?? Infinity],
-      sentences: readScreen(this.#app.root, this.#sentences, messages, { ...this.context, ownIndex }),
+      sentences: readScreen(this.#screen.light.root, this.#sentences, messages, { ...this.context, ownIndex }),
     })
   }
 

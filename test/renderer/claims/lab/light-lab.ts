@@ -1,7 +1,6 @@
-import * as icons from '@lucide/vue'
 import { onTestFinished } from 'vitest'
-import type { FunctionalComponent, Plugin, SetupContext, VNodeChild } from 'vue'
-import { createApp, h, nextTick, ref, shallowRef, transformVNodeArgs } from 'vue'
+import type { Plugin } from 'vue'
+import { h, nextTick, ref, shallowRef } from 'vue'
 import BranchesTab from '../../../../src-renderer/screens/lab/BranchesTab.vue'
 import LabScreen from '../../../../src-renderer/screens/lab/LabScreen.vue'
 import OpenRunDialog from '../../../../src-renderer/screens/lab/OpenRunDialog.vue'
@@ -23,8 +22,9 @@ import DropdownMenu from '../../../../src-renderer/ui/DropdownMenu.vue'
 import IconButton from '../../../../src-renderer/ui/IconButton.vue'
 import type { MenuItem } from '../../../../src-renderer/ui/menu-item'
 import TextField from '../../../../src-renderer/ui/TextField.vue'
-import Tooltip from '../../../../src-renderer/ui/Tooltip.vue'
 import type { Said } from '../claim'
+import type { Replacements } from '../light-app'
+import { LightApp, nothing, stub } from '../light-app'
 
 /** In px. */
 const CARD_WIDTH = 400
@@ -53,17 +53,12 @@ export const textsOf = (card: Element): CardTexts => ({
   })),
 })
 
-const stub = (render: (props: Said, context: Pick<SetupContext, 'slots'>) => VNodeChild): FunctionalComponent<Said> =>
-  Object.assign(render, { inheritAttrs: false })
-const nothing = stub(() => null)
-const content = stub((_props, { slots }) => slots['default']?.())
-
 /**
  * The Lab's screen, cheap enough for thousands of moments. It draws panels only on request, and a card only if none has looked like it.
  * Everything else of the stage is read from its properties.
  */
-export class LightPage {
-  readonly root = document.createElement('div')
+export class LightLab {
+  readonly root: HTMLElement
   /** The side panel, the menus at the top, and the time bar. */
   readonly hasPanels = ref(true)
   /** The last properties of components. */
@@ -75,22 +70,17 @@ export class LightPage {
 
   /** Call it in a test. */
   constructor(plugin: Plugin) {
-    const stubs = this.#stubs()
-    transformVNodeArgs(([type, props, ...rest]) => {
-      if (type === LiveStage || type === TimeBar || type === BranchesTab) this.props.set(type, props ?? {})
-      return [(type === TimeBar && !this.hasPanels.value ? nothing : stubs.get(type)) ?? type, props, ...rest]
-    })
     const cards = stub(() =>
       h(
         'footer',
         this.#unseen.value.map((props) => h(StoreCard, props as never)),
       ),
     )
-    const app = createApp(() => [h(LabScreen), h(cards)]).use(plugin)
-    app.mount(this.root)
+    const light = new LightApp(() => [h(LabScreen), h(cards)], this.#replacements())
+    this.root = light.root
+    light.app.use(plugin).mount(light.root)
     onTestFinished(() => {
-      app.unmount()
-      transformVNodeArgs()
+      light.close()
     })
   }
 
@@ -98,7 +88,7 @@ export class LightPage {
     return this.props.get(LiveStage) as unknown as Stage
   }
 
-  /** Of the stores on the stage. */
+  /** The texts of the cards of all stores on the stage. */
   async cards(): Promise<readonly CardTexts[]> {
     const columns = logColumns(this.stage.replicas, CARD_WIDTH)
     const all = this.stage.stores.map(({ card }) => {
@@ -127,8 +117,7 @@ export class LightPage {
     return all.map(({ key }) => this.#cards.get(key)!)
   }
 
-  #stubs(): ReadonlyMap<unknown, typeof nothing> {
-    const leftOut = [...Object.values(icons), LiveStage, ContextMenu, OpenRunDialog, TextField]
+  #replacements(): Replacements {
     const menu = stub(({ label, items }, { slots }) => {
       this.menus.set(label, items as readonly MenuItem[])
       return [String(label), slots['default']?.()]
@@ -137,14 +126,19 @@ export class LightPage {
       const panels = ['about', 'commands', 'aside'].map((name) => this.hasPanels.value && slots[name]?.())
       return [h('main', slots['default']?.()), h('aside', panels)]
     })
-    return new Map<unknown, typeof nothing>([
-      ...leftOut.map((component) => [component, nothing] as const),
-      [Tooltip, content],
-      [ActionButton, stub((_props, { slots }) => h('button', slots['default']?.()))],
-      [DropdownMenu, menu],
-      [ScreenFrame, frame],
-      [IconButton, stub(({ onClick }) => h('button', { class: 'icon', onClick }))],
-      [ConfirmDialog, stub(({ text, open }) => open === true && h('dialog', String(text)))],
-    ])
+    return {
+      leftOut: [LiveStage, ContextMenu, OpenRunDialog, TextField],
+      stubs: [
+        [ActionButton, stub((_props, { slots }) => h('button', slots['default']?.()))],
+        [DropdownMenu, menu],
+        [ScreenFrame, frame],
+        [IconButton, stub(({ onClick }) => h('button', { class: 'icon', onClick }))],
+        [ConfirmDialog, stub(({ text, open }) => open === true && h('dialog', String(text)))],
+      ],
+      replace: ([type, props, ...rest]) => {
+        if (type === LiveStage || type === TimeBar || type === BranchesTab) this.props.set(type, props ?? {})
+        return type === TimeBar && !this.hasPanels.value ? [nothing, props, ...rest] : undefined
+      },
+    }
   }
 }
