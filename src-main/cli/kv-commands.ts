@@ -150,6 +150,7 @@ In a table with columns, KEY is the value of its key column, or one value for ea
     return withTable(world, options, 'writes', async (client, { tables }) => {
       const words = await keyWords(tables, options, world.signal)
       const names = await tables.catalogue()
+      // eslint-disable-next-line no-useless-assignment -- the compiler does not know that there is always a key
       let key: Uint8Array = noBytes
       let existed = false
       for (key of keysOf(words)) {

@@ -245,7 +245,8 @@ export class TransactionalReads {
         left -= items.length
         lostRegions = 0
       } catch (thrown) {
-        if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || ++lostRegions > MAX_LOST_REGIONS) throw thrown
+        lostRegions++
+        if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || lostRegions > MAX_LOST_REGIONS) throw thrown
       }
     }
   }

@@ -49,7 +49,7 @@ describe('menuTemplate', () => {
       expect(item(id)).toMatchObject({ registerAccelerator: false })
       expect(isCommandId(id)).toBe(true)
     }
-    ;(item('go.search')?.click as unknown as () => void)()
+    ;(item('go.search')!.click as unknown as () => void)()
     expect(target.runInPage).toHaveBeenCalledExactlyOnceWith('go.search')
     expect(item('page.reload')).not.toHaveProperty('registerAccelerator')
   })
@@ -61,7 +61,7 @@ describe('menuTemplate', () => {
   })
 
   it('runs the actions of menu commands', () => {
-    const click = (id: string) => (item(id)?.click as unknown as () => void)()
+    const click = (id: string) => (item(id)!.click as unknown as () => void)()
     click('theme.light')
     expect(target.changePreferences).toHaveBeenLastCalledWith({ theme: 'light' })
     click('language.zh-CN')

@@ -30,7 +30,7 @@ function keepOnlyStyleBlocks(text) {
   return result
 }
 
-const rule = {
+export default {
   meta: {
     type: 'problem',
     schema: [],
@@ -56,5 +56,3 @@ const rule = {
     return context.filename.endsWith('.css') ? { StyleSheet: check } : { Program: check }
   },
 }
-
-export default { rules: { 'chrome-114-css': rule } }

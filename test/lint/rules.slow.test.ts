@@ -1,74 +1,131 @@
 import { ESLint } from 'eslint'
-import { resolve } from 'node:path'
-import typescript from 'typescript-eslint'
-import { describe, expect, test } from 'vitest'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, dirname, join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { beforeAll, describe, expect, test } from 'vitest'
 
 const root = resolve(import.meta.dirname, '../..')
-// None of these rules needs types, and loading them takes most of the time.
-const eslint = new ESLint({ cwd: root, overrideConfig: typescript.configs.disableTypeChecked })
 
-/** Returns the rules that a text violates. */
+/** The files of a project that oxlint checks once for all tests, because it takes seconds to start. */
+const files = new Map([
+  ['oxlint.config.js', `export { default } from '${pathToFileURL(join(root, 'oxlint.config.js')).href}'`],
+  ['tsconfig.json', JSON.stringify({ compilerOptions: { strict: true, target: 'ES2022', types: [] } })],
+])
+let problems: Array<{ filename: string; code?: string; message: string }>
+
+beforeAll(() => {
+  const cwd = mkdtempSync(join(tmpdir(), 'lint-rules-'))
+  try {
+    for (const [path, text] of files) {
+      mkdirSync(dirname(join(cwd, path)), { recursive: true })
+      writeFileSync(join(cwd, path), `${text}\n`)
+    }
+    const oxlint = [join(root, 'node_modules/oxlint/bin/oxlint'), '--config', 'oxlint.config.js', '--format', 'json']
+    const env = { ...process.env, PATH: `${join(root, 'node_modules/.bin')}${delimiter}${process.env['PATH']}` }
+    const { stdout } = spawnSync(process.execPath, oxlint, { cwd, env, encoding: 'utf8' })
+    problems = (JSON.parse(stdout) as { diagnostics: typeof problems }).diagnostics
+  } finally {
+    rmSync(cwd, { recursive: true, force: true })
+  }
+})
+
+/** Adds a test that oxlint finds just these problems in a script. A `*` in its path stands for any name. */
+function testScript(pattern: string, text: string, ...rules: string[]): void {
+  const path = pattern.replace('*', `file-${files.size}`)
+  files.set(path, text)
+  test(`${pattern}: ${text}`, () => {
+    const found = problems.filter(({ filename }) => filename.replaceAll('\\', '/') === path)
+    expect(found.map(({ code, message }) => code?.replace(/^.*\((.*)\)$/, '$1') ?? message)).toEqual(rules)
+  })
+}
+
+const eslint = new ESLint({ cwd: root })
+
+/** Returns the rules that a component or a style sheet violates. */
 async function rulesAgainst(filePath: string, text: string): Promise<string[]> {
   const [result] = await eslint.lintText(text, { filePath: resolve(root, filePath) })
   return (result?.messages ?? []).map((message) => message.ruleId ?? message.message)
 }
 
 /** A file that must use Env. */
-const USES_ENV = 'src-main/shared/assert.ts'
+const USES_ENV = 'src-main/shared/*.ts'
 
 describe('time, randomness, disk and network come in through Env', () => {
-  test.each([
-    ['export const now = Date.now()', 'no-restricted-globals'],
-    ['export const made = new Date()', 'no-restricted-globals'],
-    ['export const now = performance.now()', 'no-restricted-globals'],
-    ['export const now = globalThis.performance.now()', 'no-restricted-properties'],
-    ['export const chance = Math.random()', 'no-restricted-properties'],
-    ['export const later = setTimeout(() => 1, 1)', 'no-restricted-globals'],
-    ['export const later = setInterval(() => 1, 1)', 'no-restricted-globals'],
-    ['export const later = setImmediate(() => 1)', 'no-restricted-globals'],
-    ["export { readFile } from 'node:fs/promises'", 'no-restricted-imports'],
-    ["import fs from 'fs'\nexport default fs", 'no-restricted-imports'],
-    ["import { connect } from 'node:net'\nexport default connect", 'no-restricted-imports'],
-    ["import { setTimeout } from 'node:timers/promises'\nexport default setTimeout", 'no-restricted-imports'],
-    ["import { randomBytes } from 'node:crypto'\nexport default randomBytes", 'no-restricted-imports'],
-    ["export const page = fetch('x')", 'no-restricted-globals'],
-  ])('%s', async (text, rule) => {
-    expect(await rulesAgainst(USES_ENV, `${text}\n`)).toContain(rule)
+  testScript(USES_ENV, 'export const now = Date.now()', 'no-restricted-globals')
+  testScript(USES_ENV, 'export const made = new Date()', 'no-restricted-globals')
+  testScript(USES_ENV, 'export const now = performance.now()', 'no-restricted-globals')
+  testScript(USES_ENV, 'export const now = globalThis.performance.now()', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const chance = Math.random()', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const later = setTimeout(() => 1, 1)', 'no-restricted-globals')
+  testScript(USES_ENV, 'export const later = setInterval(() => 1, 1)', 'no-restricted-globals')
+  testScript(USES_ENV, 'export const later = setImmediate(() => 1)', 'no-restricted-globals')
+  testScript(USES_ENV, "export { readFile } from 'node:fs/promises'", 'no-restricted-imports')
+  testScript(USES_ENV, "import fs from 'fs'\nexport default fs", 'no-restricted-imports')
+  testScript(USES_ENV, "import { connect } from 'node:net'\nexport default connect", 'no-restricted-imports')
+  testScript(
+    USES_ENV,
+    "import { setTimeout } from 'node:timers/promises'\nexport default setTimeout",
+    'no-restricted-imports',
+  )
+  testScript(USES_ENV, "import { randomBytes } from 'node:crypto'\nexport default randomBytes", 'no-restricted-imports')
+  testScript(USES_ENV, "export const page = fetch('x')", 'no-restricted-globals')
+
+  describe('in the page, too', () => {
+    testScript('src-renderer/shell/*.ts', 'setTimeout(() => 1, 1)', 'no-restricted-globals')
+    testScript('src-renderer/shell/*.ts', 'export const words = navigator.languages')
+
+    test.each([
+      ['setTimeout(() => 1, 1)', 'no-restricted-globals'],
+      ['new Set([1]).union(new Set([2]))', 'local/no-restricted-syntax'],
+      ['String(document.body.firstChild!)', '@typescript-eslint/no-non-null-assertion'],
+    ])('a component: %s', async (script, rule) => {
+      const component = `<script setup lang="ts">\n${script}\n</script>\n`
+      expect(await rulesAgainst('src-renderer/any.vue', component)).toEqual([rule])
+    })
   })
 
-  test('the page must use Env, too', async () => {
-    expect(await rulesAgainst('src-renderer/shell/main.ts', 'setTimeout(() => 1, 1)\n')).toContain(
-      'no-restricted-globals',
-    )
-    expect(await rulesAgainst('src-renderer/shell/main.ts', 'export const words = navigator.languages\n')).toEqual([])
-  })
-
-  test('env/real, entry points and tests may use the real clock and network', async () => {
-    expect(await rulesAgainst('vitest.config.ts', 'export const now = Date.now()\n')).toEqual([])
-    expect(await rulesAgainst('src-main/launcher/start.mjs', 'export const now = Date.now()\n')).toEqual([])
-    const config = (await eslint.calculateConfigForFile(resolve(root, 'src-main/env/real/any.ts'))) as {
-      rules: Record<string, [number, ...Array<{ name?: string }>] | undefined>
+  describe('but not in env/real, entry points and tests', () => {
+    for (const path of ['*.ts', 'src-main/launcher/*.mjs', 'src-main/env/real/*.ts', 'test/*.ts']) {
+      testScript(path, 'export const now = Date.now()')
     }
-    expect(
-      config.rules['no-restricted-globals']?.some((entry) => typeof entry === 'object' && entry.name === 'Date'),
-    ).toBe(false)
   })
 })
 
+describe('nodes behave the same on every machine', () => {
+  testScript('src-main/raft/node/*.ts', 'export const log = Math.log(2)', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const log = Math.log(2)')
+})
+
+describe('the rules that need types apply', () => {
+  testScript(USES_ENV, 'Promise.resolve()', 'no-floating-promises')
+  testScript('test/*.ts', ';[1].forEach(async () => 1)', 'no-misused-promises')
+  testScript(USES_ENV, 'export const one = async () => await 1', 'await-thenable')
+  testScript(USES_ENV, 'export function act(kind: 1 | 2) { switch (kind) { case 1: } }', 'switch-exhaustiveness-check')
+})
+
+describe('users get errors in their language, and no output on the console', () => {
+  testScript(USES_ENV, "throw new SandboxError('NOT_FOUND', 'Not found.')", 'no-restricted-syntax')
+  testScript(USES_ENV, "throw new SandboxError('INTERNAL', 'Not found.')")
+  testScript(USES_ENV, 'console.log(1)', 'no-console')
+})
+
 describe('shipped code runs on Electron 25', () => {
-  test.each([
-    ['export const pair = Promise.withResolvers()', 'no-restricted-properties'],
-    ['export const groups = Object.groupBy([1], String)', 'no-restricted-properties'],
-    ['export const list = Array.fromAsync([])', 'no-restricted-properties'],
-    ['export const both = new Set([1]).union(new Set([2]))', 'no-restricted-syntax'],
-    ['export const key = Symbol.dispose', 'no-restricted-properties'],
-    ['export const either = AbortSignal.any([])', 'no-restricted-properties'],
-    ['export const id = crypto.randomUUID()', 'no-restricted-globals'],
-    ["export const file = new File([], 'x')", 'no-restricted-globals'],
-    ["import { DatabaseSync } from 'node:sqlite'\nexport default DatabaseSync", 'no-restricted-imports'],
-  ])('%s', async (text, rule) => {
-    expect(await rulesAgainst(USES_ENV, `${text}\n`)).toContain(rule)
-  })
+  testScript(USES_ENV, 'export const pair = Promise.withResolvers()', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const groups = Object.groupBy([1], String)', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const list = Array.fromAsync([])', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const both = new Set([1]).union(new Set([2]))', 'no-restricted-syntax')
+  testScript(USES_ENV, 'export const key = Symbol.dispose', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const either = AbortSignal.any([])', 'no-restricted-properties')
+  testScript(USES_ENV, 'export const id = crypto.randomUUID()', 'no-restricted-globals')
+  testScript(USES_ENV, "export const file = new File([], 'x')", 'no-restricted-globals')
+  testScript(
+    USES_ENV,
+    "import { DatabaseSync } from 'node:sqlite'\nexport default DatabaseSync",
+    'no-restricted-imports',
+  )
+  testScript('src-main/cli/*.ts', 'export const pair = Promise.withResolvers()', 'no-restricted-properties')
 
   test.each([
     'a { color: light-dark(black, white); }',
@@ -88,10 +145,7 @@ describe('shipped code runs on Electron 25', () => {
   })
 })
 
-test('an empty catch block needs a reason', async () => {
-  expect(await rulesAgainst('test/lint/chrome-114-css.js', 'try {\n  Object.keys({})\n} catch {}\n')).toContain(
-    'no-empty',
-  )
-  const withReason = 'try {\n  Object.keys({})\n} catch {\n  // Nothing depends on it.\n}\n'
-  expect(await rulesAgainst('test/lint/chrome-114-css.js', withReason)).toEqual([])
+describe('an empty catch block needs a reason', () => {
+  testScript('test/*.js', 'try { Object.keys({}) } catch {}', 'no-empty')
+  testScript('test/*.js', 'try { Object.keys({}) } catch { /* Nothing depends on it. */ }')
 })

@@ -72,8 +72,9 @@ describe('a traced put', () => {
     const expiresAtMs = clock.wallTimeMs() + 3_600_000
     const request = putRequest({ key: keyOf('a'), value: Uint8Array.of(1), timeToLiveMs: 3_600_000 })
     const { traceId } = await cluster.run(cluster.stepping.run({ ...request, expiresAtMs }, { step: true }))
-    for (let pause; (pause = await cluster.nextStage(traceId)) !== undefined; await cluster.step(pause, 'over')) {
+    for (let pause = await cluster.nextStage(traceId); pause !== undefined; pause = await cluster.nextStage(traceId)) {
       await cluster.run(clock.sleep(2_000))
+      await cluster.step(pause, 'over')
     }
     expect(await cluster.run(cluster.client.kv.versions(keyOf('a'), 1))).toMatchObject([{ expiresAtMs }])
   })

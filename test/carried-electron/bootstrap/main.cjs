@@ -1,4 +1,4 @@
-/* eslint-disable no-console, @typescript-eslint/no-require-imports -- Electron runs this file as it is, long before there is a build or a log. */
+/* eslint-disable @typescript-eslint/no-require-imports -- Electron runs this file as it is, long before there is a build or a log. */
 /**
  * What an Electron without an app of its own runs first. Electron's packages bring such a file along; the carried
  * runtime (docs/launcher.md) does not, and without it `electron <directory>` waits for ever. It makes the app of the

@@ -43,7 +43,7 @@ describe('data grid', () => {
 
   it('reports which rows are in view', async () => {
     const wrapper = await grid()
-    const [first] = wrapper.emitted('visible')?.at(-1) as [{ from: number; to: number }]
+    const [first] = wrapper.emitted('visible')!.at(-1) as [{ from: number; to: number }]
     expect(first.from).toBe(0)
     expect(first.to).toBeGreaterThan(10)
     wrapper.unmount()

@@ -155,7 +155,7 @@ async function compare(player: LabPlayer, older: TrueBranch, newer: TrueBranch, 
     player.check(listed[place], both(then, beside))
   }
   if (differences.length === 0) player.check(player.all('aside .tab h3 + p')[0], both(player.truth, other))
-  const until = (player.page.props.get(TimeBar)?.['compared'] as { forkedAt: number }).forkedAt
+  const until = (player.page.props.get(TimeBar)!['compared'] as { forkedAt: number }).forkedAt
   player.checkMark('timeBar.grey', both(player.truth, other), { until })
 
   await player.showPanels(false)

@@ -88,7 +88,7 @@ const holds = (rule: RuleName, truth: LabTruth) =>
 const result =
   (test: (json: string, said: Said) => boolean): LabClaim =>
   (said, { branch: { violation } }) => {
-    const { parameters = {} } = violation?.text as { parameters?: Readonly<Record<string, unknown>> }
+    const { parameters = {} } = violation!.text as { parameters?: Readonly<Record<string, unknown>> }
     return ['result', 'peerResult'].some((name) => test(String(parameters[name]), said))
   }
 

@@ -1,0 +1,8 @@
+import { builtinRules } from 'eslint/use-at-your-own-risk'
+import chrome114Css from './chrome-114-css.js'
+
+/** Our own rule, and the one of ESLint that oxlint lacks. */
+export default {
+  meta: { name: 'local' },
+  rules: { 'chrome-114-css': chrome114Css, 'no-restricted-syntax': builtinRules.get('no-restricted-syntax') },
+}
