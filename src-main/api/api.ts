@@ -122,7 +122,7 @@ export function createApi(options: ApiOptions) {
       for (const [name, value] of Object.entries(headers)) response.headers.set(name, value)
       return response
     },
-    /** Pages reconnect and miss nothing. */
+    /** Ends all event streams. Pages reconnect, and miss nothing. */
     endStreams,
     /** Resolves when a page has loaded its state. */
     whenFollowed: () =>

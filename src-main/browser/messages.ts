@@ -36,5 +36,5 @@ export interface EngineWorkMessage {
 export type MessageFromEngine =
   | { readonly kind: 'event'; readonly event: ProcessEvent }
   | { readonly kind: 'printed'; readonly text: string }
-  /** The last one. */
+  /** The last message of a worker. */
   | { readonly kind: 'ended'; readonly status: string }

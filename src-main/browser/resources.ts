@@ -21,7 +21,7 @@ async function read(path: string): Promise<string> {
   return content
 }
 
-/** Built into the worker. */
+/** The program's resources, which are built into the worker. */
 export const builtInResources: ProgramResources = {
   disk: {
     readFile: async (path) => new TextEncoder().encode(await read(path)),

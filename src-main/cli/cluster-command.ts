@@ -257,7 +257,7 @@ function problemLine(error: SerializedSandboxError, json: boolean, about?: strin
   return about === undefined ? `${code}: ${message}` : `${about}: ${code}: ${message}`
 }
 
-/** For clusters on several machines. */
+/** The command that runs a single node, for clusters on several machines. */
 export function nodeCommand(role: NodeRole): Command {
   return {
     details: `When the node is ready, the command prints one line of JSON with its addresses to standard output.

@@ -32,15 +32,15 @@ export interface CommandWorld extends EngineRunner {
   readonly clock: Pick<Clock, 'setTimer'>
   readFile(path: string): Promise<Uint8Array>
   writeFile(path: string, bytes: Uint8Array): Promise<void>
-  /** Atomically. */
+  /** Writes a file atomically. */
   replaceFile(path: string, bytes: Uint8Array): Promise<void>
-  /** Also creates missing folders. @throws SandboxError DISK_ALREADY_EXISTS */
+  /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */
   createFile(path: string, bytes: Uint8Array): Promise<void>
   /** The content of a file as it is read, or of standard input for `-`. @throws SandboxError DISK_*, CANCELLED */
   readParts(path: string): AsyncIterable<Uint8Array>
   /** Replaces an existing file when the new one is complete. @throws SandboxError DISK_* */
   openWriter(path: string): Promise<FileWriter>
-  /** For clients of saved clusters. */
+  /** The environment for reading saved clusters. */
   readonly env: SavedClusterEnv
   /** Starts the program with its screens. @returns its exit status when it ends */
   startProgram(args: readonly string[]): Promise<number>
@@ -51,7 +51,7 @@ export interface CommandWorld extends EngineRunner {
   connect(options: ConnectionOptions): ClusterClient
   /** Without it, there is no SSH. */
   readonly access: RemoteAccess | undefined
-  /** Those of the window. @throws SandboxError DISK_IO */
+  /** The connections that the window has saved. @throws SandboxError DISK_IO */
   savedConnections(): Promise<readonly KnownConnection[]>
   /** Takes control of tracing. @throws SandboxError TRACING_BUSY, RPC_UNAVAILABLE, RPC_UNAUTHENTICATED */
   openStepping(options: RemoteSteppingOptions): Promise<RemoteStepping>
@@ -60,7 +60,7 @@ export interface CommandWorld extends EngineRunner {
   /** Calls back when one of the files or other code in their folders has changed. @returns stops watching */
   watchCode(files: readonly string[], onChange: () => void): () => void
   readKeys(): AsyncIterable<string>
-  /** For simulations. */
+  /** Starts a thread that runs simulations. */
   readonly startLabThread: StartLabThread
   /** How many threads can work at the same time. */
   readonly processors: number
@@ -70,7 +70,7 @@ export interface CommandWorld extends EngineRunner {
 
 /** Its name and summary are in command-list.ts. */
 export interface Command {
-  /** For the command's own help. */
+  /** More text for `COMMAND --help`. */
   readonly details?: string
   /** For the command's own help. Default: the meanings in {@link exitStatus}. */
   readonly exitStatusHelp?: string
@@ -136,7 +136,7 @@ export const exitStatus = {
   interrupted: 130,
 } as const
 
-/** Misspelt as in the protocol. */
+/** DingoDB's errors for invalid arguments. `PARAMTETERS` is the protocol's spelling. */
 const illegal: ReadonlySet<unknown> = new Set(['EILLEGAL_PARAMTETERS', 'ETABLE_DEFINITION_ILLEGAL'])
 
 /** The exit status for an error. */

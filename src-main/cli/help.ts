@@ -59,7 +59,7 @@ function overview(commands: readonly ListedCommand[]): { readonly lines: string;
   return { lines: lines.join('\n'), width }
 }
 
-/** For `COMMAND --help`. */
+/** The text that `COMMAND --help` prints. */
 export function commandHelp(
   { path, words, summary }: ListedCommand,
   { details, options, exitStatusHelp = commonExitStatus }: Command,

@@ -70,7 +70,7 @@ export function shownRow(
   )
 }
 
-/** On one line, shortened. */
+/** A cell as a short text on one line. */
 export const shortCell = (cell: Cell): string => readable(new TextEncoder().encode(cellText(cell)))
 
 export const rowJson = (row: NamedCells) => Object.fromEntries(row.map(([name, cell]) => [name, cellJson(cell)]))

@@ -31,7 +31,7 @@ export interface DisconnectedLink {
   readonly to: NodeId
 }
 
-/** One direction only. */
+/** A link whose messages are delayed in one direction. */
 export interface DelayedLink extends DisconnectedLink {
   /** Added to the normal latency. */
   readonly delayMs: number
@@ -54,7 +54,7 @@ export interface ClusterProgress {
   /** Nodes or stores, depending on the phase. */
   readonly done: number
   readonly total: number
-  /** Since the start began. */
+  /** The time since the cluster began to start. */
   readonly elapsedMs: number
 }
 
@@ -64,7 +64,7 @@ export type ClusterEvent =
   | { readonly kind: 'removed'; readonly nodeId: NodeId }
   | { readonly kind: 'links'; readonly changed: readonly LinkState[] }
   | { readonly kind: 'leaders'; readonly nodeId: NodeId; readonly changes: readonly LeaderChange[] }
-  /** Has all slow disks. */
+  /** A disk became slow or normal. `slow` lists all disks that are slow now. */
   | { readonly kind: 'disks'; readonly slow: readonly SlowDisk[] }
   | { readonly kind: 'progress'; readonly progress: ClusterProgress }
   | { readonly kind: 'warning'; readonly nodeId: NodeId | undefined; readonly warning: SerializedSandboxError }
@@ -81,11 +81,11 @@ export interface ClusterAddresses {
 export interface ClusterStartReport {
   /** All nodes have started or failed. */
   readonly nodesMs: number
-  /** The coordinators have a leader. */
+  /** The time until the coordinators had a leader. */
   readonly leaderMs: number
-  /** All running stores are registered. */
+  /** The time until all running stores were registered. */
   readonly readyMs: number
   readonly phases: ReadonlyMap<NodeId, NodeStartPhases>
-  /** The cluster works without them. */
+  /** The nodes that did not start. The cluster works without them. */
   readonly failed: readonly ClusterNodeInfo[]
 }

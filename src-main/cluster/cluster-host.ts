@@ -116,7 +116,7 @@ export class ClusterHost implements TraceableNodes {
     return this.#workspace.record.engine
   }
 
-  /** Replacements for taken ports. */
+  /** The ports that were taken, each with the port that replaces it. */
   get portChanges(): readonly PortChange[] {
     return this.#workspace.portChanges
   }
@@ -190,7 +190,7 @@ export class ClusterHost implements TraceableNodes {
     await this.#node(nodeId).kill()
   }
 
-  /** Also starts a stopped node. @throws as {@link startNode} */
+  /** Stops a node if it runs, and starts it. @throws as {@link startNode} */
   async restartNode(nodeId: NodeId): Promise<void> {
     await this.#startable(nodeId).restart(STOP_WITHIN_MS)
   }

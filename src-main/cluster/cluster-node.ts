@@ -18,11 +18,11 @@ export interface ClusterNodeParts {
   readonly clock: Clock
   readonly config: NodeConfig
   readonly isolation: NodeIsolation
-  /** Called for each start. */
+  /** Makes a new handle for each start of the node. */
   readonly createHandle: (listener: NodeHandleListener) => NodeHandle
   /** Whether the folder of a node that has run before is gone. Must not reject. */
   readonly hasLostData: (config: NodeConfig) => Promise<boolean>
-  /** Awaited. Must not reject. */
+  /** The start waits for it. Must not reject. */
   readonly onStarted: (config: NodeConfig) => Promise<void>
   /** The current rules of its links. */
   readonly links: () => readonly LinkRule[]
@@ -69,7 +69,7 @@ export class ClusterNode {
     this.#config = parts.config
   }
 
-  /** For the next start. */
+  /** Replaces the configuration from the next start on. */
   reconfigure(config: NodeConfig): void {
     this.#config = config
   }
@@ -114,7 +114,7 @@ export class ClusterNode {
     if (this.#run === run) this.#enter('killed')
   }
 
-  /** Also starts a stopped node. */
+  /** Stops the node if it runs, and starts it. */
   restart(deadlineMs: number): Promise<NodeStartPhases | undefined> {
     return this.#queue.run(async () => {
       await this.#stop(deadlineMs, { handOver: true })

@@ -48,7 +48,7 @@ export interface ClusterOptions {
   readonly host?: string | undefined
   /** As in NodeConfig, for this start only. */
   readonly remoteAccess?: readonly RemotePermission[] | undefined
-  /** For this start only. */
+  /** Applies to this start only, and is not saved with the cluster. */
   readonly recording?: RecordingOptions | undefined
   /** For worker threads and child processes. */
   readonly entries?: NodeEntries | undefined

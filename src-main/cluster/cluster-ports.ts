@@ -102,7 +102,7 @@ export function portsAfter(ports: readonly NodePorts[], nodeId: NodeId): NodePor
   return { nodeId, serverPort: last.serverPort + distance, raftPort: last.raftPort + distance }
 }
 
-/** For users, with its node. */
+/** The warning for the user that a node got another port. */
 export function portWarning({ nodeId, use, wantedPort, chosenPort }: PortChange) {
   const id = use === 'server' ? 'clusterErrors.portTaken' : 'clusterErrors.raftPortTaken'
   const taken = text(id, { wanted: wantedPort, node: nodeId, chosen: chosenPort })

@@ -21,7 +21,7 @@ export interface ReadinessQuestion {
   readonly onStores: (registered: number) => void
 }
 
-/** Elections take longer, calls less. */
+/** Shorter than an election, but longer than a call. */
 const POLL_INTERVAL_MS = 20
 const CALL_TIMEOUT_MS = 1_000
 

@@ -24,7 +24,7 @@ export interface ClusterRecord {
   /** Of the last start. Not reused: a folder from another machine must not open this one to others. */
   readonly host: string
   readonly settings: NodeSettings
-  /** Reused while they are free. */
+  /** The ports of the nodes. The next start uses them again if they are free. */
   readonly ports: readonly NodePorts[]
   /** If the folder of one is missing, its data is lost. */
   readonly startedNodes: readonly number[]
@@ -63,7 +63,7 @@ export const WORKSPACE_VERSION = 2
 export const CLUSTER_RECORD_NAME = 'workspace.json'
 const DOCUMENT = 'workspace.json'
 
-/** Atomic. @throws SandboxError DISK_* */
+/** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
 export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {
   const text = `${JSON.stringify({ version: WORKSPACE_VERSION, ...record }, null, 2)}\n`
   await disk.replaceFile(joinDiskPath(directory, CLUSTER_RECORD_NAME), new TextEncoder().encode(text))
@@ -117,6 +117,6 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
   }
 }
 
-/** Older records lack some lists. */
+/** Reads a list of node ids. It is empty if an older record lacks the field. */
 const readNodeIds = (data: PlainData): readonly number[] =>
   data.exists ? data.list().map((nodeId) => nodeId.wholeNumber(1)) : []

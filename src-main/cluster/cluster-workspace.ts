@@ -297,7 +297,7 @@ function changeable(
   }
 }
 
-/** Undefined fields would override defaults. */
+/** Drops undefined fields, which would override defaults. */
 function definedOnly<T extends object>(fields: T): { [Name in keyof T]?: Exclude<T[Name], undefined> } {
   const defined = Object.entries(fields).filter(([, value]) => value !== undefined)
   return Object.fromEntries(defined) as { [Name in keyof T]?: Exclude<T[Name], undefined> }

@@ -2,7 +2,11 @@ import { isAbsolute, posix } from 'node:path'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 
-/** Uses `/` as separator. @throws SandboxError INVALID_ARGUMENT for a relative path */
+/**
+ * Converts an absolute path of the system to a Disk path, which has `/` as separator.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for a relative path
+ */
 export function toDiskPath(path: string): string {
   if (!isAbsolute(path)) {
     throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.relativePath', { path }), {

@@ -3,7 +3,7 @@ export interface HostFigures {
   readonly residentBytes: number
   /** Counts only the heap of the main thread. */
   readonly heapUsedBytes: number
-  /** Since the process started. */
+  /** The processor time used since the process started. */
   readonly cpuMs: number
 }
 

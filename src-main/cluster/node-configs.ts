@@ -13,7 +13,7 @@ export interface StartChoices {
   readonly recording?: RecordingOptions | undefined
 }
 
-/** Coordinators first. @throws SandboxError WORKSPACE_DAMAGED */
+/** The configuration of each node of a workspace, coordinators first. @throws SandboxError WORKSPACE_DAMAGED */
 export function nodeConfigs(
   { directory, record }: ClusterWorkspace,
   { remoteAccess = [], recording }: StartChoices = {},

@@ -13,7 +13,7 @@ export interface OpenRawEngineOptions {
   readonly disk: Disk
   /** A Disk path; created if missing. The memory engine saves its data there when it is flushed. */
   readonly directory: string
-  /** Beside `default`. */
+  /** The column families in addition to `default`. */
   readonly columnFamilies: readonly string[]
   /** Of a user's engine: capabilities that it does not declare. */
   readonly observed?: Partial<EngineCapabilities> | undefined

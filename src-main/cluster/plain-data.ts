@@ -52,7 +52,7 @@ export class PlainData {
     return typeof this.#value === 'string'
   }
 
-  /** Texts by name. */
+  /** Reads an object whose values are all strings. */
   texts(): Readonly<Record<string, string>> {
     if (typeof this.#value !== 'object' || this.#value === null) throw this.#invalid('{…}')
     return Object.fromEntries(Object.keys(this.#value).map((name) => [name, this.field(name).string()]))
@@ -63,7 +63,7 @@ export class PlainData {
     throw this.#invalid('"…"')
   }
 
-  /** May be empty. */
+  /** Reads a string, which may be empty. */
   string(): string {
     if (typeof this.#value === 'string') return this.#value
     throw this.#invalid('"…"')

@@ -14,7 +14,7 @@ export type UserEngine = (
       readonly command: readonly string[]
     }
 ) & {
-  /** Passed to its `open`. */
+  /** Passed to the engine's `open`. */
   readonly settings?: Readonly<Record<string, string>> | undefined
 }
 

@@ -12,7 +12,7 @@ export interface WorkspaceChoice {
   /** `--workspace DIR`; relative to `workingDirectory`. */
   readonly option: string | undefined
   readonly environment: Readonly<Record<string, string | undefined>>
-  /** Absolute. */
+  /** An absolute path. */
   readonly workingDirectory: string
 }
 
@@ -28,7 +28,7 @@ export function defaultWorkspaceDirectory(userDataDirectory: string): string {
   return join(userDataDirectory, 'my-first-cluster')
 }
 
-/** Locked by this process. */
+/** A workspace folder that this process has locked. */
 export interface Workspace {
   /** Absolute, in the system's notation. */
   readonly directory: string

@@ -81,7 +81,7 @@ export async function chooseEngine(
   return /\.[cm]?[jt]s$/.test(path) ? { module: path } : { command: [path] }
 }
 
-/** Cancel is the default. @returns whether the user trusts the engine */
+/** Asks the user whether to run the code of an engine. The default button is Cancel. @returns whether the user trusts the engine */
 export async function askToRunEngine(
   window: BrowserWindow | undefined,
   language: MenuLanguage,
@@ -99,7 +99,7 @@ export async function askToRunEngine(
   return (await showMessage(window, options)) === 0
 }
 
-/** For bug reports. */
+/** The versions of the runtime and the system, for bug reports. */
 export function versionLines({ versions, operatingSystem, architecture }: RuntimeDescription): string {
   const { electron, chromium, node, v8 } = versions
   return [

@@ -35,7 +35,7 @@ export class GracefulQuit {
     return false
   }
 
-  /** Does not ask the user. */
+  /** Quits without asking the user. */
   readonly quitAtSignal = (): void => {
     if (this.#state === 'running') void this.#close()
     else if (this.#state === 'ending') this.#parts.exitAtOnce()

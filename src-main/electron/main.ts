@@ -110,7 +110,7 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
     () => undefined,
   )
   const program = { userDataDirectory, stopping: quit.wanted, mayChangeCluster: () => mayChangeCluster(mainWindow()) }
-  /** One after the other. */
+  /** Opens an item after those that came before it are open. */
   const openNext = (open: (sandbox: Sandbox) => Promise<void>) => {
     focusWindow()
     opened = opened.then(async () => {
@@ -176,7 +176,11 @@ function screens(sandbox: Sandbox) {
   return { assets: assetsFromServer(server), contentSecurityPolicy: developmentContentSecurityPolicy }
 }
 
-/** Keeps the page's usual origin. @param address such as `http://localhost:5173` */
+/**
+ * Fetches the page's files from a development server, so that the page keeps its usual origin.
+ *
+ * @param address such as `http://localhost:5173`
+ */
 function assetsFromServer(address: string): Assets {
   return async (path, query) => {
     const answer = await fetch(new URL(path + query, address))

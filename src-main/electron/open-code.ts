@@ -1,7 +1,7 @@
 import { pathToFileURL } from 'node:url'
 import { app, shell } from 'electron'
 
-/** Visual Studio Code opens it. @param path absolute @param line from 1 */
+/** The address at which Visual Studio Code opens a line of a file. @param path absolute @param line from 1 */
 export const codeAddress = (path: string, line: number): string =>
   `vscode://file${pathToFileURL(path).pathname}:${String(line)}`
 

@@ -19,9 +19,9 @@ const MOST_CHARACTERS = 100_000
 export interface StartMessage {
   /** Names the file with the answer. */
   readonly id: string
-  /** Without the program itself. */
+  /** The arguments, without the path of the program itself. */
   readonly args: readonly string[]
-  /** Absolute. */
+  /** An absolute path. */
   readonly workingDirectory: string
 }
 

@@ -73,7 +73,7 @@ function centred(size: Pick<Bounds, 'width' | 'height'>, area: Bounds): Bounds {
   }
 }
 
-/** In square pixels. */
+/** The area that two rectangles share, in square pixels. */
 function overlap(a: Bounds, b: Bounds): number {
   const width = Math.min(a.x + a.width, b.x + b.width) - Math.max(a.x, b.x)
   const height = Math.min(a.y + a.height, b.y + b.height) - Math.max(a.y, b.y)

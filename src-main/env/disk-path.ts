@@ -26,7 +26,7 @@ export function normalizePath(path: string): string {
   return root + segments.join('/')
 }
 
-/** Empty for the root. */
+/** The names in a path; none for the root. */
 export function pathSegments(path: string): readonly string[] {
   const below = path.slice(rootEnd(path))
   return below === '' ? [] : below.split('/')

@@ -52,7 +52,7 @@ export interface DiskFile {
   close(): Promise<void>
 }
 
-/** In a locked directory. */
+/** The name of the lock file in a locked directory. */
 export const LOCK_FILE_NAME = '.sandbox-lock'
 
 export interface DiskLock {

@@ -20,7 +20,7 @@ export interface Env {
   readonly openFiles?: () => OpenFiles | undefined
 }
 
-/** Now, in bytes. */
+/** The memory in use now, in bytes. */
 export interface MemoryUsage {
   /** The memory of the whole machine. */
   readonly totalBytes: number
@@ -35,7 +35,7 @@ export interface MemoryUsage {
 }
 
 export interface OpenFiles {
-  /** Up to one second old. */
+  /** The number of open files, counted at most one second ago. */
   readonly count: number
   readonly limit: number
 }

@@ -3,7 +3,7 @@ import { checkDelay, checkPeriod } from './delay'
 import { sleepOn } from './sleep'
 import { atNextTurn } from './turns'
 
-/** Node fires longer timers immediately. */
+/** A longer delay is waited in pieces, because Node fires longer timers immediately. */
 const LONGEST_PIECE_MS = 2 ** 31 - 1
 
 /** Pending timers keep the process alive. */

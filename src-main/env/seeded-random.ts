@@ -115,7 +115,7 @@ export class SeededRandom implements Random {
     return word % count
   }
 
-  /** For counts above 2^32. */
+  /** Draws a number from 0 to `count - 1`, for counts above 2^32. */
   #belowWide(count: bigint): bigint {
     const all = 1n << 64n
     const unbiased = all - (all % count)

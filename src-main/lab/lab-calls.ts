@@ -23,7 +23,7 @@ export interface LabCalls {
   /** Replaces the open run, and begins to record this one. */
   open(text: string): LabRunView
   recording(branch: string): BranchRecording
-  /** A RegionRecording in JSON. */
+  /** Returns a RegionRecording as JSON. */
   region(branch: string, regionId: number): string
   act(position: LabPosition, texts: readonly string[]): string
   remove(branch: string): void

@@ -8,7 +8,7 @@ type Answer<Name extends keyof LabCalls> = Awaited<ReturnType<LabCalls[Name]>>
 /** Starts a thread that runs `serveLab`. */
 export type StartLabThread = (listener: {
   received(message: MessageFromLab): void
-  /** The thread has ended. */
+  /** Called when the thread has ended with an error. */
   failed(thrown: unknown): void
 }) => RunningThread
 

@@ -43,7 +43,7 @@ export interface LabViolation {
   /** Such as `linearizability`. */
   readonly check: string
   readonly message: string
-  /** The same, for other languages. */
+  /** The message as a text that can be translated. */
   readonly text: TextValue
   /** 0 if it concerns no single node. */
   readonly nodeId: number
@@ -85,7 +85,7 @@ export interface LabSearch {
   readonly bug: PlantedBugName | undefined
   /** How many runs were tried. */
   readonly runs: number
-  /** With those of unfinished runs. */
+  /** The number of events in all runs, including unfinished ones. */
   readonly events: number
   /** The rule that the found run breaks. Undefined until one is found. */
   readonly broken: RuleName | undefined
@@ -102,7 +102,7 @@ export interface LabRunView {
   readonly coordinators: number
   readonly stores: number
   readonly bug: PlantedBugName | undefined
-  /** The run itself first. */
+  /** The first is the run itself. */
   readonly branches: readonly LabBranch[]
   /** The events that were simulated in total. Undefined unless the Lab waits for the user's consent to simulate more. */
   readonly pausedAfter?: number | undefined

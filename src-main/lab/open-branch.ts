@@ -32,7 +32,7 @@ export interface OpenBranch {
   /** Later actions: a broken rule has ended the branch before them. */
   unreached: readonly RunAction[]
   readonly endMs: number
-  /** From `fromEvent` on. */
+  /** The recording of this branch itself, from `fromEvent` on. */
   part: RecordedPart | undefined
   isDone: boolean
   lastEvent: number

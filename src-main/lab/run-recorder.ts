@@ -66,7 +66,7 @@ export class RunRecorder implements RunObserver {
   #isClusterChanged = true
   /** Messages in flight by sender, receiver and region, oldest first. */
   readonly #travelling = new Map<string, RecordedMessage[]>()
-  /** Descriptions that were made already. */
+  /** Caches the description of each entry. */
   readonly #entries = new WeakMap<Entry, ShortEntry>()
 
   /**

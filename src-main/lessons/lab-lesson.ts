@@ -98,7 +98,7 @@ export class LabLesson implements LessonPlace {
     return text
   }
 
-  /** Nothing is paused. */
+  /** Does nothing, because a lesson in the Lab pauses no requests. */
   resume(): Promise<void> {
     return Promise.resolve()
   }

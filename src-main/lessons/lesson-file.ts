@@ -58,7 +58,7 @@ export const labForms = [
   'do ACTION',
   'expect violation',
   'expect no violation',
-  /** At the cursor. */
+  /** Checks the state at the Lab's cursor. */
   'expect leader NODE in term TERM',
 ] as const
 

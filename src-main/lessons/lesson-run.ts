@@ -60,7 +60,7 @@ export class LessonRun implements LessonPlace {
   #receiverId = 0
   #message: LessonMessage | undefined
   #values: Readonly<Record<string, string>> = {}
-  /** By `find`. */
+  /** The result of the last `find` statement. */
   #found: { readonly row: string; readonly file: string | undefined; readonly level: number } | undefined
 
   /**

@@ -65,12 +65,12 @@ export class LessonRunner {
     return this.#active?.progress
   }
 
-  /** Undefined when the lesson ends. @returns unsubscribes */
+  /** Reports each change of the progress, and undefined when the lesson ends. @returns unsubscribes */
   onProgress(listener: (progress: LessonProgress | undefined) => void): () => void {
     return this.#changes.event(() => listener(this.progress))
   }
 
-  /** By number. */
+  /** All lessons, ordered by their numbers. */
   async list(): Promise<readonly LessonSummary[]> {
     const entries = await this.#parts.disk.list(this.#parts.directory)
     const ids = entries.flatMap(({ name }) => (name.endsWith(SUFFIX) ? [name.slice(0, -SUFFIX.length)] : []))

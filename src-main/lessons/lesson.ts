@@ -6,7 +6,7 @@ export interface LessonText {
   readonly zh: string
 }
 
-/** In order. */
+/** The parts of a lesson, in their order. */
 export const lessonParts = ['see', 'guess', 'do', 'keep'] as const
 export type LessonPart = (typeof lessonParts)[number]
 
@@ -21,7 +21,7 @@ export interface LessonSearch {
   readonly key: string | undefined
 }
 
-/** Between stores. */
+/** A message from one store to another. */
 export interface LessonMessage {
   readonly from: number
   readonly to: number
@@ -55,7 +55,7 @@ export interface LessonSummary {
   readonly title: LessonText
   /** One sentence. */
   readonly about: LessonText
-  /** For a reader. */
+  /** How long a reader needs for the lesson. */
   readonly minutes: number
   /** Stores that must be running; 0 in the Lab. */
   readonly stores: number
@@ -66,7 +66,7 @@ export interface LessonSummary {
 
 export interface LessonQuestion {
   readonly text: LessonText
-  /** One is right. */
+  /** Exactly one answer is right. */
   readonly answers: ReadonlyArray<{ readonly text: LessonText; readonly isRight: boolean }>
   readonly because: LessonText
 }
@@ -75,7 +75,7 @@ export interface LessonProgress {
   readonly lessonId: string
   readonly number: number
   readonly title: LessonText
-  /** As in {@link LessonSummary}. */
+  /** The example run in which the lesson takes place; undefined on the open cluster. */
   readonly lab: string | undefined
   readonly picture: LessonPicture
   readonly part: LessonPart

@@ -28,7 +28,7 @@ export const LARGE_VALUE_BYTES = 32 * 1024
 
 // Shared by all raw engines. Bindings may crash the process on invalid values.
 
-/** Texts of `engines`. */
+/** The things whose length is checked, by the names of their texts in `engines`. */
 type Checked = 'key' | 'value' | 'rangeStart' | 'rangeEnd'
 
 /** @throws SandboxError ENGINE_INVALID_KEY if empty or too long, INVALID_ARGUMENT if not bytes */

@@ -2,7 +2,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { Text } from '../shared/words/text'
 import { text } from '../shared/words/text'
 
-/** With their Debian package. */
+/** The Debian package that provides each library that may be missing. */
 const debianPackages: Readonly<Record<string, string>> = { 'libatomic.so.1': 'libatomic1' }
 
 /**
@@ -36,7 +36,7 @@ function explain(name: string, words: string): { readonly why: Text; readonly ad
   return { why: text('error.engineNotAvailable.other', { package: name, words }), advice }
 }
 
-/** Loaders wrap the linker's error. */
+/** The messages of an error and its causes, because loaders wrap the linker's error. */
 function messagesOf(thrown: unknown): readonly string[] {
   const messages: string[] = []
   for (let current: unknown = thrown; current !== undefined && messages.length < 5;) {

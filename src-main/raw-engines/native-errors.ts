@@ -5,7 +5,7 @@ import type { Sentences, Text } from '../shared/words/text'
 
 // Storage libraries report most errors only as text.
 
-/** Texts of `engines`. */
+/** The actions at which an engine can fail, by the names of their texts in `engines`. */
 export type EngineAction =
   | ('readKey' | 'readKeys' | 'readRange' | 'writeBatch' | 'takeSnapshot' | 'releaseSnapshot')
   | ('flush' | 'compact' | 'estimateSize' | 'readProperties' | 'close')

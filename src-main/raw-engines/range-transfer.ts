@@ -45,5 +45,5 @@ export interface IncompleteIngest {
   readonly columnFamilies: readonly string[]
 }
 
-/** Larger ingests use several batches. */
+/** An ingest up to this size is written in one batch, a larger one in several. */
 export const atomicIngestBytes = 4 * 1024 * 1024

@@ -5,7 +5,7 @@ export interface ColumnFamilyProperties {
   readonly estimatedEntries?: number
   /** In table files, or in memory for engines without files. */
   readonly storedBytes?: number
-  /** Not yet in table files. */
+  /** The size of the data that is not in table files yet. */
   readonly memtableBytes?: number
 }
 
@@ -20,7 +20,7 @@ export interface RawEngineProperties {
   readonly openIterators: number
   /** Calls in flight, without this one. */
   readonly operationsUnderWay: number
-  /** By the library's names. */
+  /** The library's own properties, by its names for them. */
   readonly native: Readonly<Record<string, string>>
 }
 
@@ -68,9 +68,9 @@ export interface RocksCompaction {
   readonly pending?: boolean
   /** To be rewritten until all levels have their target size. */
   readonly estimatedPendingBytes?: number
-  /** In all families. */
+  /** The compactions that are running, in all column families. */
   readonly running?: number
-  /** In all families. */
+  /** The flushes that are running, in all column families. */
   readonly runningFlushes?: number
   /** Current limit of the write rate; 0 if unlimited. */
   readonly delayedWriteBytesPerSecond?: number

@@ -158,7 +158,7 @@ export interface RawEngine extends RawReader {
   /** Deletes the ingest's range and record atomically. */
   discardIncompleteIngest(ingest: IncompleteIngest): Promise<void>
 
-  /** For display and scheduling. */
+  /** Sizes and counts, for display and scheduling. */
   properties(): Promise<RawEngineProperties>
   /**
    * For display.

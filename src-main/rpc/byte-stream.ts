@@ -2,7 +2,7 @@ import type { SandboxError } from '../shared/sandbox-error'
 
 /** The methods must not throw. */
 export interface ByteStreamListener {
-  /** The bytes never change. */
+  /** Receives a frame. Its bytes never change, so the listener may keep them. */
   frame(bytes: Uint8Array): void
   /** Called once; undefined if both ends closed the stream without an error. */
   ended(error: SandboxError | undefined): void

@@ -6,7 +6,7 @@ import { callRefused } from './grpc-status'
 import { SECRET_FILE } from './node-access'
 import { onlyReads } from './reading-methods'
 
-/** DingoDB has the same limit. */
+/** The largest request or response, as in DingoDB. */
 export const DEFAULT_MAX_MESSAGE_BYTES = 64 * 1024 * 1024
 
 export const DEFAULT_CALL_TIMEOUT_MS = 30_000

@@ -44,7 +44,7 @@ export function decodeMessage<Desc extends DescMessage>(
 
 /** A nested message, a list of numbers, a list of texts or bytes, or anything that takes no more memory than its bytes. */
 type FieldKind = Fields | 'numbers' | 'texts' | 'small'
-/** Both by field number. */
+/** The kinds and limits of a message's fields, both by field number. */
 interface Fields {
   readonly kinds: ReadonlyArray<FieldKind | undefined>
   readonly limits: ReadonlyArray<ListLimit | undefined>
@@ -58,7 +58,7 @@ interface OpenMessage {
   readonly end: number
 }
 
-/** Takes a few milliseconds. */
+/** The bytes that are handled in one slice of work, which takes a few milliseconds. */
 const SLICE_BYTES = 1024 * 1024
 
 /**
@@ -67,7 +67,7 @@ const SLICE_BYTES = 1024 * 1024
  */
 export class ElementCounter {
   readonly #bytes: Uint8Array
-  /** Each one contains the next. */
+  /** The messages that are being read, from the outermost to the innermost. */
   readonly #open: OpenMessage[]
   readonly #limits: DecodeLimits
   #lengths: Map<ListLimit, number> | undefined

@@ -37,7 +37,7 @@ export function dingoError(errno: Errno, words: Sentences | string, options: Din
   return error
 }
 
-/** Undefined for other errors. */
+/** DingoDB's error number of a DINGODB_ERROR; undefined for other errors. */
 export function errnoOf(thrown: unknown): Errno | undefined {
   if (!SandboxError.is(thrown, 'DINGODB_ERROR')) return undefined
   const { errno } = thrown.details
@@ -50,7 +50,7 @@ export function isUnknownMethod(thrown: unknown): boolean {
   return SandboxError.is(thrown, 'RPC_FAILED') && thrown.details['grpcCode'] === 'UNIMPLEMENTED'
 }
 
-/** Empty for other errors. */
+/** The hints that came with an error of DingoDB; empty for other errors. */
 export function dingoErrorHints(thrown: unknown): DingoErrorHints {
   return (thrown instanceof SandboxError ? hintsOf.get(thrown) : undefined) ?? {}
 }

@@ -32,7 +32,7 @@ function isLong(schema: DescMessage, message: Message): boolean {
   return schema.fields.some((field) => isLongField(field, valueOf(message, field)))
 }
 
-/** At any depth. */
+/** Whether a field holds a long list or map, at any depth. */
 function isLongField(field: DescField, value: unknown): field is MessageField {
   if (value === undefined || field.message === undefined || field.oneof !== undefined) return false
   const { message: inner } = field
@@ -76,7 +76,7 @@ async function addMessage(
   }
 }
 
-/** With its tag and length. */
+/** Adds the pieces of a nested message, with its tag and length. */
 async function addNested(
   pieces: Uint8Array[],
   { number, message: schema }: MessageField,

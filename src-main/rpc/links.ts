@@ -32,7 +32,7 @@ export class NodeLinks {
     this.link(peer, direction).change(state)
   }
 
-  /** Removes delays, too. */
+  /** Reconnects all links, and removes their delays. */
   reconnectAll(): void {
     for (const links of [this.#links.outgoing, this.#links.incoming]) {
       for (const link of links.values()) link.change({ isCut: false, delayMs: 0 })
@@ -47,7 +47,7 @@ export class NodeLinks {
     )
   }
 
-  /** Created on demand. */
+  /** The link to or from a peer, created when it is first needed. */
   link(peer: number, direction: LinkDirection): DirectedLink {
     const links = this.#links[direction]
     let link = links.get(peer)

@@ -22,7 +22,7 @@ export interface LocalCallOptions {
   readonly expiresAtMs: number | undefined
   readonly signal: AbortSignal | undefined
   readonly maxMessageBytes: number
-  /** For the request. */
+  /** The link on which the request travels. */
   readonly there: DirectedLink
   readonly back: DirectedLink
   /** Returns the time in ms that the message travels. */

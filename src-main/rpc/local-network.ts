@@ -51,7 +51,7 @@ export class LocalNetwork {
     this.#travelMs = options.travelMs ?? (() => 0)
   }
 
-  /** Sent since the start. */
+  /** The number of messages sent since the start. */
   get messageCount(): number {
     return this.#messageCount
   }
@@ -102,7 +102,7 @@ export class LocalNetwork {
     this.link(from, to).change(state)
   }
 
-  /** Removes delays, too. */
+  /** Reconnects all links, and removes their delays. */
   reconnectAll(): void {
     for (const link of this.#links.values()) link.change({ isCut: false, delayMs: 0 })
   }

@@ -41,7 +41,7 @@ export function openLocalStream(
   return near
 }
 
-/** Frames arrive in order. */
+/** One end of a stream within this process. Frames arrive in order. */
 class StreamEnd implements ByteStream {
   /** The address of the other end. */
   readonly peer: string

@@ -9,7 +9,7 @@ import { methodsByService } from './reading-methods'
 
 export const SECRET_HEADER = 'x-dingo-sandbox-secret'
 
-/** In the node's folder. */
+/** The name of the file with a node's secret, in the node's folder. */
 export const SECRET_FILE = 'secret'
 
 /** Services that a node can open to other machines: InspectionService, except for its changes, and StepService. */
@@ -36,7 +36,7 @@ const openServices: ReadonlySet<string> = new Set([
   SchedulingService.typeName,
 ])
 
-/** Not for DingoDB's own services. */
+/** Whether callers of a service need the node's secret. DingoDB's own services never do. */
 export function needsSecret({ typeName }: DescService): boolean {
   return !typeName.startsWith('dingodb.pb.') && !openServices.has(typeName)
 }

@@ -104,7 +104,7 @@ export const inArchivePages: ReadCondition = (request) =>
     ? 'It would return all jobs of the last days. Set archive_limit.'
     : request
 
-/** Transactions need new timestamps. */
+/** Allows reading the current timestamp. New ones, which transactions need, are allowed only if changes are. */
 export const ofCurrentTimestamp: ReadCondition = (request, { mayChange }) =>
   request.opType === TsoOpType.OP_QUERY_TSO_INFO || (mayChange === true && request.opType === TsoOpType.OP_GEN_TSO)
     ? request

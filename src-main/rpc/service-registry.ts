@@ -4,7 +4,7 @@ import type { StreamHandler } from './byte-stream'
 import type { ServiceHandlers, UnaryHandler } from './call'
 import { UnaryMethod } from './unary-method'
 
-/** Messages are bytes. */
+/** A method with streams in both directions. Its handler gets the messages as bytes. */
 export interface StreamMethod {
   readonly method: DescMethodBiDiStreaming
   /** `/package.Service/Method`. */
@@ -58,7 +58,7 @@ export class ServiceRegistry {
     return [...this.#services.values()]
   }
 
-  /** Includes methods without a handler. */
+  /** All unary methods of the services, including those without a handler. */
   get unaryMethods(): Iterable<UnaryMethod> {
     return this.#unary.values()
   }

@@ -155,7 +155,7 @@ function toRequest(incoming: IncomingMessage, signal: AbortSignal): Request {
   return new Request(url, { method, headers, body, duplex: 'half', signal } as RequestInit)
 }
 
-/** Header values are unchecked. */
+/** The parts of a request before its body. The values of headers are not checked yet. */
 export interface RequestHead {
   readonly method: string
   /** Path and query. */
@@ -283,7 +283,7 @@ function addressName(bindHost: string): string {
   return bindHost.includes(':') ? `[${bindHost}]` : bindHost
 }
 
-/** `timingSafeEqual` needs equal lengths. */
+/** Compares hashes, because `timingSafeEqual` needs equal lengths. */
 function equalInConstantTime(candidate: string | undefined, secret: string): boolean {
   const hash = (text: string) => createHash('sha256').update(text).digest()
   return timingSafeEqual(hash(candidate ?? ''), hash(secret))

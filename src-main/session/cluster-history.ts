@@ -38,7 +38,7 @@ export interface HistoryEvent {
   readonly kind: HistoryEventKind
   /** Undefined for links. */
   readonly nodeId: number | undefined
-  /** With their new state. */
+  /** The links that have changed, each in its new state. */
   readonly links: readonly LinkState[]
   /** Region 0 is the group of the coordinators. */
   readonly regions: readonly RegionTerm[]
@@ -59,7 +59,7 @@ export class ClusterHistory {
   /** Calls back with new events, and with those that have grown. */
   readonly onEvent = this.#reports.event
   #lastId = 0
-  /** By region. */
+  /** The last known leader of each region. */
   readonly #leaders = new Map<number, { readonly nodeId: number; readonly term: number }>()
   readonly #states = new Map<number, ClusterNodeState>()
   #slowDisks: readonly SlowDisk[] = []

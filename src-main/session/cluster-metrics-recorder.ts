@@ -112,7 +112,7 @@ export class ClusterMetricsRecorder {
     })
   }
 
-  /** Never rejects. */
+  /** Reads the counters of all stores and adds a sample. Never rejects. */
   async #takeSample(run: Run): Promise<void> {
     const counters = await this.#readCounters()
     if (this.#run !== run) return

@@ -16,7 +16,7 @@ import type { Workbench } from './workbench/workbench'
 
 /** A file or link that the user has opened outside of the page, such as with a double click. The page shows it. */
 export interface OpenedItem {
-  /** Increases with each one. */
+  /** Increases with each item that is opened. */
   readonly itemId: number
   /** Of the file; empty for a link. */
   readonly name: string

@@ -22,7 +22,7 @@ export interface Machine {
   /** @throws as ClusterHost.open */
   openHost(options: Omit<ClusterOptions, 'env' | 'entries'>): Promise<ClusterHost>
   readonly engines: readonly RawEngineEntry[]
-  /** Now. */
+  /** The memory and processor time that the process uses now. */
   figures(): HostFigures
   readonly startLabThread: StartLabThread
   /** How many threads a long search may keep busy. */
@@ -40,6 +40,6 @@ export interface ProgramResources {
   readonly lessonsDirectory: string
   /** The folder with the example runs of the Lab. */
   readonly runsDirectory: string
-  /** `my-engine.mjs` */
+  /** The example engine, `my-engine.mjs`. */
   readonly exampleEngine: string
 }

@@ -3,14 +3,14 @@ import type { HostFigures } from '../cluster/host-figures'
 import type { HostSample, MetricsSample, StoreSample } from '../inspection/metrics'
 import type { GetMetricsResponse, MethodCounters, RaftLogs } from '../rpc/generated/sandbox/inspection_pb'
 
-/** Older samples are thinned. */
+/** All samples of this time are kept; older ones are thinned. */
 export const RECENT_MS = 60_000
 export const THINNED_INTERVAL_MS = 10_000
 export const KEPT_MS = 3_600_000
 
 /** All counters at one moment. */
 export interface MetricsReading {
-  /** Monotonic. */
+  /** The monotonic time of the reading. */
   readonly takenMs: number
   /** Wall time. */
   readonly atMs: number
@@ -21,7 +21,7 @@ export interface MetricsReading {
 }
 
 interface KeptSample {
-  /** Monotonic. */
+  /** The monotonic time at which the sample ends. */
   readonly endMs: number
   readonly sample: MetricsSample
 }
@@ -161,7 +161,7 @@ function methodRate(before: MethodCounters | undefined, now: MethodCounters, int
   }
 }
 
-/** In ms; undefined without calls. */
+/** Returns the quantiles of the calls between two reads, in ms. They are undefined if there was no call. */
 function quantilesBetween(
   before: MethodCounters | undefined,
   now: MethodCounters,

@@ -9,7 +9,7 @@ import type { SessionView, SessionWarning, WorkspaceReference, WriteLoadView } f
 /** From the moment it is opened until it has closed. */
 export interface OpenCluster {
   phase: Exclude<SessionView['phase'], 'closed'>
-  /** Instead of `host` and `client`. */
+  /** Set for a cluster that this program does not run, which has neither `host` nor `client`. */
   readonly remote?: ShownCluster
   workspace?: WorkspaceReference
   host?: ClusterHost

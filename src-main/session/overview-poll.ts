@@ -45,7 +45,7 @@ export class OverviewPoll {
   /** After a slow overview of a remote cluster. */
   #leastPauseMs = 0
   #activeUntilMs = Number.NEGATIVE_INFINITY
-  /** Without values that always change. */
+  /** The last overview that was reported, without the values that always change. */
   #lastReported = ''
 
   constructor(parts: OverviewPollParts) {

@@ -5,7 +5,7 @@ import type { Sandbox } from './open-sandbox'
 import type { ProgramLog } from './program-log'
 import { logDefect } from './program-log'
 
-/** In ms; the user waits. */
+/** Short, because the user waits for the program to end. */
 const CLOSE_WITHIN_MS = 8_000
 /** In ms; the disk may hang. */
 const WRITE_WITHIN_MS = 1_000
@@ -36,7 +36,7 @@ export async function closeLogInTime(log: ProgramLog, clock: Clock): Promise<voi
   await endsWithin(log.close(), clock, WRITE_WITHIN_MS).catch(() => undefined)
 }
 
-/** For the user. */
+/** The sentence that explains to the user why the program ends. */
 export function fatalSentence(thrown: unknown): string {
   const error = SandboxError.from(thrown)
   return error.code === 'INTERNAL'
@@ -48,7 +48,7 @@ export interface FatalErrorParts {
   readonly clock: Clock
   /** Resolves when the user has closed the message. */
   readonly showMessage: (sentence: string) => Promise<void>
-  /** With exit code 1. */
+  /** Ends the process with exit code 1. */
   readonly exit: () => void
 }
 

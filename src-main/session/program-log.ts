@@ -24,7 +24,7 @@ export interface ProgramLog {
 const FILE_BYTES = 1024 * 1024
 /** Applied before a new file is started, so all together stay below five full ones. */
 const KEPT_BYTES = 4 * FILE_BYTES
-/** Short runs leave short files. */
+/** Limits the number of files too, because each short run leaves a small one. */
 const MOST_KEPT_FILES = 50
 /** Further entries are dropped and counted. */
 const MOST_WAITING = 5000

@@ -26,7 +26,7 @@ export class RecentWorkspaces {
   readonly #path: string
   readonly #onDamage: (error: SandboxError) => void
   readonly #changes = new SerialQueue()
-  /** To report it only once. */
+  /** The last error about a damaged file, so that it is reported only once. */
   #reportedDamage: string | undefined
 
   /**
@@ -44,7 +44,7 @@ export class RecentWorkspaces {
     return this.#change((kept) => [workspace, ...without(kept, workspace.directory)].slice(0, MOST_KEPT))
   }
 
-  /** Keeps the folder. @throws SandboxError DISK_* */
+  /** Removes a cluster from the list, but keeps its folder. @throws SandboxError DISK_* */
   forget(directory: string): Promise<void> {
     return this.#change((kept) => without(kept, directory))
   }

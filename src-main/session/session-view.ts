@@ -19,7 +19,7 @@ export interface WorkspaceReference {
   readonly name: string | undefined
 }
 
-/** `atMs` is wall time. */
+/** A warning of a node or of the session. `atMs` is wall time. */
 export interface SessionWarning {
   readonly atMs: number
   readonly nodeId: number | undefined
@@ -47,7 +47,7 @@ export interface WriteLoadView {
   readonly rate: LoadRate
   /** Wall time. */
   readonly startedAtMs: number
-  /** Successful ones since the start. */
+  /** The number of writes that have succeeded since the load began. */
   readonly writes: number
   readonly errors: number
 }

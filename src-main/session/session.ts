@@ -41,11 +41,11 @@ export interface HostedCluster extends RunningCluster {
   readonly createChannels: () => RpcChannels
 }
 
-/** Tests pass their own. */
+/** The dependencies of a session. Tests pass fakes. */
 export interface SessionParts {
   readonly clock: Clock
   readonly random: Random
-  /** For the workspace folders. */
+  /** The disk with the workspace folders. */
   readonly disk: Disk
   /** Default: as ClusterHost chooses. */
   readonly isolation?: NodeIsolation | undefined
@@ -286,7 +286,7 @@ export class Session {
     }
   }
 
-  /** Never rejects. */
+  /** Starts the nodes of a cluster that was just opened. Never rejects. */
   async #start(cluster: OpenCluster, host: ClusterHost): Promise<void> {
     try {
       await this.#parts.startsAfter
@@ -350,7 +350,7 @@ export class Session {
     }
   }
 
-  /** Failures are only warnings. */
+  /** Adds the cluster to the recent ones. A failure is only a warning. */
   async #remember({ workspace, host }: OpenCluster): Promise<void> {
     if (workspace?.directory === undefined || host === undefined) return
     const { topology, engine } = host

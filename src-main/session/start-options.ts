@@ -23,7 +23,7 @@ export interface StartOptions extends Omit<OpenRequest, 'where'> {
   readonly opensCluster: boolean
 }
 
-/** For Node's `parseArgs`. */
+/** The start options, in the form that Node's `parseArgs` takes. */
 export const startOptionTypes = {
   workspace: { type: 'string' },
   ephemeral: { type: 'boolean' },
@@ -87,7 +87,7 @@ export interface StartSurroundings {
   readonly userDataDirectory: string
 }
 
-/** For {@link FileOpener.openItem}. */
+/** Resolves an argument to the link or absolute path that {@link FileOpener.openItem} takes. */
 export const itemIn = ({ workingDirectory }: Pick<StartSurroundings, 'workingDirectory'>, item: string): string =>
   isLink(item) ? item : resolve(workingDirectory, item)
 

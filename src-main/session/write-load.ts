@@ -114,7 +114,7 @@ class LoadRun {
     await client.close()
   }
 
-  /** When the cluster closes. */
+  /** Ends the load at once, because its cluster is closing. */
   abandon(): void {
     this.#ending.abort()
     void this.#parts.client.close()
@@ -133,7 +133,7 @@ class LoadRun {
     }
   }
 
-  /** Replaces the writers. @param starts the first key of each region */
+  /** Replaces the writers by new ones, spread over the regions that begin at `starts`. @param starts the first key of each region */
   #spreadOver(starts: readonly Uint8Array[]): void {
     this.#starts = starts
     for (const start of starts) this.#used.set(bytesToHex(start), start)
@@ -149,7 +149,7 @@ class LoadRun {
     }
   }
 
-  /** Never rejects. */
+  /** The loop of one writer. Never rejects. */
   async #write(start: Uint8Array, first: number, step: number, intervalMs: number, delayMs: number): Promise<void> {
     const { client, clock } = this.#parts
     const { signal } = this.#ending

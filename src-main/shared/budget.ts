@@ -53,7 +53,7 @@ export class Budget {
   }
 }
 
-/** CLIENT_TOO_LARGE. */
+/** The error CLIENT_TOO_LARGE for more than `most` entries. */
 export const tooManyEntries = (what: Collected, most: number): SandboxError =>
   tooLarge(text('requestErrors.tooManyEntries', { what: nameOf(what), most: most.toLocaleString('en') }))
 

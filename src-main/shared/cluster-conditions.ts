@@ -4,7 +4,7 @@ import { text } from './words/text'
 /** A store that makes the cluster read-only. */
 export interface Shortage {
   readonly storeId: number
-  /** In the store's words. */
+  /** The reason as the store has worded it. */
   readonly reason: string
 }
 
@@ -27,9 +27,9 @@ export interface ConditionWords {
   readonly advice: Sentences
 }
 
-/** In the reader's language. */
+/** Formats values in the reader's language. */
 export interface ConditionFormats {
-  /** With the date. */
+  /** Formats a time with its date. */
   readonly time: (wallTimeMs: number) => string
   readonly list: (items: readonly string[]) => string
 }

@@ -11,7 +11,7 @@ export interface RequestParts {
   readonly timeToLiveMs?: number | undefined
 }
 
-/** For Protocol Buffers JSON. */
+/** Encodes bytes as the JSON of Protocol Buffers has them. */
 export function toBase64(bytes: Uint8Array): string {
   let binary = ''
   for (const byte of bytes) binary += String.fromCharCode(byte)

@@ -11,7 +11,11 @@ export const DECIDING_BYTES = 65_536
 export const textOfFile = (bytes: Uint8Array): string =>
   new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes)
 
-/** Of any version. @param bytes a file or its beginning @returns undefined for other files */
+/**
+ * Recognises a file of this program by its beginning, in any version of its format.
+ *
+ * @param bytes a file or its beginning @returns undefined for other files
+ */
 export function fileKind(bytes: Uint8Array): FileKind | undefined {
   const text = textOfFile(bytes.subarray(0, DECIDING_BYTES))
   if (text.startsWith('DINGOCLU')) return 'savedCluster'

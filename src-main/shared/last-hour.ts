@@ -42,7 +42,7 @@ export interface HourFinding<Kind extends HourEventKind = HourEventKind> {
   readonly kind: Kind
   /** Ids of stores, an address or the name of a table. Empty for the whole cluster, and for a change of many. */
   readonly subject: string
-  /** Of regions, tables or stores. */
+  /** The number of regions, tables or stores concerned. */
   readonly count: number
 }
 
@@ -71,7 +71,7 @@ export interface HourEvent extends HourFinding {
 export interface LastHour {
   /** When the program began to watch. */
   readonly sinceMs: number
-  /** When it last looked. */
+  /** When the cluster was last observed. */
   readonly untilMs: number
   /** Oldest first. */
   readonly events: readonly HourEvent[]

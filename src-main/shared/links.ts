@@ -31,7 +31,7 @@ const labForms = {
   example: /^[a-z0-9-]{1,64}$/,
 }
 
-/** Of the Lab's address: docs/lab.md#links. */
+/** The query parameters of the Lab's address; see docs/lab.md#links. */
 export const labParameters = Object.keys(labForms)
 
 /** The screens that links can open, with their parameters. */

@@ -35,7 +35,7 @@ export class Questions {
     this.#take(question)?.reject(error)
   }
 
-  /** The other end is gone. */
+  /** Rejects all open questions, for example because the other end is gone. */
   refuseAll(error: SandboxError): void {
     for (const question of [...this.#open.keys()]) this.refuse(question, error)
   }

@@ -64,7 +64,7 @@ export function valuesOf({ form, values }: Statement<string>, name: string): rea
   return values.filter((_, position) => names[position] === name)
 }
 
-/** INVALID_ARGUMENT. @param possible as in {@link ArgumentRule} */
+/** The error INVALID_ARGUMENT for a text that is not one of the `possible` ones. @param possible as in {@link ArgumentRule} */
 export function invalidText(given: string, possible: string): SandboxError {
   const beginning = given.length > 80 ? `${given.slice(0, 80)}…` : given
   return new SandboxError('INVALID_ARGUMENT', text('labErrors.notValid', { text: visibleText(beginning), possible }))

@@ -16,7 +16,7 @@ const SQL_CATALOGUE: ReadonlySet<number | undefined> = new Set([0, 3])
 export const isOfSqlCatalogue = (key: Uint8Array): boolean =>
   key[0] === 't'.charCodeAt(0) && SQL_CATALOGUE.has(partitionIdOf(key))
 
-/** In keys of tables. */
+/** Where the user's key begins in a key of a table: after namespace and partition id. */
 export const USER_KEY_AT = 9
 const MOST_BYTES = 64
 

@@ -39,7 +39,7 @@ export interface TableDescription {
 }
 
 export const DEFAULT_SCHEMA = 'DINGO'
-/** DingoDB allows no more. */
+/** DingoDB's limit for the partitions of a table. */
 export const MAX_PARTITIONS = 1_024
 export const MAX_REPLICAS = 9
 const MAX_NAME_LENGTH = 128

@@ -8,7 +8,7 @@ import type { Violation } from './violation'
 import { english } from '../shared/words/text'
 import type { TextValue } from '../shared/words/text'
 
-/** Shared by all checkers. */
+/** The record of one Raft group in a run. All checkers share it. */
 export class GroupRecord {
   readonly history: CommittedHistory
   readonly #nodes = new Map<NodeId, NodeRecord>()
@@ -54,7 +54,7 @@ export class GroupRecord {
     return node
   }
 
-  /** Later violations may be consequences. */
+  /** The first violation only, because later ones may be its consequences. */
   get violation(): Violation | undefined {
     return this.#violation
   }

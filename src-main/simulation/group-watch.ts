@@ -77,7 +77,7 @@ export class GroupWatch {
     this.#trace.event('ended', nodeId, 0)
   }
 
-  /** The node must be stopped. */
+  /** Notes that a node has lost its disk. The node must be stopped. */
   diskLost(nodeId: NodeId): void {
     const node = this.group.node(nodeId)
     for (const lost of this.#listeners.diskLost) lost(node)

@@ -13,13 +13,13 @@ export class NodeRecord {
   log: RaftLogStore | undefined
   isRunning = false
   role: Role = 'StateFollower'
-  /** Over all runs. */
+  /** The node's term, which outlasts its restarts. */
   term = 0
   /** Over all runs; 0 if none. */
   lastLedTerm = 0
-  /** In this run. */
+  /** The commit index since the node last started. */
   commit = 0
-  /** In this run. */
+  /** The applied index since the node last started. */
   applied = 0
   confState: ConfState = NO_MEMBERS
   /** Covered by the last completed sync. */

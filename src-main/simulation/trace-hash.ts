@@ -4,7 +4,7 @@ export class TraceHash {
   #second = 0x9e3779b9
   readonly #texts = new Map<string, number>()
 
-  /** Up to 2^53. */
+  /** Adds a whole number up to 2^53 to the hash. */
   number(value: number): void {
     this.#word(value | 0)
     if (value > 0x7fffffff) this.#word(Math.floor(value / 0x100000000))

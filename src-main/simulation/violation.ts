@@ -5,7 +5,7 @@ export interface Violation {
   /** The name of the checker. */
   readonly check: string
   readonly message: string
-  /** The same, for other languages. */
+  /** The message as a text that can be translated. */
   readonly text: TextValue
   /** 0 for the whole group. */
   readonly nodeId: NodeId

@@ -95,7 +95,7 @@ export class ClusterStepping {
     return this.controller.run(request, options)
   }
 
-  /** Pauses at each stage. @throws SandboxError INVALID_ARGUMENT */
+  /** Starts a traced transfer between two rows, which pauses at each stage. @throws SandboxError INVALID_ARGUMENT */
   async transfer(wanted: Transfer): Promise<{ readonly traceId: string }> {
     const { from, to } = wanted
     if (!isTransactionalKey(from) || !isTransactionalKey(to) || compareBytes(from, to) === 0) {

@@ -62,7 +62,7 @@ export class RemoteTraceableNodes implements TraceableNodes {
     return () => this.#listeners.delete(listener)
   }
 
-  /** The nodes resume paused requests. */
+  /** Closes the streams, at which the nodes resume their paused requests. */
   close(): void {
     for (const node of [...this.#nodes.values()]) node.close()
   }
@@ -145,7 +145,7 @@ export class RemoteNode implements AgentConnection {
   readonly name: string
   readonly #stream: ByteStream
   readonly #listener: RemoteNodeListener
-  /** By number. */
+  /** Resolves each command, by its number, when the node has taken it. */
   readonly #pending = new Map<bigint, () => void>()
   #settleOpen: (error?: SandboxError) => void = () => undefined
   #last = 0n

@@ -51,7 +51,7 @@ export type AgentReport =
   | { readonly kind: 'stages'; readonly events: readonly StageEvent[]; readonly lost: number }
   | { readonly kind: 'held'; readonly held: PausedStage }
   | { readonly kind: 'released'; readonly pauseId: string }
-  /** Since the last report. */
+  /** How often each breakpoint was hit since the last report. */
   | { readonly kind: 'hits'; readonly hits: ReadonlyArray<readonly [breakpointId: string, count: number]> }
 
 /** The controller's connection to a node. */

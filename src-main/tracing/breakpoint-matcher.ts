@@ -20,14 +20,14 @@ export interface StageMoment {
 interface CountedBreakpoint {
   readonly breakpoint: Breakpoint
   readonly condition: BreakpointCondition
-  /** On this node. */
+  /** How often it was hit on this node. */
   hits: number
 }
 
 /** Matches stages against a node's breakpoints and counts hits. */
 export class BreakpointMatcher {
   readonly #nodeId: number
-  /** Disabled ones keep their counts. */
+  /** Includes disabled breakpoints, so that they keep their counts. */
   #breakpoints: readonly CountedBreakpoint[] = []
   #enabled: readonly CountedBreakpoint[] = []
   /** Those of other nodes, too: an operation that one of them may pause must be traced from the start. */
@@ -68,7 +68,7 @@ export class BreakpointMatcher {
     )
   }
 
-  /** For messages outside traced operations. */
+  /** Whether a breakpoint could pause such a message although it belongs to no traced operation. */
   mayStopMessage(messageType: string): boolean {
     return this.#enabled.some(
       ({ breakpoint }) => breakpoint.messageType === messageType && breakpoint.operation === undefined,
@@ -88,7 +88,7 @@ export class BreakpointMatcher {
     return stopping
   }
 
-  /** Resets the counts. */
+  /** Returns the hits since the last call, by breakpoint. */
   takeHits(): ReadonlyArray<readonly [breakpointId: string, count: number]> {
     if (this.#unreported.size === 0) return []
     const hits = [...this.#unreported]

@@ -2,7 +2,7 @@ import type { OperationName, StageName } from '../shared/stages'
 
 /** Selects keys by prefix. */
 export interface KeyScope {
-  /** One match is enough. */
+  /** A key is selected if it begins with any of these. */
   readonly prefixes: readonly Uint8Array[]
   /**
    * Undefined for raw store keys. `prefix` is within the table's keys: each partition has its own prefix in the store.
@@ -28,7 +28,7 @@ export interface Breakpoint {
 }
 
 export interface BreakpointView extends Breakpoint {
-  /** On all nodes. */
+  /** How often it was hit, on all nodes together. */
   readonly hits: number
 }
 

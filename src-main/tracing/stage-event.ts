@@ -47,7 +47,7 @@ export interface StageEvent {
   /** Wall time with fractions. */
   readonly startedAtMs: number
   readonly endedAtMs: number
-  /** Paused time. */
+  /** How long the stage was paused. */
   readonly heldMs: number
   readonly before: readonly StageDatum[]
   readonly after: readonly StageDatum[]

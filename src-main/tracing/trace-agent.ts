@@ -26,7 +26,7 @@ export interface TraceAgentOptions {
   readonly report: (report: AgentReport) => void
 }
 
-/** Stages are reported together. */
+/** Stages within this time are reported together. */
 const REPORT_INTERVAL_MS = 20
 const MAX_REPORT_STAGES = 256
 const MAX_UNREPORTED_STAGES = 8192
@@ -57,7 +57,7 @@ export class TraceAgent implements TraceProbe {
   readonly #pauses = new PausedStages()
   /** Entries of replicas that have ended: breakpoints must not hold up what ends them. */
   readonly #endedEntries = new WeakSet<TracedOperation>()
-  /** By request and log entry. */
+  /** How long each traced request and each traced log entry has been paused. */
   readonly #pausedTimes = new WeakMap<TracedOperation, PausedTime>()
   #rule = noRule
   #mode: StopMode = 'all-stop'
@@ -75,7 +75,7 @@ export class TraceAgent implements TraceProbe {
     this.#wallOriginMs = options.clock.wallTimeMs() - options.clock.monotonicMs()
   }
 
-  /** With fractions, as in stages. */
+  /** The wall time with fractions of a millisecond, as stages record it. */
   get wallTimeMs(): number {
     return this.#wallOriginMs + this.#options.clock.monotonicMs()
   }

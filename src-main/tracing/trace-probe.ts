@@ -12,7 +12,7 @@ export interface TraceMark {
 /** Describes a stage when it starts. */
 export interface StageDescription {
   readonly before: readonly StageDatum[]
-  /** If known in advance. */
+  /** The data after the stage, if it is known before the stage runs. */
   readonly after?: readonly StageDatum[]
   readonly cause: Text
   readonly peerId?: number
@@ -24,9 +24,9 @@ export interface StageDescription {
 export interface StageOutcome {
   readonly after?: readonly StageDatum[]
   readonly error?: unknown
-  /** Replaces the initial cause. */
+  /** Replaces the cause that was given when the stage began. */
   readonly cause?: Text
-  /** For messages. */
+  /** The fate of the message, for a stage that sends one. */
   readonly fate?: MessageFate | undefined
 }
 

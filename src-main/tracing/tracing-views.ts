@@ -24,7 +24,7 @@ export interface TraceSummary {
   readonly traceId: string
   readonly operation: OperationName | undefined
   readonly regionId: number | undefined
-  /** Decoded. */
+  /** The request's key, as users read it. */
   readonly key: string
   readonly startedAtMs: number
   /**
@@ -82,7 +82,7 @@ export type StageNews = Pick<TraceView, 'summary' | 'stages' | 'ahead' | 'replic
 export interface TracingControl {
   readonly state: TracingState
   onState(listener: (state: TracingState) => void): () => void
-  /** For all traces. */
+  /** Reports the new stages of all traces. */
   onStages(listener: (news: StageNews) => void): () => void
   /** @throws SandboxError TRACE_NOT_FOUND */
   trace(traceId: string): TraceView
@@ -108,7 +108,7 @@ export interface TracingControl {
   release(pauseId: string, action: MessageAction): Promise<void>
   /** Pauses all traced operations at their next stage. */
   pause(): Promise<void>
-  /** Breakpoints remain. */
+  /** Resumes all paused operations, but keeps the breakpoints. */
   continueAll(): Promise<void>
   /** @throws SandboxError TRACE_NOT_FOUND */
   export(traceId: string, format: 'otlp' | 'mermaid'): string

@@ -132,7 +132,11 @@ export class EngineTests<Kept extends Finding> {
     if (isNew) await onEvent({ kind: 'observed', engine: observed })
   }
 
-  /** Takes milliseconds. @returns undefined if the last defect is gone, or if there was none */
+  /**
+   * Repeats only the operations of the run's last finding, which takes milliseconds.
+   *
+   * @returns undefined if the last defect is gone, or if there was none
+   */
   async #repeat(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept> | undefined> {
     const last = this.#results
       .get(run)

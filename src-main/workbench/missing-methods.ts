@@ -2,7 +2,7 @@ import type { Finding, TestedEngineView } from './run-events'
 import { text } from '../shared/words/text'
 import type { Text } from '../shared/words/text'
 
-/** Verbs for "the program …". */
+/** The replacement for each method that an engine lacks. The texts complete "the program …". */
 const replacements = {
   flush: text('engines.callsInstead', { call: 'write([], { sync: true })' }),
   compact: text('engines.nothingInstead'),

@@ -24,7 +24,7 @@ export interface Finding {
   readonly title: TextValue
   /** The broken rule, of a conformance test: a part of the title. */
   readonly rule?: string | undefined
-  /** Repeats the run. */
+  /** The seed with which the run can be repeated. */
   readonly seed?: number | undefined
   /** The operations that show it, in the format of docs/engine-operations.md. */
   readonly operations?: string | undefined
@@ -112,11 +112,11 @@ export interface ReplayStep {
   readonly operation: string
   /** Empty for an operation that returns nothing. */
   readonly answer: TextValue
-  /** If the answer is wrong. */
+  /** The right answer; undefined unless the engine's answer is wrong. */
   readonly expected: TextValue | undefined
   /** Changes of the engine's files, such as `log-1: 48 -> 96 bytes`. */
   readonly files: readonly string[]
-  /** All files after it. */
+  /** The contents of all files after this step. */
   readonly contents: readonly FileContent[]
   /** Those that a read returned; after any other operation, all of the engine. Undefined in long recordings. */
   readonly rows: ComparedRows | undefined
@@ -132,7 +132,7 @@ export interface ComparedRows {
   readonly isMoreEqual: boolean
 }
 
-/** In the notation of docs/engine-operations.md. */
+/** A row as the engine has it and as it should be, in the notation of docs/engine-operations.md. */
 export interface ComparedRow {
   readonly family: string
   readonly key: string

@@ -17,7 +17,7 @@ const {
   error: SerializedSandboxError
   /** In place of those for the code. */
   words?: ErrorWords | undefined
-  /** Adds a button. */
+  /** If set, the card has a button that calls it. */
   retry?: (() => unknown) | undefined
 }>()
 

@@ -38,7 +38,7 @@ const closeDrawer = onEscape(
   () => isDrawerOpen.value,
   () => void toggleDrawer(),
 )
-/** Closing removes its content. */
+/** Opens or closes the drawer. Closing removes its content, so it asks about unsaved input first. */
 async function toggleDrawer(): Promise<void> {
   if (!isDrawerOpen.value || (await mayDiscardVisible())) isDrawerOpen.value = !isDrawerOpen.value
 }

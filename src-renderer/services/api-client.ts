@@ -10,7 +10,7 @@ export type ApiClient = ReturnType<typeof createApiClient>
 
 export type { SystemInfo } from '../../src-main/api/procedures/program'
 
-/** See program.ts. */
+/** Like `fetch`, but sends the request to the program, wherever that runs; see program.ts. */
 export type FetchFromProgram = (address: string | URL | Request, init?: RequestInit) => Promise<Response>
 
 export function createApiClient(fetchFromProgram: FetchFromProgram) {

@@ -71,7 +71,7 @@ export const useEngineStore = defineStore('engine', () => {
   const compact = (nodeId: number, columnFamily: string) =>
     run('compact', nodeId, () => client.inspection.compact.mutate({ nodeId, columnFamily }))
 
-  /** Only the latest answer counts. */
+  /** Looks up a key in a node's engine. The answer is ignored if a newer look-up has begun. */
   async function locate(nodeId: number, key: KeyInput): Promise<void> {
     const isLatest = lookups.ask()
     const known = lookup.value?.nodeId === nodeId ? lookup.value.location : undefined

@@ -29,7 +29,7 @@ export const useHistoryStore = defineStore('history', () => {
     }
   }
 
-  /** When the cluster closes. */
+  /** Forgets all events. Called when the cluster closes. */
   function clear(): void {
     all.value = []
   }

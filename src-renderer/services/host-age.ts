@@ -42,7 +42,7 @@ export function useMsSince(sinceMs: () => number | undefined): Readonly<Ref<numb
   return readonly(passedMs)
 }
 
-/** Screens refresh older data. */
+/** Data up to this age counts as fresh. Screens refresh older data. */
 const FRESH_MS = 15_000
 
 /** @param takenAtMs server's wall time in ms; undefined if there is no data */

@@ -8,7 +8,7 @@ export function showHoverCard(entity: Entity, element: HTMLElement): void {
   hovered.value = { entity, element }
 }
 
-/** Ignores other elements. */
+/** Hides the card if it belongs to this element. */
 export function hideHoverCard(element: HTMLElement): void {
   if (hovered.value?.element === element) hovered.value = undefined
 }

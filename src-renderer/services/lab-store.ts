@@ -25,7 +25,7 @@ export const useLabStore = defineStore('lab', () => {
   const region = shallowRef<RegionRecording>()
   /** The region in which the branch breaks a rule. If this is unknown, the one that is shown. */
   const brokenRegion = shallowRef<RegionRecording>()
-  /** Another branch beside it. */
+  /** The branch that is shown beside the chosen one. */
   const compared = shallowRef<{
     readonly name: string
     readonly recording: BranchRecording
@@ -37,7 +37,7 @@ export const useLabStore = defineStore('lab', () => {
   const missed = shallowRef<{ readonly linked: LinkedPosition; readonly instead: LabPosition }>()
   /** Why the open run is not that of the address which the user has entered. */
   const linkError = shallowRef<SerializedSandboxError>()
-  /** At the cursor. */
+  /** The piece of news that is shown at the cursor. */
   const sight = shallowRef<Sight>()
   /** Whether the open run does not fit into an address. */
   const isTooLong = ref(false)
@@ -207,7 +207,7 @@ export const useLabStore = defineStore('lab', () => {
     ...{ view, examples, error, position, branches, branch, recording, region, brokenRegion, compared, draft },
     ...{ target, missed, linkError, sight, linked, isLoaded, isTooLong, writtenAddress },
     ...{ receive, load, aim, goTo, showRegion, compare, search },
-    /** These throw API errors. */
+    /** This and the following calls throw the API's errors to their callers. */
     openExample: (exampleId: string) => client.lab.openExample.mutate({ exampleId }),
     openPrevious: () => client.lab.openPrevious.mutate(),
     openText: async (text: string) => {

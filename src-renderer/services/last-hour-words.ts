@@ -3,7 +3,7 @@ import { isChangeFinding } from '../../src-main/shared/last-hour'
 import type { Text } from '../../src-main/shared/words/text'
 import { text } from '../../src-main/shared/words/text'
 
-/** In seconds. */
+/** The possible lengths of a step, in seconds. */
 const STEPS = [5, 10, 30, 60, 300, 600, 3_600]
 /** If the shortest and the longest possible duration differ by more, and by more than half, both are named. */
 const WIDEST_GUESS_MS = 30_000

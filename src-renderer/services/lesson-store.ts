@@ -21,7 +21,7 @@ export const useLessonStore = defineStore('lesson', () => {
     progress.value = next
   }
 
-  /** The connection reports errors. */
+  /** Loads the progress. It shows no error, because the connection reports those. */
   const load = () => latestRequest.load(client.lessons.progress.query(), receive)
 
   /** @throws API errors */

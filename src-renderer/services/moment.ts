@@ -18,7 +18,7 @@ export type News =
 
 /** A region, its stores and the user's request, as they were when something happened. */
 export interface Moment {
-  /** Increasing. */
+  /** Increases with each moment. */
   readonly id: number
   /** Wall time. */
   readonly atMs: number

@@ -22,16 +22,16 @@ export interface FailedAction {
 /** Controls nodes and links. The session store has their states. */
 export const useNodeControlStore = defineStore('nodeControl', () => {
   const client = useApiClient()
-  /** The last one. */
+  /** The last action that failed. */
   const failed = shallowRef<FailedAction>()
 
   const isAddingStore = ref(false)
-  /** The last one. */
+  /** The store that was added last. */
   const addedStoreId = ref<number>()
   /** Until the user has confirmed or cancelled its removal. */
   const storeToRemove = ref<number>()
 
-  /** Never rejects. */
+  /** Runs an action, and puts its error into `failed` instead of rejecting. */
   async function run(action: Omit<FailedAction, 'error'>, ask: () => Promise<unknown>): Promise<void> {
     try {
       await ask()

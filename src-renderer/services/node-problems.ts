@@ -12,7 +12,7 @@ import { textWords } from './text-words'
 
 /** Share of the disk that is used. */
 export const FULL_DISK = 0.9
-/** In a title. */
+/** The most nodes that a title names. */
 const MOST_NAMED = 3
 
 /** Returns a function that lists the problems of the stores and coordinators of a remote cluster. */

@@ -75,7 +75,7 @@ export const useRowStore = defineStore('row', () => {
     await latestRequest.load(read(key), (row) => (shown.value = row))
   }
 
-  /** Also updates the list. */
+  /** Reads a row, and updates it in the list too. */
   async function read(key: Uint8Array): Promise<ShownRow> {
     const range = { from: key, rangeStart: key, rangeEnd: keyAfter(key) }
     const [page, expiresAtMs] = await Promise.all([
@@ -149,7 +149,7 @@ export const useRowStore = defineStore('row', () => {
     return { key: view, present }
   }
 
-  /** The whole value. */
+  /** Reads the whole value that a key has now. */
   async function readPresent(key: KeyInput): Promise<PresentValue> {
     const { value, row } = await client.keyspace.value.query({ key })
     return { value, row }

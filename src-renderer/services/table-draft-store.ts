@@ -110,7 +110,7 @@ export interface FormProblem extends Omit<TableProblem, 'code'> {
   readonly code: TableProblem['code'] | 'boundaryImpossible'
 }
 
-/** Does not ask the server. */
+/** The problems of a form that can be found without asking the server. */
 export function formProblems(form: TableForm): FormProblem[] {
   const table = descriptionOf(form)
   const impossible = new Set(
@@ -125,7 +125,7 @@ export function formProblems(form: TableForm): FormProblem[] {
   )
 }
 
-/** The check reports 0. */
+/** An empty field counts as 0, which the form's check reports. */
 const orZero = (number: number) => (Number.isNaN(number) ? 0 : number)
 
 /** Keeps its content while other screens are open. */

@@ -72,7 +72,7 @@ export const useTracingStore = defineStore('tracing', () => {
     openIds.clear()
   }
 
-  /** After missed events. */
+  /** Reads everything again, because events were missed. */
   async function reload(): Promise<void> {
     await Promise.all([load(), ...[...traces.value.keys()].map(readTrace)])
   }

@@ -11,7 +11,7 @@ import { useSessionStore } from '../services/session-store'
 
 /** Disappears after a while, when there is a newer one, and when the cluster changes. */
 const SHOWN_MS = 6_000
-/** Users notice a mistake late. */
+/** Undo is offered for longer, because users notice a mistake late. */
 const UNDO_SHOWN_MS = 15_000
 
 const { t } = useI18n()

@@ -5,7 +5,7 @@ import { useSessionStore } from '../services/session-store'
 import { screenFor, screenOf } from './screens'
 import type { Screen } from './screens'
 
-/** By screen, with its selection. */
+/** The last address of each screen, which includes its selection. */
 const addresses = shallowReactive(new Map<Screen['name'], string>())
 
 /** Undefined unless a cluster is open. In the Lab, all events are of the same cluster. */

@@ -7,7 +7,7 @@ export function resolveTheme(preference: ThemePreference, systemIsDark: boolean)
   return systemIsDark ? 'dark' : 'light'
 }
 
-/** Also follows the system's theme. */
+/** Applies the chosen theme, and follows the system's theme if that is the choice. */
 export class ThemeSwitch {
   readonly #root: HTMLElement
   readonly #systemIsDark: MediaQueryList

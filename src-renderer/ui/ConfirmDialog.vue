@@ -7,7 +7,7 @@ import ModalDialog from './ModalDialog.vue'
 defineProps<{
   title: string
   text?: string
-  /** A verb. */
+  /** The label of the confirming button, which begins with a verb. */
   confirmLabel: string
   danger?: boolean
 }>()

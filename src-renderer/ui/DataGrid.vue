@@ -27,7 +27,7 @@ const {
   label,
 } = defineProps<{
   rows?: ReadonlyArray<Row | undefined>
-  /** Instead of `rows`. */
+  /** The number of rows, for a grid that gets them one by one instead of in `rows`. */
   rowCount?: number
   rowAt?: (index: number) => Row | undefined
   columns: ReadonlyArray<GridColumn<Row>>

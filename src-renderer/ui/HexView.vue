@@ -22,7 +22,7 @@ const {
 }>()
 
 const { t } = useI18n()
-/** For 16 bytes per line. */
+/** The width that 16 bytes per line need. A narrower view shows 8. */
 const WIDE_LINE_PX = 580
 const ROW_PX = 20
 const scroller = useTemplateRef<HTMLElement>('scroller')

@@ -17,7 +17,7 @@ const { options } = defineProps<{ options: readonly string[] }>()
 const text = defineModel<string>({ required: true })
 
 const isOpen = ref(false)
-/** A click shows all options. */
+/** The text that filters the options. It is empty after a click, so that all are shown. */
 const search = ref('')
 const found = computed(() => {
   const wanted = search.value.trim().toLowerCase()

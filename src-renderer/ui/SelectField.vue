@@ -2,7 +2,7 @@
 import { computed, useId } from 'vue'
 import FieldFrame from './FieldFrame.vue'
 
-/** Native, for screen readers. */
+/** A native `select`, because screen readers handle it best. */
 const {
   label,
   options,

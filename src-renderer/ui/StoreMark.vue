@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { storeHue } from './store-hue'
 
-/** Never shows the colour alone. */
+/** The mark of a store. It always has a label, so that it does not rely on colour alone. */
 const { ordinal, label = undefined } = defineProps<{
   /** From 1, in order of ids. */
   ordinal: number

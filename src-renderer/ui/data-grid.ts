@@ -34,7 +34,7 @@ export interface ShownColumn<Row> {
   readonly column: GridColumn<Row>
   /** From 1, counting all columns. */
   readonly place: number
-  /** From the first column. */
+  /** The distance from the left edge of the first column. */
   readonly leftPx: number
   /** CSS, in one string so that Vue compares it cheaply. */
   readonly style: string

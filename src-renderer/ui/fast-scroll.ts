@@ -1,7 +1,7 @@
 import { computed, ref, toValue, watch } from 'vue'
 import type { MaybeRefOrGetter } from 'vue'
 
-/** Just over two frames. */
+/** Scroll events within this time, just over two frames, belong to one movement. */
 const SAME_MOVEMENT_MS = 40
 
 /**

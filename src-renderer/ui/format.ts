@@ -7,7 +7,7 @@ export { formatBytes, formatCount, formatFigure, formatShare } from '../../src-m
 
 const formats = new Map<string, Intl.DateTimeFormat>()
 
-/** Creating a format is slow. */
+/** Creates each format only once, because that is slow. */
 function cached(key: string, make: () => Intl.DateTimeFormat): Intl.DateTimeFormat {
   let format = formats.get(key)
   if (format === undefined) formats.set(key, (format = make()))

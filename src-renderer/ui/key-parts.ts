@@ -1,7 +1,7 @@
 import { noBytes } from '../../src-main/shared/bytes'
 import type { KeyPart, KeyPartKind, KeyView } from '../../src-main/inspection/key-view'
 
-/** A CSS value. */
+/** The CSS colour for a part of a key. */
 export function partFill(kind: KeyPartKind): string {
   return `var(--color-part-${kind})`
 }
@@ -20,7 +20,7 @@ export function ownBytes({ bytes, parts, tableId }: KeyView): Uint8Array {
   return user === undefined ? noBytes : bytes.subarray(user.start, user.end)
 }
 
-/** Shortened to 100 characters. */
+/** The text of a key, shortened to 100 characters. */
 export function keyInSentence({ text }: KeyView): string {
   const beginning = /^.{100}(?=.)/u.exec(text)?.[0]
   return beginning === undefined ? text : `${beginning}…`

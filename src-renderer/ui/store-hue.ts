@@ -1,4 +1,4 @@
-/** Further stores share grey. */
+/** The number of colours for stores. Further stores are all grey. */
 const HUES = 8
 
 /** CSS values: `line` for edges and icons, `fill` for backgrounds. @param ordinal from 1 */

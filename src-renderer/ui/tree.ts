@@ -18,7 +18,7 @@ export interface TreeLine<Node extends TreeNode> {
   readonly parentId: string | undefined
 }
 
-/** Top to bottom. */
+/** The lines of a tree whose parents are expanded, from top to bottom. */
 export function visibleLines<Node extends TreeNode>(
   nodes: readonly Node[],
   expanded: ReadonlySet<string>,

@@ -18,7 +18,7 @@ export function bytesOfInput({ form, text, filled }: BytesInput): Uint8Array | u
   return filled ?? (form === 'hex' ? hexToBytes(text.trim()) : new TextEncoder().encode(text))
 }
 
-/** For the API. */
+/** Converts an input to the form that the API takes. */
 export function typedOfInput({ form, text, filled }: BytesInput): TypedBytes {
   if (filled !== undefined) return { hex: bytesToHex(filled) }
   return form === 'hex' ? { hex: text.trim() } : text

@@ -55,7 +55,7 @@ async function mayDiscard(isLost: (form: Form) => boolean): Promise<boolean> {
   return isDiscarded
 }
 
-/** Before all screens are recreated. */
+/** Asks about unsaved input anywhere on the page, before all screens are recreated. */
 export const mayDiscardAll = (): Promise<boolean> => mayDiscard(() => true)
 
 /** Before the visible screen replaces its forms. */

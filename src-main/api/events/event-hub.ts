@@ -68,7 +68,7 @@ export class EventHub {
   readonly #ring: EventRing<ApiEvent>
   readonly #batchIntervalMs: number
   readonly #batchSize: number
-  /** By subject. */
+  /** The sequence number of the newest event about each subject. */
   readonly #newest = new Map<string, number>()
   /** Sequence numbers of the kept stage events. */
   readonly #stages: number[] = []

@@ -68,7 +68,7 @@ export const connectionsRouter = router({
   requests: procedure
     .input(z.strictObject({ storeId: z.number().int().positive().optional() }))
     .query(({ ctx, input }) => ctx.connections.requests(input.storeId)),
-  /** Saved with the connection. */
+  /** Switches the reading of requests on or off. The choice is saved with the connection. */
   readRequests: procedure
     .input(z.strictObject({ isOn: z.boolean() }))
     .mutation(({ ctx, input }) => ctx.connections.readRequests(input.isOn)),

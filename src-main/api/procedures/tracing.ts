@@ -76,7 +76,7 @@ export const tracingRouter = router({
     .query(({ ctx, input }) =>
       wholeStageForPage(ctx.stepping.running().controller.stage(input.traceId, input.stageId)),
     ),
-  /** The topics report progress. */
+  /** Starts a traced request. Its progress arrives as events. */
   run: procedure
     .input(
       z.strictObject({

@@ -68,7 +68,7 @@ export const workbenchRouter = router({
   stopRecording: procedure.mutation(({ ctx }) => {
     ctx.callRecorder.stop()
   }),
-  /** For a download. */
+  /** The last recording, as a file to download. */
   recordingFile: procedure.query(({ ctx }) => ctx.callRecorder.file()),
   /** Runs the recorded calls on the engine that is tested. */
   replayRecording: procedure.mutation(({ ctx }) => {

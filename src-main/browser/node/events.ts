@@ -1,2 +1,2 @@
-/** Browsers do not count listeners. */
+/** Does nothing, because browsers do not limit the number of listeners. */
 export const setMaxListeners = (): void => undefined

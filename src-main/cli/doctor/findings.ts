@@ -80,7 +80,7 @@ export function conditionFinding(condition: ClusterCondition, nowMs: number): Do
 
 const MOST_DETAILS = 5
 
-/** Several lines. */
+/** A finding as several lines of text. */
 export function doctorFindingText({ severity, message, details, advice }: DoctorFinding): string {
   const shown = details.slice(0, MOST_DETAILS).map((detail) => `  ${printableLine(detail)}`)
   const rest = details.length - shown.length

@@ -144,7 +144,7 @@ class BenchTable {
     for (const [index, figure] of this.#last.entries()) await this.#write(this.#engines[index] ?? '', cellsOf(figure))
   }
 
-  /** The files, after all workloads. */
+  /** Prints the sizes of the engines' files. Call it after all workloads. */
   async end(): Promise<void> {
     if (this.#json) return
     await this.#world.output.write('files, for each byte of keys and values\n')

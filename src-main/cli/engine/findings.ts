@@ -7,18 +7,18 @@ import { findingInEnglish } from '../../workbench/run-events'
 import type { CommandWorld } from '../command'
 import { english } from '../../shared/words/text'
 
-/** In the working directory. */
+/** Findings are saved to this folder in the working directory. */
 const FOLDER = 'engine-failures'
 /** An engine without a working `get` fails in every test. */
 const MOST_SHOWN = 3
-/** Terminals wrap them. */
+/** Limits in characters. Terminals would wrap longer texts over many lines. */
 const LONGEST_LINE = 300
 const LONGEST_ANSWER = 120
 const LONGEST_COMMENT = 500
 
 export interface SavedFinding extends Finding {
   readonly file: string
-  /** A command. */
+  /** The command that repeats the failure. */
   readonly repeat: string
 }
 

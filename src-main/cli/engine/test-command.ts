@@ -170,7 +170,7 @@ class PrintedTests {
   }
 }
 
-/** Until interrupted. */
+/** Runs the tests again whenever the code changes, until the user interrupts. */
 async function watchTests(
   tests: PrintedTests,
   files: readonly string[],

@@ -10,7 +10,7 @@ import { plainMessage } from '../../inspection/plain-message'
 import { readable } from '../byte-arguments'
 import { textTable } from '../shapes'
 
-/** `client` for 0. */
+/** Returns the name of a node, or `client` for the id 0. */
 export type NameOf = (nodeId: number) => string
 
 const partOf = /^(?:log\.record|rawEngine\.columnFamily)$/
@@ -132,7 +132,7 @@ function datumLines(verb: string, { name, type, bytes, length, json }: StageDatu
 
 type StageTime = Pick<StageEvent, 'nodeId' | 'startedAtMs' | 'endedAtMs' | 'heldMs'>
 
-/** In ms, without pauses. @param stages all stages of the trace */
+/** The duration of a stage in ms, without the time that its node was paused. @param stages all stages of the trace */
 export function ownMs({ nodeId, startedAtMs, endedAtMs }: StageTime, stages: readonly StageTime[]): number {
   const pauses = stages.filter((other) => other.nodeId === nodeId && other.heldMs > 0)
   pauses.sort((one, other) => one.startedAtMs - other.startedAtMs)

@@ -21,7 +21,7 @@ export interface ControlledNode {
   readonly changeStores: OnStoreRequest
 }
 
-/** Others become EINTERNAL. */
+/** DingoDB's error numbers for our codes. Other codes become EINTERNAL. */
 const errnos: Partial<Record<ErrorCode, Errno>> = {
   STORE_IN_USE: Errno.ESTORE_IN_USE,
   NODE_NOT_FOUND: Errno.ESTORE_NOT_FOUND,

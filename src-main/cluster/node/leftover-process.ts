@@ -9,7 +9,7 @@ import { forwardTo } from './runnable-node'
 const GONE_WITHIN_MS = 10_000
 const POLL_INTERVAL_MS = 10
 
-/** Tests pass their own. */
+/** Finds and kills processes of the machine. Tests pass a fake. */
 export interface ProcessTable {
   /** @param directory of a node, a Disk path */
   holderOf(directory: string): Promise<LockingProcess | undefined>

@@ -11,7 +11,7 @@ export type NodeRole = 'store' | 'coordinator'
 export const nodeRoles: readonly NodeRole[] = ['store', 'coordinator']
 
 export interface NodeEndpoint {
-  /** Without brackets. */
+  /** A name or an IP address; IPv6 without brackets. */
   readonly host: string
   /** 1 to 65535. */
   readonly port: number
@@ -34,14 +34,14 @@ export interface NodeConfig {
   readonly name: string
   /** A Disk path, with `data/`, `raft/` and `snapshot/`. */
   readonly directory: string
-  /** For clients. */
+  /** Where the node listens for clients. */
   readonly server: NodeEndpoint
-  /** For Raft messages. */
+  /** Where the node listens for Raft messages. */
   readonly raft: NodeEndpoint
   readonly engine: RawEngineSpec
   /** By id; the first one of a new cluster campaigns at once. */
   readonly coordinators: readonly NodeMember[]
-  /** Coordinators report further ones. */
+  /** The stores known at the start. The node learns of others from the coordinators. */
   readonly stores: readonly NodeMember[]
   readonly settings: NodeSettings
   /**

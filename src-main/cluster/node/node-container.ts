@@ -4,7 +4,7 @@ import type { NodeIsolation, NodeCapabilities } from './node-handle'
 /** Must not throw. */
 export interface NodeContainerListener {
   readonly onMessage: (message: MessageFromNode) => void
-  /** Called once. @param words the reason, as part of a sentence; empty after a normal end */
+  /** Called once, when the container has ended. @param words the reason, as part of a sentence; empty after a normal end */
   readonly onEnd: (words: string) => void
 }
 

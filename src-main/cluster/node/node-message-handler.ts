@@ -17,7 +17,7 @@ export class NodeMessageHandler {
   #isEnding = false
   /** To handle when it is resumed; undefined while it is not paused. */
   #pendingMessages: MessageToNode[] | undefined
-  /** To the host. */
+  /** Requests that wait for the host's reply. */
   readonly #questions = new Questions()
 
   constructor(createNode: CreateNode, host: HostLink) {

@@ -20,13 +20,13 @@ export type MessageToNode =
   | { readonly kind: 'slow-disk'; readonly question: number; readonly delayMs: number }
   | { readonly kind: 'status'; readonly question: number }
   | { readonly kind: 'trace'; readonly question: number; readonly command: AgentCommand }
-  /** To a `store-request`. */
+  /** The reply to a `store-request`. */
   | Reply<StoreAnswer>
 
 /** From a node in another thread or process. */
 export type MessageFromNode =
   | { readonly kind: 'started'; readonly phases: NodeStartPhases }
-  /** Everything is closed. */
+  /** The node could not start, and has closed everything. */
   | { readonly kind: 'start-failed'; readonly error: SerializedSandboxError }
   | { readonly kind: 'failure'; readonly error: SerializedSandboxError }
   | { readonly kind: 'warning'; readonly error: SerializedSandboxError }

@@ -18,7 +18,7 @@ import type { LinkRule } from './node-link'
 export interface NodeNetworkOptions {
   readonly env: Env
   readonly rpc: RpcTransport
-  /** Only in a simulation. */
+  /** Lets a simulation put itself between the node and its transport. */
   readonly wrapTransport: ((transport: RaftTransport) => RaftTransport) | undefined
   readonly config: NodeConfig
   readonly links: readonly LinkRule[]
@@ -31,7 +31,7 @@ export interface NodeNetworkOptions {
 export class NodeNetwork {
   readonly addresses: AddressBook
   readonly channels: RpcChannels
-  /** To the leading coordinator. */
+  /** Calls the coordinator that leads. */
   readonly coordinators: CoordinatorChannel
   readonly transport: RaftTransport
   readonly #carrier: StreamRaftTransport

@@ -71,7 +71,7 @@ export class NodeRuntime implements RunnableNode {
   readonly #cleanups = new CleanupStack()
   readonly #parts: NodeParts = { servers: [] }
   readonly #watches = new WatchStreams()
-  /** New at each start. */
+  /** The node makes a new secret at each start. */
   readonly #secret: NodeSecret | undefined
   #startedMs = 0
   #lastError: SandboxError | undefined

@@ -9,7 +9,7 @@ import { KEEP_VERSIONS_LIMITS } from './keep-versions'
 /** Of all nodes of a cluster. Times in ms, sizes in bytes. */
 export interface NodeSettings {
   readonly raft: RaftTiming
-  /** Unless a request says otherwise. */
+  /** How reads are served if a request names no mode. */
   readonly readMode: ReadMode
   readonly storeHeartbeatMs: number
   /** After this time without heartbeats a store is OFFLINE. */
@@ -20,7 +20,7 @@ export interface NodeSettings {
   readonly keepVersionsMs: number
   /** Whether regions are split, merged and moved automatically, unless the cluster's own settings say otherwise. */
   readonly schedulers: SchedulerMode
-  /** For requests and responses. */
+  /** The limit for both requests and responses. */
   readonly maxMessageBytes: number
   /** For calls in flight when a node stops. */
   readonly stopGraceMs: number

@@ -8,9 +8,9 @@ export interface NodeStatus {
   /** `failed`: serves inspection only. */
   readonly state: 'running' | 'stopping' | 'failed'
   readonly uptimeMs: number
-  /** Without failed Raft groups. */
+  /** The regions with a replica here, except those whose Raft group has failed. */
   readonly regionCount: number
-  /** Including regions without Raft. */
+  /** The regions that this node leads, including those without Raft. */
   readonly leaderCount: number
   readonly eventLoopDelay: EventLoopDelay
   readonly memory: NodeMemory

@@ -25,7 +25,7 @@ const RESOURCE_LIMITS: ResourceLimits = { maxYoungGenerationSizeMb: 64, maxOldGe
 interface Occupant {
   readonly listener: NodeContainerListener
   readonly port: MessagePort
-  /** It has closed everything. */
+  /** Whether the node has closed everything. */
   isGone: boolean
   hasLeft: boolean
 }

@@ -9,7 +9,7 @@ import { text } from '../../shared/words/text'
 /** Followed by the process id of the parent. */
 export const MOUNTED_OPTION = '--mounted'
 
-/** For the error message. */
+/** The end of standard error is kept, to be quoted if the process fails. */
 const KEPT_STDERR_CHARACTERS = 2_000
 
 /** Ends by itself when its parent is gone. */

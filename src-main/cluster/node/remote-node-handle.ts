@@ -28,7 +28,7 @@ export class RemoteNodeHandle implements NodeHandle {
   readonly #questions = new Questions()
   #name = 'the node'
   #start: Start | undefined
-  /** Otherwise `onExit` is not called. */
+  /** Whether the node has started. `onExit` is called only for a node that has. */
   #isUp = false
   #wanted: 'running' | 'stopped' | 'killed' = 'running'
   #exitError: NodeExit['error']

@@ -17,7 +17,7 @@ import type { NodeConfig, NodeRole } from './node-config'
 import type { NodeNetwork } from './node-network'
 import type { NodeSettings } from './node-settings'
 
-/** Common to stores and coordinators. */
+/** A store or a coordinator, as the runtime sees it. */
 export interface RoleNode {
   registerServices(ports: { readonly server: ServiceRegistry; readonly raft: ServiceRegistry }): void
   start(): Promise<void>
@@ -51,7 +51,7 @@ const NO_REGIONS: ReadonlySet<number> = new Set()
 export const regionsWithoutRaft = (role: RoleNode | undefined): ReadonlySet<number> =>
   role?.regionsWithoutRaft?.() ?? NO_REGIONS
 
-/** Beside `default`. */
+/** The column families of each role, in addition to `default`. */
 export const COLUMN_FAMILIES: Readonly<Record<NodeRole, readonly string[]>> = {
   store: ['meta', 'data', 'lock', 'write'],
   coordinator: ['meta'],

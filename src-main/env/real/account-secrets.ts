@@ -74,7 +74,7 @@ class PublishedSecret implements NodeSecret {
     this.#files.clear()
   }
 
-  /** Also replaces a link. */
+  /** Writes a file that only its owner can read. A link at its path is replaced, not followed. */
   async #write(file: string, text: string): Promise<void> {
     const temporary = `${file}.new`
     try {

@@ -4,7 +4,7 @@ import { text } from '../../shared/words/text'
 import type { DiskErrorCode, DiskOperation } from '../disk-error'
 import { diskError } from '../disk-error'
 
-/** All others are DISK_IO. */
+/** Our codes for the system's errors. All others become DISK_IO. */
 const CODE_OF: Readonly<Record<string, DiskErrorCode>> = {
   ENOENT: 'DISK_NOT_FOUND',
   // The path leads through a file. Windows reports ENOENT for it.

@@ -2,7 +2,7 @@ import { constants } from 'node:fs'
 import { lstat, open } from 'node:fs/promises'
 import { systemErrorName } from './disk-io-error'
 
-/** Windows ignores modes. */
+/** Only the owner has access. Windows ignores modes. */
 export const PRIVATE_DIRECTORY_MODE = 0o700
 export const PRIVATE_FILE_MODE = 0o600
 

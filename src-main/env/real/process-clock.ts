@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { RealClock } from '../real-clock'
 
-/** Reading takes 20 µs. */
+/** The value is cached for this long, because reading it takes 20 µs. */
 const READ_EVERY_MS = 10
 
 /**

@@ -14,7 +14,7 @@ import { isSshHost } from '../remote-access'
 import { systemErrorName } from './disk-io-error'
 import { connectThroughProxy, connectToProxy } from './socks-client'
 
-/** For login, with jump hosts. */
+/** Long enough to log in through jump hosts. */
 const LOGIN_TIMEOUT_MS = 20_000
 const LOGIN_CHECK_MS = 50
 const MOST_OUTPUT = 1_000

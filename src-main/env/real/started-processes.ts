@@ -12,7 +12,7 @@ export interface StartedProcesses {
 interface ProcessEntry {
   readonly pid: number
   readonly parent: number
-  /** In KiB; of `ps`. */
+  /** The resident memory, as `ps` reports it. */
   readonly residentKib?: number
 }
 

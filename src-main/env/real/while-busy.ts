@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { systemErrorName } from './disk-io-error'
 
-/** 2.5 s in all. */
+/** The pauses between attempts, 2.5 s in all. */
 const PAUSES_MS = [10, 20, 50, 100, 200, 500, 700, 920]
 const BUSY = new Set(['EPERM', 'EACCES', 'EBUSY'])
 

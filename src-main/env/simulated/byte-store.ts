@@ -11,7 +11,7 @@ export class ByteStore {
     return this.#size
   }
 
-  /** Fewer bytes at the end. */
+  /** Returns fewer than `length` bytes if the data ends before. */
   read(position: number, length: number): Uint8Array {
     const start = Math.min(position, this.#size)
     const bytes = new Uint8Array(Math.min(position + length, this.#size) - start)

@@ -6,7 +6,7 @@ export const SECTOR_BYTES = 512
 /** Which unsynced changes survive a crash. `prefix`: the earliest ones. `random`: one of the other four. */
 export type Survival = 'none' | 'all' | 'prefix' | 'subset' | 'random'
 
-/** Affects only unsynced data. */
+/** Decides how much of the unsynced data survives a crash. */
 export interface CrashOptions {
   /** Drawn per file. Default `random`. */
   readonly writes?: Survival

@@ -17,9 +17,9 @@ import { StoredTree } from './stored-tree'
 /** With 0, the default, operations complete without an event of the clock. */
 export interface DiskLatency {
   readonly read?: DelayDistribution
-  /** Includes truncations. */
+  /** The time of a write or a truncation. */
   readonly write?: DelayDistribution
-  /** Includes directories. */
+  /** The time to sync a file or a directory. */
   readonly sync?: DelayDistribution
   /** Open, create, rename, remove, list, status, lock. */
   readonly name?: DelayDistribution
@@ -169,7 +169,7 @@ export class DiskDevice {
     this.#mounts.add(mount)
   }
 
-  /** Its unsynced writes stay unsynced. */
+  /** Ends a process's use of the disk. Its unsynced writes stay unsynced. */
   endMount(mount: DeviceUser): void {
     this.#mounts.delete(mount)
     mount.end()
@@ -282,7 +282,7 @@ export class DiskDevice {
     for (const [directory, holder] of this.#locks) if (holder === mount) this.#locks.delete(directory)
   }
 
-  /** At random places. */
+  /** Flips `bits` bits at random places. */
   flipBits(bytes: Uint8Array, bits: number): void {
     if (bytes.length === 0) return
     for (let flipped = 0; flipped < bits; flipped++) {

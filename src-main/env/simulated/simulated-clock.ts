@@ -57,7 +57,7 @@ export class SimulatedClock implements Clock {
     return this.#nowUs
   }
 
-  /** Since the start. */
+  /** The number of events since the start. */
   get eventCount(): number {
     return this.#eventCount
   }

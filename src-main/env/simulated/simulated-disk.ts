@@ -16,7 +16,7 @@ import type { UnsyncedFile } from './stored-tree'
 export interface SimulatedDiskOptions {
   /** Decides crashes, failures and latencies. */
   readonly random: Random
-  /** For latencies. */
+  /** The clock on which latencies pass. */
   readonly clock?: SimulatedClock
   /** Default: operations complete at once. */
   readonly latency?: DiskLatency

@@ -22,13 +22,13 @@ export class SimulatedNodeClock implements Clock {
   #overdue: NodeTimer[] = []
   #wallOffsetMs: number
   #rate = 1
-  /** At the last {@link #advance}. */
+  /** The master clock's time at the last {@link #advance}. */
   #originMasterUs = 0
   #originUs = 0
   #paused = false
   /** Times that the pending timers still had, in microseconds of the simulation. */
   #suspended: ReadonlyMap<NodeTimer, number> | undefined
-  /** Missing from the monotonic time. */
+  /** The time that the machine has slept, which the monotonic time leaves out. */
   #sleptUs = 0
   #stopped = false
 

@@ -103,7 +103,7 @@ export class SimulatedNode {
     this.disk.crash(options)
   }
 
-  /** Ends the process, too. */
+  /** Kills the process, and gives the node an empty disk. */
   replaceDisk(): void {
     this.kill()
     this.disk.replace()
@@ -125,7 +125,7 @@ export class SimulatedNode {
     return this.#clockOptions
   }
 
-  /** Also starts a stopped process. */
+  /** Kills the process if it runs, and starts a new one. */
   restart(): Env {
     this.kill()
     return this.start()

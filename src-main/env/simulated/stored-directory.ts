@@ -19,7 +19,7 @@ export interface NameChange {
   readonly node: StoredNode | undefined
 }
 
-/** A rename changes two names. */
+/** One operation on directories. It can change several names: a rename changes two. */
 interface NameOperation {
   readonly sequence: number
   readonly changes: readonly NameChange[]

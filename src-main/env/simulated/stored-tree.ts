@@ -3,7 +3,7 @@ import type { StoredNode } from './stored-directory'
 import { NameJournal, StoredDirectory } from './stored-directory'
 import { StoredFile } from './stored-file'
 
-/** The name may be free. */
+/** A name in a directory, whether something has that name or not. */
 export interface TreeSlot {
   readonly directory: StoredDirectory
   readonly name: string
@@ -16,7 +16,7 @@ export interface UnsyncedFile {
   readonly isNameUnsynced: boolean
 }
 
-/** Paths are normalized. */
+/** The files and directories of a simulated disk. Paths must be normalized. */
 export class StoredTree {
   readonly root: StoredDirectory
   readonly journal: NameJournal
@@ -66,7 +66,7 @@ export class StoredTree {
     return { directory, name }
   }
 
-  /** By path. */
+  /** The contents of all files, by path. */
   files(which: 'visible' | 'durable'): Map<string, Uint8Array> {
     const found = new Map<string, Uint8Array>()
     const visit = (directory: StoredDirectory, path: string): void => {
@@ -97,7 +97,7 @@ export class StoredTree {
     return found
   }
 
-  /** Includes the node itself. */
+  /** All files in a directory at any depth, or the node itself if it is a file. */
   *filesBelow(node: StoredNode): Generator<StoredFile> {
     if (node instanceof StoredFile) yield node
     else for (const entry of node.entries.values()) yield* this.filesBelow(entry)

@@ -78,7 +78,7 @@ export interface RaftConfig {
 
 export type ResolvedConfig = Required<Omit<RaftConfig, 'leaseMs'>> & Pick<RaftConfig, 'leaseMs'>
 
-/** Adds the defaults. @throws RaftError INVALID_CONFIG */
+/** Fills in the defaults of a configuration. @throws RaftError INVALID_CONFIG */
 export function resolveConfig(config: RaftConfig): ResolvedConfig {
   const maxMessageBytes = config.maxMessageBytes ?? NO_LIMIT
   const resolved: ResolvedConfig = {

@@ -47,7 +47,7 @@ export function checkPrefixCut(lastIndexToDrop: number, lastIndex: number): void
   if (lastIndexToDrop > lastIndex) throw outOfRange(lastIndexToDrop, lastIndex)
 }
 
-/** At least one entry. */
+/** The first entries that fit into `maxBytes`, but at least one. */
 export function limitBytes(entries: readonly Entry[], maxBytes: number): readonly Entry[] {
   let bytes = 0
   for (const [position, entry] of entries.entries()) {

@@ -69,7 +69,7 @@ const ROLLING_CHECKSUM_AT = 44
 const joinRollingChecksum = crc32cJoiner(HEADER_CHECKSUM_AT)
 /** Segments that can be recognized: 2 TiB of full ones. */
 const MOST_SEQUENCES = 65_536
-/** Only damaged logs need it. */
+/** Filled on demand, because only damaged logs need it. */
 const sequenceEffects = new Set<number>()
 const TWO_TO_32 = 0x1_0000_0000
 
@@ -155,7 +155,11 @@ export function encodeRecord(
   return rollingChecksum
 }
 
-/** Checks neither payload nor chain. @param sequence see {@link RecordFields}; undefined accepts any segment */
+/**
+ * Decodes the header of a record, without checking its payload or the chain of records.
+ *
+ * @param sequence see {@link RecordFields}; undefined accepts any segment
+ */
 export function decodeRecordHeader(
   bytes: Uint8Array,
   at: number,

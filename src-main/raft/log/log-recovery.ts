@@ -82,7 +82,7 @@ class LogRecovery {
     throw damagedAt(this.#pathOf(segmentName(first)), 0, `the segment ${missing} before it is missing`)
   }
 
-  /** In order. */
+  /** The numbers of the segments on disk, in ascending order. */
   async #findSegments(): Promise<readonly number[]> {
     const names = (await listIfThere(this.#disk, this.#directory)).map(({ name }) => name)
     // Never acknowledged.

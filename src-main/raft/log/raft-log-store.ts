@@ -52,7 +52,11 @@ export interface RaftLogStore {
    */
   cachedEntries(low: number, high: number, maxBytes: number): readonly Entry[] | undefined
 
-  /** Also reads from disk. @throws as {@link cachedEntries}, RAFT_LOG_DAMAGED, RAFT_LOG_CLOSED, DISK_* */
+  /**
+   * Returns the entries `[low, high)`, and reads from disk those that are not in memory.
+   *
+   * @throws as {@link cachedEntries}, RAFT_LOG_DAMAGED, RAFT_LOG_CLOSED, DISK_*
+   */
   readEntries(low: number, high: number, maxBytes: number): Promise<readonly Entry[]>
 
   /** Undefined for a log without files. Readable up to {@link durableIndex}. @throws as {@link term} */

@@ -17,7 +17,7 @@ export function encodeReplicaHeader({ regionId, mark, hardState }: ReplicaHeader
   target.set(encodeFields([regionId, mark.index, mark.term, term, vote, commit]))
 }
 
-/** Undefined for another payload. */
+/** Undefined if the payload is not the header of a replica. */
 export function decodeReplicaHeader(payload: Uint8Array): ReplicaHeader | undefined {
   const fields = decodeFields(payload, FIELDS)
   if (fields === undefined) return undefined

@@ -37,7 +37,7 @@ const isEntry = (type: number): boolean =>
 
 /** Applies the records of a store's log in order. */
 export class LogReplay {
-  /** By number. */
+  /** The state of each replica, by its number in the log. */
   readonly replicas = new Map<number, ReplicaState>()
   /** Greater than all numbers used so far. */
   nextNumber = 1

@@ -14,7 +14,7 @@ const entryRecordTypes = {
   EntryConfChangeV2: RecordType.entryConfChangeV2,
 } as const
 
-/** Grows as necessary. */
+/** The first size of the buffer, which grows as necessary. */
 const FIRST_BUFFER_BYTES = 4096
 /** Larger buffers are not reused. */
 const LARGEST_SPARE_BUFFER_BYTES = 4 * 1024 * 1024

@@ -62,7 +62,7 @@ export class SpaceAhead {
     segment.laidBytes = writtenBytes
   }
 
-  /** {@link check} reports errors. */
+  /** Preallocates a part of a segment with zeros. Errors are reported later, by {@link check}. */
   async #lay(segment: Segment, file: DiskFile, from: number, length: number): Promise<void> {
     try {
       if (!(await this.#writeZeros(file, from, length))) return
@@ -140,7 +140,7 @@ export class SpareSegment {
     return this.#disk.open(this.#pathOf(name), { mode: 'open' })
   }
 
-  /** Keeps a reserved file. */
+  /** Removes the spare file, unless it is reserved. */
   async remove(): Promise<void> {
     if (this.#state !== 'free') return
     this.#state = 'none'

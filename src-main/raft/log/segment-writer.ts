@@ -60,7 +60,7 @@ export class SegmentWriter {
     return this.#failure
   }
 
-  /** Covers everything encoded so far. */
+  /** Makes everything durable that has been encoded so far. */
   sync(onWritten?: () => void): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
     return new Promise((resolve, reject) => {

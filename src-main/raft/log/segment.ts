@@ -8,7 +8,7 @@ export interface Segment {
   readonly name: string
   /** Old data in a reused file; see SpareSegment. */
   readonly reusedBytes: number
-  /** Written or not. */
+  /** The length of all encoded records, whether they are written or not. */
   encodedBytes: number
   /** Passed to the operating system. */
   writtenBytes: number
@@ -39,7 +39,7 @@ export const segmentName = (sequence: number): string => `log_${String(sequence)
 /** See SpareSegment. */
 export const SPARE_SEGMENT_NAME = 'log_spare'
 
-/** For manual inspection only. */
+/** The name of the file that keeps damaged bytes. The program never reads it; it is for manual inspection. */
 export function damagedBytesName(name: string, offset: number): string {
   return `${name}.damaged-at-${String(offset)}`
 }
@@ -67,7 +67,7 @@ export function encodeSegmentHeader({ sequence, previousChecksum, reusedBytes }:
   return encodeFields([sequence, previousChecksum, reusedBytes])
 }
 
-/** Undefined for another payload. */
+/** Undefined if the payload is not the header of a segment. */
 export function decodeSegmentHeader(payload: Uint8Array): SegmentHeader | undefined {
   const fields = payload.length === SEGMENT_HEADER_BYTES ? decodeFields(payload, FIELDS) : undefined
   if (fields === undefined) return undefined

@@ -70,7 +70,7 @@ export class StoreLog implements SharedLog {
   readonly #encoder: SegmentEncoder
   readonly #spare: SpareSegment
   readonly #writer: SegmentWriter
-  /** Since the last batch began. */
+  /** The logs that have changed since the last batch began. */
   #changed = new Set<RegionLog>()
   /** To be removed after the next batch. */
   #obsolete: readonly Segment[]

@@ -5,7 +5,7 @@ interface Delayed<Item> {
   readonly item: Item
   /** Monotonic time. */
   readonly passesAtMs: number
-  /** When the message was sent. */
+  /** How often the link had been cut when the message was sent. */
   readonly cuts: number
 }
 

@@ -42,7 +42,7 @@ export class OutgoingPeer {
   #stream: ByteStream | undefined
   #isWelcome = false
   #isFlushDue = false
-  /** Number of messages. */
+  /** The number of messages that the stream is writing. */
   #beingWritten = 0
   #failures = 0
   #pause: Timer | undefined

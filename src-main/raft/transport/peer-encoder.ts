@@ -38,7 +38,7 @@ export function encodeFrame(hello: PeerHello | undefined, messages: readonly Pee
   return writer.bytes
 }
 
-/** Within a frame. */
+/** The bytes that a message takes in a frame. */
 export function encodedSize(message: PeerMessage): number {
   return bytesFieldSize(peerMessageSize(message, contentSize(message)))
 }

@@ -11,7 +11,7 @@ export class PeerOutbox {
   readonly #maxBytes: number
   #waiting: Waiting[] = []
   #head = 0
-  /** Earlier messages cannot be dropped. */
+  /** The search for a message to drop continues here: earlier ones cannot be dropped. */
   #searched = 0
   #bytes = 0
   #count = 0
@@ -46,7 +46,7 @@ export class PeerOutbox {
     return dropped
   }
 
-  /** At least one message. */
+  /** Takes the first messages that fit into `maxBytes`, but at least one. */
   take(maxBytes: number): PeerMessage[] {
     const batch: PeerMessage[] = []
     let bytes = 0
@@ -102,7 +102,7 @@ export class PeerOutbox {
   }
 }
 
-/** At the sender's next tick. */
+/** Whether the sender will send such a message again at its next tick. */
 function isRepeated(message: PeerMessage): boolean {
   if (message.kind !== 'raft') return message.kind === 'heartbeats'
   const { type } = message.message

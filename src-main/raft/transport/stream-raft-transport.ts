@@ -20,7 +20,7 @@ const MAX_FRAME_BYTES = 1024 * 1024
 
 export interface StreamRaftTransportOptions {
   readonly nodeId: NodeId
-  /** Others are refused. */
+  /** Streams from nodes of another cluster are refused. */
   readonly clusterId: number
   readonly env: { readonly clock: Clock; readonly random: Random }
   /** `host:port` of the Raft port; undefined if unknown. Called for each connection. */

@@ -1,4 +1,4 @@
-/** Raft tolerates all of these. */
+/** Why a message was dropped. Raft tolerates all of these. */
 export type DropReason =
   /** Includes messages in flight when the link was cut. */
   | 'link-cut'

@@ -59,7 +59,7 @@ export class WireReader {
     return value
   }
 
-  /** Packed or not. */
+  /** Reads a repeated field of numbers, whether it is packed or not. */
   numbers(into: number[]): void {
     if (this.#wireType === VARINT) {
       into.push(this.#varint())
@@ -70,7 +70,7 @@ export class WireReader {
     })
   }
 
-  /** For unknown fields. */
+  /** Skips the value of an unknown field. */
   skip(): void {
     switch (this.#wireType) {
       case VARINT:

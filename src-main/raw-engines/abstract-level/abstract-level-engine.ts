@@ -18,12 +18,12 @@ export interface AbstractLevelDatabase {
     readonly permanence?: boolean
     /** A read sees one state. */
     readonly snapshots?: boolean
-    /** Since version 3. */
+    /** Exists since version 3 of abstract-level. */
     readonly explicitSnapshots?: boolean
   }
   open(): Promise<void>
   close(): Promise<void>
-  /** Version 1 throws LEVEL_NOT_FOUND. */
+  /** For a missing key, version 1 of abstract-level throws LEVEL_NOT_FOUND. */
   get(key: Stored, options: LevelOptions): Promise<Stored | undefined>
   getMany?(keys: readonly Stored[], options: LevelOptions): Promise<ReadonlyArray<Stored | undefined>>
   batch(operations: readonly LevelOptions[], options: LevelOptions): Promise<void>

@@ -35,7 +35,7 @@ export class CallText {
     this.#hidesValues = hidesValues
   }
 
-  /** Without a line break. */
+  /** The line of a call in a recording, without a line break. */
   line({ operation, beganMs, endedMs, result }: EngineCall): string {
     const startMs = String(Math.round(beganMs - this.#startedMs))
     const tookUs = String(Math.round((endedMs - beganMs) * 1000))

@@ -203,7 +203,7 @@ class WatchedSnapshot extends WatchedReader implements RawSnapshot {
   }
 }
 
-/** Reported when it ends. */
+/** An iterator that is reported as one call when it ends. */
 class WatchedIterator implements RawIterator {
   readonly #iterator: RawIterator
   readonly #reporter: CallReporter

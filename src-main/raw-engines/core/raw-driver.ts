@@ -42,7 +42,7 @@ export interface RawDriver<TSnapshot> {
   readonly directory: string | undefined
 
   get(columnFamily: string, key: Uint8Array, snapshot: TSnapshot | undefined): Promise<Uint8Array | undefined>
-  /** All from the same state. */
+  /** Reads all keys from the same state. */
   getMany(
     columnFamily: string,
     keys: readonly Uint8Array[],
@@ -55,7 +55,7 @@ export interface RawDriver<TSnapshot> {
   /** At least one operation. `sync` is true only if the engine supports it. */
   write(operations: readonly RawWriteOperation[], sync: boolean): Promise<void>
   flush(): Promise<void>
-  /** Default: flush. */
+  /** Makes all writes durable. Without it, `flush` is called. */
   sync?(): Promise<void>
   compact(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void>
   approximateSize(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
@@ -75,7 +75,7 @@ export function plainBytes(buffer: Uint8Array): Uint8Array {
   return Object.setPrototypeOf(buffer, Uint8Array.prototype) as Uint8Array
 }
 
-/** Ignores files that disappear meanwhile. */
+/** The size of all files in a directory, at any depth. Files that disappear meanwhile are ignored. */
 export async function directoryBytes(disk: Disk, directory: string): Promise<number> {
   let bytes = 0
   for (const { name, kind } of await disk.list(directory)) {

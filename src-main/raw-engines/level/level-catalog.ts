@@ -10,7 +10,7 @@ import { text } from '../../shared/words/text'
 
 export type ByteLevel = ClassicLevel<Uint8Array, Uint8Array>
 
-/** classic-level uses text by default. */
+/** Makes classic-level use bytes; its default is text. */
 export const byteEncodings = { keyEncoding: 'view', valueEncoding: 'view' } as const
 
 const formatVersion = 1

@@ -20,7 +20,7 @@ export class LoggedDriver extends MemoryDriver {
   #last: number
   readonly #writes = new SerialQueue()
   readonly #flushes = new SerialQueue()
-  /** Syncs and removals. */
+  /** Syncs and removes log files one at a time. */
   readonly #files = new SerialQueue()
 
   private constructor(trees: ReadonlyMap<string, SortedTree>, image: MemoryImage, log: WriteAheadLog) {
@@ -52,7 +52,7 @@ export class LoggedDriver extends MemoryDriver {
     })
   }
 
-  /** As the one for RocksDB. */
+  /** Syncs the log, and recovers from a failed sync as the RocksDB driver does. */
   async sync(): Promise<void> {
     try {
       await this.#files.run(() => this.#log.sync())

@@ -10,7 +10,7 @@ import { MemoryImage } from './memory-image'
 import { SortedTree } from './sorted-tree'
 
 export interface RawMemEngineOptions {
-  /** Besides `default`. */
+  /** The column families in addition to `default`. */
   readonly columnFamilies?: readonly string[] | undefined
   /** Larger ranges are ingested in steps, which a crash can interrupt. Default 4 MiB. */
   readonly atomicIngestBytes?: number | undefined

@@ -6,7 +6,7 @@ import type { KeyValue } from '../../shared/bytes'
 // The package is CommonJS: Node imports all its exports as the default one, Vitest only the class.
 const BTree = (sortedBTree as unknown as { readonly default?: typeof sortedBTree }).default ?? sortedBTree
 
-/** Never changes. */
+/** A state of a tree that later writes do not change. */
 export type FrozenTree = sortedBTree<Uint8Array, Uint8Array> | undefined
 
 /** A sorted map with free snapshots. Does not copy keys and values. */

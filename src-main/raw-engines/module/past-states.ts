@@ -22,14 +22,14 @@ export class PastStates {
     this.#engine = engine
   }
 
-  /** Never during a write. */
+  /** Takes a snapshot. Must not be called during a write. */
   create(): EngineSnapshot {
     const state = new PastState(this.#engine, () => this.#open.delete(state))
     this.#open.add(state)
     return state
   }
 
-  /** Call it before each write. */
+  /** Saves the values that a write will change, for the open snapshots. Call it before each write. */
   async save(operations: readonly RawWriteOperation[]): Promise<void> {
     if (this.#open.size === 0) return
     for (const operation of operations) {

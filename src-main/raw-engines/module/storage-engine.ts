@@ -39,7 +39,7 @@ export interface StorageEngine {
   write(batch: readonly RawWriteOperation[], options: { readonly sync: boolean }): Promise<void>
   /** The next entries of a range, at least one if there is any. */
   scan(request: ScanRequest): Promise<readonly KeyValue[]>
-  /** Keeps all data. */
+  /** Closes the engine without deleting its data. */
   close(): Promise<void>
 
   // The rest can be missing: the program does it with the methods above, which takes longer.
@@ -52,7 +52,7 @@ export interface StorageEngine {
   flush?(): Promise<void>
   /** Rewrites a range to free the space of deleted data. */
   compact?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void>
-  /** In bytes. */
+  /** Estimates the size of a range of keys, in bytes. */
   approximateSize?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
   /** Figures for display. */
   properties?(): Promise<Readonly<Record<string, string>>> | Readonly<Record<string, string>>

@@ -17,7 +17,7 @@ export interface PutMany extends ManyKeys {
   /** Limits of the length of each value. */
   readonly leastBytes: number
   readonly mostBytes: number
-  /** Others give other values. */
+  /** Determines the values. */
   readonly seed: number
 }
 
@@ -27,7 +27,7 @@ export interface DeleteMany extends ManyKeys {
 
 export const keyOfNumber = (number: number): Uint8Array => new TextEncoder().encode(String(number))
 
-/** Undefined for other keys. */
+/** The number that a key spells; undefined if it is not a number. */
 export function numberOfKey(key: Uint8Array): number | undefined {
   const written = new TextDecoder('latin1').decode(key)
   return /^\d{1,9}$/.test(written) ? Number(written) : undefined

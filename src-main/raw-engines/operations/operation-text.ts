@@ -17,7 +17,7 @@ const MAX_CHARACTERS = 64 * 1024 * 1024
 /** The most keys that one line may name. */
 const MAX_KEYS = 10_000_000
 const SHORTEST_REPETITION = 12
-/** Examples for errors. */
+/** Examples of bytes, which error messages quote. */
 const BYTES = "'text', 0x00ff, 'a'*300"
 
 /** @param comments lines without `#` for the head. @param wrongAt index of an operation to mark */
@@ -153,7 +153,7 @@ const notValid = (given: string, possible: string): Text =>
 const tokenPattern = /\s*(?:(#.*)|(;)|((?:'[^']*'|0x[0-9a-f]*)(?:\*\d+)?|\.\.|=|[^\s;'#.=]+(?:\.(?!\.)[^\s;'#.=]*)*))/iy
 
 class LineParser {
-  /** With its `#`. */
+  /** The line's comment, including its `#`. */
   readonly comment: string
   readonly #tokens: readonly string[]
   readonly #line: number

@@ -35,7 +35,7 @@ export type Answer = ReadonlyArray<Uint8Array | undefined> | readonly KeyValue[]
 
 /** Operations that begin with an empty engine. */
 export interface OperationList {
-  /** Beside `default`. */
+  /** The column families in addition to `default`. */
   readonly columnFamilies: readonly string[]
   readonly operations: readonly EngineOperation[]
   /** Answers that the file demands, by index of the operation, as `formatAnswer` writes them. */

@@ -19,7 +19,7 @@ export interface IngestTarget {
   /** More are written in steps. Default {@link atomicIngestBytes}. */
   readonly atomicBytes?: number | undefined
   checkFamily(name: string): void
-  /** Atomic. */
+  /** Applies all operations or none. */
   write(operations: readonly RawWriteOperation[]): Promise<void>
   readAll(columnFamily: string, range: KeyBounds): Promise<readonly KeyValue[]>
 }
@@ -28,7 +28,7 @@ type CheckedStream = RangeStreamHeader & RangeStreamTotals
 
 const notePrefix = 'ingest/'
 
-/** See range-transfer.ts. */
+/** Writes the stream of an exported range to an engine. range-transfer.ts describes the guarantees. */
 export class RangeIngester {
   readonly #target: IngestTarget
   /** Two ingests into one range would leave a mixture. */

@@ -6,7 +6,7 @@ import { LARGE_VALUE_BYTES } from '../limits'
 import type { RawWriteOperation } from '../raw-write-batch'
 import { NativeIterator } from './native-iterator'
 
-/** The character after `/`. */
+/** The character that follows `/` in ASCII, so it ends a prefix. */
 const AFTER_SLASH = '0'
 
 /**
@@ -14,7 +14,7 @@ const AFTER_SLASH = '0'
  * the same batch, to the system family. One may remain after a small value has replaced the large one.
  */
 export class LargeValues {
-  /** The others need no records. */
+  /** The column families that have large values. The others need no look-ups of records. */
   readonly #families = new Set<string>()
 
   async load(database: RocksDB, families: readonly string[]): Promise<void> {

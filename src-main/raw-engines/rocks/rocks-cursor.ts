@@ -14,7 +14,7 @@ const FIRST_PAGE_ENTRIES = 16
 const FEWEST_PAGE_ENTRIES = 4
 /** Below 4 MiB, because all but the last value are below 32 KiB. */
 const MOST_PAGE_ENTRIES = 128
-/** Estimated from the last page. */
+/** The number of rows in a page is estimated from the last page, to reach this size. */
 const TARGET_PAGE_BYTES = 256 * 1024
 
 /**
@@ -116,7 +116,7 @@ export class RocksCursor implements RawCursor {
   }
 }
 
-/** From the same snapshot. */
+/** Finds the keys with large values, in the snapshot that the cursor reads. */
 class LargeKeys {
   readonly #family: string
   readonly #reverse: boolean

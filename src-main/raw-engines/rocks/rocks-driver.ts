@@ -20,7 +20,7 @@ const ROW_CACHE_BYTES = 4 * 1024 * 1024
 /** More keys of one read are not cached: they would evict the others, and share one trip to the thread pool anyway. */
 const MOST_CACHED_KEYS = 256
 
-/** RocksDB's ranges need bounds. */
+/** Replaces an open start, because RocksDB needs both bounds of a range. */
 const beforeAllKeys = new Uint8Array([0])
 const behindAllKeys = new Uint8Array(rawEngineLimits.maxKeyBytes + 1).fill(0xff)
 

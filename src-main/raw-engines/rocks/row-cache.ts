@@ -1,7 +1,7 @@
 import { compareBytes, noBytes } from '../../shared/bytes'
 import type { RawWriteOperation } from '../raw-write-batch'
 
-/** Measured. */
+/** The measured memory that a row needs besides its key and value. */
 const ROW_OVERHEAD_BYTES = 512
 
 interface CachedRow {
@@ -30,7 +30,7 @@ export class RowCache {
     return this.#bytes
   }
 
-  /** Returns a copy. */
+  /** Returns a copy of the cached value; undefined if the key is not cached. */
   find(columnFamily: string, key: Uint8Array): Uint8Array | undefined {
     if (this.#rows.size === 0) return undefined
     return this.#rows.get(nameOf(columnFamily, key))?.value.slice()
@@ -54,7 +54,7 @@ export class RowCache {
     while (this.#bytes > this.#maxBytes) this.#forgetOldest()
   }
 
-  /** Evicts the keys first. */
+  /** Runs a write, after evicting the keys that it changes. */
   async during(operations: readonly RawWriteOperation[], write: () => Promise<void>): Promise<void> {
     this.#writes += 1
     this.#writesInFlight += 1

@@ -95,7 +95,7 @@ class GrpcChannel implements ConnectionUser {
   readonly #calls = new Set<ClientUnaryCall>()
   /** End the calls that wait for a connection. */
   readonly #waits = new Set<() => void>()
-  /** Created by calls. */
+  /** Undefined until a call needs a connection. */
   #client: NodeClient | undefined
   #isClosed = false
   #isDisconnected = false

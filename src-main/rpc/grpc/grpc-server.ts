@@ -19,7 +19,7 @@ import { ServerCallContext } from './server-call-context'
 import { statusText } from './status-text'
 import { UnfinishedRequests } from './unfinished-requests'
 
-/** Clients queue further calls. */
+/** The most calls in flight on one connection. Clients queue further ones. */
 const MAX_STREAMS_PER_CONNECTION = 1_024
 
 /** Four requests of the maximum size. */

@@ -53,7 +53,7 @@ export function addInspectionServices(server: Server, services: readonly DescSer
   }
 }
 
-/** Includes imports. */
+/** Adds the descriptor of a .proto file and those of its imports. */
 function collectFiles(file: DescFile, files: Map<string, Buffer>): void {
   if (files.has(file.proto.name)) return
   files.set(file.proto.name, asBuffer(toBinary(FileDescriptorProtoSchema, file.proto)))

@@ -22,7 +22,7 @@ export interface CheckedConnectionsParts {
  */
 export class CheckedConnections {
   readonly #parts: CheckedConnectionsParts
-  /** By announced address. */
+  /** The channels to each node, by the address that it announces. */
   readonly #channels = new Map<string, Promise<RpcChannels>>()
 
   constructor(parts: CheckedConnectionsParts) {

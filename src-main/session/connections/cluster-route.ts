@@ -31,13 +31,13 @@ export const DEFAULT_SMALL_CALL_MS = 5_000
 export class ClusterRoute {
   readonly #parts: RouteParts
   readonly #secrets: Pick<NodeSecrets, 'find'> | undefined
-  /** Never send secrets. */
+  /** These channels never send secrets. */
   readonly channels: RpcChannels
   readonly addressMap: AddressMap
   /** Undefined for a direct connection. */
   readonly tunnel: Tunnel | undefined
   readonly access: RemoteAccess | undefined
-  /** For small calls. */
+  /** The time limit of small calls. */
   readonly timeoutMs: number
 
   /** @throws SandboxError INVALID_ARGUMENT for an invalid address rule or SSH host */

@@ -90,7 +90,7 @@ export interface ShownCluster {
   readonly answersInspection: boolean
   /** Calls back after changes of the others. @returns stops it */
   readonly onChange: (listener: () => void) => () => void
-  /** Never rejects. @returns whether it can be read now */
+  /** Checks the connection, and reconnects if it is lost. Never rejects. @returns whether it can be read now */
   check(): Promise<boolean>
   /** @param name the cluster's, typed by the user @throws SandboxError INVALID_ARGUMENT, CLIENT_READ_ONLY */
   allowWriting(name: string): void

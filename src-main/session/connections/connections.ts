@@ -35,7 +35,7 @@ export class Connections {
     return withoutFingerprint(await this.#parts.saved.save(settings, connectionId))
   }
 
-  /** Keeps the cluster open. @throws SandboxError DISK_* */
+  /** Forgets a saved connection. If its cluster is open, it stays open. @throws SandboxError DISK_* */
   remove(connectionId: string): Promise<void> {
     return this.#parts.saved.remove(connectionId)
   }

@@ -17,7 +17,11 @@ export interface ReachedCluster {
   readonly stores: readonly Store[]
 }
 
-/** The caller closes the route. @throws as contactCoordinators, and SandboxError INVALID_ARGUMENT, DINGODB_ERROR */
+/**
+ * Opens a route to a cluster, and finds a coordinator that answers. The caller closes the route.
+ *
+ * @throws as contactCoordinators, and SandboxError INVALID_ARGUMENT, DINGODB_ERROR
+ */
 export async function reachCluster(parts: RouteParts, settings: ConnectionSettings): Promise<ReachedCluster> {
   const route = new ClusterRoute(parts, settings)
   try {
@@ -57,7 +61,7 @@ export async function readVersion(route: ClusterRoute, address: string): Promise
   return versionOf(tag)
 }
 
-/** Whether it is before 0.8. @param tag such as `v0.7.0` */
+/** Whether a version tag is that of a DingoDB before 0.8. @param tag such as `v0.7.0` */
 export const isTooOld = (tag: string): boolean => /^v?0\.[0-7]\./.test(tag)
 
 /** @param tag `v4.0.0`, or of this program `dingodb-store-sandbox-v0.1.0` */

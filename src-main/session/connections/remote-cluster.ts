@@ -29,7 +29,7 @@ export interface RemoteConnection extends ConnectionSettings {
   readonly connectionId: string
   /** Of the cluster that is expected; empty for any. */
   readonly fingerprint: Fingerprint
-  /** See RemoteClusterView. Default false. */
+  /** Becomes RemoteClusterView.readsRequests. Default false. */
   readonly readsRequests?: boolean
 }
 
@@ -70,7 +70,7 @@ export class RemoteCluster implements ShownCluster {
   #answeredMs = Number.NEGATIVE_INFINITY
   #isClosed = false
   #failedLogins = 0
-  /** Monotonic. */
+  /** The earliest monotonic time at which to log in again. */
   #nextLoginMs = Number.NEGATIVE_INFINITY
 
   /** @throws the errors of reachCluster; CLUSTER_NOT_THE_SAME */

@@ -12,7 +12,7 @@ import { MOST_TIMEOUT_MS } from './connection-settings'
 /** With the fingerprint of the cluster that it last led to; empty if it is not known. */
 export interface KnownConnection extends SavedConnection {
   readonly fingerprint: Fingerprint
-  /** See RemoteClusterView. */
+  /** Becomes RemoteClusterView.readsRequests. */
   readonly readsRequests: boolean
 }
 
@@ -32,7 +32,7 @@ export interface SavedConnectionsParts {
 export class SavedConnections {
   readonly #parts: SavedConnectionsParts
   readonly #changes = new SerialQueue()
-  /** To report it only once. */
+  /** The last error about a damaged file, so that it is reported only once. */
   #reportedDamage: string | undefined
 
   constructor(parts: SavedConnectionsParts) {

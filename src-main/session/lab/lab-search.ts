@@ -89,7 +89,7 @@ export class RunSearch {
     this.#report({ isDone: true })
   }
 
-  /** Also ends the shortening. */
+  /** Ends the search, and also the shortening of a run that it has found. */
   async stop(): Promise<void> {
     this.#isStopped = true
     await this.#close()

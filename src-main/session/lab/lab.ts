@@ -38,7 +38,7 @@ export interface LabParts {
   readonly keptRun: string
   readonly resources: Pick<ProgramResources, 'disk' | 'runsDirectory'>
   readonly startThread: StartLabThread
-  /** For a search. */
+  /** How many threads a search may use. */
   readonly threads: number
   readonly random: Random
   readonly clock: Clock

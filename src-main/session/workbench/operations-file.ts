@@ -26,7 +26,7 @@ export interface OperationsFileView {
   readonly expected: string | undefined
   readonly actual: string | undefined
   readonly count: number
-  /** The first ones, as text. */
+  /** The first operations of the file, as text. */
   readonly beginning: string
   /** Undefined until the user has chosen an engine for it. */
   readonly replay: EngineReplay | undefined

@@ -29,7 +29,7 @@ export class OwnEngines {
     return new OwnEngines(parts, parts.ask === undefined ? [] : await read(parts).catch(() => []))
   }
 
-  /** Only grows. */
+  /** Engines are only ever added, so their positions are stable. */
   get list(): readonly UserEngine[] {
     return this.#engines
   }
@@ -39,7 +39,11 @@ export class OwnEngines {
     if (this.indexOf(engine) < 0) this.#engines = [...this.#engines, engine]
   }
 
-  /** Asks once for each path. @throws SandboxError DISK_* if the answer cannot be saved */
+  /**
+   * Whether the user allows an engine to run. Once allowed, the user is not asked again.
+   *
+   * @throws SandboxError DISK_* if the answer cannot be saved
+   */
   async allow(engine: UserEngine): Promise<boolean> {
     const { ask, disk, path } = this.#parts
     if (this.indexOf(engine) >= 0) return true

@@ -93,12 +93,12 @@ export class Workbench {
     return isSameRawEngine(engine, { module: exampleCopy }) || own.allow(engine)
   }
 
-  /** Interrupts the current task. */
+  /** Interrupts the current task, and runs the tests again. */
   testAgain(): void {
     this.#work?.again('test')
   }
 
-  /** Interrupts the tests. @throws SandboxError INVALID_ARGUMENT if the other engine does not exist */
+  /** Interrupts the tests, and runs the benchmark. @throws SandboxError INVALID_ARGUMENT if the other engine does not exist */
   compareSpeed(choice: SpeedChoice): void {
     if (choice.engineId !== undefined) this.specOf(choice.engineId)
     this.#speedChoice = choice
@@ -127,7 +127,7 @@ export class Workbench {
     return bytes && { name: rawEngineTitle({ module: file }), text: new TextDecoder().decode(bytes) }
   }
 
-  /** The user's copy. @throws SandboxError DISK_* */
+  /** Returns the code in the user's copy of the example engine. @throws SandboxError DISK_* */
   async readExample(): Promise<string> {
     await this.#copyExample()
     return new TextDecoder().decode(await this.#parts.disk.readFile(this.#parts.exampleCopy))
@@ -237,7 +237,7 @@ export class Workbench {
     ]
   }
 
-  /** The list only grows. */
+  /** The position serves as id, because engines are never removed from the list. */
   #idOf(engine: UserEngine): string {
     return `own-${String(this.#parts.own.indexOf(engine))}`
   }

@@ -32,7 +32,7 @@ export async function* readRows(
 
 /** Rows that are written concurrently, or in one transaction. */
 export const BATCH_ROWS = 200
-/** In characters and bytes. */
+/** A batch ends at this size, counting characters of texts and bytes of binary values. */
 const BATCH_SIZE = 4 * 1024 * 1024
 
 /** Groups rows into batches that a cluster can write at once. */
@@ -55,7 +55,7 @@ const sizeOf = (cell: Cell): number => {
   return typeof cell === 'string' || cell instanceof Uint8Array ? cell.length : 1
 }
 
-/** Without a byte order mark. */
+/** Decodes a file as UTF-8, without its byte order mark. */
 async function* textsOf(file: AsyncIterable<Uint8Array>): AsyncGenerator<string, void, undefined> {
   const decoder = new TextDecoder('utf-8', { fatal: true })
   const decode = (bytes?: Uint8Array) => {

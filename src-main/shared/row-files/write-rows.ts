@@ -29,7 +29,7 @@ export function rowWriter(format: RowFileFormat, table: FileTable): RowWriter {
 }
 
 interface WrittenColumn extends RowColumn {
-  /** Among all columns. */
+  /** Its position among all columns of the table, including those that are not written. */
   readonly index: number
   readonly kind: ValueKind | undefined
 }

@@ -33,7 +33,7 @@ export class ByteReader {
     return this.#view.getUint32(this.#skip(4))
   }
 
-  /** Shares the memory. */
+  /** Reads `length` bytes as a view, without copying them. */
   take(length: number): Uint8Array {
     const start = this.#skip(length)
     return this.bytes.subarray(start, this.at)

@@ -10,7 +10,7 @@ export interface DecodedRow {
   readonly codecVersion: CodecVersion
   /** Of the table when the row was written; undefined if the value is damaged. */
   readonly schemaVersion: number | undefined
-  /** By column. */
+  /** One cell for each column. */
   readonly cells: readonly Cell[]
   /** Bytes that belong to no column of the table. */
   readonly unread: readonly UnreadBytes[]

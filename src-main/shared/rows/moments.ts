@@ -6,7 +6,7 @@ import type { TimeZone } from './time-zone'
 
 /** Java uses the Julian calendar for a TIMESTAMP before 15 October 1582, but not for a DATE. */
 const GREGORIAN_START_DAY = -141_427
-/** Java has no later timestamps. */
+/** The limit of JavaScript's dates, before and after 1970. */
 const MAX_MS = 8.64e15
 
 /** `2024-08-15`; undefined for impossible days. */

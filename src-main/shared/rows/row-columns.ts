@@ -5,7 +5,7 @@ export interface RowColumn {
   readonly name: string
   /** Such as `VARCHAR`, in any case. */
   readonly sqlType: string
-  /** Of ARRAY, LIST and MULTISET. */
+  /** The type of the elements of an ARRAY, LIST or MULTISET. */
   readonly elementType: string | undefined
   /** Of DECIMAL: all digits. Undefined if the table does not say. */
   readonly precision: number | undefined
@@ -118,7 +118,7 @@ export function parseSqlType(text: string): Pick<RowColumn, 'sqlType' | 'element
 /** The columns of a table, prepared for decoding and encoding many rows. */
 export interface RowFormat {
   readonly columns: readonly RowColumn[]
-  /** By column. */
+  /** The type of each column. */
   readonly types: ReadonlyArray<ColumnType | undefined>
   /** Indexes of columns, in the order of the key. */
   readonly keyColumns: readonly number[]

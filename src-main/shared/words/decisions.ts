@@ -15,7 +15,7 @@ export interface DecisionView {
   readonly targetRegionId: number
   readonly fromStoreId: number
   readonly toStoreId: number
-  /** In readable form. */
+  /** The key at which the region is split, as users read it. */
   readonly splitKey: string
   readonly figures: Readonly<Record<string, number>>
   /** Regions that could not be chosen. */

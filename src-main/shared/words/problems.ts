@@ -17,7 +17,7 @@ export type NodeProblem =
   | 'deadlock'
   | 'old-locks'
   | 'locks-hold-gc'
-/** Their texts are in `conditions`. */
+/** The problems of a whole cluster. Their texts are in `conditions`. */
 export type ConditionKind = 'read-only' | 'forced-read-only' | 'timestamps-stalled' | 'gc-stopped' | 'safe-point-stuck'
 export type RegionProblem = DifferenceKind | RegionConcern
 export type ProblemKind = RegionProblem | NodeProblem

@@ -28,7 +28,7 @@ export interface GroupChecker {
   readonly commits?: (node: NodeRecord, index: number) => void
   /** The state machine has applied them. */
   readonly applies?: (node: NodeRecord, entries: readonly Entry[], results: readonly unknown[]) => void
-  /** Replaces log and state. */
+  /** Called when a snapshot replaces a node's log and state. */
   readonly snapshotInstalled?: (node: NodeRecord, index: number, term: number) => void
   /** A client got the answer that its command is applied. */
   readonly answered?: (node: NodeRecord, answer: AnsweredCommand) => void

@@ -18,7 +18,7 @@ interface KnownEntry {
 export class LogMatching implements GroupChecker {
   readonly name = 'log-matching'
   readonly #group: GroupRecord
-  /** By index. */
+  /** The entries that have been seen at each index. */
   readonly #known: Array<KnownEntry[] | undefined> = []
 
   constructor(group: GroupRecord) {

@@ -23,7 +23,7 @@ import type { Workload } from './workload'
 
 const linkOf = (from: NodeId, to: NodeId, regionId: number) => [from, to, regionId].join(' ')
 
-/** Jobs of the coordinators. */
+/** The names of the coordinators' jobs that change a region. */
 const changes: ReadonlySet<string> = new Set(['SplitRegion', 'MergeRegion', 'ChangePeerRegion'])
 
 /** Takes the values of the action's arguments. */
@@ -54,7 +54,7 @@ export class ActionRunner {
   readonly #workload: Workload
   readonly #threw: (thrown: unknown) => void
   readonly #planned = new Map<string, MessageDisturbance>()
-  /** By node. */
+  /** For each node, the pause that begins after its next message of a kind. */
   readonly #pausesAfter = new Map<NodeId, { readonly kind: string; readonly ms: number }>()
   readonly #hangingDisks = new Set<NodeId>()
   readonly #diskFaults = new Map<NodeId, ActiveDiskFault[]>()

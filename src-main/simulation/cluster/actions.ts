@@ -116,17 +116,17 @@ export type Action = Statement<ActionForm>
 
 export const action = (form: ActionForm, ...values: readonly string[]): Action => ({ form, values })
 
-/** Less than an election. */
+/** A lifetime of locks that is shorter than an election. */
 export const SHORT_TTL_MS = 1_500
 
-/** Of a transaction, by `SHAPE`. */
+/** The options of a transaction for each word that `SHAPE` can be. */
 export const transactionShapes = {
   /** Locks its keys at the end, and commits with another request. */
   optimistic: { mayCommitEarly: false },
   /** Is committed as soon as its keys are locked. */
   early: { mayCommitEarly: true },
   pessimistic: { isPessimistic: true },
-  /** Its client gives up. */
+  /** The client rolls the transaction back instead of committing it. */
   'rolled-back': { isPessimistic: true, isRolledBack: true },
   /** Others may end it soon, although its client lives. */
   'short-ttl': { isPessimistic: true, lockLifeMs: SHORT_TTL_MS },
@@ -134,7 +134,7 @@ export const transactionShapes = {
 
 export type TransactionShape = keyof typeof transactionShapes
 
-/** By `FATE`. */
+/** The fate of a message for each word that `FATE` can be. */
 export const messageFates = { lost: 'drop', twice: 'duplicate', late: { delayMs: 1_000 } } as const
 
 const nodeName = /^(coordinator|store)-([1-9]\d*)$/

@@ -25,7 +25,7 @@ import type { RunObserver } from './run-observer'
 import { english } from '../../shared/words/text'
 import type { TextValue } from '../../shared/words/text'
 
-/** In a whole cluster. */
+/** A violation that was found in a simulated cluster. */
 export interface ClusterViolation extends Violation {
   /** Undefined if it concerns no single region. */
   readonly regionId: number | undefined
@@ -79,7 +79,7 @@ export class ClusterWatch {
     this.#segmentBytes = segmentBytes
   }
 
-  /** Later violations may be consequences. */
+  /** The first violation only, because later ones may be its consequences. */
   get violation(): ClusterViolation | undefined {
     return this.#violation
   }
@@ -175,7 +175,7 @@ export class ClusterWatch {
     })
   }
 
-  /** The node must have ended. */
+  /** Notes that a node has lost its disk. The node must have ended before. */
   diskLost(nodeId: NodeId): void {
     this.#observer?.diskLost(nodeId)
     for (const [regionId, watch] of this.#groups) {

@@ -1,7 +1,7 @@
 import type { RawEngine, RawIterator, RawReader } from '../../raw-engines/raw-engine'
 import type { MessageControl } from './disturbed-transport'
 
-/** Until a paused node continues. */
+/** How often to check whether a paused node continues. */
 const PAUSE_MS = 50
 
 export interface ReadControl extends Pick<MessageControl, 'clock' | 'nodeClock' | 'random'> {

@@ -27,7 +27,7 @@ export class ClockFaults {
     return afterMs + drawExponential(MEAN_INTERVAL_MS, this.#random)
   }
 
-  /** With its repair. */
+  /** Draws a fault of a clock, and the action that repairs it. */
   next(atMs: number): readonly DrawnAction[] {
     const random = this.#random
     const node = random.pick(this.#nodes)

@@ -9,7 +9,7 @@ interface RunFocus {
   readonly transactionInterval: number
   /** Whether nodes always have an engine that keeps data when they die. */
   readonly isDurable: boolean
-  /** One of these. */
+  /** The number of stores is drawn from these. */
   readonly stores: readonly number[]
 }
 

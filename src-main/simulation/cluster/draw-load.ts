@@ -8,7 +8,7 @@ export interface DrawnAction {
   readonly action: Action
 }
 
-/** In each run. */
+/** The requests that every run makes, with their weights. */
 const usualRequests = { get: 4, put: 3, 'compare-and-set': 2, delete: 1 } as const
 /** In about half of the runs. */
 const rareRequests = ['insert', 'as-of', 'scan', 'batch', 'delete-range'] as const
@@ -87,7 +87,7 @@ export class LoadSource {
     return `${random.pick(this.#tables)}/${String(set)}-${String(random.integer(1, keys))}`
   }
 
-  /** Another one each time. */
+  /** Draws a value to write, a new one each time. */
   value(path: string): string {
     this.#operations += 1
     const length = this.#random.pick([undefined, undefined, undefined, ...this.#mix.lengths])

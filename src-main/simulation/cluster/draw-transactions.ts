@@ -12,7 +12,7 @@ const MAX_PAUSE_MS = 12_000
 const MOST_CALLS = 12
 /** As long as most commits take. */
 const READS = '5'
-/** Longer values are stored apart. */
+/** Long enough that a transaction stores the value apart from its write record. */
 const LONG_ROW_BYTES = 300
 
 /** The kind of transactions in one run, and how often they come. */
@@ -62,7 +62,7 @@ export class TransactionSource {
     return afterMs + drawExponential(this.#mix.meanIntervalMs, this.#random)
   }
 
-  /** At about the same time. */
+  /** Draws the next transactions, which start at about the same time. */
   next(): readonly Action[] {
     const next = this.#draw()
     const [first, second] = valuesOf(next, 'KEY')

@@ -131,7 +131,11 @@ export class EagerClient {
     }
   }
 
-  /** TimestampCheck judges it. @returns whether there was one */
+  /**
+   * Asks a coordinator for a timestamp, which TimestampCheck then checks. Returns whether it answered.
+   *
+   * @returns whether there was one
+   */
   async #takeTimestamp(address: string): Promise<boolean> {
     try {
       await this.#ask(address, MetaService.method.tsoService, { opType: TsoOpType.OP_GEN_TSO, count: 1n })

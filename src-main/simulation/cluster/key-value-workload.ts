@@ -19,7 +19,7 @@ import { operationsByKey } from './range-history'
 import type { UsedTable } from './used-table'
 import { WrittenVersions } from './written-versions'
 
-/** In all regions. */
+/** How many of the last written keys are remembered, for all regions together. */
 const RECENT_WRITES = 20
 
 /** To a request; `output` is null if the key does not exist. */
@@ -60,7 +60,7 @@ export interface KeyValueWorkloadOptions {
   readonly report: (check: string, said: Text, table: UsedTable, key: string) => void
 }
 
-/** An answer in the history. */
+/** Where an answer in the history came from, and at which event. */
 export interface AnswerOrigin extends Pick<KeyValueAnswer, 'from'> {
   readonly event: number
 }

@@ -207,7 +207,7 @@ export class Replay {
     return this.#watch.violation
   }
 
-  /** Stops earlier at a violation. @throws SandboxError CANCELLED */
+  /** Runs until a position, or until a violation if that comes first. @throws SandboxError CANCELLED */
   async runTo({ event, atMs = 0 }: Position): Promise<void> {
     const isReached = () => this.event >= event && (this.#clock.nextEventMs ?? Infinity) >= atMs
     if (await this.#runUntil(isReached)) this.#clock.skipTo(atMs)

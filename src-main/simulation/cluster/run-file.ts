@@ -44,7 +44,7 @@ export interface RunNote {
   /** The number of actions before it. */
   readonly afterActions: number
   readonly language: 'en' | 'zh'
-  /** One line. */
+  /** The note, on one line. */
   readonly text: string
 }
 

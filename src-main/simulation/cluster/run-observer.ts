@@ -9,11 +9,11 @@ export interface RunObserver {
   /** For each run of a node, before it starts. */
   opened(nodeId: NodeId, node: OpenNode): void
   ended(nodeId: NodeId): void
-  /** After the node has ended. */
+  /** Called for a node that has lost its disk, after it has ended. */
   diskLost(nodeId: NodeId): void
   /** @param log knows what is really on disk, even if a planted bug claims more */
   appended(nodeId: NodeId, regionId: number, update: LogUpdate, log: Pick<RaftLogStore, 'durableIndex'>): void
-  /** The message may get lost. */
+  /** Called when a message is sent. It may still get lost. */
   sent(from: NodeId, to: NodeId, message: PeerMessage): void
   received(from: NodeId, to: NodeId, message: PeerMessage): void
   /**

@@ -60,7 +60,7 @@ export function changeSettings<Settings extends object>(settings: Settings, word
   return words.reduce((changed, word) => changeSetting(changed, word) ?? changed, settings)
 }
 
-/** Without probabilities of 0. */
+/** Writes settings as `name=value`, leaving out those that are 0. */
 export function formatSettings(settings: NetworkSettings | DiskSettings): string {
   const entries = Object.entries(settings) as Array<[string, number | Range]>
   return entries

@@ -82,7 +82,7 @@ export class SimulatedCluster {
     return new SimulatedCluster(simulation, network, host, travel)
   }
 
-  /** For clients. */
+  /** The environment in which clients run. */
   get env(): Env {
     return this.simulation.node(HOST).env
   }
@@ -106,7 +106,7 @@ export class SimulatedCluster {
     return this.simulation.clock.finish(work)
   }
 
-  /** From here on. */
+  /** Sets how long the messages take that are sent from now on. */
   setTravelMs(travelMs: readonly [least: number, most: number], reorder = 0): void {
     this.#travel.ms = travelMs
     this.#travel.reorder = reorder

@@ -8,7 +8,7 @@ import type { Text } from '../../shared/words/text'
 
 const METHOD = methodName(MetaService.method.tsoService)
 
-/** Of timestamps. Both are included. */
+/** The timestamps from `first` to `last`, both included. */
 interface TimestampRange {
   readonly first: bigint
   readonly last: bigint

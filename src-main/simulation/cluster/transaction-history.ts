@@ -10,7 +10,7 @@ export interface RecordedTransaction {
   readonly readsNewest: boolean
   /** The keys that the transaction wants to write. */
   readonly keys: readonly string[]
-  /** Before its own values. */
+  /** The list that it read under each key, before it appended its own value. */
   readonly lists: ReadonlyMap<string, readonly string[]>
   /** Its numbers in the order of all beginnings and ends. */
   readonly beganAt: number
@@ -93,7 +93,7 @@ export class TransactionHistory {
     return undefined
   }
 
-  /** All or nothing. */
+  /** Finds a transaction of which some writes took effect, but not all. */
   #findTornWrite(final: ReadonlyMap<string, readonly string[]>): Text | undefined {
     for (const { value, lists, end } of this.#transactions) {
       if (value === undefined) continue

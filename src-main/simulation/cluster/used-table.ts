@@ -45,13 +45,17 @@ export class UsedTable {
     return key && decoder.decode(key)
   }
 
-  /** One for each partition. @param end excluded; undefined for the end of the table */
+  /**
+   * The ranges that hold the keys from `start` to `end`, one for each partition.
+   *
+   * @param end excluded; undefined for the end of the table
+   */
   ranges(start = '', end?: string): readonly KeyRange[] {
     return this.#keys.ranges(encoder.encode(start), end === undefined ? undefined : encoder.encode(end))
   }
 }
 
-/** TABLE/KEY */
+/** Splits a path of the form `TABLE/KEY`. */
 export function splitPath(path: string): readonly [table: string, key: string] {
   const slash = path.indexOf('/')
   return [path.slice(0, slash), path.slice(slash + 1)]

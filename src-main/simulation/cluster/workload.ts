@@ -31,7 +31,7 @@ export interface WorkloadFault {
 }
 
 export interface WorkloadOptions {
-  /** By the coordinators. */
+  /** The metadata as the coordinators have it. */
   readonly metadata: () => MetaView | undefined
   /** Reads before it may be refused, because old versions are removed. */
   readonly safePoint: () => bigint
@@ -178,7 +178,7 @@ export class Workload {
     return undefined
   }
 
-  /** In one transaction. @param againMs after which it reads them again */
+  /** Reads several keys in one transaction. @param againMs after which it reads them again */
   async readTogether(paths: readonly string[], againMs?: number): Promise<SandboxError | undefined> {
     const keys = this.#transactionalKeys(paths)
     if (SandboxError.is(keys)) return keys
@@ -186,7 +186,7 @@ export class Workload {
     return undefined
   }
 
-  /** In one transaction. */
+  /** Reads a whole table in one transaction. */
   async readTable(name: string): Promise<SandboxError | undefined> {
     const table = this.#tables.get(name)
     if (table === undefined) return noTable(name)

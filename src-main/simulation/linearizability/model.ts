@@ -24,8 +24,8 @@ export interface SequentialModel<State, Input, Output> {
   equal(left: State, right: State): boolean
   /** A 32-bit integer. */
   hash(state: State): number
-  /** For display. */
+  /** A state as a text for users. */
   describeState(state: State): string
-  /** For display. */
+  /** An operation and its result as a text for users. */
   describeOperation(input: Input, output: Output | typeof unknownOutput): string
 }

@@ -8,7 +8,7 @@ import { VisitedConfigurations } from './visited-configurations'
 export type SearchLimit = 'time' | 'memory'
 
 export type SearchResult<Input, Output> = {
-  /** Or the longest prefix found. */
+  /** A valid order of the operations, or else the longest valid beginning that was found. */
   readonly order: ReadonlyArray<ClientOperation<Input, Output>>
 } & (
   | { readonly verdict: 'linearizable' }
@@ -19,7 +19,7 @@ export type SearchResult<Input, Output> = {
 /** Called regularly. Returns the limit that is reached, if any. */
 export type LimitCheck = (memoryBytes: number) => SearchLimit | undefined
 
-/** Reading the clock is slow. */
+/** The limits are checked only this often, because reading the clock is slow. */
 const STEPS_BETWEEN_CHECKS = 1024
 
 /** The order in which operations are tried. Open operations come last: placing fewer of them keeps more options. */
@@ -42,7 +42,7 @@ export class PartitionSearch<State, Input, Output> {
   private readonly events: EventList
   private readonly placed: OperationSet
   private readonly visited: VisitedConfigurations<State>
-  /** With the state before each. */
+  /** The operations that are ordered so far. The state before each is kept too, for going back. */
   private readonly order: number[] = []
   private readonly statesBefore: State[] = []
   private state: State

@@ -2,7 +2,7 @@ import { mixBits } from './hash'
 import type { SequentialModel } from './model'
 import type { OperationSet } from './operation-set'
 
-/** Estimated. */
+/** The estimated memory of one entry, besides its words. */
 const BYTES_PER_ENTRY = 64
 
 /** Before each set: the start of its window and its length. */

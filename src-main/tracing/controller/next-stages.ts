@@ -15,7 +15,7 @@ const CLIENT_ID = 0
 
 type Ahead = ReadonlyArray<{ readonly stage: StageName; readonly nodeId: number }>
 
-/** After a refusal. */
+/** The only stages that remain for a request that was refused. */
 const answering: ReadonlySet<StageName> = new Set<StageName>(['service.respond', 'client.result'])
 
 const commit = putStages.indexOf('raftNode.commit')

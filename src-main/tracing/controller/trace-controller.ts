@@ -30,13 +30,13 @@ export interface TraceControllerOptions {
   readonly clientClock: Freezer & Pick<Clock, 'monotonicMs'>
   /** @param onRouted called with the region and the decoded key once they are known */
   readonly execute: (request: ComposedRequest, trace: RequestTrace, onRouted: OnRouted) => Promise<void>
-  /** To predict the next stages. */
+  /** The followers of a region, which are needed to predict the next stages. */
   readonly followersOf: (regionId: number, leaderId: number) => readonly number[]
   readonly leaderOf: (regionId: number) => number | undefined
   readonly limits?: Partial<TraceLimits>
 }
 
-/** Changes are published together. */
+/** Changes within this time are published together. */
 const PUBLISH_DELAY_MS = 30
 /** For a page that reloads or reconnects. */
 const DETACH_GRACE_MS = 5_000

@@ -11,12 +11,12 @@ export interface TraceLimits {
   readonly traces: number
   /** The limit for the size of stage data. */
   readonly bytes: number
-  /** Per trace. */
+  /** The most stages that one trace keeps. */
   readonly stages: number
 }
 
 const DEFAULT_LIMITS: TraceLimits = { traces: 200, bytes: 64 * 1024 * 1024, stages: 4096 }
-/** Without its data. */
+/** The estimated memory of a stage, without its data. */
 const STAGE_OVERHEAD_BYTES = 512
 /** Far more than slow nodes can still report on. */
 const MAX_EVICTED_IDS = 4096
@@ -25,7 +25,7 @@ export interface Trace {
   readonly traceId: string
   operation: OperationName | undefined
   regionId: number | undefined
-  /** Decoded. */
+  /** The request's key, as users read it. */
   key: string
   readonly startedAtMs: number
   endedAtMs: number | undefined

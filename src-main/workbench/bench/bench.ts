@@ -44,7 +44,7 @@ export const bench =
     return { checks: workloads.length }
   }
 
-/** Also flushes. */
+/** Measures one workload on an engine, including a flush. */
 async function measure(
   workload: BenchWorkload,
   engine: RawEngine,

@@ -9,7 +9,7 @@ export interface BenchWorkload {
   readonly name: string
   readonly records: number
   readonly recordBytes: number
-  /** In all rounds. */
+  /** The number of operations in all rounds together. */
   readonly operations: number
   /** Their sum is 1. */
   readonly shares: Readonly<Record<WorkloadAction, number>>

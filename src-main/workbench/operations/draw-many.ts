@@ -16,7 +16,7 @@ const lengths = [
   [100, 1_000],
 ] as const
 const MOST_BYTES_OF_PART = 8 * 1024 * 1024
-/** On average. */
+/** The average size of the data that is written for a key. */
 const BYTES_PER_KEY = 200
 /** Lengths that an engine may store in 16 or 24 bits, and how many of these values there are. */
 const longValues = [

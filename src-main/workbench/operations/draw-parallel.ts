@@ -16,7 +16,7 @@ const FIRST_KEY = 0x30
 /** With these, a list writes about 30 MB, so that most engines flush and merge their files during other operations. */
 const LONG_BYTES = 250_000
 const LONG_PROBABILITY = 0.25
-/** Longer than a sector. */
+/** Added to some values, so that they are longer than a sector of the disk. */
 const MORE_BYTES = 600
 
 const keyOf = (group: number, key: number): Uint8Array => Uint8Array.of(FIRST_GROUP + group, FIRST_KEY + key)

@@ -82,7 +82,7 @@ export class EngineSession {
     }
   }
 
-  /** After {@link close}. */
+  /** Opens the engine again after {@link close}. */
   async open(): Promise<void> {
     this.#engine = await this.#place.open()
   }
@@ -107,7 +107,7 @@ export class EngineSession {
   }
 }
 
-/** With copies of all arrays. */
+/** A batch with copies of all keys and values, so that an engine cannot change the originals. */
 function ownBatchOf(changes: readonly RawWriteOperation[]): RawWriteBatch {
   const batch = new RawWriteBatch()
   for (const { columnFamily, ...change } of changes) {

@@ -16,7 +16,7 @@ export class ModelEngine {
     this.#families = new Map([...state].map(([name, tree]) => [name, new SortedTree(tree)]))
   }
 
-  /** A snapshot costs nothing. */
+  /** The present contents. Nothing is copied, and later writes do not change the result. */
   state(): ModelState {
     return new Map([...this.#families].map(([name, tree]) => [name, tree.freeze()]))
   }

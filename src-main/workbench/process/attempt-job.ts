@@ -16,7 +16,7 @@ const KEPT_OUTPUT_CHARACTERS = 4_000
 
 /** Runs a job with the engine's code: a process, or a worker of a browser. */
 export interface JobProcess {
-  /** Ends with the process. */
+  /** The events of the process, until it ends. */
   readonly events: AsyncIterable<ProcessEvent>
   /** Ends a pause. */
   proceed(): void

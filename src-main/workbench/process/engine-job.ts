@@ -20,13 +20,13 @@ export interface EngineJob {
   readonly recorded?: string | undefined
 }
 
-/** For `engine-process.cjs`. */
+/** A job as it is sent to `engine-process.cjs`. */
 export interface ProcessJob extends EngineJob {
   /** The process ends when its host is gone. */
   readonly hostProcessId: number
 }
 
-/** Needs more than an engine. */
+/** A task that needs more input than the engine itself. */
 export type EngineTask =
   /** Random operations on both engines. */
   | { readonly kind: 'compare'; readonly other: RawEngineSpec }

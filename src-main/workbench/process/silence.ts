@@ -22,7 +22,7 @@ export class SilenceWatchdog {
     this.#onTooLong = onTooLong
   }
 
-  /** Ends the silence before. */
+  /** Starts timing a new silence, and stops timing the previous one. */
   begin(longestMs: number): void {
     this.end()
     let countedMs = 0

@@ -35,7 +35,7 @@ export interface RecordedMoments {
   /** Number of all moments, before each change of the disk and after each operation. */
   readonly all: number
   readonly history: WriteHistory
-  /** After the last change. */
+  /** The disk as it is after the last change. */
   readonly disk: SimulatedDisk
   /** Files written through shared memory, which the trace does not show. */
   readonly mapped: readonly string[]

@@ -6,7 +6,11 @@ import type { ComparedRow, ComparedRows } from '../run-events'
 
 const MOST_SHOWN = 6
 
-/** Prefers rows that differ. @param actual undefined if the engine reported an error */
+/**
+ * Puts actual and expected rows side by side. If not all can be shown, it prefers those that differ.
+ *
+ * @param actual undefined if the engine reported an error
+ */
 export function compareRows(actual: Content | undefined, expected: Content): ComparedRows {
   const rows = [...new Set([...expected.keys(), ...(actual?.keys() ?? [])])].sort().flatMap((family) => {
     const entries = new Map<string, { readonly key: Uint8Array; actual?: string; expected?: string }>()

@@ -11,7 +11,7 @@ import { compareRows } from './compare-rows'
 import { FileChanges } from './file-changes'
 import { english, text } from '../../shared/words/text'
 
-/** Recordings have many more. */
+/** A longer list, such as a recording, is not quoted in a finding. */
 const MOST_SHOWN = 20
 /** Reading all rows after each operation would take too long. */
 const MOST_COMPARED = 1_000

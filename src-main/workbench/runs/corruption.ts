@@ -27,7 +27,7 @@ const OPERATIONS = 10
 /** Their keys fill several blocks of each index and filter. */
 const MANY_ENTRIES = 300
 const MANY_PROBABILITY = 0.2
-/** Single reads after a flip. */
+/** The most keys that are read one by one after a bit was flipped. */
 const MOST_GETS = 50
 const FLIPS = 200
 /** Of an executable, which takes long to start. */

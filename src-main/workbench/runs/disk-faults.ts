@@ -74,7 +74,7 @@ export const diskFaults: WorkbenchRun = async (context) => {
   })
 }
 
-/** Ends a test. */
+/** Thrown to end a test at its first failure. */
 class Wrong extends Error {
   readonly failure: Failure
 

@@ -13,9 +13,9 @@ const MOST_READS = 100
 
 /** The files of an engine, to change copies of them. */
 interface EngineFiles {
-  /** Empty at first. */
+  /** Where the engine keeps its files. It is empty at first. */
   readonly place: EnginePlace
-  /** All data must be durable. */
+  /** Copies the files to a simulated disk. Make all data durable first. */
   copy(): Promise<SimulatedDisk>
   /** For an engine that gets this copy. */
   placeOf(copy: SimulatedDisk): EnginePlace

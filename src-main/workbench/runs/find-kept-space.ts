@@ -10,10 +10,10 @@ import type { RunContext } from './run'
 
 const WRITTEN_BYTES = 16 * MEGABYTE
 const MOST_KEPT_BYTES = 8 * MEGABYTE
-/** On the machine's disk. */
+/** The time limit for an engine that writes to the machine's disk instead of a simulated one. */
 const MOST_MS = 10_000
 
-/** Overwrites large values. */
+/** Overwrites large values, and reports an engine that does not free their space. */
 export async function findKeptSpace(
   meter: Meter,
   { engine }: EngineSession,

@@ -10,7 +10,7 @@ const STEPS = 4
 const STEP_BYTES = 12 * MEGABYTE
 /** V8 frees buffers in another thread, and counts them as free only at the next collection. */
 const COLLECTIONS = 2
-/** For caches and unflushed writes. */
+/** An engine may keep less than this, for caches and unflushed writes. */
 const MOST_BYTES = 32 * MEGABYTE
 
 /** Overwrites 4 MiB of data until 48 MiB are written. Uses the machine's disk, because a simulated one is in the same memory. */

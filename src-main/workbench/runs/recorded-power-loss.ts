@@ -29,7 +29,7 @@ const MOST_OPENINGS = 48
 const PLAIN_OF_THREE = 2
 /** After the recording of a recovery, or to find a known defect with fewer operations. */
 const FEWER_OPENINGS = 16
-/** For second power losses. */
+/** How many recoveries are recorded, to test a second power loss during them. */
 const RECORDED_RECOVERIES = 2
 /**
  * Names change in their order, and before later bytes arrive, as on file systems with a journal. LevelDB relies on it. The
@@ -307,7 +307,7 @@ interface Recovered {
   readonly content: Content
 }
 
-/** Fisher and Yates. */
+/** Returns the items in random order (Fisher–Yates shuffle). */
 function shuffled<Item>(items: readonly Item[], random: Random): readonly Item[] {
   const list = [...items]
   for (let last = list.length - 1; last > 0; last -= 1) {

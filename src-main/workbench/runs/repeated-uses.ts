@@ -10,7 +10,7 @@ export type Round = (session: EngineSession, round: number, valueBytes?: number)
 
 const KEYS = 100
 const VALUE_BYTES = 1_000
-/** Their records are short. */
+/** The number of keys that get an empty value, which makes their records short. */
 const EMPTY_VALUES = 1_000
 
 const keyOf = (number: number): Uint8Array => Uint8Array.of(0x61, number >> 8, number & 0xff)

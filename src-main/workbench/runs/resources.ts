@@ -33,7 +33,7 @@ const MOST_NEW_OPERATIONS = 40
 const TOMBSTONES = 3_600
 const MOST_READS = 30
 const SLOWER = 20
-/** Shorter times cannot be compared. */
+/** Shorter times vary too much to be compared. */
 const NOTICEABLE_MS = 0.2
 
 type Check = (meter: Meter, session: EngineSession, context: RunContext) => Promise<Finding | undefined>

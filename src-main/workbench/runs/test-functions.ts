@@ -3,9 +3,9 @@ import * as chai from 'chai'
 import type { TestFunctions } from '../conformance/raw-engine-conformance'
 
 export interface CollectedTest {
-  /** With the titles around it. */
+  /** The test's title, preceded by the titles of the groups around it. */
   readonly title: string
-  /** Without them. */
+  /** The test's own title. */
   readonly rule: string
   run(): Promise<void>
 }

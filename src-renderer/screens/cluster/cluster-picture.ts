@@ -41,7 +41,7 @@ export type PictureNode = CoordinatorOfPicture | StoreOfPicture
 
 export type PictureRole = 'leader' | 'follower' | 'learner'
 
-/** Not translated. */
+/** The letters that mark a replica's role. They are the same in all languages. */
 export const ROLE_LETTERS: Readonly<Record<PictureRole, string>> = { leader: 'L', follower: 'F', learner: 'Lr' }
 
 /** The roles are by store id. */

@@ -8,7 +8,7 @@ export interface MatrixLayout {
   readonly height: number
 }
 
-/** Indexes. */
+/** A cell of the matrix, by the positions of its store and its region. */
 export interface MatrixCell {
   readonly store: number
   readonly region: number
@@ -17,7 +17,7 @@ export interface MatrixCell {
 /** In px, including 1 px of space on each side. */
 export const CELL_WIDTH = 14
 export const CELL_HEIGHT = 18
-/** For the store names. */
+/** The width in px of the column with the store names. */
 export const LABEL_WIDTH = 40
 /** For the id of a band's first region. */
 export const BAND_HEADER = 20
@@ -38,7 +38,7 @@ export function layOutMatrix(stores: number, regions: number, availableWidth: nu
 
 const bandHeight = (stores: number) => BAND_HEADER + stores * CELL_HEIGHT + BAND_GAP
 
-/** In px. */
+/** The upper edge of a band, in px. */
 export const bandTop = ({ stores }: MatrixLayout, band: number): number => band * bandHeight(stores)
 
 /** The top left corner in px. */

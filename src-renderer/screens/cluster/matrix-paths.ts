@@ -11,7 +11,7 @@ export interface MatrixPath {
   readonly path: string
 }
 
-/** Half-pixel positions give sharp outlines. */
+/** The width of a cell's outline. Half-pixel positions make it sharp. */
 const WIDTH = CELL_WIDTH - 3
 const HEIGHT = CELL_HEIGHT - 3
 

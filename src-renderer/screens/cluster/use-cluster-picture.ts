@@ -4,7 +4,7 @@ import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
 import { clusterPicture } from './cluster-picture'
 
-/** Filtered by the URL's table. */
+/** The picture of the cluster, limited to the table that the URL names. */
 export function useClusterPicture() {
   const route = useRoute()
   const session = useSessionStore()

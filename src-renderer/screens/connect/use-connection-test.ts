@@ -6,7 +6,7 @@ import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-er
 import { toApiError, useApiClient } from '../../services/api-client'
 import type { TestStepName } from '../../../src-main/shared/connection-test-steps'
 
-/** The user may still type. */
+/** The test waits this long after a change, because the user may still be typing. */
 const PAUSE_MS = 500
 
 /**
@@ -59,7 +59,7 @@ export function useConnectionTest(
   const tookMs = computed(() => [...steps.value.values()].reduce((sum, step) => sum + (step.tookMs ?? 0), 0))
   const failure = computed(() => [...steps.value.values()].find(({ state }) => state === 'failed')?.error)
   const isOtherCluster = computed(() => failure.value?.code === 'CLUSTER_NOT_THE_SAME')
-  /** One coordinator is enough. */
+  /** The user can connect as soon as one coordinator of the right cluster has answered. */
   const canConnect = computed(
     () =>
       steps.value.get('coordinator')?.state === 'done' &&

@@ -44,7 +44,7 @@ const definitions = computed<Definition[]>(() => {
     },
   ]
 })
-/** Unknown counts as yes. */
+/** Also true if the number of keys is unknown. */
 const holdsKeys = computed(() => preview.value !== undefined && preview.value.keyCount !== 0)
 const isConfirmed = computed(() => preview.value !== undefined && (!holdsKeys.value || typed.value === table.name))
 

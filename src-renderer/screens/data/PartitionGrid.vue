@@ -10,7 +10,7 @@ import type { GridColumn } from '../../ui/data-grid'
 import EntityChip from '../../services/EntityChip.vue'
 import StoreBadge from '../../services/StoreBadge.vue'
 
-/** In key order. */
+/** The partitions come in key order. */
 const { partitions } = defineProps<{ partitions: readonly PartitionView[] }>()
 
 const MAX_ROWS_IN_VIEW = 12
@@ -18,7 +18,7 @@ const { t } = useI18n()
 const overview = useOverviewStore()
 const session = useSessionStore()
 const reported = useReportedFigures()
-/** Stores never change places. */
+/** Sorts stores by id, so that they keep their places when the leader changes. */
 const sorted = (storeIds: readonly number[]) => [...storeIds].sort((one, other) => one - other)
 const missing = '–'
 const columns = computed<Array<GridColumn<PartitionView>>>(() => [

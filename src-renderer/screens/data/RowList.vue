@@ -48,7 +48,7 @@ const id = useId()
 const rows = useRowsStore()
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const lines = computed(() => linesOf(rows.regions, isFiltered))
-/** Without the scroll bar. */
+/** The width of the list without its scroll bar. */
 const { width: widthPx } = useElementSize(scroller)
 const columns = computed(() => table && listColumns(table))
 const columnStyle = computed(

@@ -21,7 +21,7 @@ const { row, regions, regionId } = defineProps<{
   regionId: number | undefined
 }>()
 
-/** Longer parts are shortened. */
+/** Longer parts of a key are shortened to this. */
 const MOST_BYTES = 8
 const { t } = useI18n()
 const store = useRowStore()
@@ -33,7 +33,7 @@ const segment = computed(() => (regionId === undefined ? undefined : regions.seg
 const leader = computed(() => segment.value?.leaderStoreId)
 const hex = computed(() => bytesToHex(row.key.bytes))
 
-/** Stores never change places. */
+/** Sorted by id, so that the stores keep their places when the leader changes. */
 const storeIds = computed(() => [...(segment.value?.storeIds ?? [])].sort((one, other) => one - other))
 watch(
   [() => row, () => storeIds.value.join(' ')],

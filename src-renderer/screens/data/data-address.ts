@@ -28,7 +28,7 @@ export function useDataAddress() {
   })
   const key = computed(() => (typeof route.query['key'] === 'string' ? hexToBytes(route.query['key']) : undefined))
   const keyHex = computed(() => key.value && bytesToHex(key.value))
-  /** The list scrolls to it. */
+  /** The region to which the list scrolls. */
   const regionId = computed(() => Number(route.query['region'] ?? 0) || undefined)
 
   /** A write may end after the user has left for another screen, which must stay open. */

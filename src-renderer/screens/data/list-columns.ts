@@ -31,7 +31,7 @@ export const typeInRows = (column: RowColumn, { timeZone }: RowTable): string =>
 
 const numbers: ReadonlySet<ValueKind | undefined> = new Set(['int', 'long', 'float', 'double', 'decimal'])
 
-/** For usual values. */
+/** The width in px that usual values of each kind need. */
 const usualPx: Readonly<Record<ValueKind, number>> = {
   boolean: 40,
   int: 80,

@@ -1,7 +1,7 @@
 import { ref, watch } from 'vue'
 import type { ListLine } from './row-lines'
 
-/** Hex of their keys. */
+/** The keys of the marked rows, in hex. */
 export type MarkedRows = ReadonlySet<string>
 
 /**

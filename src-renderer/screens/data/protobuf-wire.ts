@@ -25,7 +25,7 @@ export interface WireMessage {
 
 /** Deeper messages are shown as bytes. */
 const MAX_LEVELS = 12
-/** Including nested fields. */
+/** The most fields that are decoded, including nested ones. */
 const MAX_FIELDS = 2_000
 /** 2^29 - 1. */
 const LARGEST_FIELD_NUMBER = 536_870_911
@@ -39,7 +39,7 @@ class WireReader {
   readonly #bytes: Uint8Array
   readonly #view: DataView
   readonly #end: number
-  /** Shared by all levels. */
+  /** How many more fields may be decoded. The readers of all levels share this object. */
   readonly #left: { fields: number }
   #offset: number
 

@@ -24,7 +24,7 @@ export function linesOf(regions: readonly RegionRows[], isFiltered: boolean): Li
 
 export interface RowCount {
   readonly count: number
-  /** Otherwise the stores estimated it. */
+  /** False if the count is an estimate of the stores. */
   readonly isExact: boolean
 }
 

@@ -16,7 +16,7 @@ export const NO_VALUE: ValueForm = { format: 'text', text: '' }
 
 export type ValueProblem = 'notHex' | 'noFile' | 'tooLong'
 
-/** Per request. */
+/** The largest value that one request may write. */
 export const LARGEST_VALUE_BYTES = 8 * 1024 * 1024
 
 export type ParsedValue =

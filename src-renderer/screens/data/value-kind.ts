@@ -3,7 +3,7 @@ import { decodeWireFormat } from './protobuf-wire'
 /** A guess, because stores have no types. */
 export type GuessedValueKind = 'empty' | 'json' | 'text' | 'protobuf' | 'bytes'
 
-/** In bytes. */
+/** The kind of a value is guessed from this many bytes at its beginning. */
 const GUESS_BYTES = 4096
 
 /** Control characters except tab, line feed and carriage return. */

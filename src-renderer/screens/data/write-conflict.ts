@@ -24,7 +24,7 @@ export interface Versions {
   readonly present: PresentValue
   readonly mine: Uint8Array
   readonly columns: readonly RowColumn[] | undefined
-  /** By column. */
+  /** The user's input for each column. */
   readonly inputs: readonly CellInput[] | undefined
 }
 

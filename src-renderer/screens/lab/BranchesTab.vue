@@ -17,9 +17,9 @@ import { useLabWords } from './use-lab-words'
 const { shown, compared, differences, atMs } = defineProps<{
   shown: string
   compared: string | undefined
-  /** Between the two branches. */
+  /** How the shown and the compared branch differ. */
   differences: readonly BranchDifference[]
-  /** At the cursor. */
+  /** The simulated time at the cursor. */
   atMs: number
 }>()
 const emit = defineEmits<{ compare: [branch: string | undefined]; seek: [event: number] }>()

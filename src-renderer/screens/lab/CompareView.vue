@@ -15,7 +15,7 @@ const { sides } = defineProps<{
 
 const { t } = useI18n()
 
-/** In a narrow window. */
+/** The width that a log has in a narrow window. */
 const LOG_PX = 330
 
 type Card = StageStore['card']

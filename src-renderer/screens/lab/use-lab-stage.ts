@@ -244,7 +244,7 @@ export function useLabStage(source: () => StageSource) {
     return { ...shown, calls: isRunningIn(scene.value, storeId) ? [arrow] : [] }
   })
 
-  /** Until a store leads. */
+  /** The current election; undefined once a store leads. */
   const vote = computed(() => {
     if (leaderIn(scene.value) !== undefined) return undefined
     const recorded = [...(source().timeline?.byStore.values() ?? [])].flat()

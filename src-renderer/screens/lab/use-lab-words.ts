@@ -53,7 +53,7 @@ const namedActions = [
   ] as const),
 ] as const
 
-/** `people/ada` is `ada`. */
+/** The key of a path, such as `ada` for `people/ada`. */
 const rowOf = (path = '') => path.slice(path.indexOf('/') + 1)
 
 function wordsOf(text: string): readonly string[] {
@@ -115,7 +115,7 @@ export function useLabWords() {
     return number === undefined ? requestText(name) : t('lab.numbered', { name: requestText(action), number })
   }
 
-  /** With values and conditions. @param text such as `put people/ada 1 if ""`, or only `put people/ada` */
+  /** A request in words, with its value and condition. @param text such as `put people/ada 1 if ""`, or only `put people/ada` */
   function requestText(text: string): string {
     const [verb, path, value, , condition] = wordsOf(text)
     if (verb !== 'put' || value === undefined) return actionLabel(text)

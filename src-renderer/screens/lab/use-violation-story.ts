@@ -18,7 +18,7 @@ interface StoryStep {
 
 type Replicas = ReadonlyMap<number, readonly RecordedReplica[]>
 
-/** Older actions seldom matter. */
+/** The story has only the last actions, because older ones seldom matter. */
 const MOST_ACTIONS = 6
 const requests = /^(put|get|delete|insert|scan|batch|delete-range|append|read|read-all|table|transactional-table) /
 const repairs = /^(disk .* sound|slow-(apply|reads) .* 0)$/

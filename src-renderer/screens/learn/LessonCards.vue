@@ -12,12 +12,12 @@ import LessonPicture from './LessonPicture.vue'
 
 const { lessons, next } = defineProps<{
   lessons: readonly LessonSummary[]
-  /** Highlighted. */
+  /** The id of the lesson to take next, which is highlighted. */
   next: string | undefined
 }>()
 const emit = defineEmits<{ start: [lessonId: string] }>()
 
-/** Until they are loaded. */
+/** The number of placeholders that are shown until the lessons are loaded. */
 const LESSONS = 17
 
 const { t } = useI18n()

@@ -27,7 +27,7 @@ const { headline, canStep } = defineProps<{
 }>()
 const emit = defineEmits<{ step: []; finish: []; write: []; own: [] }>()
 
-/** Beside the buttons. */
+/** The longest headline that fits beside the buttons. A Chinese character counts as two. */
 const MOST_IN_LINE = 48
 
 const { t, locale } = useI18n()

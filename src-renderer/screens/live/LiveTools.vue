@@ -19,7 +19,7 @@ const { stores, tableId } = defineProps<{
     readonly isRunning: boolean
     readonly isLeader: boolean
   }>
-  /** For the write load. */
+  /** The table to which the write load writes. */
   tableId: number | undefined
 }>()
 const isSplitting = defineModel<boolean>('splitting', { required: true })

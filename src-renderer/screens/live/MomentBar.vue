@@ -16,7 +16,7 @@ import { transactionOf } from './use-transaction'
 /** One mark for each moment, grouped by what happened. A click shows a moment again. */
 defineProps<{ text: string }>()
 
-/** Leave room for an explanation. */
+/** With fewer groups than this, the bar has room for an explanation. */
 const FEW_GROUPS = 5
 /** Room beside the shown mark, in px. */
 const EDGE = 12

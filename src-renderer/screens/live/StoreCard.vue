@@ -59,7 +59,7 @@ const {
   votes:
     | { readonly label?: string; readonly chips: readonly VoteChip[]; readonly needs: string; readonly all?: number }
     | undefined
-  /** During a vote. */
+  /** Highlights the term, which an election has just raised. */
   isTermNew?: boolean
   actions: readonly MenuItem[]
   columns: readonly LogColumn[]

@@ -13,7 +13,7 @@ export interface LogColumn {
   readonly hasNumber: boolean
 }
 
-/** In px. */
+/** The space between two columns, in px. */
 const GAP = 4
 const THIN = 12
 const LEAST_FOR_ROW = 78

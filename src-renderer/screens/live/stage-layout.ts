@@ -19,7 +19,7 @@ export interface StageSize {
 }
 
 export interface StageLayout extends StageSize {
-  /** Without scrolling. */
+  /** The least height at which everything fits without scrolling. */
   readonly leastHeight: number
   /** In large windows, the whole picture grows. */
   readonly scale: number

@@ -29,7 +29,7 @@ export function useRowActions(region: Pick<LiveRegion, 'tile'>, shown: () => Req
 
   let isWriting = false
 
-  /** In the same view. */
+  /** Shows a traced request on Live, and keeps the chosen view. */
   const show = (trace: string) =>
     router.replace({ name: 'live', query: { view: router.currentRoute.value.query['view'], trace } })
 

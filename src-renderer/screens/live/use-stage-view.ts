@@ -147,7 +147,7 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
     return isCut(storeId, event.candidate) ? [] : [messageTo(event.candidate, t(`live.${answer}`), answer)]
   })
 
-  /** It belongs to no request. */
+  /** The message that a lesson shows, which belongs to no request. */
   const messageOfLesson = computed<readonly StageMessageView[]>(() => {
     const message = live.shown?.lesson?.message
     const text = t('live.message.entries')

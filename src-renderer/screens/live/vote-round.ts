@@ -21,11 +21,11 @@ const beginnings: ReadonlySet<string> = new Set(['election-timeout', 'asked-to-l
 export interface VoteRound {
   /** The term that the candidate wants to lead. */
   readonly term: number
-  /** Right after it has asked. */
+  /** The candidate's state right after it asked for votes. */
   readonly candidate: ReplicaMoment
   /** It only asks whether it could win. */
   readonly isPreVote: boolean
-  /** By store. */
+  /** The answer of each store, by its id. */
   readonly ballots: ReadonlyMap<number, Ballot>
 }
 

@@ -17,7 +17,7 @@ const { samples, at, cursorAtMs } = useMetricsWindow()
 const LATEST_SAMPLES = 8
 const LONG_SAMPLE_MS = 10_000
 
-/** Of several stores, the largest. */
+/** The figure that the card shows. If several stores have one, it is the largest. */
 const value = computed(() => {
   const isLong = (samples.value[at.value]?.intervalMs ?? 0) >= LONG_SAMPLE_MS
   const count = cursorAtMs.value === undefined && figure.unit === 'perSecond' && !isLong ? LATEST_SAMPLES : 1

@@ -21,7 +21,7 @@ import { useCostWords } from './use-cost-words'
 import { useShortfall } from './use-shortfall'
 import { useWriteLoad } from './use-write-load'
 
-/** "What did that cost?" */
+/** The card "What did that cost?". */
 const { stores, minutes } = defineProps<{ stores: readonly StorePlace[]; minutes: WindowMinutes }>()
 
 /** Fewer are not worth a chart, such as the rows of the example table. */

@@ -47,7 +47,7 @@ const windows = computed(() =>
 const showsAll = computed(() => route.query['view'] === 'all')
 const { samples } = provideMetricsWindow(() => minutes.value)
 
-/** The order determines colours. */
+/** The stores, in the order that determines their colours. */
 const stores = computed<readonly StorePlace[]>(() => {
   const known = overview.overview?.stores
   if (known !== undefined) return known

@@ -3,7 +3,7 @@ import type { MetricsSample } from '../../../src-main/inspection/metrics'
 /** Of all stores; undefined if none of them has answered twice. */
 export interface ClusterTotals {
   readonly callsPerSecond: number | undefined
-  /** Without failed ones. */
+  /** Counts only writes that succeeded. */
   readonly writesPerSecond: number | undefined
   readonly errorsPerSecond: number | undefined
   /** The slowest 1 in 100 calls, in ms; undefined without calls. */

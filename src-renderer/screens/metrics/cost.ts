@@ -14,7 +14,7 @@ export interface PeriodFigures {
   readonly errors: number | undefined
   /** The slowest 1 in 100, in ms. */
   readonly slowestMs: number | undefined
-  /** At the end. */
+  /** The number of stores at the end of the period. */
   readonly storeCount: number
 }
 

@@ -28,7 +28,7 @@ export type FigureId =
 export interface FigureLine {
   /** `S1`, `p99`, `mean`; not translated. */
   readonly id: string
-  /** Undefined for a measure. */
+  /** Undefined for a line that shows a measure, such as `p99`, instead of a store. */
   readonly storeId: number | undefined
   /** A CSS value. */
   readonly color: string

@@ -12,7 +12,7 @@ import { useMetricsWindow } from './metrics-window'
 
 /** Long enough for a few answers of a slow disk. */
 const RECENT_MS = 4_000
-/** Samples vary by themselves. */
+/** A little below the wanted rate, because samples vary even if nothing is wrong. */
 const ENOUGH_PER_SECOND = STEADY_PER_SECOND * 0.85
 
 /** Why the steady load makes fewer writes than its name says; undefined if it does not, or if a period is selected. */

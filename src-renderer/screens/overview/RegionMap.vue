@@ -13,7 +13,7 @@ import { layOutSquares, placeOf, squareAt } from './region-map-layout'
 /** One square per region. A canvas, because there can be thousands. */
 const { regions, storeId } = defineProps<{
   regions: RemoteOverview
-  /** Its regions are highlighted. */
+  /** The store whose regions are highlighted. */
   storeId: number | undefined
 }>()
 

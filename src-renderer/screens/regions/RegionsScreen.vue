@@ -70,7 +70,7 @@ const view = computed(
   () => moreViews.find((name) => name === route.query['view']) ?? (region.hidesLogs.value ? 'fields' : undefined),
 )
 
-/** In place of the logs. */
+/** Whether the details are shown in place of the logs, because the region hides those. */
 const isOnlyView = computed(() => region.hidesLogs.value && route.query['view'] === undefined)
 
 const selected = computed<SelectedEntry | undefined>(() => {

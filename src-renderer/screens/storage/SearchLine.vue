@@ -7,7 +7,7 @@ import type { LevelRow } from './tree-layout'
 
 /** Goes down from memory to the file that has the key, with a mark at each place that was checked. */
 const { left, steps, levels } = defineProps<{
-  /** On the key axis. */
+  /** The horizontal position of the key on the key axis. */
   left: number
   steps: readonly SearchStep[]
   levels: readonly LevelRow[]

@@ -25,7 +25,7 @@ export function useKeySearch(
   const isInView = useInView()
 
   const text = ref('')
-  /** Until the user types. */
+  /** The key that the URL names. It applies until the user types another. */
   const keyOfAddress = shallowRef<KeyInput>()
   const key = computed(() => keyOfAddress.value ?? typedKey(text.value, tables.tables, isStore()))
   const lookup = computed(() => (engines.lookup?.nodeId === nodeId() ? engines.lookup : undefined))

@@ -20,7 +20,7 @@ const session = useSessionStore()
 const connection = useConnectionStore()
 
 const info = computed(() => system.info)
-/** The session is more current. */
+/** Prefers the session's folder, which is more current than the program's information. */
 const workspaceDirectory = computed(() =>
   session.view === undefined ? info.value?.workspaceDirectory : session.view.workspace?.directory,
 )

@@ -12,7 +12,7 @@ import FileCard from './FileCard.vue'
 /** The user's file, with the lines that a step has called. */
 const { engine, step, source, isWrong } = defineProps<{
   engine: EngineChoice
-  /** From 0. */
+  /** The position of the shown step, from 0. */
   step: number
   source: SourceExcerpt | undefined
   /** After this step, the engine differs from a correct one for the first time. */

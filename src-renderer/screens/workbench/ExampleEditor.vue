@@ -90,7 +90,7 @@ defineExpose({
     editor.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: 'center' }) })
     editor.focus()
   },
-  /** The user can undo it. */
+  /** Puts the original example into the editor, as an edit that the user can undo. */
   async restore(): Promise<void> {
     await workbench.changeExample()
     saved = await workbench.exampleCode()

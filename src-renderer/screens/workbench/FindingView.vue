@@ -27,7 +27,7 @@ const { name, run, finding, isOutdated, at, count, steps, step } = defineProps<{
   at: number
   count: number
   steps: readonly CaseStep[]
-  /** The chosen one. */
+  /** The position of the chosen step. */
   step: number
 }>()
 const emit = defineEmits<{ choose: [finding: number]; step: [step: number]; next: []; again: [] }>()
@@ -88,7 +88,7 @@ const answers = computed(() => {
 
 const details = computed(() => (finding.details ?? []).map(engineWords).join('\n'))
 
-/** Such as an error message. */
+/** Whether an answer is long, as an error message is. */
 const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answers.value?.actual.length ?? 0) > 60)
 </script>
 

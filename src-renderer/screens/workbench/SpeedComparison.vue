@@ -17,7 +17,7 @@ const { speed, name, engines } = defineProps<{
   speed: SpeedView
   /** The name of the engine that is tested. */
   name: string
-  /** Others. */
+  /** The other engines, with which the speed can be compared. */
   engines: readonly EngineChoice[]
 }>()
 const emit = defineEmits<{ measure: [choice: SpeedChoice] }>()

@@ -94,7 +94,7 @@ const total = computed(() => ({
   tried: runs.value.find((each) => each.run === 'volume')?.result?.notes ?? [],
   skipped: runs.value.flatMap(({ run: name, result }) => (result?.skipped === undefined ? [] : [name])),
 }))
-/** Before the first test. */
+/** How the engine crashed, if it did so before the first test. */
 const crash = computed(() => {
   const { doing, end, output } = view.value?.error?.details ?? {}
   if (doing === undefined) return undefined

@@ -37,7 +37,7 @@ export type OperationPart =
       readonly kind: 'put-many' | 'delete-many'
       readonly family: string
       readonly from: number
-      /** The last one. */
+      /** The last number, which is included. */
       readonly to: number
       readonly step: number
     }

@@ -9,7 +9,7 @@ import { runCommand } from './run-command'
 /** In a field, it undoes the typing. */
 const UNDO = 'Mod+Z'
 
-/** Browsers may have different ones. */
+/** The shortcuts of a command, which can differ in a browser. */
 export function keyBindingsOf(command: PageCommand): NonNullable<PageCommand['keys']> {
   return (inBrowser() ? command.browserKeys : undefined) ?? command.keys ?? []
 }

@@ -4,5 +4,5 @@ export const onMac = /Mac|iPhone|iPad/.test(window.navigator.userAgent)
 /** Whether the program runs in this tab. Then there is no gRPC, no folder, and only the engine in memory. */
 export const onWebsite = (): boolean => !('served' in document.documentElement.dataset)
 
-/** Browsers reserve some shortcuts. */
+/** Whether the page runs in a browser, which reserves some shortcuts. */
 export const inBrowser = (): boolean => window.sandboxWindow === undefined

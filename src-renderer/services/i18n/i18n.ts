@@ -14,7 +14,7 @@ declare module 'vue-i18n' {
 
 export type Language = 'en' | 'zh-CN'
 
-/** Begins with the English texts. */
+/** Creates the translator with the English texts. Other languages are loaded later. */
 export function createTranslator() {
   return createI18n<[Messages], Language, false>({
     legacy: false,

@@ -89,7 +89,7 @@ const places = computed(() =>
     })),
 )
 
-/** Empty for invalid numbers. */
+/** Says how many failures the cluster tolerates; empty while the numbers are invalid. */
 const meaning = computed(() => {
   const { coordinators, stores } = nodes.value
   if (coordinators === undefined || stores === undefined) return ''

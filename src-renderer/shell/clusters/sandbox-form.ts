@@ -45,7 +45,7 @@ export function emptySandboxForm(engine: RawEngineName = 'rocksdb'): SandboxForm
   return { size: 'usual', coordinators: 3, stores: 5, engine, place: 'new', name: '', directory: '' }
 }
 
-/** May be invalid for `custom`. */
+/** The numbers of nodes that the form asks for. For the size `custom`, they may be invalid. */
 export function topologyOf(form: SandboxForm): { coordinators: number | undefined; stores: number | undefined } {
   if (form.size === 'small') return { coordinators: 1, stores: 1 }
   if (form.size === 'usual') return { coordinators: 3, stores: 3 }

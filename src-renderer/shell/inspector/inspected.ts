@@ -76,7 +76,7 @@ export function useInspected(entity: () => Entity | undefined) {
     }
   }
 
-  /** Nodes come from events. */
+  /** The inspector's data for the entity. Nodes need no request, because events keep them current. */
   function inspected(): Inspected | undefined {
     const now = entity()
     switch (now?.kind) {

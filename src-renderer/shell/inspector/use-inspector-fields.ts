@@ -10,7 +10,7 @@ import { epochText } from '../../../src-main/shared/model/epoch'
 
 type Of<Kind extends Inspected['kind']> = Extract<Inspected, { kind: Kind }>
 
-/** DingoDB's names are not translated. */
+/** The fields that the inspector lists. DingoDB's names for values are not translated. */
 export function useInspectorFields() {
   const { t, locale } = useI18n()
   const heartbeatAge = useHeartbeatAge()

@@ -9,7 +9,7 @@ import { useClusterLogStore } from './cluster-log-store'
 import type { LoggedEvent } from './cluster-log-store'
 import { useEventSentence } from './use-event-sentence'
 
-/** Newest first. */
+/** The events of the cluster, newest first. */
 const { t, locale } = useI18n()
 const log = useClusterLogStore()
 const sentence = useEventSentence()

@@ -31,7 +31,7 @@ const event = (
 /** More region changes become a single event. */
 const MAX_REGION_EVENTS = 24
 
-/** Caused by the user. */
+/** The states that a node enters because the user asked for it. */
 export const STATES_BY_PERSON: readonly ClusterNodeState[] = ['stopped', 'killed', 'paused', 'stopping']
 
 const clusterOf = ({ remote, workspace }: SessionView) =>

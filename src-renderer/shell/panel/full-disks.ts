@@ -10,7 +10,7 @@ export interface FullDisk {
   readonly totalBytes: number
 }
 
-/** Unknown sizes do not count. */
+/** The stores with little free space. Those that report no sizes are left out. */
 export function fullDisks(stores: readonly StoreView[]): readonly FullDisk[] {
   return stores.flatMap(({ storeId, name, freeBytes, totalBytes }) =>
     freeBytes === undefined || totalBytes === undefined || freeBytes >= LOW_SPACE_BYTES

@@ -10,7 +10,7 @@ import type { PageCommand, KeyBinding } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import { usePausedOperation } from './paused-operation'
 
-/** The toolbar offers other delays. */
+/** The delay of the command. The toolbar offers others. */
 const DEFAULT_DELAY_MS = 1000
 
 const steps = [

@@ -10,7 +10,7 @@ import type {
 import type { MethodMetrics, StoreMetrics } from '../../../store/inspection/store-metrics'
 import type { EventLoopDelay } from '../node-status'
 
-/** Reading them is expensive. */
+/** The engine's figures are cached for this long, because reading them is expensive. */
 const ENGINE_FIGURES_TTL_MS = 10_000
 
 export interface NodeMetricsOptions {
@@ -32,7 +32,7 @@ interface EngineFigures {
   readonly enginePendingCompactionBytes?: number
 }
 
-/** At the last read. */
+/** A group that this node led when the metrics were last read. */
 interface LedGroup {
   readonly term: number
   readonly committedIndex: number
@@ -117,7 +117,7 @@ export class NodeMetrics {
   }
 }
 
-/** By node. */
+/** Counts Raft logs and their entries for each node. */
 class LogCounts {
   readonly #counts = new Map<number, { count: number; entries: number }>()
 

@@ -26,7 +26,7 @@ import { EntryKind } from '../../../rpc/generated/sandbox/inspection_pb'
 /** Limits of one page. */
 const MAX_ENTRIES = 500
 const MAX_PAGE_BYTES = 4 * 1024 * 1024
-/** Per entry. */
+/** In a page, the data of each entry is cut to this length. */
 const MAX_SHOWN_BYTES = 64 * 1024
 const MAX_ENTRY_BYTES = 16 * 1024 * 1024
 const MAX_RECORD_BYTES = 64 * 1024
@@ -170,7 +170,7 @@ function durablePlace({ log }: ManagedNode, index: number): EntryPlace | undefin
   return index >= log.firstIndex && index <= log.durableIndex ? log.place(index) : undefined
 }
 
-/** With its place on disk. */
+/** Describes an entry, and its place on disk if it is saved. */
 export function entryMessage(node: ManagedNode, entry: Entry, maxBytes: number): EntryMessage {
   const place = durablePlace(node, entry.index)
   return {

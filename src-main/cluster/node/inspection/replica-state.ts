@@ -37,6 +37,6 @@ function roleOf({ role, isLearner }: RaftStatus): 'leader' | 'candidate' | 'pre-
 /** The members that an event names. */
 const memberFields: ReadonlySet<string> = new Set(['candidate', 'leader', 'voter'])
 
-/** For `JSON.stringify` of a RaftEvent. */
+/** A replacer for `JSON.stringify` that turns the member ids in a RaftEvent into store ids. */
 export const storesInEvent = (field: string, value: unknown): unknown =>
   typeof value === 'number' && memberFields.has(field) ? nodeOfMember(value) : value

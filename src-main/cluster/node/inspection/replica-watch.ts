@@ -16,12 +16,12 @@ import type { EntryMessage } from './raft-inspection'
 import { entryMessage, readExisting } from './raft-inspection'
 import { replicaState, storesInEvent } from './replica-state'
 
-/** Between moments without an event. */
+/** The least time between two moments that have no event. */
 const STATE_INTERVAL_MS = 25
 /** After some elections, rows must still be among them. */
 const SHOWN_ENTRIES = 16
 
-/** Without the log's entries. */
+/** A ReplicaMoment before the log's entries are added. */
 interface Moment {
   readonly atMs: number
   readonly silentMs: number
@@ -55,7 +55,7 @@ class ReplicaWatch {
   readonly #send: SendMoments
   readonly #stops: ReadonlyArray<() => void>
   readonly #sending = new SerialQueue()
-  /** With events, not sent yet. */
+  /** The moments with events that have not been sent yet. */
   #moments: Moment[] = []
   #timer: Timer | undefined
   #lastState: Uint8Array = noBytes

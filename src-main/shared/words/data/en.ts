@@ -33,7 +33,7 @@ export const en = {
   summary: '{rows} in {regions}',
   matching: '{rows} with keys that start with {prefix}',
   matchingRows: '{rows} for {prefix}',
-  /** In a large cluster. */
+  /** Shown if a cluster has too many regions to list them all. */
   part: '{regions}. The list has {count} of them: filter to see others.',
   bar: { label: 'Regions in key order', several: '{count} regions from region {region}' },
 

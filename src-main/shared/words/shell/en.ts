@@ -325,7 +325,7 @@ export const en = {
       why: 'Free space: {disks}. A replica stops when it cannot write its log.',
       next: 'Free some space. Stopped replicas restart by themselves within half a minute. If one does not, restart its node.',
     },
-    /** In the advice. */
+    /** Names of places in the window, which pieces of advice refer to. */
     place: {
       jobs: '“Replicas and history” of the region',
       route: '“Edit this connection” in the menu of the cluster',

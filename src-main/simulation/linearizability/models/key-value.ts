@@ -21,7 +21,7 @@ export type KeyValueInput =
 /** For a get, the value or null; for compare-and-set, whether the comparison succeeded; otherwise true. */
 export type KeyValueOutput = string | null | boolean
 
-/** With one partition per key. */
+/** The model of a key-value store. Each key is a partition of the history, and is checked alone. */
 export const keyValueModel: SequentialModel<string | null, KeyValueInput, KeyValueOutput> = {
   partitionOf: (input) => input.key,
   init: () => null,

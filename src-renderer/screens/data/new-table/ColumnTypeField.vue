@@ -7,7 +7,7 @@ import SearchableField from '../../../ui/SearchableField.vue'
 /** A type in a cell of a grid, and in the line below its length, or its precision and scale. */
 defineOptions({ inheritAttrs: false })
 const { number } = defineProps<{
-  /** Of the column, from 1. */
+  /** The position of the column, from 1. */
   number: number
 }>()
 /** As SQL writes it: `DECIMAL(10,2) ARRAY`. Only read at the start. */

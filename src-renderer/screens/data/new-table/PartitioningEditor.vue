@@ -19,7 +19,7 @@ const list = useTemplateRef<HTMLElement>('list')
 const options = computed(() =>
   (['hash', 'range'] as const).map((value) => ({ value, label: t(`newTable.form.partitioning.${value}`) })),
 )
-/** The check reports 0. */
+/** An empty field counts as 0, which the form's check reports. */
 const count = computed({
   get: () => form.value.count,
   set: (next: number | undefined) => (form.value.count = next ?? 0),

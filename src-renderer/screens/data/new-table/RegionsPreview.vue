@@ -5,11 +5,11 @@ import type { TablePreview } from '../../../../src-main/inspection/table-answers
 import { formatCount, formatList } from '../../../ui/format'
 import TableTwin from '../../../ui/TableTwin.vue'
 
-/** In key order. */
+/** The regions of the preview come in key order. */
 const { preview } = defineProps<{ preview: TablePreview }>()
 
 type PreviewRegion = TablePreview['regions'][number]
-/** The table lists the rest. */
+/** The most regions that are drawn. The table lists the rest. */
 const MAX_DRAWN = 64
 
 const { t, locale } = useI18n()

@@ -18,7 +18,7 @@ interface Progress {
   /** Written, or in a preview those that can be. */
   readonly accepted: number
   readonly refusedCount: number
-  /** The first ones. */
+  /** The first of the lines that were refused. */
   readonly refused: readonly RefusedLine[]
 }
 

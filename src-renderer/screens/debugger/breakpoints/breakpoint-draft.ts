@@ -55,7 +55,7 @@ const isCount = (value: number | undefined) => value !== undefined && Number.isI
 
 type GateField = 'stage' | 'regionId' | 'prefix' | 'hitCount'
 
-/** The server checks the condition. */
+/** The invalid fields of the form, except the condition, which the server checks. */
 export function breakpointProblems(form: BreakpointForm): ReadonlySet<GateField> {
   const problems = new Set<GateField>()
   if (form.stage !== '' && form.operation !== '' && !stagesOfOperation[form.operation].has(form.stage)) {

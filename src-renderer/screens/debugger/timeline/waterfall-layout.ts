@@ -20,7 +20,7 @@ export interface WaterfallBar {
 
 export interface WaterfallGroup {
   readonly lane: TraceLane
-  /** In the whole picture. */
+  /** The number of the group's first line in the whole picture. */
   readonly firstLine: number
   readonly lines: number
   readonly bars: readonly WaterfallBar[]

@@ -28,7 +28,7 @@ const { stage, stages } = defineProps<{
 const { t, locale } = useI18n()
 const overview = useOverviewStore()
 const detail = useStageDetail(() => stage)
-/** Highlighted in the data. */
+/** The request's key, which is highlighted in the data. */
 const key = computed(() => tracedKey(stages))
 const label = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('tracing.client')
 const sentence = computed(() => detail.value && textWords(t, nameNodes(detail.value.cause, label)))

@@ -23,7 +23,7 @@ const changes = useRegionChangeStore()
 const { items, dialog } = useChangeMenu(() => detail)
 const regionId = computed(() => detail.row.regionId)
 
-/** Stays while the dialog closes. */
+/** Keeps its last value, so that the dialog does not change while it closes. */
 const targetId = computed<number>((before) => (dialog.value?.kind === 'merge' ? dialog.value.targetId : (before ?? 0)))
 const isOpen = (kind: 'split' | 'merge' | 'replica') =>
   computed({

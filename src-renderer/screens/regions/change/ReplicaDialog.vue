@@ -35,7 +35,7 @@ const overview = useOverviewStore()
 const session = useSessionStore()
 const changes = useRegionChangeStore()
 
-/** Stays while the dialog closes. */
+/** Keeps the last action, so that the dialog does not change while it closes. */
 const shown = computed<ReplicaAction>((before) => action ?? before ?? 'move')
 const regionId = computed(() => detail.row.regionId)
 const present = computed(() => detail.replicas.map(({ storeId }) => storeId))

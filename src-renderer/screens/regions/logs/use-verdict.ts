@@ -16,7 +16,7 @@ export function useVerdict(region: RegionLogs): ComputedRef<string> {
     return t('regions.verdict.noLeaderFor', { age: formatDurationMs(ageMs, locale.value) })
   }
 
-  /** Small numbers are words. */
+  /** A count as a word if it is small, and otherwise in digits. */
   function countWord(count: number): string {
     return t('regions.numbers').split(' ')[count - 1] ?? formatCount(count, locale.value)
   }

@@ -19,7 +19,7 @@ const adviceFor = (storeId: number) => {
   const isRunning = session.remote !== undefined && overview.storesById.get(storeId)?.state === 'STORE_NORMAL'
   return wordsOf(isRunning ? 'store-not-reached' : 'store-offline').advice
 }
-/** The tooltip has the details. */
+/** Only the heading of an error. The tooltip has the details. */
 const why = (error: SerializedSandboxError) => errorWords(t, error).what
 </script>
 

@@ -56,7 +56,7 @@ function textOf(field: keyof ReplicaFields, fields: ReplicaFields): string {
   return value === undefined ? '–' : String(value)
 }
 
-/** The first one if equal. */
+/** The most frequent text. Of equally frequent ones, the first wins. */
 function mostCommon(texts: ReadonlyArray<string | undefined>): string | undefined {
   const counts = new Map<string, number>()
   for (const text of texts) if (text !== undefined) counts.set(text, (counts.get(text) ?? 0) + 1)

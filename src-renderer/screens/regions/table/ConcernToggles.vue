@@ -4,7 +4,7 @@ import type { RegionConcern } from '../../../../src-main/shared/region-choices'
 import { regionConcerns } from '../../../../src-main/shared/region-choices'
 import { formatCount } from '../../../ui/format'
 
-/** Combined by "or". */
+/** Filters for concerns. A region is listed if it has any of the chosen ones. */
 const { chosen, counts } = defineProps<{
   chosen: readonly RegionConcern[]
   /** For the whole cluster; undefined until loaded. */

@@ -40,7 +40,7 @@ export class RegionLines {
     return this.#groupsUpTo(line - 1)
   }
 
-  /** Inclusive. */
+  /** The number of groups that begin at or before a line. */
   #groupsUpTo(line: number): number {
     return lowerBound(this.#groups, ({ offset }, position) => offset + position <= line)
   }

@@ -16,7 +16,7 @@ const UNKNOWN = '–'
 /** In the badge of a store. */
 const CHARACTER_PX = 8
 
-/** For the tooltip. */
+/** A boundary of the region in hex, for the tooltip. */
 const hexOf = (end: 'startKey' | 'endKey') => (line: RegionLine) => (line.kind === 'region' ? line.row[end].hex : '')
 
 export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<ReadonlyArray<GridColumn<RegionLine>>> {
@@ -40,7 +40,7 @@ export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<
     return column.kind === 'time' ? formatDateTime(value, locale.value) : formatCount(value, locale.value)
   }
 
-  /** For three replicas. */
+  /** The width in px that the names of three replicas need. */
   const replicasWidth = computed(() => {
     const longest = Math.max(0, ...(overview.overview?.stores ?? []).map(({ name }) => name.length))
     return 3 * (CHARACTER_PX * longest + 14) + 16
