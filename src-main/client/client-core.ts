@@ -4,10 +4,10 @@ import type { KeyRange } from '../shared/model/key-range'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Clock, Random } from '../env'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
+import { LeaderSearch } from '../rpc/leader-search'
 import type { CallOptions, RpcChannels } from '../rpc/rpc-channel'
 import type { OperationOptions } from './deadline'
 import { Deadline, lastError } from './deadline'
-import { LeaderSearch } from './leader-search'
 import { RegionCaller } from './region-caller'
 import type { RegionRoute } from './region-route'
 import { RegionRouter } from './region-router'
@@ -57,14 +57,12 @@ export class ClientCore {
     this.coordinators = options.coordinators
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#mapTimeoutMs = options.timeoutMs ?? MAP_TIMEOUT_MS
-    this.#router = new RegionRouter(options)
-    const leaders = new LeaderSearch(options.channels, options.clock)
-    this.caller = new RegionCaller({ ...options, router: this.#router, leaders })
-    this.throttledCaller = new RegionCaller({
-      ...options,
-      router: this.#router,
-      channels: throttled(options.channels, options.clock),
-    })
+    this.#router = new RegionRouter(options.coordinators)
+    const shared = { ...options, router: this.#router, leaders: new LeaderSearch(options.clock) }
+    this.caller = new RegionCaller({ ...shared, isWatched: true })
+    // Its calls wait in a queue, which says nothing about the leader.
+    const channels = throttled(options.channels, options.clock)
+    this.throttledCaller = new RegionCaller({ ...shared, channels, isWatched: false })
   }
 
   /**

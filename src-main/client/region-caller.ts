@@ -7,17 +7,17 @@ import { SandboxError } from '../shared/sandbox-error'
 import { storeKeyText } from '../shared/store-key'
 import type { Text } from '../shared/words/text'
 import { text } from '../shared/words/text'
-import type { Clock, Random } from '../env'
-import { awaitAnswer } from '../rpc/await-answer'
-import { methodName, nodeUnavailable } from '../rpc/call-errors'
+import type { Random } from '../env'
+import { dingoError } from '../rpc/dingo-error'
+import { RaftNodeState } from '../rpc/generated/dingodb/common_pb'
+import { NodeService } from '../rpc/generated/dingodb/node_pb'
 import type { Error as ErrorMessage } from '../rpc/generated/dingodb/error_pb'
 import type { ContextSchema } from '../rpc/generated/dingodb/store_pb'
 import { responseError, throwIfError } from '../rpc/response-error'
 import type { RpcChannels } from '../rpc/rpc-channel'
-import type { SharedSearch } from '../rpc/shared-search'
+import type { LeaderSearch, VoterGroup } from '../rpc/leader-search'
 import type { Deadline } from './deadline'
 import { lastError } from './deadline'
-import type { LeaderSearch } from './leader-search'
 import { addressOf } from './region-route'
 import type { RegionRouter } from './region-router'
 import { reactionTo, retryPauseMs } from './retry-policy'
@@ -63,19 +63,19 @@ export class RegionCaller {
   readonly #channels: RpcChannels
   readonly #random: Random
   readonly #retryUnknown: boolean
-  readonly #clock: Clock
-  readonly #leaders: LeaderSearch | undefined
+  readonly #leaders: LeaderSearch
+  readonly #isWatched: boolean
 
   constructor(options: {
     readonly router: RegionRouter
     readonly channels: RpcChannels
-    readonly clock: Clock
     readonly random: Random
     readonly retryUnknown: boolean
-    /** Finds a new leader while a call waits for the old one. Default: wait until the call fails. */
-    readonly leaders?: LeaderSearch
+    readonly leaders: LeaderSearch
+    /** Whether a call that may be repeated stops waiting for its answer as soon as another voter leads. */
+    readonly isWatched: boolean
   }) {
-    this.#clock = options.clock
+    this.#isWatched = options.isWatched
     this.#leaders = options.leaders
     this.#router = options.router
     this.#channels = options.channels
@@ -92,18 +92,6 @@ export class RegionCaller {
     deadline: Deadline,
   ): Promise<RegionAnswer<Output>> {
     const attempt = new Attempts(call, deadline, this.#random, this.#retryUnknown)
-    try {
-      return await this.#callUntilAnswered(call, deadline, attempt)
-    } finally {
-      attempt.endSearch()
-    }
-  }
-
-  async #callUntilAnswered<Input extends DescMessage, Output extends DescMessage>(
-    call: RegionCall<Input, Output>,
-    deadline: Deadline,
-    attempt: Attempts,
-  ): Promise<RegionAnswer<Output>> {
     const { method, stage } = call
     const { observer } = deadline
     for (;;) {
@@ -116,11 +104,9 @@ export class RegionCaller {
         await attempt.pause()
         continue
       }
-      if (route.leader === undefined && !(await attempt.mustAsk(this.#router.searchFor(route)))) continue
-      const address = route.leader ?? attempt.pickVoter(route)
+      const address = route.leader
       if (address === undefined) {
-        this.#router.cache.drop(route)
-        await attempt.pause()
+        await this.#findLeader(route, attempt)
         continue
       }
       const request = call.request(contextOf(route), route)
@@ -134,11 +120,41 @@ export class RegionCaller {
       if (response === undefined) continue
       const error = errorIn(response)
       if (error === undefined) {
-        this.#router.foundLeader(route, address)
+        this.#router.cache.setLeader(route, address)
         return { response, route, address }
       }
       await this.#react(error, attempt, route, address)
     }
+  }
+
+  /** Puts the leader into the cache, if one is found within a second. */
+  async #findLeader(route: RegionRoute, attempt: Attempts): Promise<void> {
+    const { remainingMs, signal } = attempt.deadline
+    const { leader, failure, isHopeless } = await this.#leaders.find(this.#groupOf(route), remainingMs, signal)
+    if (leader !== undefined) {
+      this.#router.cache.setLeader(route, leader)
+      return
+    }
+    attempt.lastFailure = failure ?? attempt.lastFailure
+    if (isHopeless !== true) return
+    if (failure !== undefined && failure.code !== 'DINGODB_ERROR') throw attempt.final(failure)
+    // None of these stores has the region any longer.
+    this.#router.cache.drop(route)
+    await attempt.pause()
+  }
+
+  #groupOf(route: RegionRoute): VoterGroup {
+    const { regionId, voters } = route
+    const ask = async (voter: string, timeoutMs: number) => {
+      const request = { regionIds: [BigInt(regionId)] }
+      const response = await this.#channels.to(voter).unary(NodeService.method.getRaftStatus, request, { timeoutMs })
+      // A region with one replica may have no Raft group.
+      if (voters.length === 1) return voter
+      const { entries } = checked(response)
+      if (entries.some(({ raftStatus }) => raftStatus?.raftState === RaftNodeState.STATE_LEADER)) return voter
+      throw dingoError(Errno.ERAFT_NOTLEADER, text('requestErrors.noRegionLeader', { region: String(regionId) }))
+    }
+    return { id: regionId, voters, ask, onNoLeader: () => void this.#router.refresh(route) }
   }
 
   /** Returns undefined if another attempt is needed. */
@@ -150,30 +166,24 @@ export class RegionCaller {
     address: string,
   ): Promise<MessageShape<Output> | undefined> {
     try {
-      const leaders = attempt.mayRepeat ? this.#leaders : undefined
       const options = attempt.deadline.callOptions()
       const method = call.methodIn?.(route) ?? call.method
       const send = (signal = options.signal) =>
         this.#channels.to(address).unary(method, request, { ...options, signal, expiresAtMs: call.expiresAtMs })
-      if (leaders === undefined) return await send()
-      return await awaitAnswer(this.#clock, options.signal, send, async () => {
-        const leader = await leaders.find(route)
-        if (leader === undefined || leader === address) return undefined
-        return nodeUnavailable(address, methodName(method), true, `${leader} leads the region now`)
-      })
+      if (!this.#isWatched || !attempt.mayRepeat) return await send()
+      return await this.#leaders.whileLeading(this.#groupOf(route), { address, method, signal: options.signal }, send)
     } catch (thrown) {
-      this.#router.cache.setLeader(route, undefined)
-      try {
-        attempt.noAnswer(thrown, address)
-      } catch (final) {
-        // The next call would begin at this address again. The coordinators may know a new leader.
-        this.#router.cache.drop(route)
-        throw final
-      }
-      await this.#router.lookForLeader(route, attempt.deadline)
+      this.#replaceLeader(route, address, undefined)
+      attempt.noAnswer(thrown)
       await attempt.pause()
       return undefined
     }
+  }
+
+  /** @param named the leader that the failed address has named, if any */
+  #replaceLeader(route: RegionRoute, failed: string, named: string | undefined): void {
+    this.#leaders.forget(route.regionId, failed)
+    this.#router.cache.setLeader(route, named === failed ? undefined : named)
   }
 
   async #react(error: ErrorMessage, attempt: Attempts, route: RegionRoute, address: string): Promise<void> {
@@ -182,10 +192,8 @@ export class RegionCaller {
     switch (reaction) {
       case 'redirect': {
         const leader = addressOf(error.leaderLocation)
-        this.#router.cache.setLeader(route, leader === address ? undefined : leader)
-        attempt.asked(address)
+        this.#replaceLeader(route, address, leader)
         if (leader === undefined || leader === address || ++attempt.redirects > REDIRECTS_WITHOUT_PAUSE) {
-          await this.#router.lookForLeader(route, attempt.deadline)
           await attempt.pause()
         }
         return
@@ -225,6 +233,7 @@ const contextOf = ({ regionId, confVersion, version }: RegionRoute): MessageInit
   regionEpoch: { confVersion, version },
 })
 
+/** The failures of one call so far. They decide whether it may be repeated, and which error it ends with. */
 class Attempts {
   readonly deadline: Deadline
   readonly mayRepeat: boolean
@@ -234,14 +243,9 @@ class Attempts {
   readonly #method: string
   readonly #key: Uint8Array
   readonly #random: Random
-  /** Addresses that did not lead, the last one at the end. */
-  #asked: readonly string[] = []
   #pauses = 0
   readonly #isRead: boolean
   #outcomeUnknown = false
-  readonly #caller = Symbol('call')
-  /** For the leader of the region that was called last. */
-  #search: SharedSearch | undefined
 
   constructor(
     call: { readonly method: DescMethodUnary; readonly key: Uint8Array; readonly effect: CallEffect },
@@ -259,32 +263,6 @@ class Attempts {
 
   get #what(): Text {
     return text('requestErrors.forKey', { method: this.#method, key: storeKeyText(this.#key) })
-  }
-
-  /** Whether to look for the leader. Otherwise, another call has done it for this one. */
-  async mustAsk(search: SharedSearch | undefined): Promise<boolean> {
-    if (search !== this.#search) this.endSearch()
-    this.#search = search
-    if (search === undefined) return true
-    const mustAsk = await search.mustAsk(this.#caller, this.deadline.remainingMs, this.deadline.signal)
-    if (mustAsk) search.failure = this.lastFailure ?? search.failure
-    else this.lastFailure ??= search.failure
-    return mustAsk
-  }
-
-  endSearch(): void {
-    this.#search?.leave(this.#caller)
-    this.#search = undefined
-  }
-
-  asked(address: string): void {
-    this.#asked = [...this.#asked.filter((other) => other !== address), address]
-  }
-
-  /** The one that was not asked for the longest time: each can name the leader, but some name an old one. */
-  pickVoter({ voters }: RegionRoute): string | undefined {
-    const order = (address: string) => this.#asked.indexOf(address)
-    return voters.toSorted((left, right) => order(left) - order(right))[0]
   }
 
   checkCancelled(): void {
@@ -306,9 +284,8 @@ class Attempts {
   }
 
   /** @throws SandboxError if another attempt cannot help or could write twice */
-  noAnswer(thrown: unknown, address: string): void {
+  noAnswer(thrown: unknown): void {
     this.failures++
-    this.asked(address)
     this.lastFailure = thrown
     const failure = SandboxError.from(thrown)
     const mayHaveHappened = failure.code === 'RPC_DEADLINE_EXCEEDED' || failure.code === 'CANCELLED'
@@ -331,7 +308,6 @@ class Attempts {
   async pause(): Promise<void> {
     this.redirects = 0
     const pauseMs = retryPauseMs(++this.#pauses, this.#random)
-    this.#search?.pauses(this.#caller, pauseMs)
     await this.guard(() => this.deadline.pause(pauseMs, this.lastFailure, this.#what))
   }
 

@@ -3,12 +3,9 @@ import { rangeContains, rangesOverlap, isEmptyRange } from '../shared/model/key-
 import type { KeyRange } from '../shared/model/key-range'
 import { bytesToHex } from '../shared/hex'
 import { SandboxError } from '../shared/sandbox-error'
-import { backOffMs } from '../shared/back-off'
-import type { Clock, Random } from '../env'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import type { StoreRegionInfo } from '../rpc/generated/dingodb/error_pb'
 import type { CoordinatorCallOptions, CoordinatorChannel } from '../rpc/coordinator-channel'
-import { SharedSearch } from '../rpc/shared-search'
 import type { Deadline } from './deadline'
 import type { RegionRoute } from './region-route'
 import { routeOfHint, routeOfScan } from './region-route'
@@ -18,9 +15,6 @@ import { storeKeyText } from '../shared/store-key'
 import { text } from '../shared/words/text'
 
 const SCAN_LIMIT = 64n
-/** Between look-ups of a region without a known leader. */
-const FIRST_PAUSE_MS = 250
-const LONGEST_PAUSE_MS = 1_500
 const LOOK_UP_TIMEOUT_MS = 1_000
 
 interface ScanRequest {
@@ -31,16 +25,10 @@ interface ScanRequest {
 
 export class RegionRouter {
   readonly #coordinators: CoordinatorChannel
-  readonly #clock: Clock
-  readonly #random: Random
   readonly cache = new RegionCache()
-  /** Regions without a known leader, by id; see {@link lookForLeader}. */
-  readonly #leaderless = new Map<number, { lookUps: number; nextAtMs: number; readonly search: SharedSearch }>()
 
-  constructor(options: { readonly coordinators: CoordinatorChannel; readonly clock: Clock; readonly random: Random }) {
-    this.#coordinators = options.coordinators
-    this.#clock = options.clock
-    this.#random = options.random
+  constructor(coordinators: CoordinatorChannel) {
+    this.#coordinators = coordinators
   }
 
   /**
@@ -74,43 +62,17 @@ export class RegionRouter {
     return refused.some((route) => rangesOverlap(route, skipped)) ? undefined : (first ?? 'none')
   }
 
-  /**
-   * Call it after each failure. From time to time one of the calls looks the region up, because its replicas may have
-   * moved to other stores. The others continue to ask the voters, which learn of a new leader before the coordinators do.
-   */
-  async lookForLeader(route: RegionRoute, deadline: Deadline): Promise<void> {
-    const { regionId } = route
-    const state = this.#leaderless.get(regionId) ?? {
-      ...{ lookUps: 0, nextAtMs: this.#nextLookUpMs(0) },
-      search: new SharedSearch(this.#clock),
-    }
-    this.#leaderless.set(regionId, state)
-    if (this.#clock.monotonicMs() < state.nextAtMs) return
-    state.nextAtMs = Infinity
+  /** Looks up a region without a leader again, because its replicas may have moved to other stores. Never rejects. */
+  async refresh(route: RegionRoute): Promise<void> {
     try {
-      const routes = await this.#scan({ key: route.start }, deadline.callOptions(LOOK_UP_TIMEOUT_MS))
-      if (this.cache.byId(regionId)?.leader !== undefined) return
+      const routes = await this.#scan({ key: route.start }, { timeoutMs: LOOK_UP_TIMEOUT_MS })
+      if (this.cache.byId(route.regionId)?.leader !== undefined) return
+      if (routes.length === 0) this.cache.drop(route)
       // The coordinators may still name the old leader.
       for (const found of routes) this.cache.put({ ...found, leader: undefined })
     } catch {
-      // The voters may still answer.
-    } finally {
-      state.lookUps += 1
-      state.nextAtMs = this.#nextLookUpMs(state.lookUps)
+      // The voters may still answer, so the region stays in the cache.
     }
-  }
-
-  /** Undefined if no call has failed to find the leader since it was known. */
-  searchFor({ regionId }: RegionRoute): SharedSearch | undefined {
-    return this.#leaderless.get(regionId)?.search
-  }
-
-  /** Call it when the region has answered. */
-  foundLeader(route: RegionRoute, address: string): void {
-    const search = this.searchFor(route)
-    this.#leaderless.delete(route.regionId)
-    this.cache.setLeader(route, address)
-    search?.end()
   }
 
   /** Returns false if the hint is unusable. */
@@ -128,10 +90,6 @@ export class RegionRouter {
     const routes = await this.#scan(request, deadline.callOptions())
     const refused = routes.filter((route) => !this.cache.put(route))
     return { refused, regionIds: routes.map(({ regionId }) => regionId) }
-  }
-
-  #nextLookUpMs(lookUps: number): number {
-    return this.#clock.monotonicMs() + backOffMs(lookUps + 1, FIRST_PAUSE_MS, LONGEST_PAUSE_MS, this.#random)
   }
 
   async #scan(request: ScanRequest, options: CoordinatorCallOptions): Promise<RegionRoute[]> {

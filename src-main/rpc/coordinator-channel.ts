@@ -2,19 +2,18 @@ import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } fro
 import { backOffMs } from '../shared/back-off'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Clock, Random } from '../env'
-import { awaitAnswer } from './await-answer'
 import { callCancelled, deadlineExceeded, methodName } from './call-errors'
 import { dingoErrorHints, errnoOf } from './dingo-error'
 import { CoordinatorService } from './generated/dingodb/coordinator_pb'
 import { Errno } from './generated/dingodb/error_pb'
-import { NodeService } from './generated/dingodb/node_pb'
 import { LeaderReports } from './leader-reports'
+import type { VoterGroup } from './leader-search'
+import { LeaderSearch } from './leader-search'
 import { nodeAddress } from './node-address'
 import { FirstContact } from './first-contact'
 import type { FallibleResponse } from './response-error'
 import { responseError } from './response-error'
-import type { CallOptions, RpcChannel, RpcChannels } from './rpc-channel'
-import { SharedSearch } from './shared-search'
+import type { CallOptions, RpcChannels } from './rpc-channel'
 
 export interface CoordinatorChannelOptions {
   readonly channels: RpcChannels
@@ -40,12 +39,11 @@ export interface CoordinatorCallOptions extends Pick<CallOptions, 'budget' | 'on
   readonly onSlice?: CallOptions['onSlice']
 }
 
-/** A coordinator that is silent for longer is down, paused or cut off. */
-const SILENCE_MS = 2_000
+const ATTEMPTS_WITHOUT_PAUSE = 2
 const MIN_BACKOFF_MS = 50
 const MAX_BACKOFF_MS = 500
 
-/** Calls the leader of the coordinators. Follows redirects and tries the others until the timeout. */
+/** Calls the leader of the coordinators. Follows redirects, and searches for the leader until the timeout. */
 export class CoordinatorChannel {
   readonly #channels: RpcChannels
   readonly #addresses: readonly string[]
@@ -53,10 +51,12 @@ export class CoordinatorChannel {
   readonly #random: Random
   readonly #timeoutMs: number
   readonly #firstContact: FirstContact
-  readonly #search: SharedSearch
+  readonly #search: LeaderSearch
+  readonly #group: VoterGroup
   readonly #reports = new LeaderReports()
   #leader: string | undefined
-  #next = 0
+  /** Until a call fails, the first address is assumed to lead: that saves a short command the search. */
+  #guess: string | undefined
 
   /** @throws SandboxError INVALID_ARGUMENT without an address */
   constructor(options: CoordinatorChannelOptions) {
@@ -69,7 +69,9 @@ export class CoordinatorChannel {
     this.#random = options.random
     this.#timeoutMs = options.timeoutMs ?? 10_000
     this.#firstContact = new FirstContact(options.addresses)
-    this.#search = new SharedSearch(options.clock)
+    this.#search = new LeaderSearch(options.clock)
+    this.#group = { id: 0, voters: options.addresses, ask: (voter, timeoutMs) => this.#askForLeader(voter, timeoutMs) }
+    this.#guess = options.addresses[0]
   }
 
   get isConnected(): boolean {
@@ -92,133 +94,118 @@ export class CoordinatorChannel {
     request: MessageInitShape<Input>,
     options: CoordinatorCallOptions = {},
   ): Promise<MessageShape<Output>> {
-    const caller = Symbol(method.name)
-    try {
-      return await this.#call(method, request, options, caller)
-    } finally {
-      this.#search.leave(caller)
-    }
-  }
-
-  async #call<Input extends DescMessage, Output extends DescMessage>(
-    method: DescMethodUnary<Input, Output>,
-    request: MessageInitShape<Input>,
-    options: CoordinatorCallOptions,
-    caller: symbol,
-  ): Promise<MessageShape<Output>> {
     const { timeoutMs = this.#timeoutMs, signal, traceId, idempotent = true, isLarge = false } = options
+    const { onSlice, budget, onLeftOut } = options
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs
-    if (isLarge && this.#leader === undefined) {
-      // Only a coordinator that answers may take long.
-      await this.call(CoordinatorService.method.getCoordinatorMap, { getCoordinatorMap: true }, { timeoutMs, signal })
-    }
-    let address = this.#leader ?? ''
+    // A traced call may be paused for long, and a large answer would delay the check.
+    const untimed = traceId !== undefined
+    const isWatched = idempotent && !isLarge && !untimed
+    let address = this.#leader ?? this.#addresses[0] ?? ''
     let failures = 0
     let failure: SandboxError | undefined
-    /** In this round. Other calls may still be sent there, by coordinators that do not know of a new leader. */
-    let silent: string | undefined
     let mayBeDone = false
     for (;;) {
       if (signal?.aborted === true) throw callCancelled(address, methodName(method))
       const remainingMs = Math.ceil(deadlineMs - this.#clock.monotonicMs())
       if (remainingMs <= 0) {
-        failure ??= this.#search.failure as SandboxError | undefined
-        if (failure === undefined) throw deadlineExceeded(address, methodName(method), timeoutMs)
-        if (!this.#firstContact.isMade) throw this.#firstContact.notMade(methodName(method), failure)
-        const final = this.#reports.explain(methodName(method), failure)
+        const last = failure ?? deadlineExceeded(address, methodName(method), timeoutMs)
+        if (!this.#firstContact.isMade) throw this.#firstContact.notMade(methodName(method), last)
+        const final = this.#reports.explain(methodName(method), last)
         throw mayBeDone ? leftOpen(final) : final
       }
-      const leader = this.#leader === silent ? undefined : this.#leader
-      if (leader === undefined && !(await this.#search.mustAsk(caller, remainingMs, signal))) continue
-      address = leader ?? this.#rotate()
-      let redirection: string | undefined
-      const channel = this.#channels.to(address)
-      const send = (ending = signal) =>
-        channel.unary(method, request, {
-          timeoutMs: remainingMs,
-          // A traced call may be paused for long.
-          untimed: traceId !== undefined,
-          signal: ending,
-          traceId,
-          onSlice: options.onSlice,
-          budget: options.budget,
-          onLeftOut: options.onLeftOut,
-        })
-      try {
-        // A large answer would delay the check.
-        const isWatched = idempotent && !isLarge && traceId === undefined
-        const response = await (isWatched
-          ? awaitAnswer(this.#clock, signal, send, () => this.#silenceOf(channel, methodName(method)))
-          : send())
-        this.#firstContact.answered()
-        const error = responseError(response as FallibleResponse)
-        if (errnoOf(error) === Errno.ERAFT_NOTLEADER) this.#reports.follows(address, leaderOf(error))
-        else this.#reports.leads(address)
-        if (error === undefined) {
-          this.#leader ??= address
-          return response
+      // Only a coordinator that is known to answer may take long.
+      const leader = this.#leader ?? (isLarge ? undefined : this.#guess)
+      if (leader === undefined) {
+        const answer = await this.#search.find(this.#group, remainingMs, signal)
+        if (answer.isHopeless === true && answer.failure !== undefined) {
+          throw mayBeDone ? leftOpen(answer.failure) : answer.failure
         }
-        // The leader stepped down before it knew whether the change was committed.
-        const isOpen = errnoOf(error) === Errno.ERAFT_COMMITLOG
-        if (isOpen) mayBeDone = true
-        if (errnoOf(error) !== Errno.ERAFT_NOTLEADER && !(isOpen && idempotent)) throw error
-        failure = error
-        redirection = leaderOf(error)
-      } catch (thrown) {
-        const error = SandboxError.from(thrown)
-        if (!mayBeRepeated(error, idempotent)) throw error
-        failure = error
-        silent = address
-        mayBeDone ||= error.details['sent'] !== false
-        this.#firstContact.failed(address, error)
-        this.#reportFailure(address, error)
+        this.#leader ??= answer.leader
+        // The failures of the others do not matter if the leader is only slow.
+        if (!this.#reports.hasLeader) failure ??= answer.failure
+        continue
       }
-      this.#search.failure = failure
+      address = leader
+      const callOptions = { timeoutMs: remainingMs, untimed, traceId, onSlice, budget, onLeftOut }
+      const send = (ending = signal) => this.#send(leader, method, request, { ...callOptions, signal: ending })
+      try {
+        const response = await (isWatched
+          ? this.#search.whileLeading(this.#group, { address, method, signal }, send)
+          : send())
+        this.#leader ??= address
+        return response
+      } catch (thrown) {
+        failure = SandboxError.from(thrown)
+        const isOpen = mayHaveTakenEffect(failure)
+        if (isOpen ? !idempotent : !wasTurnedAway(failure)) throw failure
+        mayBeDone ||= isOpen
+      }
+      this.#guess = undefined
+      this.#search.forget(this.#group.id, address)
       if (this.#leader === address) this.#leader = undefined
-      failures += 1
-      if (redirection !== undefined && redirection !== address) {
-        this.#leader = redirection
-        // Wait only if leaders redirect to each other.
-        if (failures === 1) continue
-      } else if (failures % this.#addresses.length !== 0) continue
-      await this.#pause(caller, failures, deadlineMs, signal)
-      silent = undefined
+      const named = leaderOf(failure)
+      if (named !== undefined && named !== address) this.#leader = named
+      // Coordinators can name each other, or a leader that is gone.
+      if (++failures > ATTEMPTS_WITHOUT_PAUSE) await this.#pause(failures, deadlineMs, signal)
     }
   }
 
-  #reportFailure(address: string, { code, details: { failure = 'refused' } }: SandboxError): void {
-    if (code !== 'RPC_UNAVAILABLE') this.#reports.isLate(address)
-    // An announced address can lead to another machine from here; one that the user gave does not.
-    else if (failure === 'refused' && this.#addresses.includes(address)) this.#reports.isDown(address)
-    else this.#reports.isAway(address)
-  }
-
-  /** An error if the coordinator does not respond at all. Slow disks do not delay this call. */
-  async #silenceOf(channel: RpcChannel, method: string): Promise<SandboxError | undefined> {
+  /**
+   * Calls one coordinator once, and notes what that shows about it, for the error after a timeout.
+   *
+   * @throws SandboxError DINGODB_ERROR if the response contains an error; the errors of {@link RpcChannel.unary}
+   */
+  async #send<Input extends DescMessage, Output extends DescMessage>(
+    address: string,
+    method: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+    options: CallOptions,
+  ): Promise<MessageShape<Output>> {
+    let response: MessageShape<Output>
     try {
-      await channel.unary(NodeService.method.getNodeInfo, {}, { timeoutMs: SILENCE_MS })
-      this.#reports.answers(channel.address)
-      return undefined
+      response = await this.#channels.to(address).unary(method, request, options)
     } catch (thrown) {
-      if (!SandboxError.is(thrown, 'RPC_DEADLINE_EXCEEDED')) return undefined
-      this.#reports.isAway(channel.address)
-      return deadlineExceeded(channel.address, method, SILENCE_MS, thrown)
+      this.#reportFailure(address, SandboxError.from(thrown))
+      throw thrown
+    }
+    this.#firstContact.answered()
+    const error = responseError(response as FallibleResponse)
+    if (errnoOf(error) === Errno.ERAFT_NOTLEADER) this.#reports.follows(address, leaderOf(error))
+    else this.#reports.leads(address)
+    if (error !== undefined) throw error
+    return response
+  }
+
+  /** Only the leader answers this request. A follower names the leader, which the user may not have listed. */
+  async #askForLeader(address: string, timeoutMs: number): Promise<string> {
+    const { getCoordinatorMap } = CoordinatorService.method
+    try {
+      await this.#send(address, getCoordinatorMap, { getCoordinatorMap: true }, { timeoutMs })
+      return address
+    } catch (thrown) {
+      const failure = SandboxError.from(thrown)
+      if (failure.code === 'RPC_DEADLINE_EXCEEDED') this.#reports.isAway(address)
+      const named = leaderOf(failure)
+      if (named === undefined || this.#addresses.includes(named) || !this.#addresses.includes(address)) throw failure
+      return this.#askForLeader(named, timeoutMs)
     }
   }
 
-  #rotate(): string {
-    const address = this.#addresses[this.#next % this.#addresses.length]
-    this.#next = (this.#next + 1) % this.#addresses.length
-    return address ?? ''
+  #reportFailure(address: string, error: SandboxError): void {
+    const { code, details } = error
+    if (code !== 'RPC_UNAVAILABLE' && code !== 'RPC_DEADLINE_EXCEEDED') return
+    this.#firstContact.failed(address, error)
+    if (code === 'RPC_DEADLINE_EXCEEDED') this.#reports.isLate(address)
+    // An announced address can lead to another machine from here; one that the user gave does not.
+    else if ((details['failure'] ?? 'refused') === 'refused' && this.#addresses.includes(address)) {
+      this.#reports.isDown(address)
+    } else this.#reports.isAway(address)
   }
 
-  async #pause(caller: symbol, failures: number, deadlineMs: number, signal?: AbortSignal): Promise<void> {
-    const rounds = Math.ceil(failures / this.#addresses.length)
-    const pauseMs = backOffMs(rounds + 1, MIN_BACKOFF_MS, MAX_BACKOFF_MS, this.#random)
+  async #pause(failures: number, deadlineMs: number, signal?: AbortSignal): Promise<void> {
+    const pauseMs = backOffMs(failures - ATTEMPTS_WITHOUT_PAUSE, MIN_BACKOFF_MS, MAX_BACKOFF_MS, this.#random)
     const remainingMs = Math.max(0, deadlineMs - this.#clock.monotonicMs())
-    if (signal?.aborted === true) return
-    this.#search.pauses(caller, pauseMs)
-    await this.#clock.sleep(Math.min(pauseMs, remainingMs), signal)
+    if (signal?.aborted !== true) await this.#clock.sleep(Math.min(pauseMs, remainingMs), signal)
   }
 }
 
@@ -239,7 +226,11 @@ function leftOpen(last: SandboxError): SandboxError {
   })
 }
 
-function mayBeRepeated(error: SandboxError, idempotent: boolean): boolean {
-  if (error.code === 'RPC_UNAVAILABLE') return idempotent || error.details['sent'] === false
-  return error.code === 'RPC_DEADLINE_EXCEEDED' && idempotent
-}
+/** ERAFT_COMMITLOG means that the leader stepped down before it knew whether the change was committed. */
+const mayHaveTakenEffect = (error: SandboxError): boolean =>
+  error.code === 'RPC_DEADLINE_EXCEEDED' ||
+  (error.code === 'RPC_UNAVAILABLE' && error.details['sent'] !== false) ||
+  errnoOf(error) === Errno.ERAFT_COMMITLOG
+
+const wasTurnedAway = (error: SandboxError): boolean =>
+  error.code === 'RPC_UNAVAILABLE' || errnoOf(error) === Errno.ERAFT_NOTLEADER

@@ -17,19 +17,19 @@ type Report =
 export class LeaderReports {
   readonly #reports = new Map<string, Report>()
 
+  /** Whether a coordinator has answered as leader, and has not failed since. */
+  get hasLeader(): boolean {
+    return [...this.#reports.values()].some(({ kind }) => kind === 'answers')
+  }
+
   /** Earlier reports of the others are out of date. */
   leads(address: string): void {
     this.#reports.clear()
-    this.answers(address)
+    this.#set(address, { kind: 'answers' })
   }
 
   follows(address: string, leader: string | undefined): void {
     this.#set(address, { kind: 'follows', leader })
-  }
-
-  /** It can be reached, as leader or follower. */
-  answers(address: string): void {
-    if (this.#reports.get(address)?.kind !== 'follows') this.#set(address, { kind: 'answers' })
   }
 
   /** Its machine can be reached, but it does not run. */

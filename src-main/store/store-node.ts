@@ -79,7 +79,7 @@ export class StoreNode {
     this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
     const wake = (region: StoreRegion, isPreferred = true) =>
       this.storage.wake(region, () => {
-        this.#elections.begin(region.id, { isPreferred })
+        this.#elections.begin(region.id, { isPreferred, isOneOfAll: !isPreferred })
       })
     this.#context = { ...options, meta: this.meta, storage: this.storage, report, wake }
     const context = this.#context

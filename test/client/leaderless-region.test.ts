@@ -19,7 +19,7 @@ const counter = () => {
   return { onCall, count: (method: string) => counts.get(method) ?? 0, clear: () => counts.clear() }
 }
 
-it('lets one of many calls look for the leader of a region, and asks the coordinators about once per second', async () => {
+it('shares the search for the leader of a region among all calls, and asks the coordinators about once per second', async () => {
   const cluster = await TestCluster.start()
   await cluster.createRegion()
   const { onCall, count, clear } = counter()
@@ -41,12 +41,12 @@ it('lets one of many calls look for the leader of a region, and asks the coordin
   await cluster.simulated.simulation.clock.advance(10_000)
   expect(count('ScanRegions')).toBeGreaterThan(3)
   expect(count('ScanRegions')).toBeLessThan(15)
-  expect(count('KvPut')).toBeLessThan(100)
+  expect(count('KvPut') + count('GetRaftStatus')).toBeLessThan(150)
   for (const nodeId of killed) await cluster.run(cluster.host.startNode(nodeId))
   await cluster.run(puts)
 })
 
-it('lets one of many calls look for the leader of the coordinators', async () => {
+it('shares the search for the leader of the coordinators among all calls', async () => {
   const cluster = await TestCluster.start()
   await cluster.createRegion()
   const { onCall, count } = counter()
@@ -62,8 +62,8 @@ it('lets one of many calls look for the leader of the coordinators', async () =>
 
   const gets = Promise.all(Array.from({ length: 24 }, (_, index) => client.kv.get(keyOf(String(index)))))
   await cluster.simulated.simulation.clock.advance(10_000)
-  expect(count('ScanRegions')).toBeGreaterThan(20)
-  expect(count('ScanRegions')).toBeLessThan(150)
+  expect(count('GetCoordinatorMap')).toBeGreaterThan(20)
+  expect(count('GetCoordinatorMap') + count('ScanRegions')).toBeLessThan(150)
   for (const nodeId of killed) await cluster.run(cluster.host.startNode(nodeId))
   await cluster.run(gets)
 })

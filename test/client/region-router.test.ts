@@ -2,8 +2,6 @@ import { create } from '@bufbuild/protobuf'
 import { keyRangeOf } from '../../src-main/rpc/messages/region'
 import { expect, it } from 'vitest'
 import type { Deadline } from '../../src-main/client/deadline'
-import { SeededRandom } from '../../src-main/env/seeded-random'
-import { SimulatedClock } from '../../src-main/env/simulated'
 import { RegionRouter } from '../../src-main/client/region-router'
 import type { CoordinatorChannel } from '../../src-main/rpc/coordinator-channel'
 import { ScanRegionsResponseSchema } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
@@ -19,11 +17,7 @@ const epoch = (version: bigint) => ({ version, confVersion: 1n })
 it('skips no keys that a split has moved before the coordinators know of it', async () => {
   let regions = [{ regionId: 1n, range: range(10, 30), regionEpoch: epoch(1n) }]
   const call = () => Promise.resolve(create(ScanRegionsResponseSchema, { regions }))
-  const router = new RegionRouter({
-    coordinators: { call } as unknown as CoordinatorChannel,
-    clock: new SimulatedClock(),
-    random: new SeededRandom(1),
-  })
+  const router = new RegionRouter({ call } as unknown as CoordinatorChannel)
   const wanted = keyRangeOf(range(1, 30))
   const whole = await router.firstRouteIn(wanted, deadline)
   expect(whole).toMatchObject({ regionId: 1, version: 1n })
@@ -40,31 +34,20 @@ it('skips no keys that a split has moved before the coordinators know of it', as
   expect(await router.firstRouteIn(wanted, deadline)).toMatchObject({ regionId: 2 })
 })
 
-it('looks a region without a leader up once for all calls, and finds its new stores', async () => {
-  const clock = new SimulatedClock()
-  let lookUps = 0
+it('finds the new stores of a region without a leader', async () => {
   const stores = (host: string) => [{ host, port: 1 }]
   let region = { regionId: 1n, range: range(10, 30), regionEpoch: epoch(1n), voters: stores('old') }
   const call = () => {
-    lookUps += 1
     return Promise.resolve(create(ScanRegionsResponseSchema, { regions: [{ ...region, leader: stores('old')[0]! }] }))
   }
-  const router = new RegionRouter({
-    coordinators: { call } as unknown as CoordinatorChannel,
-    clock,
-    random: new SeededRandom(1),
-  })
+  const router = new RegionRouter({ call } as unknown as CoordinatorChannel)
   const key = Uint8Array.of(10)
   const route = await router.routeOf(key, deadline)
   expect(route).toMatchObject({ leader: 'old:1' })
   router.cache.setLeader(route!, undefined)
-  await router.lookForLeader(route!, deadline)
-  expect(lookUps).toBe(1)
 
   region = { ...region, regionEpoch: { version: 1n, confVersion: 2n }, voters: stores('new') }
-  clock.skipTo(5_000)
-  await Promise.all(Array.from({ length: 10 }, () => router.lookForLeader(route!, deadline)))
-  expect(lookUps).toBe(2)
+  await router.refresh(route!)
   // The coordinators still name the old leader.
   expect(await router.routeOf(key, deadline)).toMatchObject({ leader: undefined, voters: ['new:1'] })
 })

@@ -92,7 +92,7 @@ const states = [
     'coordinator-1, which',
     1_000,
     // The next leader answers after 4.4 s.
-    [coordinatorDown, expect.stringMatching(/^The SQL layer's list of tables could not be read/) as string],
+    [coordinatorDown],
     'All stores run, 0 of 13 regions without a leader, 0 with a replica down',
   ],
   [

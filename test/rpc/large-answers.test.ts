@@ -35,8 +35,8 @@ describe('CoordinatorChannel', () => {
     await coordinators.call(getRegionMap, {}, { timeoutMs: 30_000, isLarge: true })
     await coordinators.call(getRegionMap, {}, { timeoutMs: 30_000, isLarge: true })
     expect(calls).toEqual([
-      ['silent:1', 'GetCoordinatorMap', 30_000],
-      ['good:1', 'GetCoordinatorMap', 30_000],
+      ['silent:1', 'GetCoordinatorMap', 2_000],
+      ['good:1', 'GetCoordinatorMap', 2_000],
       ['good:1', 'GetRegionMap', 30_000],
       ['good:1', 'GetRegionMap', 30_000],
     ])

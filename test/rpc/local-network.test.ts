@@ -250,13 +250,19 @@ describe('CoordinatorChannel', () => {
     const clock = new SimulatedClock()
     const network = new LocalNetwork(clock)
     const calls: string[] = []
-    const serve = (port: number, answer: () => object) =>
+    /** The ports that were asked whether they lead. */
+    const questions: string[] = []
+    const serve = (port: number, answer: () => object, answerQuestion = answer) =>
       network.serve(
         `c:${String(port)}`,
         new ServiceRegistry().add(CoordinatorService, {
           hello: () => {
             calls.push(String(port))
             return answer()
+          },
+          getCoordinatorMap: () => {
+            questions.push(String(port))
+            return answerQuestion()
           },
         }),
       )
@@ -266,7 +272,7 @@ describe('CoordinatorChannel', () => {
       clock,
       random: new SeededRandom(1),
     })
-    return { clock, network, calls, serve, coordinators }
+    return { clock, network, calls, questions, serve, coordinators }
   }
   const notLeader = (port?: number) => () => {
     const leaderLocation = port === undefined ? undefined : { host: 'c', port }
@@ -289,18 +295,18 @@ describe('CoordinatorChannel', () => {
     serve(2, notLeader())
     serve(3, () => ({}))
     await over(clock, coordinators.call(hello, {}))
-    expect(calls).toEqual(['2', '3'])
+    expect(calls).toEqual(['3'])
   })
 
   test('fails with the last error after the timeout, without too many attempts', async () => {
-    const { clock, calls, serve, coordinators } = cluster()
+    const { clock, calls, questions, serve, coordinators } = cluster()
     for (const port of [1, 2, 3]) serve(port, notLeader())
     await expect(over(clock, coordinators.call(hello, {}, { timeoutMs: 5_000 }))).rejects.toMatchObject({
       code: 'RPC_UNAVAILABLE',
       message: expect.stringContaining('The coordinators have no leader') as string,
     })
-    expect(calls.length).toBeGreaterThan(10)
-    expect(calls.length).toBeLessThan(100)
+    expect(questions.length).toBeGreaterThan(10)
+    expect(questions.length + calls.length).toBeLessThan(100)
   })
 
   test('reports that no coordinator answered after the timeout', async () => {
@@ -377,20 +383,20 @@ describe('CoordinatorChannel', () => {
     const lost = () => {
       throw dingoError(Errno.ERAFT_COMMITLOG, 'The leadership was lost.')
     }
-    const first = serve(1, lost)
+    const first = serve(1, lost, notLeader())
     serve(2, () => ({}))
     await over(clock, coordinators.call(hello, {}))
     expect(calls).toEqual(['1', '2'])
     void first.close()
 
     const others = cluster()
-    const last = others.serve(1, lost)
+    const last = others.serve(1, lost, () => ({}))
     others.serve(2, notLeader())
     const call = others.coordinators.call(hello, {})
     await others.clock.advance(1_000)
     void last.close()
     await expect(over(others.clock, call)).rejects.toMatchObject({ details: { mayBeDone: true } })
-    others.serve(1, lost)
+    others.serve(1, lost, () => ({}))
     await expect(over(others.clock, others.coordinators.call(hello, {}, { idempotent: false }))).rejects.toMatchObject({
       details: { errno: Errno.ERAFT_COMMITLOG },
     })

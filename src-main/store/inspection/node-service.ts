@@ -50,7 +50,7 @@ export function createNodeService({
         throw dingoError(Errno.EREGION_UNAVAILABLE, message, { details: { regionId: creating } })
       }
       const selected = selectRegions(regions, regionIds)
-      // A store that has lost its disk asks for one region at a time, and waits for its leader.
+      // Clients, and stores that have lost their disk, ask all replicas of one region, and wait for its leader.
       if (regionIds.length === 1 && selected[0] !== undefined) await wake(selected[0], false)
       return {
         entries: selected.flatMap((region) => {

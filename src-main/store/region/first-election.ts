@@ -13,6 +13,8 @@ const OTHERS_WAIT_MS = 100
 interface ElectionOptions {
   /** Default: the first voter is. */
   readonly isPreferred?: boolean
+  /** No replica is preferred, because a client has asked all of them. They campaign in short turns. Default false. */
+  readonly isOneOfAll?: boolean
 }
 
 /** The last campaign of a replica. */
@@ -77,7 +79,8 @@ export class FirstElection {
     // With a new term, the others already vote. Another campaign would begin again.
     const isElection = last !== undefined && status.term !== last.term
     if (!mayWait && !isElection) storage.engineOf(region).campaign(regionId)
-    const firstMs = mayWait ? OTHERS_WAIT_MS * (position + 1) : RETRY_MS
+    const turnMs = options.isOneOfAll === true ? RETRY_MS : OTHERS_WAIT_MS
+    const firstMs = mayWait ? turnMs * (position + 1) : RETRY_MS
     const next =
       last === undefined ? { number: 1, retryMs: firstMs, term: status.term } : nextAttempt(last, status.term)
     if (next.retryMs > MAX_RETRY_MS) return

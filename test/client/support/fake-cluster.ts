@@ -125,13 +125,11 @@ export class FakeCluster {
           })),
         },
       }),
-      getCoordinatorMap: () => ({
-        leaderLocation: { host: 'coordinator', port: 2 },
-        coordinatorLocations: [
-          { host: 'coordinator', port: 1 },
-          { host: 'coordinator', port: 2 },
-        ],
-      }),
+      getCoordinatorMap: ({ getCoordinatorMap }) => {
+        if (getCoordinatorMap && index === 0) follower()
+        const coordinatorLocations = [1, 2].map((port) => ({ host: 'coordinator', port }))
+        return { leaderLocation: { host: 'coordinator', port: 2 }, coordinatorLocations }
+      },
     })
     this.meta.addTo(registry)
     registry.add(ControlService, {

@@ -1,4 +1,4 @@
-import { ClusterRole } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import { ClusterRole, RaftNodeState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { DebugService } from '../../../src-main/rpc/generated/dingodb/debug_pb'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import { NodeService } from '../../../src-main/rpc/generated/dingodb/node_pb'
@@ -30,7 +30,18 @@ export class FakeStore {
   addTo(registry: ServiceRegistry): void {
     const { pairs } = this.#cluster
     const nodeInfo = { id: BigInt(20_001 + this.index), role: ClusterRole.STORE }
-    registry.add(NodeService, { getNodeInfo: () => ({ nodeInfo }) })
+    registry.add(NodeService, {
+      getNodeInfo: () => ({ nodeInfo }),
+      getRaftStatus: ({ regionIds }) => ({
+        entries: regionIds.map((regionId) => {
+          const leads = this.#cluster.region(Number(regionId)).leader === this.index
+          return {
+            regionId,
+            raftStatus: { raftState: leads ? RaftNodeState.STATE_LEADER : RaftNodeState.STATE_FOLLOWER },
+          }
+        }),
+      }),
+    })
     registry.add(DebugService, { dumpRegion: () => ({ data: { kvs: this.#cluster.versions } }) })
     registry.add(StoreService, {
       kvGet: ({ context, key }) =>

@@ -58,6 +58,7 @@ export const en = {
 
   linkToNodeDisconnected: 'the link to node {node} is disconnected',
   clusterLost: 'the connection to {name} is lost',
+  noRegionLeader: 'Region {region} has no leader that can be reached.',
   findingRegion: 'Finding the region of key {key}',
   ending: 'Ending the transaction {transaction}',
   droppingTable: 'Dropping the table',

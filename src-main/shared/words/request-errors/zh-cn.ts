@@ -59,6 +59,7 @@ export const zhCN: Texts<typeof en> = {
 
   linkToNodeDisconnected: '到节点 {node} 的链路已断开',
   clusterLost: '与 {name} 的连接已断开',
+  noRegionLeader: 'Region {region} 没有可连接的 Leader。',
   findingRegion: '查找 key {key} 所属的 Region',
   ending: '结束事务 {transaction}',
   droppingTable: '删除表',
