@@ -3,7 +3,7 @@ import { endTransaction, planEnd } from '../inspection/end-transaction'
 import type { KeyView } from '../inspection/key-view'
 import type { LockHolder, LocksView } from '../inspection/locks'
 import { readLocks } from '../inspection/locks'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
+import { lacksKeys, readRegionMap } from '../inspection/region-map'
 import { groupBy } from '../shared/collections'
 import { counted } from '../shared/counted'
 import { fill } from '../shared/fill-text'
@@ -11,6 +11,7 @@ import { lockWords } from '../shared/words/locks'
 import { SandboxError } from '../shared/sandbox-error'
 import { wallTimeText } from '../shared/timestamp'
 import { bytesJson } from '../shared/row-files/row-json'
+import type { MappedRegion } from '../shared/model/mapped-region'
 import { hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command, CommandWorld } from './command'
 import { exitStatus, printResult } from './command'
@@ -46,13 +47,15 @@ deadlock, transactions wait for each other until one of their clients reaches it
       const onLeftOut = (count: number) => {
         noteLeftOut(world.output, count)
       }
-      const regions = await client.regions.list({ signal: world.signal, onLeftOut })
-      if (regionId !== undefined && regions.every(({ id }) => Number(id) !== regionId)) {
+      const regions = (await readRegionMap(client, { signal: world.signal, onLeftOut })).filter(
+        ({ entry }) => !lacksKeys(entry),
+      )
+      if (regionId !== undefined && regions.every(({ entry }) => entry.id !== regionId)) {
         throw new SandboxError('CLIENT_NOT_FOUND', `The cluster has no region ${String(regionId)}. See "region list".`)
       }
-      const isWanted = ({ id, definition }: Region): boolean => {
-        const isOfTable = table === undefined || Number(definition?.tableId ?? 0n) === table.tableId
-        return isOfTable && (regionId === undefined || Number(id) === regionId)
+      const isWanted = ({ entry }: MappedRegion): boolean => {
+        const isOfTable = table === undefined || entry.tableId === table.tableId
+        return isOfTable && (regionId === undefined || entry.id === regionId)
       }
       const names = await reader.catalogue()
       const { holders, hasMore, failures } = await readLocks(client, regions, isWanted, names, limit)
@@ -139,11 +142,13 @@ const holderJson = ({ primaryKey, executorId, blockedReaderAtMs, waiters, rows, 
 })
 
 /** One line for each store that does not answer, and for each other failure. */
-function failureLines(failures: LocksView['failures'], regions: readonly Region[]): readonly string[] {
-  const leaders = new Map(regions.map(({ id, leaderStoreId }) => [Number(id), leaderStoreId]))
+function failureLines(failures: LocksView['failures'], regions: readonly MappedRegion[]): readonly string[] {
+  const leaders = new Map(regions.map(({ entry, status }) => [entry.id, status.lastLeaderId]))
   const groups = groupBy(failures, ({ regionId, error }) => {
-    const leader = leaders.get(regionId) ?? 0n
-    return error.code === 'CLIENT_TIMED_OUT' && leader !== 0n ? `Store ${String(leader)}` : `Region ${String(regionId)}`
+    const leader = leaders.get(regionId)
+    return error.code === 'CLIENT_TIMED_OUT' && leader !== undefined
+      ? `Store ${String(leader)}`
+      : `Region ${String(regionId)}`
   })
   return [...groups].map(([place, [first, ...others]]) => {
     if (first === undefined || place.startsWith('Region')) return `${place}: ${first?.error.message ?? ''}`

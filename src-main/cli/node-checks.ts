@@ -1,5 +1,5 @@
 import { SandboxError } from '../shared/sandbox-error'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
+import type { Store } from '../shared/model/store'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { Silence } from '../inspection/node-silence'

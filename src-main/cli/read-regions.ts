@@ -1,10 +1,9 @@
 import type { ClusterMaps, ClusterReader } from '../inspection/cluster-reader'
 import type { RegionFacts } from '../inspection/region-facts'
 import { factsOfMaps } from '../inspection/region-facts'
-import { keyRangeOf } from '../rpc/messages/region'
+import { lacksKeys } from '../inspection/region-map'
 import { problemWords } from '../shared/words/problems'
 import { counted } from '../shared/counted'
-import { isEmptyRange } from '../shared/model/key-range'
 import type { Output } from './command'
 
 /** Says that a result is incomplete, unless `count` is 0. */
@@ -22,8 +21,6 @@ export async function readRegions(
   noteLeftOut(output, maps.regionsLeftOut)
   if (maps.reports.tooLarge !== undefined) output.note(maps.reports.tooLarge.message)
   const { facts } = await factsOfMaps(maps, reader.clock)
-  const regions = facts.filter(({ region: { definition } }) => {
-    return definition?.range === undefined || !isEmptyRange(keyRangeOf(definition.range))
-  })
+  const regions = facts.filter(({ entry }) => !lacksKeys(entry))
   return { maps, regions }
 }

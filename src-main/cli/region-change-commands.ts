@@ -2,13 +2,15 @@ import { counted } from '../shared/counted'
 import { SandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
 import { bytesJson } from '../shared/row-files/row-json'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
+import type { Region } from '../shared/model/region'
+import { storeIdsOf } from '../shared/model/region'
 import { StoreType } from '../rpc/generated/dingodb/common_pb'
 import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import type { RegionChangeStep } from '../inspection/region-change'
 import { middleKeyOf, neighboursOf, regionChangeOf } from '../inspection/region-change'
 import { keyViewOf } from '../inspection/key-view'
+import { lacksKeys, readRegionMap } from '../inspection/region-map'
 import { hexOption, keyOptions, keyWords } from './byte-arguments'
 import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
@@ -46,7 +48,7 @@ Clients keep working. With --table, KEY is a key of that table, as for "get".`,
       const names = await reader.catalogue()
       let key: Uint8Array
       if (regionId !== undefined) {
-        key = await middleKeyOf(client, names, await findRegion(client, regionId, signal), { signal })
+        key = await middleKeyOf(client, names, (await findRegion(client, regionId, signal)).entry, { signal })
       } else {
         const words = await keyWords(reader, options, signal, findTableToChange)
         const [given = new Uint8Array()] = keysOf?.(words) ?? []
@@ -99,8 +101,8 @@ STORE is a name or an id, such as store-4 or 20004. Clients keep working.`,
     if (typedFrom === undefined && typedTo === undefined) throw refused('Give --from, --to or both')
     const [from, to] = [typedFrom, typedTo].map((text) => (text === undefined ? undefined : namedStore(text)))
     return withClient(world, options, 'writes', async (client) => {
-      const region = await findRegion(client, regionId, world.signal)
-      const before = storesOf(region)
+      const { entry: region } = await findRegion(client, regionId, world.signal)
+      const before = storeIdsOf(region)
       await checkMove(client, region, from, to, world.signal)
       const storeIds = [...before.filter((storeId) => storeId !== from?.id), ...(to === undefined ? [] : [to.id])]
       await client.regions.setStores(regionId, storeIds, waiting(options, world))
@@ -123,16 +125,16 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
     const regionId = parseRegionId(region)
     const { id: leaderStoreId, name } = namedStore(store)
     return withClient(world, options, 'writes', async (client) => {
-      const found = await findRegion(client, regionId, world.signal)
-      if (!storesOf(found).includes(leaderStoreId)) {
-        const present = `The replicas of region ${region} are on ${storeList(storesOf(found))}`
+      const { entry: found, status } = await findRegion(client, regionId, world.signal)
+      if (!storeIdsOf(found).includes(leaderStoreId)) {
+        const present = `The replicas of region ${region} are on ${storeList(storeIdsOf(found))}`
         const isKnown = (await storesOfCluster(client, world.signal)).includes(leaderStoreId)
         if (!isKnown) throw refused(`The cluster has no ${name}`, present)
         const advice = `${present}. To get one there, see "region move"`
         throw refused(`${capitalized(name)} has no replica of region ${region}`, advice)
       }
       // As a job, it is in the history of the region.
-      if (Number(found.leaderStoreId) !== leaderStoreId) {
+      if (status.lastLeaderId !== leaderStoreId) {
         const force = options.flag('force')
         await client.regions.planTransfer(regionId, leaderStoreId, { signal: world.signal, wait: true, force })
       }
@@ -205,17 +207,17 @@ const namedStore = (typed: string): NamedStore => ({ id: parseStore(typed), name
 /** Names such as `store-4` stay as they are. */
 const capitalized = (name: string): string => name.replace(/^store (?=\d)/, 'Store ')
 
-const storesOf = ({ definition }: Region): readonly number[] =>
-  (definition?.peers ?? []).map(({ storeId }) => Number(storeId))
-
 async function storesOfCluster(client: ClusterClient, signal: AbortSignal): Promise<readonly number[]> {
   const { stores = [] } = (await client.inspection.storeMap({ signal })) ?? {}
   return stores.filter(({ storeType }) => storeType === StoreType.NODE_TYPE_STORE).map(({ id }) => Number(id))
 }
 
 async function neighbourOf(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<number> {
-  const [region, regions] = await Promise.all([findRegion(client, regionId, signal), client.regions.list({ signal })])
-  const { left, right } = neighboursOf(region, regions)
+  const [region, regions] = await Promise.all([findRegion(client, regionId, signal), readRegionMap(client, { signal })])
+  const { left, right } = neighboursOf(
+    region.entry,
+    regions.filter(({ entry }) => !lacksKeys(entry)),
+  )
   const neighbour = right ?? left
   if (neighbour !== undefined) return neighbour
   throw refused(
@@ -232,7 +234,7 @@ async function checkMove(
   to: NamedStore | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  const present = storesOf(region)
+  const present = storeIdsOf(region)
   const place = `region ${String(region.id)}`
   if (from !== undefined && !present.includes(from.id)) {
     throw refused(`${capitalized(from.name)} has no replica of ${place}`, `Its replicas are on ${storeList(present)}`)

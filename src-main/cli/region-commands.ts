@@ -1,12 +1,14 @@
-import type { Region } from '../rpc/generated/dingodb/common_pb'
-import { PeerRole } from '../rpc/generated/dingodb/common_pb'
+import { RegionState } from '../rpc/generated/dingodb/common_pb'
+import { enumName } from '../rpc/messages/enums'
 import type { ClusterClient } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import type { TableNames } from '../inspection/key-view'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../inspection/orphan-regions'
 import type { RegionFacts } from '../inspection/region-facts'
-import { isPlanned } from '../inspection/region-facts'
+import { isPlanned, readRegion } from '../inspection/region-map'
 import { epochText } from '../shared/model/epoch'
+import type { Region, RegionEntry } from '../shared/model/region'
+import type { MappedRegion } from '../shared/model/mapped-region'
 import { problemWords } from '../shared/words/problems'
 import { formatBytes, formatCount } from '../shared/number-format'
 import { SandboxError } from '../shared/sandbox-error'
@@ -37,15 +39,15 @@ const listCommand: Command = {
     return withClient(world, options, 'reads', async (_client, { reader }) => {
       const { regions, maps } = await readRegions(reader, world.output)
       const headings = ['ID', 'NAME', 'STATE', 'PROBLEMS', 'EPOCH', 'LEADER', 'STORES', 'START', 'END']
-      const rowOf = ({ region, name, concerns, leaderStoreId, storeIds }: RegionFacts) => [
-        String(region.id),
-        name,
-        stateName(region.state),
+      const rowOf = ({ entry, concerns, leaderStoreId, storeIds }: RegionFacts) => [
+        String(entry.id),
+        entry.name,
+        stateName(entry.state),
         concerns.join(' '),
-        epochText(region.definition?.epoch),
+        epochText(entry.epoch),
         String(leaderStoreId ?? 'none'),
         storeIds.join(' '),
-        ...rangeTexts(region.definition?.range, maps.names),
+        ...rangeTexts(entry.range, maps.names),
       ]
       const json = { regions: regions.map(regionJson) }
       return printResult(world, options, json, () => textTable(headings, regions.map(rowOf)))
@@ -59,7 +61,7 @@ const showCommand: Command = {
     const regionId = readRegionId(options)
     return withClient(world, options, 'reads', async (client, { reader }) => {
       const { regions, maps } = await readRegions(reader, world.output)
-      const planned = maps.regions.find((region) => Number(region.id) === regionId && isPlanned(region))
+      const planned = maps.regions.find(({ entry }) => entry.id === regionId && isPlanned(entry))?.entry
       if (planned !== undefined) {
         const jobId = (await runningSplits(client, { signal: world.signal })).get(regionId)
         // The split may have ended after the map was read.
@@ -68,7 +70,7 @@ const showCommand: Command = {
         const json = { id: String(regionId), state: stateName(planned.state), isOrphan, jobId }
         return printResult(world, options, json, () => plannedText(planned, jobId, isOrphan))
       }
-      const found = regions.find((region) => region.regionId === regionId)
+      const found = regions.find(({ entry }) => entry.id === regionId)
       if (found === undefined) throw regionNotFound(regionId)
       return printResult(world, options, regionJson(found), () => regionText(found, maps.names))
     })
@@ -101,7 +103,7 @@ dingo-sandbox region create mine w0000001 w0000002`,
         signal: world.signal,
         timeoutMs: options.wholeNumber('timeout', 1, 86_400_000) ?? 30_000,
         onProgress: (region) => {
-          world.output.progress(`Region ${String(region.id)} is ${stateName(region.state)}`)
+          world.output.progress(`Region ${String(region.id)} is ${stateName(enumName(RegionState, region.state))}`)
         },
       })
       const json = { id: String(regionId), name, replicas, created: true }
@@ -122,7 +124,7 @@ An empty region that a cancelled or failed split has left behind needs no --forc
     return withClient(world, options, 'writes', async (client, { reader }) => {
       const { signal } = world
       const isForced = options.flag('force')
-      const region = await findRegion(client, regionId, signal)
+      const { entry: region } = await findRegion(client, regionId, signal)
       if (isPlanned(region) && !isForced) await dropOrphan(client, regionId, { signal })
       else {
         if (isPlanned(region)) await expectNoSplit(client, regionId, { signal })
@@ -138,10 +140,9 @@ An empty region that a cancelled or failed split has left behind needs no --forc
 export const regionCommands = { list: listCommand, show: showCommand, create: createCommand, drop: dropCommand }
 
 /** @throws SandboxError INVALID_ARGUMENT if an existing table, or the SQL layer's list of tables, has the region */
-async function expectNoTable(reader: ClusterReader, { id: regionId, definition }: Region): Promise<void> {
+async function expectNoTable(reader: ClusterReader, { id: regionId, tableId, indexId, range }: Region): Promise<void> {
   const names = await reader.catalogue()
-  const { tableId = 0n, indexId = 0n, range } = definition ?? {}
-  const table = names.table(Number(indexId)) ?? names.table(Number(tableId))
+  const table = names.table(indexId) ?? names.table(tableId)
   if (table !== undefined) {
     const tool = table.source === 'coordinator' ? '"table drop"' : 'SQL'
     throw refused(
@@ -149,11 +150,7 @@ async function expectNoTable(reader: ClusterReader, { id: regionId, definition }
       `Drop the whole table with ${tool}, or add --force`,
     )
   }
-  if (
-    tableId === 0n &&
-    isTransactionalKey(range?.startKey) &&
-    names.tables.some(({ source }) => source !== 'coordinator')
-  ) {
+  if (tableId === 0 && isTransactionalKey(range.start) && names.tables.some(({ source }) => source !== 'coordinator')) {
     throw refused(
       `Region ${String(regionId)} belongs to DingoDB's SQL layer, which could lose its tables`,
       'To drop it anyway, add --force',
@@ -167,9 +164,9 @@ export function readRegionId(options: ParsedOptions): number {
 }
 
 /** @throws SandboxError CLIENT_NOT_FOUND, saying how to list the regions */
-export async function findRegion(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<Region> {
+export async function findRegion(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<MappedRegion> {
   try {
-    return await client.regions.get(regionId, { signal })
+    return await readRegion(client, regionId, { signal })
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
     throw regionNotFound(regionId, thrown)
@@ -189,20 +186,19 @@ export function parseRegionId(word: string): number {
 }
 
 function regionText(facts: RegionFacts, names: TableNames): string {
-  const { region, concerns, leaderStoreId } = facts
-  const { definition } = region
-  const [start, end] = rangeTexts(definition?.range, names)
+  const { entry, concerns, leaderStoreId } = facts
+  const [start, end] = rangeTexts(entry.range, names)
   const leader = leaderStoreId === undefined ? ', no leader' : ''
   const problems = concerns.map((concern) => `Problem: ${problemWords.en[concern].label}`)
-  const peers = (definition?.peers ?? []).map((peer) => [
+  const peers = entry.peers.map((peer) => [
     String(peer.storeId),
-    PeerRole[peer.role] ?? String(peer.role),
+    peer.role.toUpperCase(),
     addressJson(peer.serverLocation) ?? '',
     addressJson(peer.raftLocation) ?? '',
-    Number(peer.storeId) === leaderStoreId ? 'leader' : '',
+    peer.storeId === leaderStoreId ? 'leader' : '',
   ])
   return [
-    `${printableLine(definition?.name ?? '')} (${String(region.id)}): ${stateName(region.state)}${leader}, epoch ${epochText(definition?.epoch)}`,
+    `${printableLine(entry.name)} (${String(entry.id)}): ${stateName(entry.state)}${leader}, epoch ${epochText(entry.epoch)}`,
     `from ${start} up to ${end}`,
     sizeText(facts),
     ...problems,
@@ -212,22 +208,23 @@ function regionText(facts: RegionFacts, names: TableNames): string {
 }
 
 /** @param jobId of its split, if that still runs */
-function plannedText({ id, state, definition }: Region, jobId: number | undefined, isOrphan: boolean): string {
+function plannedText({ id, state, name, epoch }: RegionEntry, jobId: number | undefined, isOrphan: boolean): string {
   const afterSplit = isOrphan
     ? `A split that was cancelled or failed has left this region behind. It has no keys. To drop it: dingo-sandbox region drop ${String(id)}`
     : 'A split has just given it keys, which the coordinators learn within seconds. Run this command again.'
   return [
-    `${printableLine(definition?.name ?? '')} (${String(id)}): ${stateName(state)}, epoch ${epochText(definition?.epoch)}`,
+    `${printableLine(name)} (${String(id)}): ${stateName(state)}, epoch ${epochText(epoch)}`,
     jobId === undefined
       ? afterSplit
       : `It has no keys yet: job ${String(jobId)} is still splitting another region. See "jobs".`,
   ].join('\n')
 }
 
-function sizeText({ sizeBytes, keyCount, region: { definition } }: RegionFacts): string {
+function sizeText({ entry, figures }: RegionFacts): string {
+  const { sizeBytes, keyCount } = figures ?? {}
   const unknown = 'not reported yet'
   // DingoDB never counts these.
-  const uncounted = isTransactionalKey(definition?.range?.startKey) ? 'not counted' : unknown
+  const uncounted = isTransactionalKey(entry.range.start) ? 'not counted' : unknown
   const size = sizeBytes === undefined ? unknown : formatBytes(sizeBytes, 'en')
   return `Size: ${size}, keys: ${keyCount === undefined ? uncounted : formatCount(keyCount, 'en')}`
 }

@@ -1,6 +1,6 @@
 import stringWidth from 'string-width'
-import type { Location, Peer, Range, RegionEpoch, Store } from '../rpc/generated/dingodb/common_pb'
-import { PeerRole, RegionState, StoreState } from '../rpc/generated/dingodb/common_pb'
+import type { Store } from '../rpc/generated/dingodb/common_pb'
+import { StoreState } from '../rpc/generated/dingodb/common_pb'
 import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { addressOf } from '../client/cluster-client'
 import type { TableNames } from '../inspection/key-view'
@@ -8,46 +8,51 @@ import { keyViewOf } from '../inspection/key-view'
 import type { RegionFacts } from '../inspection/region-facts'
 import { beginningOf, printableLine } from '../shared/visible-text'
 import { bytesJson } from '../shared/row-files/row-json'
+import type { Peer } from '../shared/model/peer'
+import type { Epoch } from '../shared/model/epoch'
+import type { KeyRange } from '../shared/model/key-range'
+import type { RegionStateName } from '../shared/model/region'
+import type { NodeLocation } from '../shared/host-port'
 
 const MOST_KEY_BYTES = 48
 
-// The output of `--json` (docs/command-line.md). `jsonLine` turns bigints into strings.
+// The output of `--json` (docs/command-line.md). Ids and other 64-bit fields are strings there.
 
-export const rangeJson = (range: Range | undefined) =>
-  range === undefined ? null : { start: bytesJson(range.startKey), end: bytesJson(range.endKey) }
+export const rangeJson = (range: KeyRange | undefined) =>
+  range === undefined ? null : { start: bytesJson(range.start), end: bytesJson(range.end) }
 
-export const epochJson = (epoch: RegionEpoch | undefined) =>
-  epoch === undefined ? null : { confVersion: epoch.confVersion, version: epoch.version }
+export const epochJson = (epoch: Epoch | undefined) =>
+  epoch === undefined ? null : { confVersion: String(epoch.confVersion), version: String(epoch.version) }
 
-export const addressJson = (location: Location | undefined): string | null => addressOf(location) ?? null
+export const addressJson = (location: NodeLocation | undefined): string | null => addressOf(location) ?? null
 
 const peerJson = (peer: Peer) => ({
-  storeId: peer.storeId,
-  role: PeerRole[peer.role] ?? String(peer.role),
+  storeId: String(peer.storeId),
+  role: peer.role.toUpperCase(),
   server: addressJson(peer.serverLocation),
   raft: addressJson(peer.raftLocation),
 })
 
-export const regionJson = ({ region: { id, state, definition }, leaderStoreId, concerns, ...facts }: RegionFacts) => ({
-  id,
-  name: definition?.name ?? '',
-  state: stateName(state),
+export const regionJson = ({ entry, leaderStoreId, concerns, figures }: RegionFacts) => ({
+  id: String(entry.id),
+  name: entry.name,
+  state: stateName(entry.state),
   /** The command `doctor` uses the same names. */
   problems: concerns,
-  epoch: epochJson(definition?.epoch),
-  range: rangeJson(definition?.range),
+  epoch: epochJson(entry.epoch),
+  range: rangeJson(entry.range),
   /** Null if its leader has not reported it. */
-  sizeBytes: facts.sizeBytes ?? null,
-  keyCount: facts.keyCount ?? null,
+  sizeBytes: figures?.sizeBytes ?? null,
+  keyCount: figures?.keyCount ?? null,
   leaderStoreId: leaderStoreId === undefined ? null : String(leaderStoreId),
-  peers: (definition?.peers ?? []).map(peerJson),
-  schemaId: definition?.schemaId ?? 0n,
-  tableId: definition?.tableId ?? 0n,
-  partitionId: definition?.partId ?? 0n,
+  peers: entry.peers.map(peerJson),
+  schemaId: String(entry.schemaId),
+  tableId: String(entry.tableId),
+  partitionId: String(entry.partitionId),
 })
 
 /** `NORMAL` for REGION_NORMAL. */
-export const stateName = (state: RegionState): string => RegionState[state]?.replace('REGION_', '') ?? String(state)
+export const stateName = (state: RegionStateName): string => state.replace('REGION_', '')
 
 /** Removes leaders whose stores are down: coordinators keep the last leader of a region. */
 export function withLivingTableLeaders(
@@ -65,8 +70,8 @@ export function withLivingTableLeaders(
 }
 
 /** Start and end, in the notation of all screens and commands. */
-export const rangeTexts = (range: Range | undefined, names: TableNames): readonly [start: string, end: string] =>
-  range === undefined ? ['', ''] : [keyText(range.startKey, names), keyText(range.endKey, names)]
+export const rangeTexts = (range: KeyRange | undefined, names: TableNames): readonly [start: string, end: string] =>
+  range === undefined ? ['', ''] : [keyText(range.start, names), keyText(range.end, names)]
 
 function keyText(key: Uint8Array, names: TableNames): string {
   const shown = beginningOf(key, MOST_KEY_BYTES)

@@ -1,7 +1,6 @@
 import { groupBy } from '../shared/collections'
 import { counted } from '../shared/counted'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
-import { StoreInState, StoreState } from '../rpc/generated/dingodb/common_pb'
+import type { Store } from '../shared/model/store'
 import type { GetCoordinatorMapResponse } from '../rpc/generated/dingodb/coordinator_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
@@ -67,7 +66,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
       ...(Boolean(maps.regionsLeftOut) && { leftOut: maps.regionsLeftOut }),
       withoutLeader: regions.filter(({ concerns }) => concerns.includes('no-leader')).length,
       degraded: regions.filter(({ concerns }) => concerns.includes('degraded')).length,
-      states: countBy(regions, ({ region }) => stateName(region.state)),
+      states: countBy(regions, ({ entry }) => stateName(entry.state)),
     },
   }
 }
@@ -93,10 +92,10 @@ type Counts = Readonly<Record<string, number>>
 function storeStatus(store: Store, replicas: Counts, leaders: Counts) {
   const storeId = String(store.id)
   return {
-    id: store.id,
-    state: StoreState[store.state]?.replace('STORE_', '') ?? String(store.state),
+    id: storeId,
+    state: store.state.replace('STORE_', ''),
     /** Being drained, or drained if it has no regions. */
-    leaving: store.inState === StoreInState.STORE_OUT,
+    leaving: store.inState === 'STORE_OUT',
     server: addressOf(store.serverLocation) ?? null,
     raft: addressOf(store.raftLocation) ?? null,
     regions: replicas[storeId] ?? 0,
@@ -116,7 +115,7 @@ function statusText({ findings, coordinators, stores, regions, blockedJobs }: Cl
     away ? 'not reached' : leader ? 'leader' : '',
   ])
   const storeRows = stores.map((store) => [
-    String(store.id),
+    store.id,
     store.state,
     store.server ?? '',
     store.raft ?? '',

@@ -6,6 +6,10 @@ import { describedRows, partitionBoundary } from '../shared/table-rows'
 import { printableLine } from '../shared/visible-text'
 import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { PartitionStrategy } from '../rpc/generated/dingodb/meta_pb'
+import { RegionState } from '../rpc/generated/dingodb/common_pb'
+import { enumName } from '../rpc/messages/enums'
+import { epochOf, keyRangeOf } from '../rpc/messages/region'
+import { lenient } from '../rpc/messages/lenient'
 import type { Table } from '../client/cluster-client'
 import { addressOf, storageEngineName } from '../client/cluster-client'
 import { bytesOf, hexOption } from './byte-arguments'
@@ -247,7 +251,7 @@ function tableJson(table: Table, regions?: readonly RangeDistribution[]) {
     partitions: (definition.tablePartition?.partitions ?? []).map((partition) => ({
       id: partition.id?.entityId ?? 0n,
       name: partition.name,
-      range: rangeJson(partition.range),
+      range: rangeJson(partition.range && keyRangeOf(partition.range)),
     })),
     ...(regions === undefined ? {} : { regions: regions.map(distributionJson) }),
   }
@@ -256,9 +260,9 @@ function tableJson(table: Table, regions?: readonly RangeDistribution[]) {
 const distributionJson = (region: RangeDistribution) => ({
   id: region.id?.entityId ?? 0n,
   partitionId: region.id?.parentEntityId ?? 0n,
-  state: stateName(region.status?.state ?? 0),
-  range: rangeJson(region.range),
-  epoch: epochJson(region.regionEpoch),
+  state: stateName(enumName(RegionState, region.status?.state ?? 0)),
+  range: rangeJson(region.range && keyRangeOf(region.range)),
+  epoch: epochJson(region.regionEpoch && lenient(epochOf)(region.regionEpoch)),
   leader: addressOf(region.leader) ?? null,
   voters: region.voters.map((voter) => addressOf(voter) ?? null),
 })
@@ -286,9 +290,9 @@ function tableText(
   const rows = regions.map((region) => [
     String(region.id?.entityId ?? 0n),
     String(region.id?.parentEntityId ?? 0n),
-    stateName(region.status?.state ?? 0),
+    stateName(enumName(RegionState, region.status?.state ?? 0)),
     addressOf(region.leader) ?? 'none',
-    ...rangeTexts(region.range, names),
+    ...rangeTexts(region.range && keyRangeOf(region.range), names),
   ])
   return [
     `${printableLine(fullName(table))} (${String(table.tableId)}), ${counted(definition.replica, 'replica')}, partitioned by ${strategyName(definition.tablePartition?.strategy)}`,

@@ -27,7 +27,8 @@ export function addressOf(location: Pick<Location, 'host' | 'port'> | undefined)
 }
 
 /** As {@link addressOf}; empty if it is not reachable. */
-export const formatLocation = (location: Location | undefined): string => addressOf(location) ?? ''
+export const formatLocation = (location: Pick<Location, 'host' | 'port'> | undefined): string =>
+  addressOf(location) ?? ''
 
 /** More than any Raft group has. The client calls them all at once. */
 const MOST_VOTERS = 100

@@ -1,4 +1,3 @@
-import { create } from '@bufbuild/protobuf'
 import { groupBy } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import type { RowFormat } from '../shared/rows/row-columns'
@@ -6,12 +5,15 @@ import { rowFormatOf } from '../shared/rows/row-columns'
 import { TimeZone } from '../shared/rows/time-zone'
 import { isTransactionalKey, partitionIdOf } from '../shared/store-key'
 import { text } from '../shared/words/text'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
+import type { Region } from '../shared/model/region'
 import type { Schema } from '../rpc/generated/dingodb/meta_pb'
 import { SchemaSchema, TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
+import { messageOf } from '../rpc/messages/plain'
+import { wireRangeOf } from '../rpc/messages/region'
 import type { Table } from '../client/table-client'
 import { isKeyValueTable, rowColumnsOf } from '../client/table-description'
 import type { TableNames, TableSource } from './key-view'
+import { ownTableIdOf } from './region-map'
 
 export interface CatalogueTable extends Table {
   readonly source: TableSource
@@ -99,23 +101,21 @@ const REGION_NAME = /^[TI]_\d+_(.+)_part_\d+(?:\[\d+\])?$/
  * @param isListed for tables of the coordinators, whose regions have similar names
  */
 export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: number) => boolean): TableList {
-  const definitions = regions.flatMap(({ definition }) =>
-    definition === undefined || isListed(Number(definition.tableId)) ? [] : definition,
-  )
-  const schemas = new Map<bigint, Schema>()
+  const unlisted = regions.filter(({ tableId }) => !isListed(tableId))
+  const schemas = new Map<number, Schema>()
   const listed = new Map<number, Table & { readonly parentId: number }>()
-  for (const [ownId, own] of groupBy(definitions, ({ indexId, tableId }) =>
-    Number(indexId === 0n ? tableId : indexId),
-  )) {
-    const [{ name: regionName, schemaId, tableId } = { name: '', schemaId: 0n, tableId: 0n }] = own
+  for (const [ownId, own] of groupBy(unlisted, ownTableIdOf)) {
+    const [{ name: regionName, schemaId, tableId } = { name: '', schemaId: 0, tableId: 0 }] = own
     const [, name] = REGION_NAME.exec(regionName) ?? []
     if (name === undefined || ownId === 0) continue
-    const partitions = own.map(({ partId, range }) => ({ id: { entityId: partId }, range }))
-    const definition = create(TableDefinitionSchema, { name, tablePartition: { partitions } })
+    const partitions = own.map(({ partitionId, range }) => ({
+      id: { entityId: partitionId },
+      range: wireRangeOf(range),
+    }))
+    const definition = messageOf(TableDefinitionSchema, { name, tablePartition: { partitions } })
     const schema = String(schemaId)
-    schemas.set(schemaId, create(SchemaSchema, { id: { entityId: schemaId }, name: schema }))
-    const table = { tableId: ownId, name, schemaId: Number(schemaId), schema, definition, parentId: Number(tableId) }
-    listed.set(ownId, table)
+    schemas.set(schemaId, messageOf(SchemaSchema, { id: { entityId: schemaId }, name: schema }))
+    listed.set(ownId, { tableId: ownId, name, schemaId, schema, definition, parentId: tableId })
   }
   const all = [...listed.values()]
   const byParent = groupBy(all, ({ parentId }) => parentId)

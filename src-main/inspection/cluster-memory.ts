@@ -1,8 +1,6 @@
 import type { ClusterCondition } from '../shared/cluster-conditions'
 import type { ConditionKind } from '../shared/words/problems'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
-import { formatLocation } from '../client/region-route'
+import type { Store } from '../shared/model/store'
 import type { FoundConditions } from './read-conditions'
 import { SAFE_POINT_STUCK_MS } from './read-conditions'
 import { HEARTBEAT_LATE_MS } from './read-stores'
@@ -39,7 +37,7 @@ interface Answering {
 }
 
 interface Answered extends Omit<LastAnswer, 'hasHeartbeats'> {
-  /** Of its last heartbeat when it was first missed, by the clock of the coordinators. */
+  /** The time of its last heartbeat when it was first missed, by the clock of the coordinators. */
   readonly heartbeatMs?: number
 }
 
@@ -49,20 +47,19 @@ export class ClusterMemory {
   #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
   #stores = new Map<number, Answered>()
   /** By id: the last heartbeats of stores that seemed to be down. */
-  #down = new Map<number, bigint>()
+  #down = new Map<number, number>()
   #leader: string | undefined
   #lostLeader: string | undefined
 
   /** The ids of the stores that seemed to be down in the last overview, and have sent a heartbeat since. */
   returnedStores(stores: readonly Store[]): ReadonlySet<number> {
-    const hasReturned = ({ id, lastSeenTimestamp }: Store) =>
-      lastSeenTimestamp > (this.#down.get(Number(id)) ?? Infinity)
-    return new Set(stores.filter(hasReturned).map(({ id }) => Number(id)))
+    const hasReturned = ({ id, lastSeenAtMs }: Store) => lastSeenAtMs > (this.#down.get(id) ?? Infinity)
+    return new Set(stores.filter(hasReturned).map(({ id }) => id))
   }
 
   /** @param nowMs wall time */
   update(known: FactsOfMaps, checks: Answering, found: FoundConditions, nowMs: number): Remembered {
-    const leader = formatLocation(known.maps.coordinators.leaderLocation)
+    const leader = known.maps.coordinators.leaderAddress
     const isSilent = (address: string | undefined) => address !== undefined && !checks.coordinators.has(address)
     this.#lostLeader = [this.#leader, this.#lostLeader].find(isSilent)
     if (!isSilent(leader)) this.#leader = leader
@@ -94,21 +91,20 @@ export class ClusterMemory {
     const stores = new Map<number, Answered>()
     const silent = new Map<number, LastAnswer>()
     this.#down = new Map()
-    for (const { id, state, lastSeenTimestamp } of maps.stores) {
-      const storeId = Number(id)
+    for (const { id: storeId, state, lastSeenAtMs } of maps.stores) {
       const before = this.#stores.get(storeId)
       if (checks.stores.has(storeId)) {
         const { leaders = 0, firstLed = [] } = shares.get(storeId) ?? {}
-        const led = firstLed.map(({ regionId, tableName }) => ({ regionId, tableName }))
+        const led = firstLed.map(({ entry, tableName }) => ({ regionId: entry.id, tableName }))
         stores.set(storeId, { atMs: nowMs, leaderCount: leaders, led })
       } else if (before !== undefined) {
-        const { heartbeatMs = Number(lastSeenTimestamp), ...last } = before
+        const { heartbeatMs = lastSeenAtMs, ...last } = before
         stores.set(storeId, { ...last, heartbeatMs })
         // One more heartbeat proves nothing: the map can be older than the store's end.
-        silent.set(storeId, { ...last, hasHeartbeats: Number(lastSeenTimestamp) - heartbeatMs > HEARTBEAT_LATE_MS })
+        silent.set(storeId, { ...last, hasHeartbeats: lastSeenAtMs - heartbeatMs > HEARTBEAT_LATE_MS })
       }
-      if (state !== StoreState.STORE_NORMAL || silent.get(storeId)?.hasHeartbeats === false) {
-        this.#down.set(storeId, lastSeenTimestamp)
+      if (state !== 'STORE_NORMAL' || silent.get(storeId)?.hasHeartbeats === false) {
+        this.#down.set(storeId, lastSeenAtMs)
       }
     }
     this.#stores = stores

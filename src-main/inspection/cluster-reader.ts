@@ -1,15 +1,14 @@
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import type { Store } from '../shared/model/store'
 import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
-import type { Region, Store } from '../rpc/generated/dingodb/common_pb'
-import type { GetCoordinatorMapResponse } from '../rpc/generated/dingodb/coordinator_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import type { Table } from '../client/table-client'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
 import { catalogueOf, tablesOfRegions } from './catalogue'
-import { RegionCompactor } from './compact-regions'
 import { findLeaders } from './find-leaders'
 import type { StoreReport } from './report-reducer'
 import { readStores } from './read-stores'
@@ -17,25 +16,29 @@ import { ReportReducer } from './report-reducer'
 import { transactionsOf } from './scan-pairs'
 import type { VersionedSqlCatalogue } from './sql-catalogue'
 import { readSqlCatalogue } from './sql-catalogue'
+import { lacksKeys, readRegionMap } from './region-map'
+import { storeIdLookup } from './replica-raft'
+import type { CoordinatorList } from './coordinator-list'
+import { coordinatorListOf } from './coordinator-list'
 
-/** At least five times as long as reading took, to limit the load of large clusters. */
+/** The maps are also kept five times as long as reading them took, to limit the load of large clusters. */
 const MAPS_TTL_MS = 900
 const TTL_PER_READ_TIME = 5
 /** For calls to the coordinators. */
 const TIMEOUT_MS = 3_000
 /** A remote cluster can be large and far away. */
 const REMOTE_MAPS_TTL_MS = 4_000
-/** The largest answers over a slow line. */
+/** Enough for the largest answers over a slow line. */
 const REMOTE_TIMEOUT_MS = 120_000
 /** The coordinators may be busy with such an answer. */
 const REMOTE_TABLES_TIMEOUT_MS = 30_000
 /** Stores report about as often. Changes of leadership end the caching. */
 const REPORTS_TTL_MS = 3_000
-/** Of a large remote cluster. Its stores measure their regions every five minutes. */
+/** The stores of a large remote cluster measure their regions every five minutes. */
 const LARGE_REPORTS_TTL_MS = 300_000
-/** The first screens need the thread. */
+/** Reading large reports waits this long, so that the first screens get the thread. */
 const LARGE_REPORTS_DELAY_MS = 1_000
-/** They are fixed, and each reports itself whether it leads. */
+/** The coordinators do not change, and each reports itself whether it leads. */
 const COORDINATORS_TTL_MS = 15_000
 /** Changes by this program end the caching at once. */
 const TABLES_TTL_MS = 5_000
@@ -46,7 +49,7 @@ const UNKNOWN_TABLES_TTL_MS = 900
 const SQL_RETRY_MS = 15_000
 /** A list that was too large is unlikely to shrink. */
 const LARGE_SQL_RETRY_MS = 300_000
-/** Of all stores: 200,000 regions with three replicas need half of it. */
+/** For the reports of all stores together: 200,000 regions with three replicas need half of it. */
 const REPORTS_LIMITS = { bytes: 512 * MEBIBYTE, entries: 30_000_000 }
 const TIME_ZONE_TTL_MS = 60_000
 /** More would not fit into one message. */
@@ -57,15 +60,15 @@ export interface ClusterMaps {
   /** Wall time in ms. */
   readonly takenAtMs: number
   /** Up to 15 s older than the rest. */
-  readonly coordinators: GetCoordinatorMapResponse
+  readonly coordinators: CoordinatorList
   /** In the order of ids. */
   readonly stores: readonly Store[]
   /** In the order of ids. */
-  readonly regions: readonly Region[]
+  readonly regions: readonly MappedRegion[]
   /** By store; up to 3 s older than the rest. Those of a large remote cluster: see {@link ClusterReader.mapsOrLast}. */
   readonly reports: Reports
   readonly names: Catalogue
-  /** Beyond the first 200,000 of the coordinators' answer. Default 0. */
+  /** The number of regions after the first 200,000, which are not read. Default 0. */
   readonly regionsLeftOut?: number
 }
 
@@ -105,7 +108,7 @@ export class ClusterReader {
   #maps:
     { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number } | undefined
   #lastMaps: Cached<ClusterMaps> | undefined
-  #coordinators: Cached<GetCoordinatorMapResponse> | undefined
+  #coordinators: Cached<CoordinatorList> | undefined
   /** `leaders` is a hash. */
   #reports: (Cached<Reports> & { readonly leaders: number }) | undefined
   #isReadingReports = false
@@ -226,7 +229,6 @@ export class ClusterReader {
 
   async #readMaps(client: ClusterClient): Promise<ClusterMaps> {
     const options = { timeoutMs: this.#timeoutMs }
-    const compactor = new RegionCompactor()
     let regionsLeftOut = 0
     const onLeftOut = (count: number) => (regionsLeftOut = count)
     const [coordinators, stores, names] = await Promise.all([
@@ -235,11 +237,8 @@ export class ClusterReader {
       this.catalogue(TABLES_OF_MAPS_TTL_MS),
     ])
     // On a slow line, the others would wait for this answer, and time out.
-    const regionMap = await client.inspection.regionMap({ ...options, onSlice: compactor.onSlice, onLeftOut })
-    const { regions = [] } = regionMap ?? {}
-    compactor.compact(regions)
-    regions.sort(byId)
-    await findLeaders(client, stores, regions, options)
+    const mapped = await readRegionMap(client, { ...options, onLeftOut })
+    const regions = await findLeaders(client, stores, mapped, options)
     const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
     const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
     let current = names
@@ -251,18 +250,17 @@ export class ClusterReader {
     return { takenAtMs: this.nowMs, coordinators, stores, regions, reports, names: current, regionsLeftOut }
   }
 
-  async #readCoordinators(client: ClusterClient): Promise<GetCoordinatorMapResponse> {
+  async #readCoordinators(client: ClusterClient): Promise<CoordinatorList> {
     if (this.#isFresh(this.#coordinators, client, COORDINATORS_TTL_MS)) return this.#coordinators.value
     const atMs = this.clock.monotonicMs()
-    const value = await client.inspection.coordinatorMap({ timeoutMs: this.#timeoutMs })
+    const value = coordinatorListOf(await client.inspection.coordinatorMap({ timeoutMs: this.#timeoutMs }))
     this.#coordinators = { client, atMs, value }
     return value
   }
 
-  async #missingTables(names: Catalogue, regions: readonly Region[]): Promise<ReadonlySet<number>> {
+  async #missingTables(names: Catalogue, regions: readonly MappedRegion[]): Promise<ReadonlySet<number>> {
     const missing = new Set<number>()
-    await inSlices(regions, this.clock, ({ definition }) => {
-      const tableId = Number(definition?.tableId ?? 0n)
+    await inSlices(regions, this.clock, ({ entry: { tableId } }) => {
       if (tableId > 0 && names.table(tableId) === undefined) missing.add(tableId)
     })
     return missing
@@ -320,7 +318,7 @@ export class ClusterReader {
   }
 
   /** Whether the reports take longer than all the rest. */
-  #isLarge(regions: readonly Region[]): boolean {
+  #isLarge(regions: readonly MappedRegion[]): boolean {
     return this.isRemote && regions.length > MAX_REGIONS_IN_ONE_ANSWER
   }
 
@@ -345,31 +343,36 @@ export class ClusterReader {
   }
 
   /** Reads one store at a time in large clusters, to save memory. */
-  async #readReports(client: ClusterClient, stores: readonly Store[], regions: readonly Region[]): Promise<Reports> {
+  async #readReports(
+    client: ClusterClient,
+    stores: readonly Store[],
+    regions: readonly MappedRegion[],
+  ): Promise<Reports> {
     let leaders = 0
-    const leaderOf = new Map<number, number>()
-    await inSlices(regions, this.clock, ({ id, leaderStoreId }) => {
-      leaderOf.set(Number(id), Number(leaderStoreId))
-      leaders = (Math.imul(leaders, 31) + Number(id)) | 0
-      leaders = (Math.imul(leaders, 31) + Number(leaderStoreId)) | 0
+    const leaderOf = new Map<number, number | undefined>()
+    await inSlices(regions, this.clock, ({ entry: { id }, status: { lastLeaderId } }) => {
+      leaderOf.set(id, lastLeaderId)
+      leaders = (Math.imul(leaders, 31) + id) | 0
+      leaders = (Math.imul(leaders, 31) + (lastLeaderId ?? 0)) | 0
     })
     const known = this.#reports
     if (known?.leaders === leaders && this.#isFresh(known, client, REPORTS_TTL_MS)) return known.value
     const atMs = this.clock.monotonicMs()
     const value: Map<number, StoreReport> & { tooLarge?: SandboxError } = new Map()
-    const reducer = new ReportReducer(leaderOf)
+    const reducer = new ReportReducer(leaderOf, storeIdLookup(stores))
     const options = {
       timeoutMs: this.#timeoutMs,
       onSlice: reducer.onSlice,
       budget: new Budget('reports', REPORTS_LIMITS),
     }
     const isKnown = new Set(stores.map(({ id }) => id))
-    const storeIds = regions.length <= MAX_REGIONS_IN_ONE_ANSWER ? [undefined] : stores.map(({ id }) => Number(id))
+    const storeIds = regions.length <= MAX_REGIONS_IN_ONE_ANSWER ? [undefined] : [...isKnown]
     try {
       for (const storeId of storeIds) {
         for (const metrics of await client.inspection.storeMetrics(storeId, options)) {
+          const report = reducer.reportOf(metrics)
           // Each answer could name thousands of others.
-          if (storeId === undefined || isKnown.has(metrics.id)) value.set(Number(metrics.id), reducer.reportOf(metrics))
+          if (storeId === undefined || isKnown.has(report.storeId)) value.set(report.storeId, report)
         }
       }
     } catch (thrown) {
@@ -380,9 +383,6 @@ export class ClusterReader {
     return value
   }
 }
-
-const byId = (left: { readonly id: bigint }, right: { readonly id: bigint }): number =>
-  left.id < right.id ? -1 : left.id > right.id ? 1 : 0
 
 interface SqlTables {
   readonly known: VersionedSqlCatalogue | undefined
@@ -395,6 +395,7 @@ const NO_SQL_TABLES: SqlTables = { known: undefined, list: { schemas: [], tables
 async function tablesByRegion(client: ClusterClient, listed: readonly Table[], timeoutMs: number): Promise<TableList> {
   const tableIds = new Set(listed.map(({ tableId }) => tableId))
   // The caller reports that tables may be missing.
-  const regions = await client.regions.list({ timeoutMs, onLeftOut: () => undefined })
-  return tablesOfRegions(regions, (tableId) => tableIds.has(tableId))
+  const regions = await readRegionMap(client, { timeoutMs, onLeftOut: () => undefined })
+  const entries = regions.map(({ entry }) => entry).filter((entry) => !lacksKeys(entry))
+  return tablesOfRegions(entries, (tableId) => tableIds.has(tableId))
 }

@@ -1,10 +1,9 @@
 import { rangeContains } from '../shared/model/key-range'
+import type { Region } from '../shared/model/region'
 import { SandboxError } from '../shared/sandbox-error'
 import type { OperationName } from '../shared/stages'
 import { peerOperation } from '../shared/stages'
 import { text } from '../shared/words/text'
-import { keyRangeOf } from '../rpc/messages/region'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
 import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import type { CancelPlan } from './cancel-job'
@@ -15,6 +14,7 @@ import { keyPrefixes, readTyped } from './keyspace'
 import { dropOrphan } from './orphan-regions'
 import type { RegionJob } from './region-change'
 import { middleKeyOf, regionChangeOf } from './region-change'
+import { readRegion } from './region-map'
 
 export type WantedChange = { readonly regionId: number } & (
   | { readonly kind: 'split'; readonly key?: TypedBytes | undefined }
@@ -62,8 +62,8 @@ export class ClusterRegionChanges {
       case 'merge':
         return 'MergeRegion'
       case 'stores': {
-        const { definition } = await this.#reader.client().regions.get(change.regionId)
-        return peerOperation(definition?.peers.length ?? 0, change.storeIds.length)
+        const { entry } = await readRegion(this.#reader.client(), change.regionId)
+        return peerOperation(entry.peers.length, change.storeIds.length)
       }
       case 'leader':
         return 'TransferLeaderRegion'
@@ -145,21 +145,19 @@ export class ClusterRegionChanges {
 
   async #splitKey(regionId: number, typed: TypedBytes | undefined): Promise<Uint8Array> {
     const client = this.#reader.client()
-    const region = await client.regions.get(regionId)
+    const { entry: region } = await readRegion(client, regionId)
     if (typed !== undefined) return this.#keyIn(region, typed)
     return middleKeyOf(client, await this.#reader.catalogue(), region)
   }
 
-  async #keyIn({ id, definition }: Region, typed: TypedBytes): Promise<Uint8Array> {
+  async #keyIn({ id, range, partitionId, tableId }: Region, typed: TypedBytes): Promise<Uint8Array> {
     const names = await this.#reader.catalogue()
-    const table = names.tableOfPartition(Number(definition?.partId)) ?? names.table(Number(definition?.tableId))
+    const table = names.tableOfPartition(partitionId) ?? names.table(tableId)
     const keys =
       table === undefined ? [readTyped(typed)] : (await keyPrefixes(table.tableId, typed, this.#reader)).prefixes
-    const key = keys.find(
-      (each) => definition?.range !== undefined && rangeContains(keyRangeOf(definition.range), each),
-    )
+    const key = keys.find((each) => rangeContains(range, each))
     if (key !== undefined) return key
-    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.otherKey', { region: Number(id) }), {
+    throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.otherKey', { region: id }), {
       advice: text('advice.keyOfRegion'),
       details: { field: 'key' },
     })

@@ -1,7 +1,6 @@
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
-import { enumName } from '../rpc/messages/enums'
+import { readStoreMap } from './read-stores'
 
 /** The nodes of a cluster, and the number of its regions. All addresses are `host:port`. */
 export interface ClusterSummary {
@@ -19,18 +18,18 @@ export interface ClusterSummary {
 
 /** Needs only small answers, however many regions there are. @throws the errors of the client */
 export async function readSummary({ inspection }: Pick<ClusterClient, 'inspection'>): Promise<ClusterSummary> {
-  const [coordinators, storeMap, regionCount] = await Promise.all([
+  const [coordinators, stores, regionCount] = await Promise.all([
     inspection.coordinatorMap(),
-    inspection.storeMap(),
+    readStoreMap({ inspection }),
     inspection.regionCount(),
   ])
   return {
     coordinators: coordinators.coordinatorLocations.map(formatLocation),
     leader: formatLocation(coordinators.leaderLocation),
-    stores: (storeMap?.stores ?? []).map(({ id, serverLocation, state }) => ({
-      storeId: Number(id),
+    stores: stores.map(({ id, serverLocation, state }) => ({
+      storeId: id,
       serverAddress: formatLocation(serverLocation),
-      state: enumName(StoreState, state),
+      state,
     })),
     regionCount,
   }

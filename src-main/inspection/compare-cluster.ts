@@ -5,25 +5,32 @@ import { Slots } from '../shared/queues'
 import type { RegionDifference } from '../shared/region-differences'
 import { differenceKinds } from '../shared/region-differences'
 import { text } from '../shared/words/text'
+import type { Region } from '../shared/model/region'
+import { storeIdsOf } from '../shared/model/region'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import type { Store } from '../shared/model/store'
 import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
 import { errnoOf } from '../rpc/dingo-error'
-import type { Region, Store } from '../rpc/generated/dingodb/common_pb'
-import { RegionState } from '../rpc/generated/dingodb/common_pb'
+import type { BRaftStatus } from '../rpc/generated/dingodb/common_pb'
+import { StoreRegionState } from '../rpc/generated/dingodb/common_pb'
 import { DebugType } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { Region as ReplicaRecord } from '../rpc/generated/dingodb/store_internal_pb'
+import { enumName } from '../rpc/messages/enums'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import type { NodeInspection } from '../client/inspection-client'
 import { formatLocation } from '../client/region-route'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
 import { compareRanges } from './compare-ranges'
-import type { ReplicaAnswer } from './compare-replicas'
-import { compareReplica, difference, missingLeader, removedReplica, withCauses } from './compare-replicas'
+import { compareReplica, difference, missingLeader, withCauses } from './compare-replicas'
 import { runningSplits } from './orphan-regions'
 import { unanswered } from './read-conditions'
-import { readStores } from './read-stores'
-import { isPlanned, storeIdLookup } from './region-facts'
+import { readStores, runningStoreIds } from './read-stores'
 import { contactStore } from './store-identity'
+import { isPlanned, readRegion } from './region-map'
+import { storeIdLookup } from './replica-raft'
+import { isRemovedState, replicaAnswerOf } from './replica-answer'
 
 export interface ClusterComparison {
   /** Wall time in ms. */
@@ -140,24 +147,24 @@ async function readSuspects(
     const newMaps = await reader.maps()
     return { maps: newMaps, wanted, asked: newMaps.stores, isWithKeys }
   }
-  const { regions: regionClient } = reader.client()
-  const stores = await readStores(reader.client(), reader.nowMs, { signal })
-  const regions: Region[] = []
+  const client = reader.client()
+  const stores = await readStores(client, reader.nowMs, { signal })
+  const regions: MappedRegion[] = []
   for (const regionId of wanted) {
     try {
-      regions.push(await regionClient.get(regionId, { signal }))
+      regions.push(await readRegion(client, regionId, { signal }))
     } catch (thrown) {
       if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
     }
   }
   // Leaders report how far the others are behind.
-  const peers = regions.flatMap(({ definition }) => definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+  const peers = regions.flatMap(({ entry }) => storeIdsOf(entry))
   const concerned = new Set([...peers, ...differences.flatMap(({ storeId }) => storeId ?? [])])
   for (const { storeId } of unread) concerned.delete(storeId)
   return {
     maps: { ...maps, takenAtMs: reader.nowMs, regions, stores },
     wanted,
-    asked: stores.filter(({ id }) => concerned.has(Number(id))),
+    asked: stores.filter(({ id }) => concerned.has(id)),
     isWithKeys,
   }
 }
@@ -169,29 +176,30 @@ async function look(
 ): Promise<Omit<ClusterComparison, 'onlyMap'>> {
   const { stores, names, regionsLeftOut = 0 } = maps
   const isWanted = (id: number | undefined) => wanted === undefined || id === undefined || wanted.has(id)
-  const regions = new Map<number, Region>()
-  const expected = new Map<number, number[]>(stores.map(({ id }) => [Number(id), []]))
-  const storesById = new Map(stores.map((store) => [Number(store.id), store]))
+  const regions = new Map<number, MappedRegion>()
+  const expected = new Map<number, number[]>(stores.map(({ id }) => [id, []]))
+  const context = { stores: new Map(stores.map((store) => [store.id, store])), running: runningStoreIds(stores), names }
   let regionCount = 0
   const prepared: Region[] = []
   const differences: RegionDifference[] = []
   await inSlices(maps.regions, clock, (region) => {
-    const id = Number(region.id)
+    const { entry } = region
+    const { id } = entry
     regions.set(id, region)
     if (!isWanted(id)) return
-    if (isPlanned(region)) {
+    if (isPlanned(entry)) {
       // One that is NEW has no replicas, and costs nothing.
-      if (region.state === RegionState.REGION_STANDBY) prepared.push(region)
+      if (entry.state === 'REGION_STANDBY') prepared.push(entry)
       return
     }
     regionCount += 1
-    for (const { storeId } of region.definition?.peers ?? []) expected.get(Number(storeId))?.push(id)
-    const leaderless = missingLeader(region, storesById, names)
+    for (const { storeId } of entry.peers) expected.get(storeId)?.push(id)
+    const leaderless = missingLeader(region, context)
     if (leaderless !== undefined) differences.push(leaderless)
   })
   const splits = prepared.length === 0 ? undefined : await runningSplits(client, { signal }).catch(unanswered)
-  for (const { id, definition } of prepared) {
-    if (splits?.has(Number(id)) === false) differences.push(difference('orphan-region', definition, names, {}))
+  for (const entry of prepared) {
+    if (splits?.has(entry.id) === false) differences.push(difference('orphan-region', entry, names, {}))
   }
   if (isWithKeys) {
     const ranges = await compareRanges(maps.regions, names, clock)
@@ -201,16 +209,17 @@ async function look(
   }
   const unread: UnreadStore[] = []
   const slots = new Slots(STORES_AT_ONCE)
-  const context = { names, storeIdOf: storeIdLookup(stores) }
+  const storeIdOf = storeIdLookup(stores)
   const isCompared = (id: number) => isWanted(id) && (regionsLeftOut === 0 || regions.has(id))
   const kept = new Budget('differences', { entries: 5 * MOST_REGIONS })
   await Promise.all(
     asked.map((store) =>
       slots.run(async () => {
-        const storeId = Number(store.id)
+        const storeId = store.id
         const found: RegionDifference[] = []
-        const compare = (id: number, replica: ReplicaAnswer | undefined) => {
-          for (const each of compareReplica(regions.get(id), storeId, replica, context)) {
+        const compare = (id: number, answer: StoreAnswer | undefined) => {
+          const replica = answer && replicaAnswerOf(answer.region, answer.raft, storeIdOf)
+          for (const each of compareReplica(regions.get(id), storeId, replica, names)) {
             kept.take(each.store.length + each.coordinators.length + (each.tableName?.length ?? 0))
             found.push(each)
           }
@@ -245,6 +254,12 @@ const bySeriousness = (left: RegionDifference, right: RegionDifference): number 
   (left.regionId ?? 0) - (right.regionId ?? 0) ||
   (left.storeId ?? 0) - (right.storeId ?? 0)
 
+/** The messages of a store about one replica. */
+interface StoreAnswer {
+  readonly region: ReplicaRecord
+  readonly raft: BRaftStatus | undefined
+}
+
 /**
  * Reads what a store says, in pages, and one after another to keep the load low.
  *
@@ -256,7 +271,7 @@ async function readReplicas(
   store: Store,
   expected: readonly number[],
   isWanted: (regionId: number) => boolean,
-  compare: (regionId: number, replica: ReplicaAnswer | undefined) => void,
+  compare: (regionId: number, answer: StoreAnswer | undefined) => void,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const node = await contactStore(client, store, { timeoutMs: FIRST_CALL_TIMEOUT_MS, signal })
@@ -285,7 +300,7 @@ async function readPage(
   node: NodeInspection,
   regionIds: readonly number[],
   options: OperationOptions,
-): Promise<readonly ReplicaAnswer[]> {
+): Promise<readonly StoreAnswer[]> {
   try {
     const { regions, statuses } = await readRegionsOfStore(node, regionIds, options)
     const statusOf = new Map(statuses.map(({ regionId, raftStatus }) => [regionId, raftStatus]))
@@ -308,6 +323,8 @@ export async function readRegionsOfStore(
 ) {
   const regions = await node.regionInfo(regionIds, options)
   // DingoDB remembers removed replicas for a while, without their Raft nodes. One of them would fail the whole call.
-  const running = regions.filter(({ state }) => !removedReplica.has(state)).map(({ id }) => Number(id))
+  const running = regions
+    .filter(({ state }) => !isRemovedState(enumName(StoreRegionState, state)))
+    .map(({ id }) => Number(id))
   return { regions, statuses: running.length === 0 ? [] : await node.raftStatus(running, options) }
 }

@@ -143,7 +143,7 @@ export async function readKeyLocation(reader: ClusterReader, nodeId: number, inp
   return {
     nodeId,
     key: keyViewOf(key, maps.names),
-    storeIds: (findRegionOfKey(maps.regions, key)?.definition?.peers ?? []).map(({ storeId }) => Number(storeId)),
+    storeIds: (findRegionOfKey(maps.regions, key)?.peers ?? []).map(({ storeId }) => storeId),
     places: places.map((place) => placeView(place, maps.names)),
   }
 }

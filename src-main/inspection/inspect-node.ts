@@ -15,11 +15,9 @@ export async function inspectNode(
 ): Promise<{ node: NodeInspection; maps: ClusterMaps }> {
   const client = reader.client()
   const { maps } = await reader.mapsOrLast()
-  const coordinators = maps.coordinators.coordinatorMap?.coordinators ?? []
-  const location =
-    maps.stores.find(({ id }) => Number(id) === nodeId)?.serverLocation ??
-    coordinators.find(({ id }) => Number(id) === nodeId)?.location
-  const address = formatLocation(location)
+  const store = maps.stores.find(({ id }) => id === nodeId)
+  const coordinator = maps.coordinators.nodes.find(({ id }) => id === nodeId)
+  const address = formatLocation(store?.serverLocation) || (coordinator?.address ?? '')
   if (address !== '') return { node: client.inspection.node(address), maps }
   throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noNode', { node: nodeId }), { details: { nodeId } })
 }

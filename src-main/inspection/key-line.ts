@@ -1,19 +1,17 @@
-import { compareBytes, noBytes } from '../shared/bytes'
-import { isEmptyRange } from '../shared/model/key-range'
+import { compareBytes } from '../shared/bytes'
+import type { MeasuredSize } from '../shared/model/mapped-region'
 import { partitionIdOf } from '../shared/store-key'
 import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
-import { RegionState } from '../rpc/generated/dingodb/common_pb'
-import { keyRangeOf } from '../rpc/messages/region'
 import type { Catalogue } from './catalogue'
 import type { ClusterMaps } from './cluster-reader'
 import type { KeyView } from './key-view'
 import { keyViewOf } from './key-view'
-import { enumName } from '../rpc/messages/enums'
-import type { MeasuredSize, RegionFacts } from './region-facts'
-import { factsInKeyOrder, factsOfMaps, startKeyOf } from './region-facts'
-import type { RegionKeys } from './region-keys'
-import { regionKeys } from './region-keys'
+import type { RegionFacts } from './region-facts'
+import { factsInKeyOrder, factsOfMaps } from './region-facts'
+import { lacksKeys } from './region-map'
+import type { RegionTile } from './region-row'
+import { regionTile } from './region-row'
 
 /** More would take long to send to a page. */
 const MOST_SEGMENTS = 500
@@ -44,23 +42,10 @@ export interface KeyLine {
 }
 
 /** A region on the key line. */
-export interface KeySegment extends MeasuredSize {
-  readonly regionId: number
-  readonly name: string
-  /** The region has the keys in `[startKey, endKey)`. */
+export interface KeySegment extends RegionTile, MeasuredSize {
+  /** The region has the keys in `[startKey, endKey)`. Unlike those of a row, they have their bytes and parts. */
   readonly startKey: KeyView
   readonly endKey: KeyView
-  /** The same range in terms of the table's own keys. */
-  readonly keys: RegionKeys
-  /** Undefined if the region belongs to no table. */
-  readonly tableId: number | undefined
-  readonly tableName: string | undefined
-  /** Undefined unless the leader's store and a majority of the voters run. */
-  readonly leaderStoreId: number | undefined
-  /** The stores that have a replica, voters first. */
-  readonly storeIds: number[]
-  /** The coordinators' `RegionState`, such as `REGION_NORMAL`. */
-  readonly state: string
 }
 
 export async function keyLine(
@@ -74,15 +59,15 @@ export async function keyLine(
   const uncounted = new Set<number>()
   let first = 0
   await inSlices(await factsInKeyOrder(await factsOfMaps(maps, clock), clock), clock, (region) => {
-    const range = region.region.definition?.range
-    if (range !== undefined && isEmptyRange(keyRangeOf(range))) return
-    const start = startKeyOf(region)
-    const ownId = maps.names.tableOfPartition(partitionIdOf(start) ?? 0)?.tableId ?? region.tableId
-    if (region.keyCount === undefined) uncounted.add(ownId)
-    else keyCounts.set(ownId, (keyCounts.get(ownId) ?? 0) + region.keyCount)
+    const { entry, figures } = region
+    if (lacksKeys(entry)) return
+    const { start } = entry.range
+    const ownId = maps.names.tableOfPartition(partitionIdOf(start) ?? 0)?.tableId ?? entry.tableId
+    if (figures?.keyCount === undefined) uncounted.add(ownId)
+    else keyCounts.set(ownId, (keyCounts.get(ownId) ?? 0) + figures.keyCount)
     if (tableId !== undefined && tableId !== ownId) return
     const isBefore = choice.from !== undefined && compareBytes(start, choice.from) <= 0
-    if (isBefore || region.regionId === choice.regionId) first = regions.length
+    if (isBefore || entry.id === choice.regionId) first = regions.length
     regions.push(region)
   })
   for (const id of uncounted) keyCounts.delete(id)
@@ -104,24 +89,13 @@ export async function keyLine(
 }
 
 /** @param before the last region's end; the same object is sent only once */
-function segmentOf(
-  { region, tableId, ...facts }: RegionFacts,
-  names: Catalogue,
-  before: KeyView | undefined,
-): KeySegment {
-  const { startKey = noBytes, endKey = noBytes } = region.definition?.range ?? {}
+function segmentOf(facts: RegionFacts, names: Catalogue, before: KeyView | undefined): KeySegment {
+  const { start, end } = facts.entry.range
   return {
-    regionId: facts.regionId,
-    name: facts.name,
-    startKey: before !== undefined && compareBytes(before.bytes, startKey) === 0 ? before : keyViewOf(startKey, names),
-    endKey: keyViewOf(endKey, names),
-    keys: regionKeys(region.definition, names.table(tableId)),
-    tableId: tableId === 0 ? undefined : tableId,
-    tableName: facts.tableName,
-    leaderStoreId: facts.leaderStoreId,
-    storeIds: facts.storeIds,
-    sizeBytes: facts.sizeBytes,
-    keyCount: facts.keyCount,
-    state: enumName(RegionState, region.state),
+    ...regionTile(facts, names),
+    startKey: before !== undefined && compareBytes(before.bytes, start) === 0 ? before : keyViewOf(start, names),
+    endKey: keyViewOf(end, names),
+    sizeBytes: facts.figures?.sizeBytes,
+    keyCount: facts.figures?.keyCount,
   }
 }

@@ -46,8 +46,7 @@ export async function readKeyVersions(reader: ClusterReader, input: KeyInput): P
   const key = await keyOfInput(input, reader)
   const { regions, names } = (await reader.mapsOrLast()).maps
   const region = findRegionOfKey(regions, key)
-  const table =
-    names.tableOfPartition(partitionIdOf(key) ?? 0) ?? names.table(Number(region?.definition?.tableId ?? 0n))
+  const table = names.tableOfPartition(partitionIdOf(key) ?? 0) ?? names.table(region?.tableId ?? 0)
   if (mayHavePasswords(key, table)) {
     const place = table === undefined ? 'this key' : `${table.schema}.${table.name}`
     throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.secretVersions', { key: place }))
@@ -57,7 +56,7 @@ export async function readKeyVersions(reader: ClusterReader, input: KeyInput): P
   return {
     key: keyViewOf(key, names),
     lock: lock && {
-      ...lockedRow(lock, Number(region?.id ?? 0n), '', names),
+      ...lockedRow(lock, region?.id ?? 0, '', names),
       ...(lock.lockType === Op.Put && lock.shortValue.length === 0 && { value: longValue(lock.lockTs) }),
       startTs: lock.lockTs,
       startedAtMs: timestampWallMs(lock.lockTs),

@@ -1,9 +1,10 @@
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
 import type { LockWait } from '../rpc/generated/sandbox/inspection_pb'
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { groupBy } from '../shared/collections'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import { peerOn } from '../shared/model/region'
 import type { KeyView, TableNames } from './key-view'
 import { keyViewOf } from './key-view'
 
@@ -33,16 +34,16 @@ export interface LockWaiter {
  */
 export async function readLockWaits(
   client: ClusterClient,
-  regions: readonly Region[],
+  regions: readonly MappedRegion[],
   names: TableNames,
   budget = budgetOfWaits(),
 ): Promise<ReadonlyMap<bigint, readonly LockWaiter[]> | undefined> {
-  const leaders = new Map<bigint, string>()
-  for (const { leaderStoreId, definition } of regions) {
-    if (leaders.has(leaderStoreId)) continue
-    const leader = definition?.peers.find(({ storeId }) => storeId === leaderStoreId)
-    const address = formatLocation(leader?.serverLocation)
-    if (address !== '') leaders.set(leaderStoreId, address)
+  const leaders = new Map<number, string>()
+  for (const { entry, status } of regions) {
+    const { lastLeaderId } = status
+    if (lastLeaderId === undefined || leaders.has(lastLeaderId)) continue
+    const address = formatLocation(peerOn(entry, lastLeaderId)?.serverLocation)
+    if (address !== '') leaders.set(lastLeaderId, address)
   }
   const answers = await Promise.all(
     [...leaders.values()].map((address) =>

@@ -1,13 +1,12 @@
 import type { ClusterClient } from '../client/cluster-client'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
 import type { LockInfo } from '../rpc/generated/dingodb/store_pb'
 import { Op } from '../rpc/generated/dingodb/store_pb'
-import { keyRangeOf } from '../rpc/messages/region'
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { compareBytes, keyAfter, noBytes } from '../shared/bytes'
 import { groupBy, lowerBound } from '../shared/collections'
 import { bytesToHex } from '../shared/hex'
 import type { KeyRange } from '../shared/model/key-range'
+import type { MappedRegion } from '../shared/model/mapped-region'
 import { Slots } from '../shared/queues'
 import { SandboxError } from '../shared/sandbox-error'
 import { isDate, TIMESTAMP_EPOCH_MS, timestampWallMs } from '../shared/timestamp'
@@ -87,7 +86,7 @@ const MOST_OF_TRANSACTION = 10_000
 
 interface FoundLock {
   readonly lock: LockInfo
-  readonly region: Region
+  readonly region: MappedRegion
 }
 
 /** Selects the locks of a table with its indexes, or of a region; without either, all. */
@@ -107,13 +106,13 @@ export async function readSelectedLocks(reader: ClusterReader, selection: LockSe
   const { tableId, regionId, limit } = selection
   const client = reader.client()
   const { maps } = await reader.mapsOrLast()
-  if (regionId !== undefined && maps.regions.every(({ id }) => Number(id) !== regionId)) {
+  if (regionId !== undefined && maps.regions.every(({ entry }) => entry.id !== regionId)) {
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
       details: { regionId },
     })
   }
-  const isWanted = ({ id, definition }: Region): boolean =>
-    regionId === undefined ? tableId === undefined || Number(definition?.tableId) === tableId : Number(id) === regionId
+  const isWanted = ({ entry }: MappedRegion): boolean =>
+    regionId === undefined ? tableId === undefined || entry.tableId === tableId : entry.id === regionId
   const view = await readLocks(client, maps.regions, isWanted, maps.names, limit)
   return { ...view, tookMs: reader.clock.monotonicMs() - startedMs }
 }
@@ -128,8 +127,8 @@ export async function readSelectedLocks(reader: ClusterReader, selection: LockSe
  */
 export async function readLocks(
   client: ClusterClient,
-  regions: readonly Region[],
-  isWanted: (region: Region) => boolean,
+  regions: readonly MappedRegion[],
+  isWanted: (region: MappedRegion) => boolean,
   names: TableNames,
   limit: number,
 ): Promise<LocksView> {
@@ -150,7 +149,7 @@ export async function readLocks(
  */
 export async function readBlockingTransaction(
   client: ClusterClient,
-  regions: readonly Region[],
+  regions: readonly MappedRegion[],
   key: Uint8Array,
   names: TableNames,
 ): Promise<BlockingTransaction> {
@@ -162,9 +161,9 @@ export async function readBlockingTransaction(
     throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.notLocked', { key: keyViewOf(key, names).text }))
   }
   const isOther = (other: LockInfo) => other.lockTs === lock.lockTs && compareBytes(other.key, key) !== 0
-  const isSameTable = ({ definition }: Region) => definition?.tableId === region.definition?.tableId
+  const isSameTable = ({ entry }: MappedRegion) => entry.tableId === region.entry.tableId
   // Begin with the regions of the same table, because not all regions of a large cluster are read.
-  const nearFirst = [...reader.regions].sort((one, other) => Number(isSameTable(other)) - Number(isSameTable(one)))
+  const nearFirst = [...reader.regions.filter(isSameTable), ...reader.regions.filter((each) => !isSameTable(each))]
   const { found, hasMore, failures } = await findLocks(reader, nearFirst, MOST_OF_TRANSACTION, isOther)
   const [holder] = await readHolders(client, reader, [{ lock, region }, ...found], undefined, names)
   if (holder === undefined) throw new Error('A lock has a holder.')
@@ -174,7 +173,7 @@ export async function readBlockingTransaction(
 /** Reads at most 1,000 regions. @param limit of wanted locks in total, and of all locks in each region */
 export async function findLocks(
   reader: LockReader,
-  wanted: readonly Region[],
+  wanted: readonly MappedRegion[],
   limit: number,
   isWanted: (lock: LockInfo) => boolean = () => true,
 ) {
@@ -184,22 +183,19 @@ export async function findLocks(
   let next = 0
   for (; next < last && found.length <= limit; next += CALLS_AT_ONCE) {
     const some = wanted.slice(next, Math.min(next + CALLS_AT_ONCE, last))
-    const lists = await Promise.all(some.map((region) => reader.locksIn(region, rangeOf(region), limit + 1)))
+    const lists = await Promise.all(some.map((region) => reader.locksIn(region, region.entry.range, limit + 1)))
     for (const [index, region] of some.entries()) {
       const list = lists[index] ?? []
-      if (!Array.isArray(list)) failures.push({ regionId: Number(region.id), error: list.serialize() })
+      if (!Array.isArray(list)) failures.push({ regionId: region.entry.id, error: list.serialize() })
       else for (const lock of list) if (isWanted(lock)) found.push({ lock, region })
     }
   }
   return { found: found.slice(0, limit), hasMore: found.length > limit || next < wanted.length, failures }
 }
 
-const rangeOf = ({ definition }: Region): KeyRange =>
-  keyRangeOf(definition?.range ?? { startKey: noBytes, endKey: noBytes })
-
 export class LockReader {
   /** The regions with transactional keys, in their order. */
-  readonly regions: readonly Region[]
+  readonly regions: readonly MappedRegion[]
   readonly #client: ClusterClient
   readonly #reads = new RegionReads([undefined])
   /** Stores answer few calls at a time, and the time limit of a call includes its wait. */
@@ -207,23 +203,23 @@ export class LockReader {
   /** When it is used up, the other regions fail. */
   readonly #budget = new Budget('locks', { bytes: 256 * MEBIBYTE })
 
-  constructor(client: ClusterClient, regions: readonly Region[]) {
+  constructor(client: ClusterClient, regions: readonly MappedRegion[]) {
     this.#client = client
     this.regions = regions
-      .filter(({ definition }) => isTransactionalKey(definition?.range?.startKey))
-      .sort((left, right) => compareBytes(rangeOf(left).start, rangeOf(right).start))
+      .filter(({ entry }) => isTransactionalKey(entry.range.start))
+      .sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   }
 
   /** The region of the key, or the next one if no region has it. */
-  regionOf(key: Uint8Array): Region | undefined {
-    return this.regions[lowerBound(this.regions, (each) => compareBytes(rangeOf(each).end, key) <= 0)]
+  regionOf(key: Uint8Array): MappedRegion | undefined {
+    return this.regions[lowerBound(this.regions, (each) => compareBytes(each.entry.range.end, key) <= 0)]
   }
 
   /** @param range within the region @returns the error if it does not answer */
-  locksIn({ id, leaderStoreId }: Region, range: KeyRange, limit: number): Promise<LockInfo[] | SandboxError> {
-    const leader = leaderStoreId === 0n ? undefined : String(leaderStoreId)
+  locksIn({ entry, status }: MappedRegion, range: KeyRange, limit: number): Promise<LockInfo[] | SandboxError> {
+    const leader = status.lastLeaderId?.toString()
     return this.#slots.run(() =>
-      this.#reads.read(Number(id), leader, async () => {
+      this.#reads.read(entry.id, leader, async () => {
         const locks: LockInfo[] = []
         const options = { limit, timeoutMs: TIMEOUT_MS, budget: this.#budget }
         for await (const lock of this.#client.transactionalReads.locks(range, options)) locks.push(lock)
@@ -268,7 +264,7 @@ export async function readHolders(
       executorId: executorOf(locks[0]?.lock.extraData ?? noBytes),
       blockedReaderAtMs: readerTs === 0n ? undefined : timestampWallMs(readerTs),
       waiters: waits && (waits.get(startTs) ?? []),
-      rows: locks.map(({ lock, region }) => lockedRow(lock, Number(region.id), region.definition?.name ?? '', names)),
+      rows: locks.map(({ lock, region }) => lockedRow(lock, region.entry.id, region.entry.name, names)),
     }
   })
   return (await Promise.all(holders)).sort((left, right) => left.startedAtMs - right.startedAtMs)

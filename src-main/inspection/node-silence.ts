@@ -1,5 +1,6 @@
 import type { BRaftStatus } from '../rpc/generated/dingodb/common_pb'
 import { RaftNodeState } from '../rpc/generated/dingodb/common_pb'
+import type { Plain } from '../rpc/messages/plain'
 import { SandboxError } from '../shared/sandbox-error'
 
 /** `refused`: its machine answers that nothing listens there. `timeout`: nothing answers. */
@@ -18,10 +19,13 @@ export function silenceOf(thrown: unknown): Silence | undefined {
  *
  * @param statuses of the coordinators that answer
  */
-export function areAllDown(statuses: ReadonlyArray<BRaftStatus | undefined>, silentCount: number): boolean {
+export function areAllDown(
+  statuses: ReadonlyArray<BRaftStatus | Plain<BRaftStatus> | undefined>,
+  silentCount: number,
+): boolean {
   const leader = statuses.find((status) => status?.raftState === RaftNodeState.STATE_LEADER)
   if (leader === undefined) return false
-  const followers = [...Object.values(leader.stableFollowers), ...Object.values(leader.unstableFollowers)]
+  const followers = Object.values({ ...leader.stableFollowers, ...leader.unstableFollowers })
   return (
     followers.filter(({ valid, consecutiveErrorTimes }) => !valid || consecutiveErrorTimes > 0).length >= silentCount
   )

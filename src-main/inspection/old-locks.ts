@@ -1,6 +1,6 @@
 import type { ClusterClient } from '../client/cluster-client'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
 import { LOGICAL_BITS, TIMESTAMP_EPOCH_MS, timestampWallMs } from '../shared/timestamp'
+import type { MappedRegion } from '../shared/model/mapped-region'
 import type { TableNames } from './key-view'
 import type { LockHolder } from './locks'
 import { findLocks, LockReader, readHolders } from './locks'
@@ -24,7 +24,7 @@ export interface OldLockHolder extends LockHolder {
  */
 export async function readOldLocks(
   client: ClusterClient,
-  regions: readonly Region[],
+  regions: readonly MappedRegion[],
   names: TableNames,
 ): Promise<readonly OldLockHolder[]> {
   const reader = new LockReader(client, regions)

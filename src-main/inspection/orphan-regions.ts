@@ -1,14 +1,15 @@
 import { isEmptyRange } from '../shared/model/key-range'
+import type { Region } from '../shared/model/region'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { errnoOf } from '../rpc/dingo-error'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { keyRangeOf } from '../rpc/messages/region'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import { unanswered } from './read-conditions'
-import { isPlanned } from './region-facts'
 import { contactStore } from './store-identity'
+import { isPlanned, readRegion } from './region-map'
+import { readStoreMap } from './read-stores'
 
 const STORE_TIMEOUT_MS = 3_000
 
@@ -49,7 +50,7 @@ export async function dropOrphan(
 ) {
   const details = { regionId }
   await expectNoSplit(client, regionId, options)
-  const region = await client.regions.get(regionId, options)
+  const { entry: region } = await readRegion(client, regionId, options)
   const answers = isPlanned(region) ? await askStores(client, region, options) : [true]
   if (answers.includes(true)) {
     throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noOrphan', { region: regionId }), { details })
@@ -62,15 +63,15 @@ export async function dropOrphan(
 }
 
 /** For each peer, whether its replica has keys; undefined if its store does not answer. */
-export async function askStores(client: ClusterClient, { id, definition }: Region, { signal }: OperationOptions) {
-  const { stores = [] } = (await client.inspection.storeMap({ signal })) ?? {}
+export async function askStores(client: ClusterClient, { id, peers }: Region, { signal }: OperationOptions) {
+  const stores = await readStoreMap(client, { signal })
   const options = { signal, timeoutMs: STORE_TIMEOUT_MS }
   return Promise.all(
-    (definition?.peers ?? []).map(async ({ storeId }): Promise<boolean | undefined> => {
+    peers.map(async ({ storeId }): Promise<boolean | undefined> => {
       const store = stores.find((each) => each.id === storeId)
       if (store === undefined) return undefined
       try {
-        const [replica] = await (await contactStore(client, store, options)).regionInfo([Number(id)], options)
+        const [replica] = await (await contactStore(client, store, options)).regionInfo([id], options)
         const range = replica?.definition?.range
         return range && !isEmptyRange(keyRangeOf(range))
       } catch (thrown) {

@@ -5,20 +5,22 @@ import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Voter } from '../shared/words/problems'
 import type { BRaftStatus } from '../rpc/generated/dingodb/common_pb'
-import { RaftNodeState, RegionState, StorageEngine, StoreInState, StoreState } from '../rpc/generated/dingodb/common_pb'
+import { RaftNodeState } from '../rpc/generated/dingodb/common_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
 import type { ClusterMaps } from './cluster-reader'
 import type { LastAnswer, Remembered, SeenCondition } from './cluster-memory'
 import type { Silence } from './node-silence'
 import { areAllDown, silenceOf, timeoutForAllMs } from './node-silence'
-import { numberOf } from './plain-message'
-import { enumName } from '../rpc/messages/enums'
+import type { Plain } from '../rpc/messages/plain'
+import { plainOf } from '../rpc/messages/plain'
+import { lenient } from '../rpc/messages/lenient'
 import { heartbeatAgeMs } from './read-stores'
-import type { FactsOfMaps, RegionFacts } from './region-facts'
-import { addressOfPeer, votersOf } from './region-facts'
-import type { RegionKeys } from './region-keys'
-import { regionKeys } from './region-keys'
+import type { FactsOfMaps } from './region-facts'
+import { votersOf } from './region-facts'
+import type { RegionTile } from './region-row'
+import { regionTile } from './region-row'
+import { addressOfPeer } from './replica-raft'
 
 /** The nodes and regions of a cluster at one moment. */
 export interface ClusterOverview {
@@ -100,29 +102,6 @@ export interface StoreView {
   readonly peakMemoryBytes: number | undefined
 }
 
-/** A region in the picture of the cluster. */
-export interface RegionTile {
-  readonly regionId: number
-  readonly name: string
-  /** The coordinators' `RegionState`, such as `REGION_NORMAL`. */
-  readonly state: string
-  /** Undefined if the region belongs to no table. */
-  readonly tableId: number | undefined
-  readonly tableName: string | undefined
-  readonly keys: RegionKeys
-  /** Without Raft, a region has one replica and no log. */
-  readonly hasRaft: boolean
-  /** Undefined unless the leader's store and a majority of the voters run. */
-  readonly leaderStoreId: number | undefined
-  /** From the leader's last report; undefined without one. */
-  readonly term: number | undefined
-  /** The stores that have a replica, voters first. */
-  readonly storeIds: number[]
-  readonly learnerStoreIds: number[]
-  /** Empty if the region is healthy, or younger than 10 seconds. */
-  readonly concerns: readonly RegionConcern[]
-}
-
 const MOST_TILES = 400
 /** Slower nodes count as not answering. */
 const CHECK_TIMEOUT_MS = 800
@@ -140,7 +119,7 @@ interface NodeChecks {
 interface CheckedCoordinator {
   readonly nodeId: number
   /** Undefined if it does not report its Raft group. */
-  readonly raft: BRaftStatus | undefined
+  readonly raft: Plain<BRaftStatus> | undefined
 }
 
 /** The Raft group of the coordinators. Those of DingoDB report it only by its id. */
@@ -167,11 +146,10 @@ export async function checkNodes(
   const silences = new Map<number, Silence | undefined>()
   // Failures are results here.
   await Promise.allSettled([
-    ...(maps.coordinators.coordinatorMap?.coordinators ?? []).map(async ({ id, location }) => {
-      const address = formatLocation(location)
+    ...maps.coordinators.nodes.map(async ({ id, address }) => {
       const node = inspection.node(address)
       // DingoDB's map has no ids of coordinators.
-      const nodeId = Number(id === 0n ? ((await node.nodeInfo(options))?.id ?? id) : id)
+      const nodeId = id === 0 ? Number((await node.nodeInfo(options))?.id ?? 0n) : id
       coordinators.set(address, { nodeId, raft: undefined })
       const statuses = await node.raftStatus([COORDINATOR_GROUP], options).catch((thrown: unknown) => {
         // It answers, but does not have this call.
@@ -179,15 +157,16 @@ export async function checkNodes(
         coordinators.delete(address)
         throw thrown
       })
-      coordinators.set(address, { nodeId, raft: statuses[0]?.raftStatus })
+      const status = statuses[0]?.raftStatus
+      coordinators.set(address, { nodeId, raft: status && lenient(plainOf<BRaftStatus>)(status) })
     }),
     ...maps.stores.map(async ({ id, serverLocation }) => {
       const answer = inspection
         .node(formatLocation(serverLocation))
-        .nodeInfo({ ...options, isNodeBack: returned.has(Number(id)) })
+        .nodeInfo({ ...options, isNodeBack: returned.has(id) })
       await answer.then(
-        () => stores.add(Number(id)),
-        (thrown: unknown) => silences.set(Number(id), silenceOf(thrown)),
+        () => stores.add(id),
+        (thrown: unknown) => silences.set(id, silenceOf(thrown)),
       )
     }),
   ])
@@ -209,7 +188,7 @@ export interface OverviewSources {
 export function overviewPicture(sources: OverviewSources): ClusterOverview {
   const { facts, maps, concerns } = sources.known
   const { regionsLeftOut = 0 } = maps
-  const tiles: readonly RegionTile[] = facts.slice(0, MOST_TILES).map((region) => tileOf(region, maps))
+  const tiles: readonly RegionTile[] = facts.slice(0, MOST_TILES).map((region) => regionTile(region, maps.names))
   const leaderless = facts.find((region) => region.concerns.includes('no-leader'))
   return {
     takenAtMs: sources.nowMs,
@@ -222,7 +201,7 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
     concerns,
     conditions: sources.remembered?.conditions ?? [],
     leaderless: leaderless && {
-      regionId: leaderless.regionId,
+      regionId: leaderless.entry.id,
       voters: votersOf(leaderless, maps.stores, (storeId) => sources.checks.stores.has(storeId)),
     },
     error: sources.error,
@@ -232,15 +211,13 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
 }
 
 function coordinatorViews({ known, checks, remembered }: OverviewSources): CoordinatorView[] {
-  const { coordinatorMap, leaderLocation } = known.maps.coordinators
-  const leaderAddress = formatLocation(leaderLocation)
+  const { nodes, leaderAddress } = known.maps.coordinators
   const leaderId = leadingCoordinator(checks)
   const statuses = [...checks.coordinators.values()].map(({ raft }) => raft)
-  const areDown = areAllDown(statuses, (coordinatorMap?.coordinators.length ?? 0) - statuses.length)
-  return (coordinatorMap?.coordinators ?? []).map(({ id, location }, position) => {
-    const serverAddress = formatLocation(location)
+  const areDown = areAllDown(statuses, nodes.length - statuses.length)
+  return nodes.map(({ id, address: serverAddress }, position) => {
     const found = checks.coordinators.get(serverAddress)
-    const { nodeId = Number(id) || position + 1, raft } = found ?? {}
+    const { nodeId = id || position + 1, raft } = found ?? {}
     const answers = found !== undefined
     return {
       nodeId,
@@ -250,16 +227,16 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
       answers,
       isDown: !answers && areDown,
       wasLeader: serverAddress === remembered?.lostLeader,
-      term: numberOf(raft?.term),
-      committedIndex: numberOf(raft?.committedIndex),
-      appliedIndex: numberOf(raft?.knownAppliedIndex),
+      term: raft?.term,
+      committedIndex: raft?.committedIndex,
+      appliedIndex: raft?.knownAppliedIndex,
     }
   })
 }
 
 /** The coordinator that claims to lead in the newest term. */
 function leadingCoordinator({ coordinators }: NodeChecks): number | undefined {
-  let leader: { readonly nodeId: number; readonly term: bigint } | undefined
+  let leader: { readonly nodeId: number; readonly term: number } | undefined
   for (const { nodeId, raft } of coordinators.values()) {
     if (raft?.raftState !== RaftNodeState.STATE_LEADER) continue
     if (leader === undefined || raft.term > leader.term) leader = { nodeId, term: raft.term }
@@ -273,9 +250,9 @@ const isOwnStore = (storeId: number): boolean => nodeNameOf(storeId).startsWith(
 function storeViews({ known, checks, isRemote, nowMs, remembered }: OverviewSources): StoreView[] {
   const { maps, shares } = known
   return maps.stores.map((store, position) => {
-    const storeId = Number(store.id)
+    const storeId = store.id
     const own = maps.reports.get(storeId)?.own
-    const totalBytes = reported(own?.systemTotalCapacity)
+    const totalBytes = measured(own?.systemTotalCapacity)
     const ordinal = isRemote ? position + 1 : storeNumber(storeId)
     return {
       storeId,
@@ -283,39 +260,21 @@ function storeViews({ known, checks, isRemote, nowMs, remembered }: OverviewSour
       name: isRemote && !isOwnStore(storeId) ? String(storeId) : `S${String(storeNumber(storeId))}`,
       serverAddress: formatLocation(store.serverLocation),
       raftAddress: formatLocation(store.raftLocation),
-      state: enumName(StoreState, store.state),
+      state: store.state,
       answers: checks.stores.has(storeId),
       silence: checks.silences.get(storeId),
       lastAnswer: remembered?.lastAnswers.get(storeId),
-      isLeaving: store.inState === StoreInState.STORE_OUT,
+      isLeaving: store.inState === 'STORE_OUT',
       heartbeatAgeMs: heartbeatAgeMs(store, nowMs),
       regionCount: shares.get(storeId)?.copies ?? 0,
       leaderCount: shares.get(storeId)?.leaders ?? 0,
       totalBytes,
-      freeBytes: totalBytes === undefined ? undefined : Number(own?.systemFreeCapacity ?? 0n),
+      freeBytes: totalBytes === undefined ? undefined : own?.systemFreeCapacity,
       // Stores report KiB.
-      peakMemoryBytes: reported(own && own.processUsedMemory * 1024n),
+      peakMemoryBytes: measured(own && own.processUsedMemory * 1024),
     }
   })
 }
 
-function tileOf({ region, report, tableId, ...facts }: RegionFacts, { names }: ClusterMaps): RegionTile {
-  return {
-    regionId: facts.regionId,
-    name: facts.name,
-    state: enumName(RegionState, region.state),
-    tableId: tableId === 0 ? undefined : tableId,
-    tableName: facts.tableName,
-    keys: regionKeys(region.definition, names.table(tableId)),
-    hasRaft: region.definition?.storeEngine !== StorageEngine.STORE_ENG_MONO_STORE,
-    leaderStoreId: facts.leaderStoreId,
-    term: numberOf(report?.braftStatus?.term),
-    storeIds: facts.storeIds,
-    learnerStoreIds: facts.learnerStoreIds,
-    concerns: facts.concerns,
-  }
-}
-
-/** 0 means that it was not measured. */
-const reported = (value: bigint | undefined): number | undefined =>
-  value === undefined || value === 0n ? undefined : Number(value)
+/** Stores report 0 for a figure that they have not measured. */
+const measured = (value: number | undefined): number | undefined => (value === 0 ? undefined : value)

@@ -23,7 +23,7 @@ export interface RaftLogPage {
   readonly firstIndex: number
   readonly lastIndex: number
   /** Entries up to here are on this replica's disk. */
-  readonly durableIndex: number
+  readonly savedIndex: number
   readonly committedIndex: number
   readonly appliedIndex: number
   readonly entries: RaftLogEntryView[]
@@ -70,7 +70,7 @@ export async function readLogPage(
     storeId,
     firstIndex: state?.firstIndex ?? 0,
     lastIndex: state?.lastIndex ?? 0,
-    durableIndex: state?.savedIndex ?? 0,
+    savedIndex: state?.savedIndex ?? 0,
     committedIndex: state?.committedIndex ?? 0,
     appliedIndex: state?.appliedIndex ?? 0,
     entries: entries.map((entry) => entryView(entry, maps.names)),

@@ -6,7 +6,6 @@ import type { ConditionKind } from '../shared/words/problems'
 import { SandboxError } from '../shared/sandbox-error'
 import { TIMESTAMP_EPOCH_MS, timestampWallMs } from '../shared/timestamp'
 import type { ClusterMaps } from './cluster-reader'
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
 
 /** A safe point that does not move for this long is stuck. DingoDB's SQL layer advances it every ten minutes. */
 export const SAFE_POINT_STUCK_MS = 3_600_000
@@ -82,9 +81,9 @@ function readOnlyConditions(
  */
 function shortagesOf(reason: string, { stores, reports }: Pick<ClusterMaps, 'stores' | 'reports'>): Shortage[] {
   const reported = stores.flatMap(({ id, state }) => {
-    const own = reports.get(Number(id))?.own
-    const isShort = own?.isReadyOnly === true && state === StoreState.STORE_NORMAL
-    return isShort ? { storeId: Number(id), reason: shortened(own.readOnlyReason) } : []
+    const own = reports.get(id)?.own
+    const isShort = own?.isReadyOnly === true && state === 'STORE_NORMAL'
+    return isShort ? { storeId: id, reason: shortened(own.readOnlyReason) } : []
   })
   if (reported.length > 0) return reported
   const [, storeId, ofStore = ''] = /^\[store_id: (\d+)\]\[(.*)\]$/s.exec(reason) ?? []
@@ -93,7 +92,7 @@ function shortagesOf(reason: string, { stores, reports }: Pick<ClusterMaps, 'sto
 
 /** By the clock of the coordinators: that of this machine can be wrong. */
 const newestHeartbeatMs = ({ stores }: Pick<ClusterMaps, 'stores'>): number =>
-  stores.reduce((newest, { lastSeenTimestamp }) => Math.max(newest, Number(lastSeenTimestamp)), 0)
+  stores.reduce((newest, { lastSeenAtMs }) => Math.max(newest, lastSeenAtMs), 0)
 
 async function checkTimestamps(
   { inspection }: ClusterClient,
@@ -109,7 +108,7 @@ async function checkTimestamps(
   } catch (thrown) {
     if (isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
     // If there is a leader, only this machine may be unable to reach it.
-    if (maps.coordinators.tsoLeaderLocation?.port) throw thrown
+    if (maps.coordinators.hasTimestampLeader) throw thrown
     return [{ kind: 'timestamps-stalled', lastMs: undefined }]
   }
 }

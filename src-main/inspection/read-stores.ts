@@ -1,7 +1,8 @@
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
+import { lenient } from '../rpc/messages/lenient'
+import { storeOf } from '../rpc/messages/store'
 import { TIMESTAMP_EPOCH_MS } from '../shared/timestamp'
+import type { Store } from '../shared/model/store'
 import { contactStore } from './store-identity'
 
 /** A running store of DingoDB sends a heartbeat every 6 s. */
@@ -21,32 +22,47 @@ export async function readStores(
   nowMs: number,
   options: OperationOptions = {},
 ): Promise<Store[]> {
-  const { stores = [] } = (await client.inspection.storeMap(options)) ?? {}
+  const stores = await readStoreMap(client, options)
   const limited = { ...options, timeoutMs: TIMEOUT_MS }
+  const corrected = new Map<Store, Store['state']>()
   const silent: Store[] = []
   await Promise.all(
     stores.map(async (store) => {
-      if (store.state !== StoreState.STORE_OFFLINE && !isLate(store, nowMs)) return
+      if (store.state !== 'STORE_OFFLINE' && !isLate(store, nowMs)) return
       await contactStore(client, store, limited).then(
-        () => (store.state = StoreState.STORE_NORMAL),
+        () => corrected.set(store, 'STORE_NORMAL'),
         () => silent.push(store),
       )
     }),
   )
-  if (silent.some(({ state }) => state === StoreState.STORE_NORMAL)) {
+  if (silent.some(({ state }) => state === 'STORE_NORMAL')) {
     // The clock of this machine may be ahead. Then a store that is only out of reach would look dead.
     const clusterMs = await client.transactionalReads.currentTimeMs(limited).then(
       (timeMs) => timeMs + TIMESTAMP_EPOCH_MS,
       () => nowMs,
     )
-    for (const store of silent) if (isLate(store, clusterMs)) store.state = StoreState.STORE_OFFLINE
+    for (const store of silent) if (isLate(store, clusterMs)) corrected.set(store, 'STORE_OFFLINE')
   }
-  return stores.sort((left, right) => Number(left.id - right.id))
+  return stores
+    .map((store) => ({ ...store, state: corrected.get(store) ?? store.state }))
+    .sort((left, right) => left.id - right.id)
 }
 
+/** Reads the stores as the coordinators describe them. @throws the errors of the client */
+export async function readStoreMap(
+  { inspection }: Pick<ClusterClient, 'inspection'>,
+  options: OperationOptions = {},
+): Promise<Store[]> {
+  return ((await inspection.storeMap(options))?.stores ?? []).map(lenient(storeOf))
+}
+
+/** The ids of the stores that count as running. */
+export const runningStoreIds = (stores: readonly Store[]): ReadonlySet<number> =>
+  new Set(stores.filter(({ state }) => state === 'STORE_NORMAL').map(({ id }) => id))
+
 const isLate = (store: Store, nowMs: number): boolean =>
-  store.state === StoreState.STORE_NORMAL && (heartbeatAgeMs(store, nowMs) ?? 0) > HEARTBEAT_LATE_MS
+  store.state === 'STORE_NORMAL' && (heartbeatAgeMs(store, nowMs) ?? 0) > HEARTBEAT_LATE_MS
 
 /** Undefined before the first heartbeat. Clocks of two machines may differ. */
-export const heartbeatAgeMs = ({ lastSeenTimestamp }: Store, nowMs: number): number | undefined =>
-  lastSeenTimestamp > 0n ? Math.max(0, nowMs - Number(lastSeenTimestamp)) : undefined
+export const heartbeatAgeMs = ({ lastSeenAtMs }: Store, nowMs: number): number | undefined =>
+  lastSeenAtMs > 0 ? Math.max(0, nowMs - lastSeenAtMs) : undefined

@@ -1,11 +1,12 @@
 import { Budget } from '../shared/budget'
-import { compareBytes, noBytes } from '../shared/bytes'
+import { compareBytes } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Sentences } from '../shared/words/text'
 import { text } from '../shared/words/text'
+import type { Region } from '../shared/model/region'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import type { KeyRange } from '../shared/model/key-range'
 import { fromErrorMessage } from '../rpc/dingo-error'
-import { keyRangeOf } from '../rpc/messages/region'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
 import type { Job, RegionCmd } from '../rpc/generated/dingodb/coordinator_pb'
 import { RegionCmdType } from '../rpc/generated/dingodb/coordinator_pb'
 import { MergePhase } from '../rpc/generated/sandbox/region_command_pb'
@@ -125,22 +126,18 @@ export interface RegionNeighbours {
 }
 
 /** The regions with which a region can be merged: its neighbours in the same partition. */
-export function neighboursOf({ definition }: Region, regions: readonly Region[]): RegionNeighbours {
-  const { startKey = noBytes, endKey = noBytes } = definition?.range ?? {}
-  const find = (isNeighbour: (range: { readonly startKey: Uint8Array; readonly endKey: Uint8Array }) => boolean) => {
-    const found = regions.find(
-      ({ definition: other }) =>
-        other?.range !== undefined &&
-        isNeighbour(other.range) &&
-        other.partId === definition?.partId &&
-        other.tableId === definition.tableId &&
-        other.indexId === definition.indexId,
-    )
-    return found && Number(found.id)
-  }
+export function neighboursOf(region: Region, regions: readonly MappedRegion[]): RegionNeighbours {
+  const find = (isNeighbour: (range: KeyRange) => boolean) =>
+    regions.find(
+      ({ entry }) =>
+        isNeighbour(entry.range) &&
+        entry.partitionId === region.partitionId &&
+        entry.tableId === region.tableId &&
+        entry.indexId === region.indexId,
+    )?.entry.id
   return {
-    left: find((range) => compareBytes(range.endKey, startKey) === 0),
-    right: find((range) => compareBytes(range.startKey, endKey) === 0),
+    left: find(({ end }) => compareBytes(end, region.range.start) === 0),
+    right: find(({ start }) => compareBytes(start, region.range.end) === 0),
   }
 }
 
@@ -157,14 +154,13 @@ const MOST_KEYS = 50_000_000
 export async function middleKeyOf(
   client: ClusterClient,
   names: TableNames,
-  { id, definition }: Region,
+  { id, range }: Region,
   options: { readonly signal?: AbortSignal } = {},
 ): Promise<Uint8Array> {
   let samples: Uint8Array[] = []
   let distance = 1
   let count = 0
   const budget = new Budget('rows', { entries: MOST_KEYS })
-  const range = keyRangeOf(definition?.range ?? { startKey: noBytes, endKey: noBytes })
   for await (const { key } of scanPairs(client, names, range, { ...options, keysOnly: true })) {
     budget.take(0)
     if (count++ % distance !== 0) continue
@@ -176,8 +172,8 @@ export async function middleKeyOf(
   }
   const middle = samples[Math.floor(samples.length / 2)]
   if (middle !== undefined && count > 1) return middle
-  throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noMiddle', { region: Number(id) }), {
+  throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noMiddle', { region: id }), {
     advice: text('advice.giveKey'),
-    details: { regionId: Number(id) },
+    details: { regionId: id },
   })
 }

@@ -1,19 +1,12 @@
 import { toJsonString } from '@bufbuild/protobuf'
 import { decodeMessage } from '../rpc/decode-message'
 import { Budget, tooManyEntries } from '../shared/budget'
-import { noBytes } from '../shared/bytes'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
-import type { BRaftStatus, Peer, RaftPeerStatus, RegionDefinition } from '../rpc/generated/dingodb/common_pb'
-import {
-  PeerRole,
-  RaftNodeState,
-  RawEngine,
-  RegionState,
-  StorageEngine,
-  StoreRegionState,
-} from '../rpc/generated/dingodb/common_pb'
+import type { Region } from '../shared/model/region'
+import type { Peer } from '../shared/model/peer'
+import { RegionState, StoreRegionState } from '../rpc/generated/dingodb/common_pb'
 import { DebugType } from '../rpc/generated/dingodb/debug_pb'
 import { RegionSchema } from '../rpc/generated/dingodb/store_internal_pb'
 import { peerStateMoves, regionStateMoves } from '../rpc/region-moves'
@@ -24,13 +17,15 @@ import { keyViewOf } from './key-view'
 import { enumName } from '../rpc/messages/enums'
 import type { RegionNeighbours } from './region-change'
 import { neighboursOf } from './region-change'
-import type { StoreIdOfPeer } from './region-facts'
-import { storeIdLookup, readRegionFacts } from './region-facts'
+import { readRegionFacts } from './region-facts'
 import type { ReplicaChangeEvent } from './region-jobs'
 import { changesOf } from './region-jobs'
-import type { RegionRow } from './region-rows'
-import { regionRow } from './region-rows'
 import type { ClusterReader } from './cluster-reader'
+import type { ReplicaRaft, StoreIdOfPeer } from './replica-raft'
+import { replicaRaftOf, storeIdLookup } from './replica-raft'
+import type { RegionRow } from './region-row'
+import { regionRow } from './region-row'
+import { replicaAnswerOf } from './replica-answer'
 
 /** Everything that the API returns for one region: the coordinators' entry, and the answer of each replica. */
 export interface RegionDetail {
@@ -65,44 +60,10 @@ export interface ReplicaView {
   readonly error: SerializedSandboxError | undefined
   /** Undefined if the store reports no Raft node for the region. */
   readonly raft: ReplicaRaft | undefined
-  /** The store's record `META_REGION_<id>`, also as protobuf JSON; undefined if the store does not report it. */
-  readonly record: { readonly key: string; readonly bytes: Uint8Array; readonly json: string } | undefined
-}
-
-/** The Raft state of one replica. */
-export interface ReplicaRaft {
-  /** A `RaftNodeState`, such as `STATE_FOLLOWER`. */
-  readonly state: string
-  /** Undefined if the replica knows no leader. */
-  readonly leaderStoreId: number | undefined
-  readonly term: number
   /** The store that got its vote in this term. Stores of DingoDB do not report it. */
   readonly votedFor: number | undefined
-  /** The oldest entry that is still in the log. */
-  readonly firstIndex: number
-  readonly lastIndex: number
-  /** Entries up to here are on this replica's disk. */
-  readonly durableIndex: number
-  readonly committedIndex: number
-  readonly appliedIndex: number
-  /** The number of entries that wait to be committed. */
-  readonly pendingQueueSize: number
-  /** The read-only flag of braft. */
-  readonly readonly: boolean
-  /** In the order of store ids; empty unless this replica leads. */
-  readonly followers: FollowerView[]
-}
-
-/** A follower, as its leader sees it. */
-export interface FollowerView {
-  readonly storeId: number
-  /** False while it is catching up (braft's `unstable_followers`). */
-  readonly isStable: boolean
-  /** The next log entry that the leader sends to it. */
-  readonly nextIndex: number
-  readonly installingSnapshot: boolean
-  /** How many calls to it have failed in a row. */
-  readonly consecutiveErrorTimes: number
+  /** The store's record `META_REGION_<id>`, also as protobuf JSON; undefined if the store does not report it. */
+  readonly record: { readonly key: string; readonly bytes: Uint8Array; readonly json: string } | undefined
 }
 
 /** The states and the allowed transitions of a state diagram, by DingoDB's names. */
@@ -111,19 +72,14 @@ export interface StateMachineView {
   readonly moves: Array<{ readonly from: string; readonly to: string }>
 }
 
-/** The fields of a region that are compared between the coordinators and all replicas, in DingoDB's terms. */
-export interface ReplicaFields extends DefinitionFields {
+/** One column of the table that compares the coordinators with all replicas. Its cells are numbers and texts, so `===` works. */
+export interface ReplicaFields {
   /** A `RegionState` in the coordinators, a `StoreRegionState` in a store. */
   readonly state: string
   readonly leaderStoreId: number | undefined
-}
-
-/** A `RegionDefinition` as numbers and texts, which `===` can compare. */
-interface DefinitionFields {
   readonly name: string
-  /** The part of the epoch that grows when replicas are added or removed. */
+  /** The two parts of the epoch. */
   readonly confVersion: number
-  /** The part of the epoch that grows when the key range changes. */
   readonly version: number
   readonly startKey: string
   readonly endKey: string
@@ -145,15 +101,15 @@ const MOST_REPLICAS = 100
 export async function readRegionDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
   const client = reader.client()
   const { facts, maps } = await readRegionFacts(reader)
-  const known = facts.find((each) => each.regionId === regionId)
+  const known = facts.find((each) => each.entry.id === regionId)
   if (known === undefined) {
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
       details: { regionId },
     })
   }
   const { names, stores } = maps
-  const { region } = known
-  const { peers = [], range } = region.definition ?? {}
+  const { entry, status } = known
+  const { peers, range } = entry
   if (peers.length > MOST_REPLICAS) throw tooManyEntries('replicas', MOST_REPLICAS)
   const budget = new Budget('replicas', { entries: 500_000 })
   const storeIdOf = storeIdLookup(stores)
@@ -162,17 +118,13 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
   const replicas = await Promise.all(
     peers.map((peer) => inspectReplica(client, regionId, peer, addressOf(peer), names, storeIdOf, budget)),
   )
-  const coordinator: ReplicaFields = {
-    state: enumName(RegionState, region.state),
-    leaderStoreId: idOf(region.leaderStoreId),
-    ...definitionFields(region.definition, names),
-  }
+  const coordinator = fieldsOf(entry, entry.state, status.lastLeaderId, names)
   return {
     takenAtMs: maps.takenAtMs,
-    row: regionRow(known, maps),
-    neighbours: neighboursOf(region, maps.regions),
-    startKey: keyViewOf(range?.startKey ?? noBytes, names),
-    endKey: keyViewOf(range?.endKey ?? noBytes, names),
+    row: regionRow(known, names),
+    neighbours: neighboursOf(entry, maps.regions),
+    startKey: keyViewOf(range.start, names),
+    endKey: keyViewOf(range.end, names),
     coordinator,
     replicas: replicas.map(({ view }) => view),
     differing: differingFields(
@@ -191,13 +143,12 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
 async function inspectReplica(
   { inspection }: ClusterClient,
   regionId: number,
-  peer: Peer,
+  { storeId, role }: Peer,
   address: string,
   names: TableNames,
   storeIdOf: StoreIdOfPeer,
   budget: Budget,
 ): Promise<{ readonly view: ReplicaView; readonly changes: ReplicaChangeEvent[] }> {
-  const storeId = Number(peer.storeId)
   const options = { timeoutMs: REPLICA_TIMEOUT_MS, budget }
   const node = inspection.node(address)
   const [regions, statuses, state, record, debug] = await Promise.allSettled([
@@ -207,24 +158,22 @@ async function inspectReplica(
     node.regionRecord(regionId, options),
     node.debug(DebugType.STORE_REGION_CHANGE_RECORD, [regionId], options),
   ])
-  const region = valueOf(regions)?.[0]
+  const info = valueOf(regions)?.[0]
   const status = valueOf(statuses)?.[0]?.raftStatus
-  const raft = status && raftView(status, valueOf(state)?.votedFor, storeIdOf)
-  const fields: ReplicaFields | undefined = region && {
-    state: enumName(StoreRegionState, region.state),
-    // The Raft node is more recent than the record.
-    leaderStoreId: raft?.leaderStoreId ?? idOf(region.leaderId),
-    ...definitionFields(region.definition, names),
-  }
+  const raft = status && replicaRaftOf(status, storeIdOf)
+  const replica = info && replicaAnswerOf(info, undefined, storeIdOf)
+  // The Raft node is more recent than the record.
+  const leaderStoreId = raft?.leaderStoreId ?? replica?.recordedLeaderId
+  const votedFor = Number(valueOf(state)?.votedFor ?? 0)
   const { key, record: bytes } = valueOf(record) ?? {}
-  const role = peer.role === PeerRole.LEARNER ? 'learner' : 'voter'
   return {
     view: {
       storeId,
       role,
-      fields,
+      fields: replica && fieldsOf(replica.region, replica.state, leaderStoreId, names),
       error: regions.status === 'rejected' ? SandboxError.from(regions.reason).serialize() : undefined,
       raft,
+      votedFor: votedFor > 0 ? votedFor : undefined,
       record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes) },
     },
     changes: changesOf(storeId, valueOf(debug)?.regionChangeRecord?.records ?? []),
@@ -233,37 +182,6 @@ async function inspectReplica(
 
 const valueOf = <Value>(settled: PromiseSettledResult<Value>): Value | undefined =>
   settled.status === 'fulfilled' ? settled.value : undefined
-
-const idOf = (id: bigint): number | undefined => (id > 0n ? Number(id) : undefined)
-
-const raftView = (status: BRaftStatus, votedFor: number | undefined, storeIdOf: StoreIdOfPeer): ReplicaRaft => ({
-  state: enumName(RaftNodeState, status.raftState),
-  leaderStoreId: storeIdOf(status.leaderPeerId),
-  term: Number(status.term),
-  votedFor: votedFor === 0 ? undefined : votedFor,
-  firstIndex: Number(status.firstIndex),
-  lastIndex: Number(status.lastIndex),
-  durableIndex: Number(status.diskIndex),
-  committedIndex: Number(status.committedIndex),
-  appliedIndex: Number(status.knownAppliedIndex),
-  pendingQueueSize: Number(status.pendingQueueSize),
-  readonly: status.readonly,
-  followers: [
-    ...followerViews(status.stableFollowers, true, storeIdOf),
-    ...followerViews(status.unstableFollowers, false, storeIdOf),
-  ].sort((left, right) => left.storeId - right.storeId),
-})
-
-const followerViews = (
-  statuses: Readonly<Record<string, RaftPeerStatus>>,
-  isStable: boolean,
-  storeIdOf: StoreIdOfPeer,
-): FollowerView[] =>
-  Object.entries(statuses).flatMap(([peer, { nextIndex, installingSnapshot, consecutiveErrorTimes }]) => {
-    const storeId = storeIdOf(peer)
-    if (storeId === undefined) return []
-    return [{ storeId, isStable, nextIndex: Number(nextIndex), installingSnapshot, consecutiveErrorTimes }]
-  })
 
 /** A record that is damaged, or of another version, yields JSON that says why it cannot be read. */
 function recordJson(record: Uint8Array): string {
@@ -274,21 +192,21 @@ function recordJson(record: Uint8Array): string {
   }
 }
 
-function definitionFields(definition: RegionDefinition | undefined, names: TableNames): DefinitionFields {
-  const peers = (definition?.peers ?? [])
-    .map(({ storeId, role }) => `${String(storeId)}${role === PeerRole.LEARNER ? ' (learner)' : ''}`)
-    .sort()
+function fieldsOf(region: Region, state: string, leaderStoreId: number | undefined, names: TableNames): ReplicaFields {
+  const { name, epoch, range, storeEngine, rawEngine, tableId, partitionId } = region
+  const peers = region.peers.map(({ storeId, role }) => `${String(storeId)}${role === 'learner' ? ' (learner)' : ''}`)
   return {
-    name: definition?.name ?? '',
-    confVersion: Number(definition?.epoch?.confVersion ?? 0n),
-    version: Number(definition?.epoch?.version ?? 0n),
-    startKey: keyViewOf(definition?.range?.startKey ?? noBytes, names).text,
-    endKey: keyViewOf(definition?.range?.endKey ?? noBytes, names).text,
-    peers: peers.join(', '),
-    storeEngine: enumName(StorageEngine, definition?.storeEngine ?? 0),
-    rawEngine: enumName(RawEngine, definition?.rawEngine ?? 0),
-    tableId: Number(definition?.tableId ?? 0n),
-    partitionId: Number(definition?.partId ?? 0n),
+    state,
+    leaderStoreId,
+    name,
+    ...epoch,
+    startKey: keyViewOf(range.start, names).text,
+    endKey: keyViewOf(range.end, names).text,
+    peers: peers.sort().join(', '),
+    storeEngine,
+    rawEngine,
+    tableId,
+    partitionId,
   }
 }
 

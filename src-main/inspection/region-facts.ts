@@ -1,52 +1,45 @@
-import { compareBytes, noBytes } from '../shared/bytes'
+import { compareBytes } from '../shared/bytes'
 import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
-import type { Region, RegionMetrics, Store } from '../rpc/generated/dingodb/common_pb'
-import { PeerRole, RegionState, StoreState } from '../rpc/generated/dingodb/common_pb'
 import type { Voter } from '../shared/words/problems'
 import type { RegionConcern } from '../shared/region-choices'
-import { isEmptyRange } from '../shared/model/key-range'
-import { keyRangeOf } from '../rpc/messages/region'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import type { Region } from '../shared/model/region'
+import type { Store } from '../shared/model/store'
+import type { Peer } from '../shared/model/peer'
+import { isSameEpoch } from '../shared/model/epoch'
 import { formatLocation } from '../client/region-route'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
 import { sortInSlices } from './sort-in-slices'
+import { isPlanned, ownTableIdOf } from './region-map'
+import type { ReplicaRaft } from './replica-raft'
+import { lagOf } from './replica-raft'
+import type { LeaderFigures } from './report-reducer'
+import { runningStoreIds } from './read-stores'
 
 /** A follower that lacks this many log entries is lagging, as in DingoDB's QueryRegionPeers. */
 export const LAGGING_ENTRIES = 1_000
 /** Until then, a new region normally has no leader, and replicas that are still being created. */
 const SETTLED_AFTER_MS = 10_000
 
-/** The size of a region, as its leader last measured it. */
-export interface MeasuredSize {
-  /** Undefined before the first measurement. */
-  readonly sizeBytes: number | undefined
-  /** Undefined before the first measurement, and for transactional regions of DingoDB. */
-  readonly keyCount: number | undefined
-}
-
-/** The values by which regions are sorted, searched and counted. Cheap enough to compute for every region of a cluster. */
-export interface RegionFacts extends MeasuredSize {
-  /** The entry in the coordinators' region map. */
-  readonly region: Region
-  readonly regionId: number
-  readonly name: string
-  /** 0 if the region belongs to no table. For a region of an index, this is the indexed table. */
-  readonly tableId: number
+/** A region of the map, with what follows from the stores, their reports and the tables. Cheap enough for every region. */
+export interface RegionFacts extends MappedRegion, PeerStores {
+  /** For a region of an index, the name of the indexed table. */
   readonly tableName: string | undefined
-  /** The id of the index if the region belongs to one, otherwise `tableId`. */
-  readonly ownTableId: number
+  /** The name of the index if the region belongs to one, otherwise `tableName`. */
   readonly ownTableName: string | undefined
   /** Undefined unless the leader's store and a majority of the voters run. */
   readonly leaderStoreId: number | undefined
+  /** From the last report of the store that the coordinators name as the leader. */
+  readonly figures: LeaderFigures | undefined
+  /** Empty if the region is healthy, or younger than 10 seconds. */
+  readonly concerns: readonly RegionConcern[]
+}
+
+interface PeerStores {
   /** The stores that have a replica, voters first. */
   readonly storeIds: number[]
   readonly learnerStoreIds: number[]
-  /** The last report of the store that the coordinators name as the leader. */
-  readonly report: RegionMetrics | undefined
-  /** The number of log entries that the slowest follower lacks; undefined without a report. */
-  readonly lag: number | undefined
-  /** Empty if the region is healthy, or younger than 10 seconds. */
-  readonly concerns: readonly RegionConcern[]
 }
 
 export interface FactsOfMaps {
@@ -84,24 +77,18 @@ export function factsInKeyOrder(
 ): Promise<readonly RegionFacts[]> {
   const ordered =
     inKeyOrder.get(known) ??
-    sortInSlices(known.facts, clock, (left, right) => compareBytes(startKeyOf(left), startKeyOf(right)))
+    sortInSlices(known.facts, clock, (left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   inKeyOrder.set(known, ordered)
   return ordered
 }
 
-export const startKeyOf = ({ region }: RegionFacts): Uint8Array => region.definition?.range?.startKey ?? noBytes
-
 async function readFacts(maps: ClusterMaps, clock: Pick<Clock, 'atEndOfTurn'>): Promise<FactsOfMaps> {
-  const normalStores = new Set(
-    maps.stores.filter(({ state }) => state === StoreState.STORE_NORMAL).map(({ id }) => Number(id)),
-  )
+  const normalStores = runningStoreIds(maps.stores)
   const facts: RegionFacts[] = []
   const concerns = { 'no-leader': 0, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 }
-  const shares = new Map<number, StoreShare>(
-    maps.stores.map(({ id }) => [Number(id), { copies: 0, leaders: 0, firstLed: [] }]),
-  )
+  const shares = new Map<number, StoreShare>(maps.stores.map(({ id }) => [id, { copies: 0, leaders: 0, firstLed: [] }]))
   await inSlices(maps.regions, clock, (region) => {
-    if (isPlanned(region)) return
+    if (isPlanned(region.entry)) return
     const known = factsOf(region, maps, normalStores)
     facts.push(known)
     for (const concern of known.concerns) concerns[concern] += 1
@@ -117,123 +104,69 @@ async function readFacts(maps: ClusterMaps, clock: Pick<Clock, 'atEndOfTurn'>): 
   return { maps, facts, concerns, shares }
 }
 
-function factsOf(region: Region, maps: ClusterMaps, normalStores: ReadonlySet<number>): RegionFacts {
-  const { definition } = region
-  const regionId = Number(region.id)
-  const { storeIds, learnerStoreIds } = storesOf(definition?.peers ?? NO_PEERS)
-  const lastLeaderId = Number(region.leaderStoreId)
-  const report = maps.reports.get(lastLeaderId)?.regions.get(regionId)?.metrics
-  const lag = lagOf(report)
-  const tableId = Number(definition?.tableId ?? 0n)
-  const ownTableId = Number(definition?.indexId ?? 0n) || tableId
-  const isSettled = maps.takenAtMs - Number(region.createTimestamp) >= SETTLED_AFTER_MS
-  const leaderStoreId = runningLeader(region, (storeId) => normalStores.has(storeId))
+function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: ReadonlySet<number>): RegionFacts {
+  const { entry, status } = region
+  const { storeIds, learnerStoreIds } = storesOf(entry.peers)
+  const figures = maps.reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader
+  const leaderStoreId = runningLeader(region, normalStores)
   const concerns: RegionConcern[] = []
-  if (isSettled) {
+  if (maps.takenAtMs - entry.createdAtMs >= SETTLED_AFTER_MS) {
     if (leaderStoreId === undefined) concerns.push('no-leader')
-    else if (isDegraded(storeIds, normalStores, report)) concerns.push('degraded')
-    if (lag !== undefined && lag >= LAGGING_ENTRIES) concerns.push('replication-lag')
-    if (differsInEpoch(region, regionId, storeIds, maps)) concerns.push('other-epoch')
+    else if (isDegraded(storeIds, normalStores, figures?.raft)) concerns.push('degraded')
+    if ((lagOf(figures?.raft) ?? 0) >= LAGGING_ENTRIES) concerns.push('replication-lag')
+    if (differsInEpoch(entry, maps)) concerns.push('other-epoch')
   }
   return {
-    region,
-    regionId,
-    name: definition?.name ?? '',
-    tableId,
-    tableName: maps.names.table(tableId)?.name ?? tableNameIn(definition?.name ?? ''),
-    ownTableId,
-    ownTableName: maps.names.table(ownTableId)?.name ?? tableNameIn(definition?.name ?? ''),
+    entry,
+    status,
+    tableName: maps.names.table(entry.tableId)?.name ?? tableNameIn(entry.name),
+    ownTableName: maps.names.table(ownTableIdOf(entry))?.name ?? tableNameIn(entry.name),
     leaderStoreId,
     storeIds,
     learnerStoreIds,
-    report,
-    ...regionSizeOf(report),
-    lag,
+    figures,
     concerns: concerns.length === 0 ? NO_CONCERNS : concerns,
   }
 }
 
 /**
- * Whether a split has only prepared the region: NEW without replicas, STANDBY with some. Its range begins above its end. If the
- * split fails or is cancelled, DingoDB keeps it like this.
+ * The store that leads a region. Undefined if it or half of the voters do not run: coordinators then still name the last leader.
+ *
+ * @param running the ids of the stores that run
  */
-export const isPlanned = ({ state, definition }: Region): boolean =>
-  (state === RegionState.REGION_NEW || state === RegionState.REGION_STANDBY) &&
-  definition?.range !== undefined &&
-  isEmptyRange(keyRangeOf(definition.range))
-
-/** The store that leads a region. Undefined if it or half of the voters do not run: coordinators then still name the last leader. */
-export function runningLeader(
-  { leaderStoreId, definition }: Region,
-  isRunning: (storeId: number) => boolean,
-): number | undefined {
-  const { storeIds, learnerStoreIds } = storesOf(definition?.peers ?? NO_PEERS)
-  const voters = storeIds.length - learnerStoreIds.length
-  const canElect = 2 * storeIds.slice(0, voters).filter(isRunning).length > voters
-  const leader = Number(leaderStoreId)
-  return isRunning(leader) && canElect ? leader : undefined
+export function runningLeader({ entry, status }: MappedRegion, running: ReadonlySet<number>): number | undefined {
+  const voters = entry.peers.filter(({ role }) => role === 'voter')
+  const canElect = 2 * voters.filter(({ storeId }) => running.has(storeId)).length > voters.length
+  return canElect && running.has(status.lastLeaderId ?? 0) ? status.lastLeaderId : undefined
 }
 
-type Peers = NonNullable<Region['definition']>['peers']
-
-const NO_PEERS: Peers = []
 const NO_CONCERNS: readonly RegionConcern[] = []
 
-interface PeerStores {
-  /** Voters first. */
-  readonly storeIds: number[]
-  readonly learnerStoreIds: number[]
-}
-
 /** A cache: many regions of a large cluster share one array of peers. */
-const knownStores = new WeakMap<Peers, PeerStores>()
+const knownStores = new WeakMap<readonly Peer[], PeerStores>()
 
-function storesOf(peers: Peers): PeerStores {
+function storesOf(peers: readonly Peer[]): PeerStores {
   const known = knownStores.get(peers)
   if (known !== undefined) return known
-  const isLearner = ({ role }: Peers[number]) => role === PeerRole.LEARNER
-  const learnerStoreIds = peers.filter(isLearner).map(({ storeId }) => Number(storeId))
-  const voters = peers.filter((peer) => !isLearner(peer)).map(({ storeId }) => Number(storeId))
-  const stores = { storeIds: [...voters, ...learnerStoreIds], learnerStoreIds }
+  const idsOf = (wanted: Peer['role']) => peers.filter(({ role }) => role === wanted).map(({ storeId }) => storeId)
+  const learnerStoreIds = idsOf('learner')
+  const stores = { storeIds: [...idsOf('voter'), ...learnerStoreIds], learnerStoreIds }
   knownStores.set(peers, stores)
   return stores
-}
-
-/** The number of log entries that the slowest follower lacks; undefined without a report of the leader. */
-function lagOf(report: RegionMetrics | undefined): number | undefined {
-  const status = report?.braftStatus
-  if (status === undefined) return undefined
-  let lag = 0
-  for (const followers of [status.stableFollowers, status.unstableFollowers]) {
-    for (const { nextIndex } of Object.values(followers)) lag = Math.max(lag, Number(status.lastIndex - nextIndex) + 1)
-  }
-  return lag
 }
 
 /** Whether a store with a replica is down, or the leader cannot reach it. */
 function isDegraded(
   storeIds: readonly number[],
   normalStores: ReadonlySet<number>,
-  report: RegionMetrics | undefined,
+  leader: ReplicaRaft | undefined,
 ): boolean {
   if (storeIds.some((storeId) => !normalStores.has(storeId))) return true
-  const unstable = Object.values(report?.braftStatus?.unstableFollowers ?? {})
-  return unstable.some(({ valid, consecutiveErrorTimes }) => !valid || consecutiveErrorTimes > 0)
+  return leader?.followers.some(({ isStable, isReached }) => !isStable && !isReached) === true
 }
 
-function differsInEpoch(
-  { definition }: Region,
-  regionId: number,
-  storeIds: readonly number[],
-  { reports }: ClusterMaps,
-): boolean {
-  const epoch = definition?.epoch
-  if (epoch === undefined) return false
-  return storeIds.some((storeId) => {
-    const reported = reports.get(storeId)?.regions.get(regionId)?.epoch
-    return reported !== undefined && (reported.version !== epoch.version || reported.confVersion !== epoch.confVersion)
-  })
-}
+const differsInEpoch = ({ id, epoch, peers }: Region, { reports }: ClusterMaps): boolean =>
+  peers.some(({ storeId }) => !isSameEpoch(reports.get(storeId)?.regions.get(id)?.epoch ?? epoch, epoch))
 
 /** The stores with a replica that votes. */
 export function votersOf(
@@ -244,19 +177,9 @@ export function votersOf(
   return storeIds
     .filter((storeId) => !learnerStoreIds.includes(storeId))
     .map((storeId) => {
-      const store = stores.find(({ id }) => Number(id) === storeId)
+      const store = stores.find(({ id }) => id === storeId)
       return { storeId, raftAddress: formatLocation(store?.raftLocation), answers: answers(storeId) }
     })
-}
-
-/**
- * Reads the size from a leader's report. A zero from DingoDB means unknown: it sends one before the first measurement, for rows
- * that are still in memory, and as the number of keys of transactional regions.
- */
-export function regionSizeOf(metrics: RegionMetrics | undefined): MeasuredSize {
-  const isExact = metrics?.sandbox?.currentSize !== undefined
-  const known = (figure = 0n) => (figure === 0n && !isExact ? undefined : Number(figure))
-  return { sizeBytes: known(metrics?.regionSize), keyCount: known(metrics?.rowCount) }
 }
 
 /**
@@ -267,22 +190,6 @@ export function tableNameIn(regionName: string): string | undefined {
   const [, kind, name] = /^([TI])_\d+_(.+)_part_\d+(?:\[|$)/.exec(regionName) ?? []
   return kind === 'I' ? name?.split('.')[0] : name
 }
-
-/** Returns the store id of a peer in a Raft status; undefined for unknown stores. */
-export type StoreIdOfPeer = (peer: string) => number | undefined
-
-export function storeIdLookup(stores: readonly Store[]): StoreIdOfPeer {
-  const storeIds = new Map(
-    stores.map(({ id, raftLocation: at }) => [at && `${at.host}:${String(at.port)}`, Number(id)]),
-  )
-  return (peer) => (/^\d+$/.test(peer) ? Number(peer) : storeIds.get(addressOfPeer(peer)))
-}
-
-/**
- * The Raft address, `host:port`. DingoDB names peers `host:port:index:role`, nodes of this program without the role, or by
- * their id if the leader did not know the address.
- */
-export const addressOfPeer = (peer: string): string => peer.replace(/^(.*?:\d+)(?::\d+){1,2}$/, '$1')
 
 /** Reads the facts of all regions for a screen. @throws the errors of {@link ClusterReader.mapsOrLast} */
 export async function readRegionFacts(reader: ClusterReader): Promise<FactsOfMaps> {

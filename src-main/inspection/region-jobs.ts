@@ -1,10 +1,10 @@
 import { parseWallTime } from '../shared/timestamp'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import type { Store } from '../shared/model/store'
 import type { Job, RegionCmd, StoreOperation, TaskPreCheck } from '../rpc/generated/dingodb/coordinator_pb'
 import { RegionCmdStatus, RegionCmdType } from '../rpc/generated/dingodb/coordinator_pb'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
-import { RaftNodeState, StoreRegionState, StoreState } from '../rpc/generated/dingodb/common_pb'
+import { RaftNodeState, StoreRegionState } from '../rpc/generated/dingodb/common_pb'
 import type { RegionChangeRecord } from '../rpc/generated/dingodb/store_internal_pb'
 import { enumName } from '../rpc/messages/enums'
 import type { ClusterClient } from '../client/cluster-client'
@@ -119,9 +119,7 @@ export function awaitedStores({ tasks, nextStep, finishTime }: Job): readonly nu
 
 /** The stores that do not run, and without which a job cannot continue. */
 export const missingStores = (job: Job, stores: readonly Store[]): readonly number[] =>
-  awaitedStores(job).filter((storeId) =>
-    stores.some(({ id, state }) => Number(id) === storeId && state !== StoreState.STORE_NORMAL),
-  )
+  awaitedStores(job).filter((storeId) => stores.some(({ id, state }) => id === storeId && state !== 'STORE_NORMAL'))
 
 const commandView = (command: RegionCmd): JobCommandView => ({
   commandId: Number(command.id),

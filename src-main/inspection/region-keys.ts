@@ -1,6 +1,6 @@
 import { noBytes } from '../shared/bytes'
 import { USER_KEY_AT } from '../shared/store-key'
-import type { RegionDefinition } from '../rpc/generated/dingodb/common_pb'
+import type { Region } from '../shared/model/region'
 import { layoutOf } from '../client/table-description'
 import type { CatalogueTable } from './catalogue'
 import { boundaryText } from './key-view'
@@ -13,22 +13,22 @@ export type RegionKeys =
   { readonly from: string; readonly to: string } | { readonly hashPart: number; readonly hashParts: number } | undefined
 
 /** By partition id. Tables are objects of a cache, so their keys are decoded once. */
-const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<bigint, RegionKeys>>()
+const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>>()
 
-export function regionKeys(definition: RegionDefinition | undefined, table: CatalogueTable | undefined): RegionKeys {
-  if (definition === undefined || table === undefined) return undefined
+export function regionKeys({ partitionId, range }: Region, table: CatalogueTable | undefined): RegionKeys {
+  if (table === undefined) return undefined
   let keys = keysOfTables.get(table)
   if (keys === undefined) keysOfTables.set(table, (keys = partitionKeys(table)))
-  const partition = keys.get(definition.partId)
+  const partition = keys.get(partitionId)
   // A split region begins or ends within its partition.
-  const from = boundaryText((definition.range?.startKey ?? noBytes).subarray(USER_KEY_AT), table.rows)
-  const to = boundaryText((definition.range?.endKey ?? noBytes).subarray(USER_KEY_AT), table.rows)
+  const from = boundaryText(range.start.subarray(USER_KEY_AT), table.rows)
+  const to = boundaryText(range.end.subarray(USER_KEY_AT), table.rows)
   if (from === '' && to === '') return partition
   const whole = partition !== undefined && 'from' in partition ? partition : { from: '', to: '' }
   return { from: from || whole.from, to: to || whole.to }
 }
 
-function partitionKeys({ definition, rows }: CatalogueTable): ReadonlyMap<bigint, RegionKeys> {
+function partitionKeys({ definition, rows }: CatalogueTable): ReadonlyMap<number, RegionKeys> {
   const layout = layoutOf(definition)
   const partitions = definition.tablePartition?.partitions ?? []
   const keysOf = (index: number): RegionKeys => {
@@ -45,5 +45,5 @@ function partitionKeys({ definition, rows }: CatalogueTable): ReadonlyMap<bigint
         return undefined
     }
   }
-  return new Map(partitions.map(({ id }, index) => [id?.entityId ?? 0n, keysOf(index)]))
+  return new Map(partitions.map(({ id }, index) => [Number(id?.entityId ?? 0n), keysOf(index)]))
 }

@@ -1,7 +1,7 @@
 import { rangeContains } from '../shared/model/key-range'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
-import { keyRangeOf } from '../rpc/messages/region'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import type { RegionEntry } from '../shared/model/region'
 
 /** Finds the region whose range contains a key. */
-export const findRegionOfKey = (regions: readonly Region[], key: Uint8Array): Region | undefined =>
-  regions.find(({ definition }) => definition?.range !== undefined && rangeContains(keyRangeOf(definition.range), key))
+export const findRegionOfKey = (regions: readonly MappedRegion[], key: Uint8Array): RegionEntry | undefined =>
+  regions.find(({ entry }) => rangeContains(entry.range, key))?.entry

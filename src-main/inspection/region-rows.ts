@@ -1,107 +1,15 @@
-import { noBytes } from '../shared/bytes'
-import { bytesToHex } from '../shared/hex'
-import { isTransactionalKey } from '../shared/store-key'
 import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
-import type { BRaftStatus } from '../rpc/generated/dingodb/common_pb'
-import {
-  RaftNodeState,
-  RawEngine,
-  RegionRaftStatus,
-  RegionState,
-  RegionType,
-  StorageEngine,
-} from '../rpc/generated/dingodb/common_pb'
 import type { ClusterMaps } from './cluster-reader'
 import type { TableNames } from './key-view'
 import { keyViewOf } from './key-view'
-import { numberOf } from './plain-message'
-import { enumName } from '../rpc/messages/enums'
 import type { RegionConcern, RegionGrouping, RegionSortField } from '../shared/region-choices'
-import type { FactsOfMaps, MeasuredSize, RegionFacts, StoreIdOfPeer } from './region-facts'
-import { factsOfMaps, storeIdLookup } from './region-facts'
-import type { RegionKeys } from './region-keys'
-import { regionKeys } from './region-keys'
+import type { FactsOfMaps, RegionFacts } from './region-facts'
+import { factsOfMaps } from './region-facts'
 import { sortInSlices } from './sort-in-slices'
-
-/** A region as the API lists it: one row of the grid in Regions. Built by {@link regionRow}. */
-export interface RegionRow extends MeasuredSize {
-  readonly regionId: number
-  readonly name: string
-  /** The part of the epoch that grows when replicas are added or removed. */
-  readonly confVersion: number
-  /** The part of the epoch that grows when the key range changes, by a split or a merge. */
-  readonly version: number
-  /** The coordinators' `RegionState`, such as `REGION_NORMAL`. */
-  readonly state: string
-  /** A `RegionType`, such as `STORE_REGION`. */
-  readonly regionType: string
-  /** The coordinators' `RegionRaftStatus`, such as `REGION_RAFT_HEALTHY`. */
-  readonly raftStatus: string
-  /** Undefined unless the leader's store and a majority of the voters run. */
-  readonly leaderStoreId: number | undefined
-  /** The stores that have a replica, voters first. */
-  readonly storeIds: number[]
-  /** The region has the keys in `[startKey, endKey)`. */
-  readonly startKey: RangeEnd
-  readonly endKey: RangeEnd
-  /** The same range in terms of the table's own keys. */
-  readonly keys: RegionKeys
-  readonly schemaId: number
-  /** 0 if the region belongs to no table. */
-  readonly tableId: number
-  readonly tableName: string | undefined
-  readonly partitionId: number
-  /** A `StorageEngine`, such as `STORE_ENG_RAFT_STORE`. */
-  readonly storeEngine: string
-  /** A `RawEngine`, such as `RAW_ENG_ROCKSDB`. */
-  readonly rawEngine: string
-  /** Wall time; undefined if the coordinators do not report it. */
-  readonly createdAtMs: number | undefined
-  /** Wall time of the last update of the region's status; undefined if there was none. */
-  readonly lastUpdateMs: number | undefined
-  /** Undefined unless the leader has reported its Raft state. */
-  readonly raft: ReportedRaft | undefined
-  /** The log index at which the leader last measured the size. */
-  readonly metricsIndex: number | undefined
-  /** Whether the region holds keys of transactions, which DingoDB does not count. */
-  readonly isTransactional: boolean
-  /** The number of log entries that the slowest follower lacks; undefined without a report. */
-  readonly lag: number | undefined
-  /** Empty if the region is healthy, or younger than 10 seconds. */
-  readonly concerns: readonly RegionConcern[]
-}
-
-/** The start or end key of a region. Much smaller than a `KeyView`, because a page has up to 2,000 of them. */
-export interface RangeEnd {
-  /** The decoded key, such as `users/user-42`. */
-  readonly text: string
-  readonly hex: string
-}
-
-/** The Raft state of a region's leader, from the last report of its store. */
-export interface ReportedRaft {
-  /** A `RaftNodeState`, such as `STATE_LEADER`. */
-  readonly state: string
-  /** The read-only flag of braft. */
-  readonly readonly: boolean
-  readonly term: number
-  readonly appliedIndex: number
-  readonly committedIndex: number
-  /** The oldest entry that is still in the log. */
-  readonly firstIndex: number
-  readonly lastIndex: number
-  /** Entries up to here are on the leader's disk. */
-  readonly diskIndex: number
-  /** The first entry that waits to be committed. */
-  readonly pendingIndex: number
-  /** The number of entries that wait to be committed. */
-  readonly pendingQueueSize: number
-  /** The stores of the followers that keep up with the leader. */
-  readonly stableFollowers: number[]
-  /** The stores of the followers that are catching up. */
-  readonly unstableFollowers: number[]
-}
+import type { RegionRow } from './region-row'
+import { regionRow } from './region-row'
+import { lagOf } from './replica-raft'
 
 /** One page of the regions that match a {@link RegionRowsQuery}, with totals. */
 export interface RegionRowsPage {
@@ -165,7 +73,9 @@ export class RegionRowsReader {
       this.#selected = { of, key, selection: selectRegions(of, choice, this.#clock) }
     }
     const { regions, ...totals } = await this.#selected.selection
-    const rows: readonly RegionRow[] = regions.slice(offset, offset + limit).map((facts) => regionRow(facts, maps))
+    const rows: readonly RegionRow[] = regions
+      .slice(offset, offset + limit)
+      .map((facts) => regionRow(facts, maps.names))
     return {
       takenAtMs: maps.takenAtMs,
       rows,
@@ -176,61 +86,6 @@ export class RegionRowsReader {
     }
   }
 }
-
-export function regionRow({ region, report, ...facts }: RegionFacts, { names, stores }: ClusterMaps): RegionRow {
-  const { definition, status } = region
-  return {
-    regionId: facts.regionId,
-    name: facts.name,
-    confVersion: Number(definition?.epoch?.confVersion ?? 0n),
-    version: Number(definition?.epoch?.version ?? 0n),
-    state: enumName(RegionState, region.state),
-    regionType: enumName(RegionType, region.regionType),
-    raftStatus: enumName(RegionRaftStatus, status?.raftStatus ?? 0),
-    leaderStoreId: facts.leaderStoreId,
-    storeIds: facts.storeIds,
-    startKey: rangeEnd(names, definition?.range?.startKey),
-    endKey: rangeEnd(names, definition?.range?.endKey),
-    keys: regionKeys(definition, names.table(facts.tableId)),
-    schemaId: Number(definition?.schemaId ?? 0n),
-    tableId: facts.tableId,
-    tableName: facts.tableName,
-    partitionId: Number(definition?.partId ?? 0n),
-    storeEngine: enumName(StorageEngine, definition?.storeEngine ?? 0),
-    rawEngine: enumName(RawEngine, definition?.rawEngine ?? 0),
-    createdAtMs: timeOf(region.createTimestamp),
-    lastUpdateMs: timeOf(status?.lastUpdateTimestamp ?? 0n),
-    raft: report?.braftStatus && raftOf(report.braftStatus, storeIdLookup(stores)),
-    metricsIndex: numberOf(report?.lastUpdateMetricsLogIndex),
-    sizeBytes: facts.sizeBytes,
-    keyCount: facts.keyCount,
-    isTransactional: isTransactionalKey(definition?.range?.startKey),
-    lag: facts.lag,
-    concerns: facts.concerns,
-  }
-}
-
-const rangeEnd = (names: TableNames, key: Uint8Array = noBytes): RangeEnd => ({
-  text: keyViewOf(key, names).text,
-  hex: bytesToHex(key),
-})
-
-const raftOf = (status: BRaftStatus, storeIdOf: StoreIdOfPeer): ReportedRaft => ({
-  state: enumName(RaftNodeState, status.raftState),
-  readonly: status.readonly,
-  term: Number(status.term),
-  appliedIndex: Number(status.knownAppliedIndex),
-  committedIndex: Number(status.committedIndex),
-  firstIndex: Number(status.firstIndex),
-  lastIndex: Number(status.lastIndex),
-  diskIndex: Number(status.diskIndex),
-  pendingIndex: Number(status.pendingIndex),
-  pendingQueueSize: Number(status.pendingQueueSize),
-  stableFollowers: Object.keys(status.stableFollowers).flatMap((peer) => storeIdOf(peer) ?? []),
-  unstableFollowers: Object.keys(status.unstableFollowers).flatMap((peer) => storeIdOf(peer) ?? []),
-})
-
-const timeOf = (ms: bigint): number | undefined => (ms > 0n ? Number(ms) : undefined)
 
 /** A query without its page. */
 type RegionChoice = Omit<RegionRowsQuery, 'offset' | 'limit'>
@@ -268,39 +123,39 @@ function wantedBy(choice: RegionChoice, names: TableNames): (facts: RegionFacts)
   const text = choice.text.trim().toLowerCase()
   const concerns = new Set(choice.concerns)
   return (facts) =>
-    (tableId === undefined || facts.tableId === tableId) &&
+    (tableId === undefined || facts.entry.tableId === tableId) &&
     (storeId === undefined || facts.storeIds.includes(storeId)) &&
     (concerns.size === 0 || facts.concerns.some((concern) => concerns.has(concern))) &&
     (text === '' || hasText(facts, text, names))
 }
 
 /** Decoding the key is expensive, so check it last. */
-function hasText({ regionId, name, tableName, region }: RegionFacts, text: string, names: TableNames): boolean {
-  if (String(regionId) === text || name.toLowerCase().includes(text)) return true
+function hasText({ entry, tableName }: RegionFacts, text: string, names: TableNames): boolean {
+  if (String(entry.id) === text || entry.name.toLowerCase().includes(text)) return true
   if (tableName?.toLowerCase().includes(text) === true) return true
-  const startKey = region.definition?.range?.startKey
-  return startKey !== undefined && keyViewOf(startKey, names).text.toLowerCase().includes(text)
+  return keyViewOf(entry.range.start, names).text.toLowerCase().includes(text)
 }
 
 type Sortable = number | string | undefined
 
+/** The value by which each field of a row is sorted. Rows are only built for one page. */
 const sortValues = {
-  regionId: ({ regionId }) => regionId,
-  name: ({ name }) => name,
-  state: ({ region }) => enumName(RegionState, region.state),
-  startKey: ({ region }) => bytesInOrder(region.definition?.range?.startKey),
+  regionId: ({ entry }) => entry.id,
+  name: ({ entry }) => entry.name,
+  state: ({ entry }) => entry.state,
+  startKey: ({ entry }) => bytesInOrder(entry.range.start),
   leaderStoreId: ({ leaderStoreId }) => leaderStoreId,
   tableName: ({ tableName }) => tableName,
-  sizeBytes: ({ sizeBytes }) => sizeBytes,
-  keyCount: ({ keyCount }) => keyCount,
-  appliedIndex: ({ report }) => numberOf(report?.braftStatus?.knownAppliedIndex),
-  lag: ({ lag }) => lag,
-  term: ({ report }) => numberOf(report?.braftStatus?.term),
+  sizeBytes: ({ figures }) => figures?.sizeBytes,
+  keyCount: ({ figures }) => figures?.keyCount,
+  appliedIndex: ({ figures }) => figures?.raft?.appliedIndex,
+  lag: ({ figures }) => lagOf(figures?.raft),
+  term: ({ figures }) => figures?.raft?.term,
 } satisfies Readonly<Record<RegionSortField, (facts: RegionFacts) => Sortable>>
 
 /** Sorts like the bytes, but many times faster. */
-function bytesInOrder(bytes: Uint8Array | undefined): string | undefined {
-  return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
+function bytesInOrder(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
 }
 
 /** A region with its sort value, which is computed once instead of in each comparison. */
@@ -315,7 +170,7 @@ function comparing({ descending, groupBy }: RegionChoice): (left: Sorted, right:
   return (left, right) =>
     (groupBy === 'none' ? 0 : compareGroups(left.facts, right.facts, groupBy)) ||
     compareValues(left.value, right.value, direction) ||
-    left.facts.regionId - right.facts.regionId
+    left.facts.entry.id - right.facts.entry.id
 }
 
 /** Unknown values come last in both directions. */
@@ -332,13 +187,13 @@ type Grouping = Exclude<RegionChoice['groupBy'], 'none'>
 /** Two schemas may have tables of the same name. */
 function compareGroups(left: RegionFacts, right: RegionFacts, groupBy: Grouping): number {
   if (groupBy === 'leader') return compareValues(left.leaderStoreId, right.leaderStoreId, 1)
-  return compareValues(left.tableName, right.tableName, 1) || left.tableId - right.tableId
+  return compareValues(left.tableName, right.tableName, 1) || left.entry.tableId - right.entry.tableId
 }
 
-const groupOf = ({ tableId, tableName = '', leaderStoreId }: RegionFacts, groupBy: Grouping) =>
+const groupOf = ({ entry, tableName = '', leaderStoreId }: RegionFacts, groupBy: Grouping) =>
   groupBy === 'leader'
     ? { key: String(leaderStoreId ?? 0), label: leaderStoreId?.toString() ?? '' }
-    : { key: String(tableId), label: tableName }
+    : { key: String(entry.tableId), label: tableName }
 
 function addToGroup(groups: RegionGroup[], group: Pick<RegionGroup, 'key' | 'label'>, offset: number): void {
   const last = groups.at(-1)

@@ -2,10 +2,11 @@ import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
 import type { RegionConcern } from '../shared/region-choices'
 import { squareStates } from '../shared/region-choices'
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
 import type { ClusterMaps } from './cluster-reader'
 import type { FactsOfMaps, RegionFacts } from './region-facts'
 import { factsInKeyOrder } from './region-facts'
+import { ownTableIdOf } from './region-map'
+import { runningStoreIds } from './read-stores'
 
 /** The health of a large cluster at a glance. */
 export interface RemoteOverview extends RegionHealth, RegionSquares {
@@ -85,8 +86,9 @@ export async function readRemoteOverview(
   const byTable = new Map<number, RegionFacts[]>()
   await inSlices(await factsInKeyOrder(known, clock), clock, (region) => {
     health.add(region)
-    const regions = byTable.get(region.ownTableId)
-    if (regions === undefined) byTable.set(region.ownTableId, [region])
+    const tableId = ownTableIdOf(region.entry)
+    const regions = byTable.get(tableId)
+    if (regions === undefined) byTable.set(tableId, [region])
     else regions.push(region)
   })
   return {
@@ -111,12 +113,12 @@ async function squaresOfTables(
   const own = large.length === bySize.length && large.length <= MOST_TABLES ? large : large.slice(0, MOST_TABLES - 1)
   const others = bySize.slice(own.length)
   const groups = [
-    ...own.map(([, regions]) => ({ tableId: regions[0]?.tableId || undefined, otherTables: 0, regions })),
+    ...own.map(([, regions]) => ({ tableId: regions[0]?.entry.tableId || undefined, otherTables: 0, regions })),
     ...(others.length === 0
       ? []
       : [{ tableId: undefined, otherTables: others.length, regions: others.flatMap(([, regions]) => regions) }]),
   ]
-  const storeIds = stores.map(({ id }) => Number(id))
+  const storeIds = stores.map(({ id }) => id)
   const places = new Map(storeIds.map((storeId, place) => [storeId, place]))
   const bytesPerSquare = Math.ceil(storeIds.length / 8)
   const squares = groups.flatMap(({ regions }) =>
@@ -132,7 +134,7 @@ async function squaresOfTables(
       const state = stateOf(region)
       if (regionIds[square] === 0 || state > (states[square] ?? 0)) {
         states[square] = state
-        regionIds[square] = region.regionId
+        regionIds[square] = region.entry.id
       }
       for (const storeId of region.storeIds) {
         const place = places.get(storeId)
@@ -182,13 +184,12 @@ class HealthSummary {
   #degraded = 0
 
   constructor({ stores }: ClusterMaps) {
-    this.#normalStores = new Set(
-      stores.filter(({ state }) => state === StoreState.STORE_NORMAL).map(({ id }) => Number(id)),
-    )
+    this.#normalStores = runningStoreIds(stores)
   }
 
   add(region: RegionFacts): void {
-    const { concerns, storeIds, tableName, keyCount } = region
+    const { concerns, storeIds, tableName, figures } = region
+    const keyCount = figures?.keyCount
     this.#replicas.add(storeIds.length)
     if (concerns.includes('no-leader')) {
       if (tableName !== undefined) this.#leaderlessTables.add(tableName)

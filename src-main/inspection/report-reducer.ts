@@ -1,68 +1,100 @@
 import type { Message } from '@bufbuild/protobuf'
 import { isMessage } from '@bufbuild/protobuf'
 import { Budget, MOST_REGIONS } from '../shared/budget'
-import type { RegionEpoch, RegionMetrics, StoreMetrics, StoreOwnMetrics } from '../rpc/generated/dingodb/common_pb'
+import type { Epoch } from '../shared/model/epoch'
+import type { MeasuredSize } from '../shared/model/mapped-region'
+import type { RegionMetrics, StoreMetrics, StoreOwnMetrics } from '../rpc/generated/dingodb/common_pb'
 import { StoreMetricsSchema } from '../rpc/generated/dingodb/common_pb'
-import { RegionCompactor } from './compact-regions'
+import { lenient } from '../rpc/messages/lenient'
+import { measuredSizeOf } from '../rpc/messages/mapped-region'
+import type { Plain } from '../rpc/messages/plain'
+import { plainOf } from '../rpc/messages/plain'
+import { epochOf } from '../rpc/messages/region'
+import { epochText } from '../shared/model/epoch'
+import type { ReplicaRaft, StoreIdOfPeer } from './replica-raft'
+import { replicaRaftOf } from './replica-raft'
 
-/** The last report of a store. */
+/** The part of a store's last report that screens and commands show. */
 export interface StoreReport {
-  readonly own: StoreOwnMetrics | undefined
+  readonly storeId: number
+  /** Its disk, memory and processor. */
+  readonly own: Plain<StoreOwnMetrics> | undefined
   /** By id: all regions of which it has a replica. */
   readonly regions: ReadonlyMap<number, RegionReport>
 }
 
 export interface RegionReport {
-  readonly epoch: RegionEpoch | undefined
+  readonly epoch: Epoch | undefined
   /** Only if the store leads the region. */
-  readonly metrics: RegionMetrics | undefined
+  readonly ofLeader: LeaderFigures | undefined
 }
+
+/** The figures that the leader of a region reports. */
+export interface LeaderFigures extends MeasuredSize {
+  /** The log index at which it last measured the size. */
+  readonly metricsIndex: number
+  /** Undefined for a region without Raft. */
+  readonly raft: ReplicaRaft | undefined
+}
+
+const lenientEpochOf = lenient(epochOf)
+const plainFigures = lenient(plainOf<StoreOwnMetrics>)
 
 /** Keeps about a tenth of each report. Drops the rest during decoding: collecting it as garbage later takes longer. */
 export class ReportReducer {
-  readonly #leaderOf: ReadonlyMap<number, number>
-  readonly #compactor = new RegionCompactor()
+  readonly #leaderOf: ReadonlyMap<number, number | undefined>
+  readonly #storeIdOf: StoreIdOfPeer
   readonly #regions = new WeakMap<StoreMetrics, Map<number, RegionReport>>()
   /** Five replicas of each region, and the followers that leaders report. */
   readonly #kept = new Budget('reports', { entries: 10 * MOST_REGIONS })
-  /** Followers usually have the same epoch, so they share this. */
-  #last: RegionReport | undefined
+  /** By epoch. Only the epoch is kept of followers, so they can share their reports. */
+  readonly #ofFollowers = new Map<string, RegionReport>()
 
-  /** @param leaderOf store by region */
-  constructor(leaderOf: ReadonlyMap<number, number>) {
+  /** @param leaderOf the id of the leader's store, by region */
+  constructor(leaderOf: ReadonlyMap<number, number | undefined>, storeIdOf: StoreIdOfPeer) {
     this.#leaderOf = leaderOf
+    this.#storeIdOf = storeIdOf
   }
 
-  /** For CallOptions. @throws as {@link reportOf} */
+  /** Pass it in the options of the call. @throws as {@link reportOf} */
   readonly onSlice = (message: Message): void => {
     // The regions can only be reduced once the id is known.
-    if (isMessage(message, StoreMetricsSchema) && message.id > 0n) this.#reduce(message)
+    if (isMessage(message, StoreMetricsSchema) && message.id > 0n) this.reportOf(message)
   }
 
-  /** Call it once the report is complete. @throws SandboxError CLIENT_TOO_LARGE if all reports together are too large */
-  reportOf(report: StoreMetrics): StoreReport {
-    return { own: report.storeOwnMetrics, regions: this.#reduce(report) }
-  }
-
-  /** Removes the regions from the report. */
-  #reduce(report: StoreMetrics): ReadonlyMap<number, RegionReport> {
-    const regions = this.#regions.get(report) ?? new Map<number, RegionReport>()
-    this.#regions.set(report, regions)
-    for (const metrics of Object.values(report.regionMetricsMap)) {
+  /**
+   * Takes the regions out of the message.
+   *
+   * @returns all that the message has had so far
+   * @throws SandboxError CLIENT_TOO_LARGE if all reports together are too large
+   */
+  reportOf(message: StoreMetrics): StoreReport {
+    const storeId = Number(message.id)
+    const regions = this.#regions.get(message) ?? new Map<number, RegionReport>()
+    this.#regions.set(message, regions)
+    for (const metrics of Object.values(message.regionMetricsMap)) {
       const regionId = Number(metrics.id)
       this.#kept.take(0)
-      const { epoch: reported } = metrics.regionDefinition ?? {}
-      const epoch = reported && this.#compactor.epoch(reported)
-      if (this.#leaderOf.get(regionId) === Number(report.id)) {
-        const { stableFollowers, unstableFollowers } = metrics.braftStatus ?? {}
-        this.#kept.take(0, Object.keys({ ...stableFollowers, ...unstableFollowers }).length)
-        regions.set(regionId, { epoch, metrics: this.#compactor.metrics(metrics) })
-      } else {
-        if (this.#last === undefined || this.#last.epoch !== epoch) this.#last = { epoch, metrics: undefined }
-        regions.set(regionId, this.#last)
-      }
+      const report = this.#followerReport(metrics)
+      const isLeader = this.#leaderOf.get(regionId) === storeId
+      regions.set(regionId, isLeader ? { epoch: report.epoch, ofLeader: this.#leaderFigures(metrics) } : report)
     }
-    report.regionMetricsMap = {}
-    return regions
+    message.regionMetricsMap = {}
+    return { storeId, own: message.storeOwnMetrics && plainFigures(message.storeOwnMetrics), regions }
+  }
+
+  #followerReport({ regionDefinition }: RegionMetrics): RegionReport {
+    const epoch = regionDefinition?.epoch && lenientEpochOf(regionDefinition.epoch)
+    const name = epoch === undefined ? '' : epochText(epoch)
+    const report = this.#ofFollowers.get(name) ?? { epoch, ofLeader: undefined }
+    this.#ofFollowers.set(name, report)
+    return report
+  }
+
+  #leaderFigures(metrics: RegionMetrics): LeaderFigures {
+    const { sizeBytes, keyCount } = measuredSizeOf(metrics)
+    const raft = metrics.braftStatus && replicaRaftOf(metrics.braftStatus, this.#storeIdOf)
+    this.#kept.take(0, raft?.followers.length ?? 0)
+    return { sizeBytes, keyCount, metricsIndex: Number(metrics.lastUpdateMetricsLogIndex), raft }
   }
 }

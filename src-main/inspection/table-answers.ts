@@ -1,7 +1,7 @@
 import type { RowColumn } from '../shared/rows/row-columns'
 import type { TableProblem } from '../shared/table-description'
 import type { KeyView, TableSource } from './key-view'
-import type { MeasuredSize } from './region-facts'
+import type { MeasuredSize } from '../shared/model/mapped-region'
 
 /** A schema in the tree of tables. */
 export interface SchemaNode {

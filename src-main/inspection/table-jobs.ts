@@ -3,21 +3,19 @@ import { Emitter } from '../shared/emitter'
 import { SandboxError } from '../shared/sandbox-error'
 import type { TableDescription } from '../shared/table-description'
 import { text } from '../shared/words/text'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import { storeIdsOf } from '../shared/model/region'
 import type { Clock } from '../env'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
-import { RegionState } from '../rpc/generated/dingodb/common_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import { Deadline } from '../client/deadline'
 import { PollPace } from '../client/deadline'
-import { hasLeader } from '../client/region-client'
 import { PASSING_ERRORS } from '../client/region-creations'
 import type { Table } from '../client/table-client'
 import type { ClusterReader } from './cluster-reader'
-import { enumName } from '../rpc/messages/enums'
 import type { TableJob } from './tables'
 import { readRegionsById, readTableRegions } from './tables'
 
-/** After their end. */
+/** Jobs are listed for this long after their end. */
 const KEPT_FOR_MS = 600_000
 const MOST_JOBS = 50
 /** A running job is also reported without changes, because its duration changes. */
@@ -192,17 +190,19 @@ export async function runCreation(
   progress.step({ tableId: table.tableId })
   reader.forgetTables()
   const look = async () => {
-    const regions = (await readTableRegions(client, table, { signal })).sort((left, right) =>
-      Number(left.id - right.id),
+    const regions = (await readTableRegions(client, table, { signal })).sort(
+      (left, right) => left.entry.id - right.entry.id,
     )
     if (regions.length === 0 || regions.some(isBeingDeleted)) {
       const deleted = text('tableErrors.deletedMeanwhile', { schema: table.schema, table: table.name })
       throw new SandboxError('CLIENT_NOT_FOUND', deleted, { details: { tableId: table.tableId } })
     }
-    const waiting = regions.filter((region) => !hasLeader(region))
+    const waiting = regions.filter(
+      ({ entry, status }) => entry.state === 'REGION_NEW' || status.lastLeaderId === undefined,
+    )
     const ready = regions.length - waiting.length
     progress.step({ regions: regions.map(jobRegion), ready })
-    return ready >= total ? undefined : waiting.map(({ id }) => Number(id))
+    return ready >= total ? undefined : waiting.map(({ entry }) => entry.id)
   }
   await client.regions.awaitLeaders(
     {
@@ -217,8 +217,8 @@ export async function runCreation(
   reader.forgetTables()
 }
 
-const isBeingDeleted = ({ state }: Region): boolean =>
-  state === RegionState.REGION_DELETE || state === RegionState.REGION_DELETING || state === RegionState.REGION_DELETED
+const isBeingDeleted = ({ entry: { state } }: MappedRegion): boolean =>
+  state === 'REGION_DELETE' || state === 'REGION_DELETING' || state === 'REGION_DELETED'
 
 /**
  * Drops a table, and resolves when the coordinators have removed its regions.
@@ -256,10 +256,10 @@ export async function runDrop(
   reader.forgetTables()
 }
 
-const jobRegion = ({ id, definition, state, leaderStoreId }: Region): TableJob['regions'][number] => ({
-  regionId: Number(id),
-  partitionId: Number(definition?.partId ?? 0n),
-  state: enumName(RegionState, state),
-  leaderStoreId: leaderStoreId > 0n ? Number(leaderStoreId) : undefined,
-  storeIds: (definition?.peers ?? []).map(({ storeId }) => Number(storeId)),
+const jobRegion = ({ entry, status }: MappedRegion): TableJob['regions'][number] => ({
+  regionId: entry.id,
+  partitionId: entry.partitionId,
+  state: entry.state,
+  leaderStoreId: status.lastLeaderId,
+  storeIds: storeIdsOf(entry),
 })

@@ -13,11 +13,12 @@ import type { RowFormat, ValueKind } from '../shared/rows/row-columns'
 import type { TableDescription, TableProblem } from '../shared/table-description'
 import { checkTable, DEFAULT_SCHEMA, partitionCountOf, tableProblem } from '../shared/table-description'
 import { describedRows } from '../shared/table-rows'
+import type { MappedRegion } from '../shared/model/mapped-region'
+import { storeIdsOf } from '../shared/model/region'
+import type { KeyRange } from '../shared/model/key-range'
 import type { Clock } from '../env'
 import { errnoOf } from '../rpc/dingo-error'
 import { keyRangeOf } from '../rpc/messages/region'
-import type { Range, Region } from '../rpc/generated/dingodb/common_pb'
-import { RegionState, StoreInState, StoreState, StoreType } from '../rpc/generated/dingodb/common_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { CreateTablesRequestSchema, ReservedSchemaIds, TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
@@ -29,9 +30,8 @@ import type { Catalogue, CatalogueTable } from './catalogue'
 import type { TableNames, TableSource } from './key-view'
 import { boundaryText, keyViewOf, NO_TABLES } from './key-view'
 import { messageJson } from './plain-message'
-import { enumName } from '../rpc/messages/enums'
-import { readStores } from './read-stores'
-import { regionSizeOf, runningLeader } from './region-facts'
+import { readStoreMap, readStores, runningStoreIds } from './read-stores'
+import { runningLeader } from './region-facts'
 import type {
   DropPreview,
   PartitionView,
@@ -42,6 +42,7 @@ import type {
   TablePreview,
   TableSizeView,
 } from './table-answers'
+import { readRegion } from './region-map'
 
 /** The creation or deletion of a table. It continues even if no page is open. */
 export interface TableJob {
@@ -126,12 +127,8 @@ export async function readTableDetail(
   clock: Clock,
 ): Promise<TableDetail> {
   const [regions, stores] = await Promise.all([readTableRegions(client, table), readStores(client, clock.wallTimeMs())])
-  const running = new Set(stores.flatMap(({ id, state }) => (state === StoreState.STORE_NORMAL ? [Number(id)] : [])))
-  for (const region of regions) {
-    region.leaderStoreId = BigInt(runningLeader(region, (storeId) => running.has(storeId)) ?? 0)
-  }
-  const startOf = ({ definition }: Region) => definition?.range?.startKey ?? noBytes
-  regions.sort((left, right) => compareBytes(startOf(left), startOf(right)))
+  const running = runningStoreIds(stores)
+  regions.sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   const keys = client.tables.keys(table)
   const { tablePartition } = table.definition
   return {
@@ -142,11 +139,11 @@ export async function readTableDetail(
     strategy: keys.layout.strategy,
     partitions: (tablePartition?.partitions ?? []).flatMap(({ id, range }, index) => {
       const partitionId = Number(id?.entityId ?? 0n)
-      const own = regions.filter(({ definition }) => Number(definition?.partId ?? 0n) === partitionId)
+      const own = regions.filter(({ entry }) => entry.partitionId === partitionId)
       const userRange = userRangeOf(keys, index, table.rows)
       // A split partition has several regions, a new one none.
-      if (own.length === 0) return [partitionView(partitionId, undefined, range, userRange, names)]
-      return own.map((region) => partitionView(partitionId, region, region.definition?.range, userRange, names))
+      if (own.length === 0) return [partitionView(partitionId, undefined, keyRangeOf(range), userRange, names, running)]
+      return own.map((region) => partitionView(partitionId, region, region.entry.range, userRange, names, running))
     }),
     ...sizeOf(regions),
     example: exampleKey(keys, table, names),
@@ -163,31 +160,32 @@ function userRangeOf({ layout }: TableKeys, index: number, rows: RowFormat | und
 
 function partitionView(
   partitionId: number,
-  region: Region | undefined,
-  range: Range | undefined,
+  region: MappedRegion | undefined,
+  range: KeyRange,
   userRange: PartitionView['userRange'],
   names: TableNames,
+  running: ReadonlySet<number>,
 ): PartitionView {
   return {
     partitionId,
-    regionId: region && Number(region.id),
-    startKey: keyViewOf(range?.startKey ?? noBytes, names),
-    endKey: keyViewOf(range?.endKey ?? noBytes, names),
+    regionId: region?.entry.id,
+    startKey: keyViewOf(range.start, names),
+    endKey: keyViewOf(range.end, names),
     userRange,
-    leaderStoreId: region !== undefined && region.leaderStoreId > 0n ? Number(region.leaderStoreId) : undefined,
-    storeIds: (region?.definition?.peers ?? []).map(({ storeId }) => Number(storeId)),
-    state: region && enumName(RegionState, region.state),
-    ...regionSizeOf(region?.metrics),
-    isTransactional: isTransactionalKey(range?.startKey),
+    leaderStoreId: region && runningLeader(region, running),
+    storeIds: region === undefined ? [] : storeIdsOf(region.entry),
+    state: region?.entry.state,
+    sizeBytes: region?.status.size?.sizeBytes,
+    keyCount: region?.status.size?.keyCount,
+    isTransactional: isTransactionalKey(range.start),
   }
 }
 
-function sizeOf(regions: readonly Region[]): TableSizeView {
-  const sizes = regions.map(({ metrics }) => regionSizeOf(metrics))
+function sizeOf(regions: readonly MappedRegion[]): TableSizeView {
   return {
-    sizeBytes: totalOf(sizes.map(({ sizeBytes }) => sizeBytes)),
-    keyCount: totalOf(sizes.map(({ keyCount }) => keyCount)),
-    isTransactional: regions.some(({ definition }) => isTransactionalKey(definition?.range?.startKey)),
+    sizeBytes: totalOf(regions.map(({ status }) => status.size?.sizeBytes)),
+    keyCount: totalOf(regions.map(({ status }) => status.size?.keyCount)),
+    isTransactional: regions.some(({ entry }) => isTransactionalKey(entry.range.start)),
   }
 }
 
@@ -215,7 +213,7 @@ function exampleUserKey({ rows, definition }: CatalogueTable): Uint8Array {
 /** @throws the errors of the client */
 export async function readDropPreview(client: ClusterClient, table: CatalogueTable): Promise<DropPreview> {
   const regions = await readTableRegions(client, table)
-  return { table: tableNode(table), regionIds: regions.map(({ id }) => Number(id)), ...sizeOf(regions) }
+  return { table: tableNode(table), regionIds: regions.map(({ entry }) => entry.id), ...sizeOf(regions) }
 }
 
 const PARALLEL_READS = 8
@@ -225,7 +223,7 @@ export async function readTableRegions(
   client: ClusterClient,
   table: Table & { readonly source?: TableSource },
   options: OperationOptions = {},
-): Promise<Region[]> {
+): Promise<MappedRegion[]> {
   if ((table.source ?? 'coordinator') !== 'coordinator') return readRegionsByRange(client, table, options)
   try {
     const ranges = await client.tables.regions(table, options)
@@ -238,7 +236,11 @@ export async function readTableRegions(
 }
 
 /** The coordinators do not know the tables of the SQL layer. */
-async function readRegionsByRange(client: ClusterClient, table: Table, options: OperationOptions): Promise<Region[]> {
+async function readRegionsByRange(
+  client: ClusterClient,
+  table: Table,
+  options: OperationOptions,
+): Promise<MappedRegion[]> {
   const ranges = (table.definition.tablePartition?.partitions ?? []).flatMap(({ range }) => range ?? [])
   const slots = new Slots(PARALLEL_READS)
   const limited = { ...options, budget: new Budget('regions') }
@@ -253,13 +255,13 @@ export async function readRegionsById(
   client: ClusterClient,
   regionIds: readonly number[],
   options: OperationOptions = {},
-): Promise<Region[]> {
-  const regions: Array<Region | undefined> = []
+): Promise<MappedRegion[]> {
+  const regions: Array<MappedRegion | undefined> = []
   const waiting = regionIds.entries()
   const limited = { ...options, budget: new Budget('regions', { bytes: 256 * MEBIBYTE, entries: 5_000_000 }) }
   const readNext = async (): Promise<void> => {
     for (const [place, regionId] of waiting) {
-      regions[place] = await client.regions.get(regionId, limited).catch(undefinedIfMissing)
+      regions[place] = await readRegion(client, regionId, limited).catch(undefinedIfMissing)
     }
   }
   await Promise.all(Array.from({ length: PARALLEL_READS }, readNext))
@@ -278,15 +280,14 @@ function undefinedIfMissing(thrown: unknown): undefined {
  */
 export async function previewTable(client: ClusterClient, description: TableDescription): Promise<TablePreview> {
   const { name, schema = DEFAULT_SCHEMA, engine } = description
-  const [schemas, known, storeMap, usualReplicas] = await Promise.all([
+  const [schemas, known, allStores, usualReplicas] = await Promise.all([
     client.tables.schemas(),
     name === '' || schema === '' ? undefined : client.tables.get(name, { schema }).catch(undefinedIfMissing),
-    client.inspection.storeMap(),
+    readStoreMap(client),
     client.regions.defaultReplicas(engine),
   ])
-  const stores = (storeMap?.stores ?? []).filter(
-    ({ state, inState, storeType }) =>
-      storeType === StoreType.NODE_TYPE_STORE && state === StoreState.STORE_NORMAL && inState === StoreInState.STORE_IN,
+  const stores = allStores.filter(
+    ({ state, inState, type }) => type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && inState === 'STORE_IN',
   ).length
   const schemaId = Number(schemas.find((each) => each.name === schema)?.id?.entityId ?? 0n)
   const replicas = description.replicas ?? usualReplicas

@@ -1,5 +1,5 @@
 import type { KeyInput } from '../../src-main/inspection/keyspace'
-import type { RegionTile } from '../../src-main/inspection/overview'
+import type { RegionTile } from '../../src-main/inspection/region-row'
 import { compareBytes } from '../../src-main/shared/bytes'
 import { isTransactionalKey } from '../../src-main/shared/store-key'
 import { ReportedError, toApiError, useApiClient } from './api-client'

@@ -1,6 +1,7 @@
 import { onActivated, onDeactivated, ref, shallowRef, watch } from 'vue'
 import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
-import type { ClusterOverview, RegionTile } from '../../src-main/inspection/overview'
+import type { ClusterOverview } from '../../src-main/inspection/overview'
+import type { RegionTile } from '../../src-main/inspection/region-row'
 import type { RegionDetail } from '../../src-main/inspection/region-detail'
 import { toApiError, useApiClient } from './api-client'
 import { onceOld } from './host-age'

@@ -18,7 +18,7 @@ async function figures(file: string): Promise<Record<number, readonly unknown[]>
   const cluster = new RecordedCluster(file)
   const reader = readerOf(cluster)
   const { facts } = await cluster.clock.finish(reader.maps().then((maps) => factsOfMaps(maps, cluster.clock)))
-  return Object.fromEntries(facts.map(({ regionId, sizeBytes, keyCount }) => [regionId, [sizeBytes, keyCount]]))
+  return Object.fromEntries(facts.map(({ entry, figures: known }) => [entry.id, [known?.sizeBytes, known?.keyCount]]))
 }
 
 describe('the metrics of a real DingoDB', () => {

@@ -81,7 +81,7 @@ describe('inspection of a cluster', () => {
     const leaders = detail.replicas.filter(({ raft }) => raft?.state === 'STATE_LEADER')
     expect(leaders.map(({ raft }) => raft?.followers.length)).toEqual([2])
     // A follower may have learnt the term without voting in it.
-    expect(leaders.map(({ raft }) => raft?.votedFor)).toEqual(leaders.map(({ storeId }) => storeId))
+    expect(leaders.map(({ votedFor }) => votedFor)).toEqual(leaders.map(({ storeId }) => storeId))
     for (const { record } of detail.replicas) {
       expect(record).toMatchObject({ key: `META_REGION_${String(regionId)}` })
       expect(JSON.parse(record?.json ?? '')).toMatchObject({ id: String(regionId), state: 'NORMAL' })

@@ -4,7 +4,8 @@ import type { ClusterClient } from '../../src-main/client/cluster-client'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
 import { OverviewReader } from '../../src-main/inspection/overview-reader'
 import { TableJobs } from '../../src-main/inspection/table-jobs'
-import { StoreMetricsSchema } from '../../src-main/rpc/generated/dingodb/common_pb'
+import { RegionSchema, StoreMetricsSchema, StoreSchema } from '../../src-main/rpc/generated/dingodb/common_pb'
+import { GetCoordinatorMapResponseSchema } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { SimulatedClock } from '../../src-main/env/simulated'
 
 /** With coordinators that can be silenced. */
@@ -17,9 +18,9 @@ function someCluster() {
   }
   const client = {
     inspection: {
-      coordinatorMap: answer({}),
+      coordinatorMap: answer(create(GetCoordinatorMapResponseSchema)),
       storeMap: answer({ stores: [] }),
-      regionMap: answer({ regions: [{ id: 80_001n, leaderStoreId: 0n }] }),
+      regionMap: answer({ regions: [create(RegionSchema, { id: 80_001n })] }),
       storeMetrics: answer([]),
     },
     tables: { schemas: answer([]), list: answer([]) },
@@ -44,10 +45,12 @@ describe('cached data of a cluster', () => {
   it('reads the reports of a large remote cluster only for the screens, and every five minutes', async () => {
     const clock = new SimulatedClock()
     const { client } = someCluster()
-    const regions = Array.from({ length: 10_001 }, (_, at) => ({ id: BigInt(at + 1), leaderStoreId: 7n }))
+    const regions = Array.from({ length: 10_001 }, (_, at) =>
+      create(RegionSchema, { id: BigInt(at + 1), leaderStoreId: 7n }),
+    )
     const storeMetrics = vi.fn(() => Promise.resolve([create(StoreMetricsSchema, { id: 7n })]))
     Object.assign(client.inspection, {
-      storeMap: () => Promise.resolve({ stores: [{ id: 7n }] }),
+      storeMap: () => Promise.resolve({ stores: [create(StoreSchema, { id: 7n })] }),
       regionMap: () => Promise.resolve({ regions: [...regions] }),
       storeMetrics,
     })

@@ -3,11 +3,14 @@ import { describe, expect, it } from 'vitest'
 import { overviewPicture } from '../../src-main/inspection/overview'
 import type { OverviewSources } from '../../src-main/inspection/overview'
 import { StoreOwnMetricsSchema, StoreSchema } from '../../src-main/rpc/generated/dingodb/common_pb'
+import { plainOf } from '../../src-main/rpc/messages/plain'
+import { storeOf } from '../../src-main/rpc/messages/store'
+import { noCoordinators } from './support/maps'
 
 function storeThatReports(own: { readonly systemTotalCapacity?: bigint; readonly systemFreeCapacity?: bigint }) {
-  const reports = new Map([[20_001, { own: create(StoreOwnMetricsSchema, own), regions: new Map() }]])
-  const stores = [create(StoreSchema, { id: 20_001n })]
-  const maps = { coordinators: {}, stores, reports, names: { tables: [] } }
+  const reports = new Map([[20_001, { own: plainOf(create(StoreOwnMetricsSchema, own)), regions: new Map() }]])
+  const stores = [storeOf(create(StoreSchema, { id: 20_001n }))]
+  const maps = { coordinators: noCoordinators, stores, reports, names: { tables: [] } }
   const sources = {
     known: { facts: [], maps, concerns: {}, shares: new Map() },
     checks: { coordinators: new Map(), stores: new Map(), silences: new Map() },

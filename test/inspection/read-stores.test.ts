@@ -21,10 +21,9 @@ async function stateOf(ageMs: number, clockAheadMs: number, currentTimeMs: () =>
 }
 
 const clusterTime = () => Promise.resolve(CLUSTER_MS - TIMESTAMP_EPOCH_MS)
-const { STORE_NORMAL, STORE_OFFLINE } = StoreState
 
 it('takes a silent store for dead if its heartbeats are late by the clock of the coordinators', async () => {
-  expect(await stateOf(11_000, 0, clusterTime)).toBe(STORE_OFFLINE)
-  expect(await stateOf(2_000, 3_600_000, clusterTime)).toBe(STORE_NORMAL)
-  expect(await stateOf(11_000, 0, () => Promise.reject(new Error('It is a saved cluster.')))).toBe(STORE_OFFLINE)
+  expect(await stateOf(11_000, 0, clusterTime)).toBe('STORE_OFFLINE')
+  expect(await stateOf(2_000, 3_600_000, clusterTime)).toBe('STORE_NORMAL')
+  expect(await stateOf(11_000, 0, () => Promise.reject(new Error('It is a saved cluster.')))).toBe('STORE_OFFLINE')
 })

@@ -1,8 +1,8 @@
 import { create } from '@bufbuild/protobuf'
 import { describe, expect, it } from 'vitest'
+import type { RegionMetrics } from '../../src-main/rpc/generated/dingodb/common_pb'
 import {
   PeerRole,
-  RegionEpochSchema,
   RegionMetricsSchema,
   RegionSchema,
   RegionState,
@@ -10,14 +10,15 @@ import {
   StoreState,
 } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { TableDefinitionSchema } from '../../src-main/rpc/generated/dingodb/meta_pb'
-import { GetCoordinatorMapResponseSchema } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { storeOf } from '../../src-main/rpc/messages/store'
+import { mappedRegionOf } from '../../src-main/rpc/messages/mapped-region'
 import type { ClusterMaps } from '../../src-main/inspection/cluster-reader'
-import type { RegionReport } from '../../src-main/inspection/report-reducer'
 import { catalogueOf } from '../../src-main/inspection/catalogue'
 import { LAGGING_ENTRIES } from '../../src-main/inspection/region-facts'
 import type { RegionRowsQuery } from '../../src-main/inspection/region-rows'
 import { RegionRowsReader } from '../../src-main/inspection/region-rows'
 import { countingClock } from '../rpc/support/counting-clock'
+import { noCoordinators, reportsOfLeaders } from './support/maps'
 
 const STORES = [20_001, 20_002, 20_003]
 
@@ -32,7 +33,7 @@ interface Sketch {
 
 /** `sketch` sets the properties of each region. */
 function mapsOf(count: number, sketch: (index: number) => Sketch, away: readonly number[] = []): ClusterMaps {
-  const reports = new Map(STORES.map((id) => [id, { own: undefined, regions: new Map<number, RegionReport>() }]))
+  const reported: RegionMetrics[] = []
   const regions = Array.from({ length: count }, (_, index) => {
     const {
       sizeBytes = 1,
@@ -54,11 +55,12 @@ function mapsOf(count: number, sketch: (index: number) => Sketch, away: readonly
     const metrics = create(RegionMetricsSchema, {
       id: BigInt(id),
       regionSize: BigInt(sizeBytes),
+      leaderStoreId: BigInt(leader),
       lastUpdateMetricsTimestamp: 1n,
+      regionDefinition: { epoch: { version: epochOfReport, confVersion: 1n } },
       braftStatus: { lastIndex: 500n, term: 2n, stableFollowers: { '20002': { nextIndex: BigInt(501 - behind) } } },
     })
-    const epoch = create(RegionEpochSchema, { version: epochOfReport, confVersion: 1n })
-    reports.get(leader)?.regions.set(id, { epoch, metrics })
+    reported.push(metrics)
     return create(RegionSchema, {
       id: BigInt(id),
       definition,
@@ -80,7 +82,14 @@ function mapsOf(count: number, sketch: (index: number) => Sketch, away: readonly
     return name === undefined ? undefined : ({ tableId, name, definition: create(TableDefinitionSchema) } as never)
   }
   const names = { ...catalogueOf([], 'UTC', { unreadableEntries: 0, sqlError: undefined }), table }
-  return { takenAtMs: 60_000, coordinators: create(GetCoordinatorMapResponseSchema), stores, regions, reports, names }
+  return {
+    takenAtMs: 60_000,
+    coordinators: noCoordinators,
+    stores: stores.map(storeOf),
+    regions: regions.map(mappedRegionOf),
+    reports: reportsOfLeaders(reported),
+    names,
+  }
 }
 
 const query: RegionRowsQuery = {

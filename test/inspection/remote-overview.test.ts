@@ -1,16 +1,18 @@
 import { create } from '@bufbuild/protobuf'
 import { describe, expect, it } from 'vitest'
+import type { RegionMetrics } from '../../src-main/rpc/generated/dingodb/common_pb'
 import {
   RegionMetricsSchema,
   RegionSchema,
   StoreSchema,
   StoreState,
 } from '../../src-main/rpc/generated/dingodb/common_pb'
-import { GetCoordinatorMapResponseSchema } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
-import type { RegionReport } from '../../src-main/inspection/report-reducer'
+import { storeOf } from '../../src-main/rpc/messages/store'
+import { mappedRegionOf } from '../../src-main/rpc/messages/mapped-region'
 import { factsOfMaps, tableNameIn } from '../../src-main/inspection/region-facts'
 import { readRemoteOverview } from '../../src-main/inspection/remote-overview'
 import { countingClock } from '../rpc/support/counting-clock'
+import { noCoordinators, reportsOfLeaders } from './support/maps'
 
 interface Sketch {
   readonly name: string
@@ -26,16 +28,17 @@ interface Sketch {
 /** Of a cluster with the stores 1001 to 1004, whose catalogue does not answer. */
 async function overviewOf(sketches: readonly Sketch[], silentStores: readonly number[] = []) {
   const storeIds = [1001, 1002, 1003, 1004]
-  const reports = new Map(storeIds.map((id) => [id, { own: undefined, regions: new Map<number, RegionReport>() }]))
+  const reported: RegionMetrics[] = []
   const regions = sketches.map(
     ({ name, tableId, startKey, leader = 1001, stores = [1001, 1002, 1003], isCutOff }, at) => {
       const metrics = create(RegionMetricsSchema, {
         id: BigInt(at + 1),
         regionSize: 9n,
+        leaderStoreId: BigInt(leader),
         lastUpdateMetricsTimestamp: 1n,
         braftStatus: { unstableFollowers: isCutOff ? { '10.0.0.3:20101': {} } : {} },
       })
-      reports.get(leader)?.regions.set(at + 1, { epoch: undefined, metrics })
+      reported.push(metrics)
       return create(RegionSchema, {
         id: BigInt(at + 1),
         leaderStoreId: BigInt(leader),
@@ -57,9 +60,19 @@ async function overviewOf(sketches: readonly Sketch[], silentStores: readonly nu
   const noErrors = { unreadableEntries: 0, sqlError: undefined }
   const nothing = () => undefined
   const names = { schemas: [], tables: [], table: nothing, tableOfPartition: nothing, ...noErrors }
-  const coordinators = create(GetCoordinatorMapResponseSchema)
+  const coordinators = noCoordinators
   const clock = countingClock()
-  const facts = await factsOfMaps({ takenAtMs: 60_000, coordinators, stores, regions, reports, names }, clock)
+  const facts = await factsOfMaps(
+    {
+      takenAtMs: 60_000,
+      coordinators,
+      stores: stores.map(storeOf),
+      regions: regions.map(mappedRegionOf),
+      reports: reportsOfLeaders(reported),
+      names,
+    },
+    clock,
+  )
   return { facts, overview: await readRemoteOverview(facts, clock) }
 }
 

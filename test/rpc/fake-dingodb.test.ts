@@ -25,11 +25,11 @@ describe('the fake DingoDB', () => {
     expect(stores).toHaveLength(3)
     expect(regions.length).toBe(cluster.regions.size)
     expect(names.tables.map(({ name }) => name)).toContain('ACCOUNTS')
-    const counted = regions.filter(({ id, leaderStoreId }) => {
-      return (reports.get(Number(leaderStoreId))?.regions.get(Number(id))?.metrics?.rowCount ?? 0n) > 0n
+    const counted = regions.filter(({ entry, status }) => {
+      return (reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader?.keyCount ?? 0) > 0
     })
     // The tables without transactions.
-    expect(counted.map(({ id }) => id)).toEqual([1065n, 1066n])
+    expect(counted.map(({ entry }) => entry.id)).toEqual([1065, 1066])
   })
 
   it('resets answers that are larger than the window of the client', async () => {

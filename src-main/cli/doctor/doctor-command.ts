@@ -2,8 +2,8 @@ import { noBytes } from '../../shared/bytes'
 import { counted } from '../../shared/counted'
 import { bytesToHex } from '../../shared/hex'
 import { wallTimeText } from '../../shared/timestamp'
-import type { Region } from '../../rpc/generated/dingodb/common_pb'
 import { isTransactionalKey } from '../../shared/store-key'
+import type { MappedRegion } from '../../shared/model/mapped-region'
 import type { ClusterClient } from '../../client/cluster-client'
 import type { ClusterReader } from '../../inspection/cluster-reader'
 import type { ClusterComparison } from '../../inspection/compare-cluster'
@@ -106,10 +106,10 @@ async function checkLocks(reader: ClusterReader): Promise<readonly DoctorFinding
 
 async function checkDeadlocks(
   client: ClusterClient,
-  regions: readonly Region[],
+  regions: readonly MappedRegion[],
   names: TableNames,
 ): Promise<readonly DoctorFinding[]> {
-  const transactional = regions.filter(({ definition }) => isTransactionalKey(definition?.range?.startKey))
+  const transactional = regions.filter(({ entry }) => isTransactionalKey(entry.range.start))
   const budget = budgetOfWaits()
   const waits = [...((await readLockWaits(client, transactional, names, budget)) ?? [])].flatMap(([holder, waiters]) =>
     waiters.filter(({ isDeadlock }) => isDeadlock).map((waiter) => ({ holder, ...waiter })),
@@ -137,18 +137,16 @@ async function checkRegions(
   const { facts, maps } = await factsOfMaps(await reader.maps(), reader.clock)
   const degraded = facts.filter(({ concerns }) => concerns.includes('degraded'))
   const down = finding('degraded', 'warning', degraded.length, {
-    details: degraded.map(
-      ({ regionId, tableName }) => `region ${String(regionId)}${tableName ? ` (${tableName})` : ''}`,
-    ),
-    regionIds: degraded.map(({ regionId }) => regionId),
+    details: degraded.map(({ entry, tableName }) => `region ${String(entry.id)}${tableName ? ` (${tableName})` : ''}`),
+    regionIds: degraded.map(({ entry }) => entry.id),
   })
   const leaderless = findings.find(({ problem }) => problem === 'no-leader')
-  const region = facts.find(({ regionId }) => regionId === leaderless?.regionIds[0])
+  const region = facts.find(({ entry }) => entry.id === leaderless?.regionIds[0])
   const silent = new Set(nodes.flatMap(({ storeIds }) => storeIds))
   const voters = region && votersOf(region, maps.stores, (storeId) => !silent.has(storeId))
   return [
     ...findings.map((found) =>
-      voters && found === leaderless ? { ...found, advice: adviceForLeaderless(region.regionId, voters) } : found,
+      voters && found === leaderless ? { ...found, advice: adviceForLeaderless(region.entry.id, voters) } : found,
     ),
     ...(degraded.length > 0 ? [down] : []),
   ]

@@ -6,12 +6,11 @@ import { areAllDown } from '../../inspection/node-silence'
 import { COORDINATOR_GROUP } from '../../inspection/overview'
 import { unanswered } from '../../inspection/read-conditions'
 import { HEARTBEAT_LATE_MS, heartbeatAgeMs, readStores } from '../../inspection/read-stores'
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
-import { StoreState } from '../../rpc/generated/dingodb/common_pb'
 import { groupBy } from '../../shared/collections'
 import { counted } from '../../shared/counted'
 import type { NodeProblem } from '../../shared/words/problems'
 import { english, text } from '../../shared/words/text'
+import type { Store } from '../../shared/model/store'
 import { checkCoordinator, checkStore } from '../node-checks'
 import type { DoctorFinding } from './findings'
 import { finding, listOf } from './findings'
@@ -99,19 +98,19 @@ async function checkStores(
     )
   }
   let checked = await look()
-  const mayHaveDied = checked.some(({ store, away }) => away && store.state === StoreState.STORE_NORMAL)
+  const mayHaveDied = checked.some(({ store, away }) => away && store.state === 'STORE_NORMAL')
   if (mayHaveDied && !reader.isSaved) {
     // Until the next heartbeat is late, a dead store looks like one that cannot be reached from here.
     await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
     checked = await look()
   }
   return checked.map(({ store, away, silence, otherNode, version }) => {
-    const isOffline = store.state !== StoreState.STORE_NORMAL
+    const isOffline = store.state !== 'STORE_NORMAL'
     const problem = isOffline ? 'store-offline' : otherNode ? 'other-node' : away ? 'store-not-reached' : undefined
     const heartbeat = problem === undefined ? '' : `: ${heartbeatText(store, reader.nowMs)}`
     const name = String(store.id)
     const detail = `${name} at ${addressOf(store.serverLocation) ?? 'no address'}${heartbeat}`
-    return { name, detail, storeId: Number(store.id), problem, silence: isOffline ? silence : undefined, version }
+    return { name, detail, storeId: store.id, problem, silence: isOffline ? silence : undefined, version }
   })
 }
 

@@ -1,8 +1,8 @@
 import type { Clock } from '../../env'
 import { inSlices } from '../../env/in-slices'
-import type { Region } from '../../rpc/generated/dingodb/common_pb'
-import { keyRangeOf } from '../../rpc/messages/region'
 import { isEmptyRange, rangeCovers } from '../../shared/model/key-range'
+import type { MappedRegion } from '../../shared/model/mapped-region'
+import { storeIdsOf } from '../../shared/model/region'
 import type { ChangeKind, HourFinding } from '../../shared/last-hour'
 import { changeKinds, HOUR_MS } from '../../shared/last-hour'
 import type { Catalogue } from '../catalogue'
@@ -17,7 +17,7 @@ type Add = (kind: ChangeKind, subject: string | number | undefined) => void
 /** Finds what has changed by comparing maps with the previous ones. Makes no calls. */
 export class ChangeFinder {
   /** In the order of ids. */
-  #regions: readonly Region[] = []
+  #regions: readonly MappedRegion[] = []
   /** Names by id. */
   #tables: ReadonlyMap<number, string> | undefined
   /** By store. */
@@ -43,10 +43,10 @@ export class ChangeFinder {
     this.#regions = maps.regions
     let at = 0
     await inSlices(before === maps.regions || before.length === 0 ? [] : facts, clock, (now) => {
-      const { id } = now.region
-      while ((before[at]?.id ?? id) < id) at += 1
+      const { id } = now.entry
+      while ((before[at]?.entry.id ?? id) < id) at += 1
       const old = before[at]
-      if (old?.id === id) this.#compareRegion(old, now, maps.takenAtMs, add)
+      if (old?.entry.id === id) this.#compareRegion(old, now, maps.takenAtMs, add)
     })
     return [...counts].flatMap(([kind, bySubject]) => {
       const findings = [...bySubject].map(([subject, count]) => ({ kind, subject, count }))
@@ -76,28 +76,25 @@ export class ChangeFinder {
   }
 
   /** Only regions in both maps count: the others could also belong to a table that is being created or dropped. */
-  #compareRegion(old: Region, now: RegionFacts, atMs: number, add: Add): void {
-    const { range: oldRange, peers = [] } = old.definition ?? {}
-    const range = now.region.definition?.range
-    if (oldRange === undefined || range === undefined) return
-    const [was, is] = [keyRangeOf(oldRange), keyRangeOf(range)]
-    // Reserved by a split.
+  #compareRegion(old: MappedRegion, now: RegionFacts, atMs: number, add: Add): void {
+    const [was, is] = [old.entry.range, now.entry.range]
+    // A split has only prepared the region, or a merge has emptied it.
     if (isEmptyRange(was) || isEmptyRange(is)) return
     if (!rangeCovers(is, was)) add('split', now.tableName)
     if (!rangeCovers(was, is)) add('merged', now.tableName)
-    const oldLeaderId = Number(old.leaderStoreId)
-    const leaderId = Number(now.region.leaderStoreId)
+    const oldLeaderId = old.status.lastLeaderId
+    const leaderId = now.status.lastLeaderId
     // New leading coordinators know no leaders at first.
-    if (oldLeaderId !== 0 && leaderId !== 0 && oldLeaderId !== leaderId) add('led', leaderId)
-    const oldStoreIds = peers.map(({ storeId }) => Number(storeId))
+    if (oldLeaderId !== undefined && leaderId !== undefined && oldLeaderId !== leaderId) add('led', leaderId)
+    const oldStoreIds = storeIdsOf(old.entry)
     const added = now.storeIds.filter((storeId) => !oldStoreIds.includes(storeId))
     for (const removed of oldStoreIds.filter((storeId) => !now.storeIds.includes(storeId))) {
-      const target = added.pop() ?? this.#added.get(now.regionId)?.storeId ?? removed
-      this.#added.delete(now.regionId)
+      const target = added.pop() ?? this.#added.get(now.entry.id)?.storeId ?? removed
+      this.#added.delete(now.entry.id)
       add(target === removed ? 'replica-removed' : 'moved', target)
     }
     for (const storeId of added) {
-      this.#added.set(now.regionId, { storeId, atMs })
+      this.#added.set(now.entry.id, { storeId, atMs })
       add('replica-added', storeId)
     }
   }

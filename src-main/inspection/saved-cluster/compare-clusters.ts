@@ -1,15 +1,14 @@
 import type { Clock } from '../../env'
 import { inSlices } from '../../env/in-slices'
-import type { Region, Store } from '../../rpc/generated/dingodb/common_pb'
-import { RegionState, StoreState } from '../../rpc/generated/dingodb/common_pb'
 import { formatLocation } from '../../client/region-route'
 import { epochText } from '../../shared/model/epoch'
-import { noBytes } from '../../shared/bytes'
+import type { MappedRegion } from '../../shared/model/mapped-region'
+import type { Store } from '../../shared/model/store'
+import { storeIdsOf } from '../../shared/model/region'
 import type { CatalogueTable } from '../catalogue'
 import type { ClusterMaps } from '../cluster-reader'
 import { ClusterReader } from '../cluster-reader'
 import { keyViewOf, NO_TABLES } from '../key-view'
-import { enumName } from '../../rpc/messages/enums'
 import type { OpenedFile } from './open-saved-cluster'
 
 export type ComparedThing = 'coordinator' | 'store' | 'region' | 'table'
@@ -60,8 +59,8 @@ async function read(
   const maps = await reader.maps()
   const regions = new Map<string, { name: string; fields: Fields }>()
   await inSlices(maps.regions, clock, (region) => {
-    const name = region.definition?.name ?? ''
-    regions.set(String(region.id), { name, fields: regionFields(region, hidesKeys) })
+    const { id, name } = region.entry
+    regions.set(String(id), { name, fields: regionFields(region, hidesKeys) })
   })
   return {
     coordinator: coordinatorsOf(maps),
@@ -77,31 +76,24 @@ async function read(
 }
 
 function coordinatorsOf({ coordinators }: ClusterMaps): Things {
-  const leader = formatLocation(coordinators.leaderLocation)
-  return new Map(
-    coordinators.coordinatorLocations.map(formatLocation).map((address) => {
-      return [address, { name: '', fields: { role: address === leader ? 'leader' : 'follower' } }]
-    }),
-  )
+  const roleOf = (address: string) => (address === coordinators.leaderAddress ? 'leader' : 'follower')
+  return new Map(coordinators.addresses.map((address) => [address, { name: '', fields: { role: roleOf(address) } }]))
 }
 
 const storeFields = ({ state, serverLocation }: Store): Fields => ({
-  state: enumName(StoreState, state),
+  state,
   address: formatLocation(serverLocation),
 })
 
-const regionFields = ({ state, leaderStoreId, definition }: Region, hidesKeys: boolean): Fields => ({
-  state: enumName(RegionState, state),
-  leader: leaderStoreId > 0n ? `store ${String(leaderStoreId)}` : undefined,
-  replicas: (definition?.peers ?? [])
-    .map(({ storeId }) => String(storeId))
-    .sort()
-    .join(', '),
-  epoch: epochText(definition?.epoch),
+const regionFields = ({ entry, status }: MappedRegion, hidesKeys: boolean): Fields => ({
+  state: entry.state,
+  leader: status.lastLeaderId === undefined ? undefined : `store ${String(status.lastLeaderId)}`,
+  replicas: storeIdsOf(entry).map(String).sort().join(', '),
+  epoch: epochText(entry.epoch),
   // Without names of tables, so that a renamed one does not change its regions.
   ...(!hidesKeys && {
-    'start key': keyViewOf(definition?.range?.startKey ?? noBytes, NO_TABLES).text,
-    'end key': keyViewOf(definition?.range?.endKey ?? noBytes, NO_TABLES).text,
+    'start key': keyViewOf(entry.range.start, NO_TABLES).text,
+    'end key': keyViewOf(entry.range.end, NO_TABLES).text,
   }),
 })
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../env'
-import type { Region } from '../../rpc/generated/dingodb/common_pb'
 import { compareBytes } from '../../shared/bytes'
 import { lowerBound } from '../../shared/collections'
+import type { MappedRegion } from '../../shared/model/mapped-region'
 import { sortInSlices } from '../sort-in-slices'
 
 /** Enough for five million boundaries, and short enough not to look like the key of a table. */
@@ -15,11 +15,8 @@ export class KeyOrder {
     this.#boundaries = boundaries
   }
 
-  static async of(regions: readonly Region[], clock: Pick<Clock, 'atEndOfTurn'>): Promise<KeyOrder> {
-    const keys = regions.flatMap(({ definition }) => {
-      const { range } = definition ?? {}
-      return range === undefined ? [] : [range.startKey, range.endKey]
-    })
+  static async of(regions: readonly MappedRegion[], clock: Pick<Clock, 'atEndOfTurn'>): Promise<KeyOrder> {
+    const keys = regions.flatMap(({ entry: { range } }) => [range.start, range.end])
     const sorted = await sortInSlices(keys, clock, compareBytes)
     return new KeyOrder(sorted.filter((key, at) => at === 0 || compareBytes(key, sorted[at - 1] ?? key) !== 0))
   }

@@ -3,17 +3,17 @@ import { decodeMessage } from '../../rpc/decode-message'
 import type { ClusterClient } from '../../client/cluster-client'
 import { formatLocation } from '../../client/region-route'
 import type { Clock } from '../../env'
-import type { Region, Store } from '../../rpc/generated/dingodb/common_pb'
 import { DebugType } from '../../rpc/generated/dingodb/debug_pb'
 import { TableDefinitionWithIdSchema } from '../../rpc/generated/dingodb/meta_pb'
 import type { SavedRange } from '../../rpc/generated/sandbox/saved_cluster_pb'
 import { SavedClusterSchema, SavedPairsSchema, SavedRangeSchema } from '../../rpc/generated/sandbox/saved_cluster_pb'
-import { keyRangeOf } from '../../rpc/messages/region'
 import { Budget, MEBIBYTE } from '../../shared/budget'
 import type { KeyValue } from '../../shared/bytes'
-import { keyAfter, noBytes } from '../../shared/bytes'
+import { keyAfter } from '../../shared/bytes'
 import type { KeyRange } from '../../shared/model/key-range'
 import { isEmptyRange } from '../../shared/model/key-range'
+import type { Region } from '../../shared/model/region'
+import type { Store } from '../../shared/model/store'
 import type { LastHour } from '../../shared/last-hour'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -25,6 +25,8 @@ import { COORDINATOR_GROUP } from '../overview'
 import { scanPairs } from '../scan-pairs'
 import { readCataloguePairs } from '../sql-catalogue'
 import { DEFINITIONS, decodeCatalogueKey, SCHEMA_VERSIONS } from '../sql-catalogue-keys'
+import { readRegionMap } from '../region-map'
+import { readStoreMap } from '../read-stores'
 import { AnswerRecorder } from './answer-recorder'
 import { KeyOrder } from './key-order'
 import { pack } from './packed'
@@ -88,7 +90,7 @@ export async function saveCluster(source: ClusterClient, clock: Clock, options: 
   const savedAtMs = clock.wallTimeMs()
   onProgress('regions')
   const needsBoundaries = hideKeys || keysPerRegion > 0
-  const known = (needsBoundaries && (await source.inspection.regionMap({ signal }))?.regions) || []
+  const known = needsBoundaries ? await readRegionMap(source, { signal }) : []
   const order = hideKeys ? await KeyOrder.of(known, clock) : undefined
   // The rest is for the requests, and the boundaries of ranges.
   const budget = new Budget('savedCluster', { bytes: MOST_FILE_BYTES - 64 * MEBIBYTE, entries: 1_000_000 })
@@ -101,7 +103,7 @@ export async function saveCluster(source: ClusterClient, clock: Clock, options: 
   const storeIds: number[] = []
   await inParallel(stores, async (store) => {
     onProgress(`store ${String(store.id)}`)
-    if (!(await readStore(client, store, signal))) storeIds.push(Number(store.id))
+    if (!(await readStore(client, store, signal))) storeIds.push(store.id)
     budget.check()
   })
   checkWanted(signal)
@@ -112,20 +114,19 @@ export async function saveCluster(source: ClusterClient, clock: Clock, options: 
   const regionIds: number[] = []
   if (keysPerRegion > 0) {
     const { names } = await new ClusterReader(() => source, clock).maps()
-    const wanted = known.filter((region) => isSampled(region, names))
-    await inParallel(wanted, async (region) => {
+    const wanted = known.filter(({ entry }) => isSampled(entry, names))
+    await inParallel(wanted, async ({ entry: { id, range }, status }) => {
       checkWanted(signal)
-      onProgress(`keys of region ${String(region.id)}`)
-      const range = keyRangeOf(region.definition?.range ?? { startKey: noBytes, endKey: noBytes })
+      onProgress(`keys of region ${String(id)}`)
       // Waiting for silent stores again would take long.
-      const isSilent = storeIds.includes(Number(region.leaderStoreId))
+      const isSilent = storeIds.includes(status.lastLeaderId ?? 0)
       const sample = isSilent
         ? undefined
         : await readSample(source, names, range, keysPerRegion, clock).catch(() => undefined)
       budget.take(sample?.pairs.length ?? 0)
       if (sample === undefined) {
         unreadRanges.push(unreadRange(range))
-        regionIds.push(Number(region.id))
+        regionIds.push(id)
       } else ranges.push(sample)
     })
   }
@@ -157,13 +158,13 @@ function checkWanted(signal: AbortSignal | undefined): void {
 async function readCoordinators(client: ClusterClient, options: { readonly signal: AbortSignal | undefined }) {
   const { inspection, tables } = client
   const { coordinatorMap } = await inspection.coordinatorMap(options)
-  const stores = (await inspection.storeMap(options))?.stores ?? []
+  const stores = await readStoreMap(client, options)
   const regions = (await inspection.regionMap(options))?.regions ?? []
   await inspection.regionCount(options)
   // Old releases lack them.
   const soon = { ...options, timeoutMs: FIRST_TIMEOUT_MS }
   await Promise.allSettled([inspection.clusterState(soon), inspection.safePoint(soon)])
-  const storeIds = regions.length <= MAX_REGIONS_IN_ONE_ANSWER ? [undefined] : stores.map(({ id }) => Number(id))
+  const storeIds = regions.length <= MAX_REGIONS_IN_ONE_ANSWER ? [undefined] : stores.map(({ id }) => id)
   for (const storeId of storeIds) await inspection.storeMetrics(storeId, options)
   await inspection.jobs({ ...options, finished: true })
   await inspection.jobs(options)
@@ -238,11 +239,10 @@ function withoutBoundaries(key: Uint8Array, value: Uint8Array, order: KeyOrder):
 }
 
 /** Not the accounts of the SQL layer, and not its own data, which can quote statements with passwords. */
-function isSampled({ definition }: Region, names: Catalogue): boolean {
-  const { range, tableId = 0n } = definition ?? {}
-  if (range === undefined || isEmptyRange(keyRangeOf(range))) return false
-  const table = names.table(Number(tableId))
-  return table === undefined ? !isTransactionalKey(range.startKey) : !ACCOUNTS.test(table.schema)
+function isSampled({ range, tableId }: Region, names: Catalogue): boolean {
+  if (isEmptyRange(range)) return false
+  const table = names.table(tableId)
+  return table === undefined ? !isTransactionalKey(range.start) : !ACCOUNTS.test(table.schema)
 }
 
 async function readSample(

@@ -2,21 +2,21 @@ import type { DescMessage, DescMethodUnary, Message, MessageInitShape, MessageSh
 import { create } from '@bufbuild/protobuf'
 import type { Clock } from '../../env'
 import { dingoError } from '../../rpc/dingo-error'
-import type { Region } from '../../rpc/generated/dingodb/common_pb'
 import type { QueryRegionRequest, ScanRegionsRequest } from '../../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { NodeService } from '../../rpc/generated/dingodb/node_pb'
 import type { SavedAnswer, SavedCluster } from '../../rpc/generated/sandbox/saved_cluster_pb'
 import type { CallOptions, RpcChannel, RpcChannels } from '../../rpc/rpc-channel'
-import { keyRangeOf } from '../../rpc/messages/region'
+import { mappedRegionMessage } from '../../rpc/messages/mapped-region'
 import { compareBytes, keyAfter } from '../../shared/bytes'
 import type { ErrorCode } from '../../shared/error-codes'
 import { errorCodes } from '../../shared/error-codes'
 import { isEmptyRange, rangesOverlap } from '../../shared/model/key-range'
+import type { MappedRegion } from '../../shared/model/mapped-region'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import { RegionCompactor } from '../compact-regions'
+import { RegionMapConverter } from '../region-map'
 import { notSaved } from './not-saved'
 import { unpack } from './packed'
 import { SavedKeys } from './saved-keys'
@@ -32,7 +32,7 @@ export class SavedChannels implements RpcChannels {
   readonly #answers: ReadonlyMap<string, SavedAnswer>
   /** Answers that are composed of saved ones, by the name of the method. */
   readonly #composed: ReadonlyMap<string, Answer>
-  #regions: Promise<readonly Region[]> | undefined
+  #regions: Promise<readonly MappedRegion[]> | undefined
 
   constructor(cluster: SavedCluster, clock: Clock) {
     this.#clock = clock
@@ -84,28 +84,27 @@ export class SavedChannels implements RpcChannels {
   }
 
   /** By start key, without merged ones. */
-  #readRegions(): Promise<readonly Region[]> {
+  #readRegions(): Promise<readonly MappedRegion[]> {
     this.#regions ??= this.#decodeRegions()
     return this.#regions
   }
 
-  async #decodeRegions(): Promise<readonly Region[]> {
+  async #decodeRegions(): Promise<readonly MappedRegion[]> {
     const { getRegionMap } = CoordinatorService.method
-    const compactor = new RegionCompactor()
+    const converter = new RegionMapConverter()
     const request = { epoch: 0n, tenantId: -1n }
     // The overview says how many are left out.
-    const options = { onSlice: compactor.onSlice, onLeftOut: () => undefined }
+    const options = { onSlice: converter.onSlice, onLeftOut: () => undefined }
     const { regionmap } = await this.#call('', getRegionMap, request, options)
-    const regions = regionmap?.regions ?? []
-    compactor.compact(regions)
-    return regions
-      .filter(({ definition }) => definition?.range !== undefined && !isEmptyRange(keyRangeOf(definition.range)))
-      .sort((left, right) => compareBytes(startOf(left), startOf(right)))
+    return converter
+      .regionsOf(regionmap)
+      .filter(({ entry }) => !isEmptyRange(entry.range))
+      .sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   }
 
   async #queryRegion({ regionId }: QueryRegionRequest) {
-    const region = (await this.#readRegions()).find(({ id }) => id === regionId)
-    if (region !== undefined) return { region }
+    const region = (await this.#readRegions()).find(({ entry }) => entry.id === Number(regionId))
+    if (region !== undefined) return { region: mappedRegionMessage(region) }
     throw dingoError(Errno.EREGION_NOT_FOUND, `The saved cluster has no region ${String(regionId)}.`)
   }
 
@@ -113,17 +112,18 @@ export class SavedChannels implements RpcChannels {
     const range = { start: key, end: rangeEnd.length === 0 ? keyAfter(key) : rangeEnd }
     // Their boundaries say nothing about real keys.
     if (this.#hidesKeys) return { regions: [{ regionId: 1n, range: wholeKeySpace, regionEpoch: {}, leader }] }
-    const found = (await this.#readRegions()).filter(
-      ({ definition }) => definition?.range !== undefined && rangesOverlap(keyRangeOf(definition.range), range),
-    )
+    const found = (await this.#readRegions()).filter(({ entry }) => rangesOverlap(entry.range, range))
     return {
-      regions: found.slice(0, limit > 0n ? Number(limit) : undefined).map(({ id, regionType, definition }) => ({
-        regionId: id,
-        range: definition?.range,
-        regionEpoch: definition?.epoch,
-        leader,
-        status: { regionType },
-      })),
+      regions: found
+        .slice(0, limit > 0n ? Number(limit) : undefined)
+        .map(mappedRegionMessage)
+        .map(({ id, regionType, definition }) => ({
+          regionId: id,
+          range: definition?.range,
+          regionEpoch: definition?.epoch,
+          leader,
+          status: { regionType },
+        })),
     }
   }
 }
@@ -131,8 +131,6 @@ export class SavedChannels implements RpcChannels {
 /** Of all regions: the address makes no difference to {@link SavedKeys}. */
 const leader = { host: 'saved', port: 1 }
 const wholeKeySpace = { startKey: Uint8Array.of(0), endKey: new Uint8Array(16).fill(0xff) }
-
-const startOf = ({ definition }: Region): Uint8Array => definition?.range?.startKey ?? new Uint8Array()
 
 /** Removes the elements of other regions or jobs from all lists of an answer. @returns whether any is left */
 function selectElements(answer: Message, ids: ReadonlySet<bigint>): boolean {

@@ -10,6 +10,8 @@ import { NodeService } from '../../rpc/generated/dingodb/node_pb'
 import { needsSecret } from '../../rpc/node-access'
 import { mayWrite } from '../../rpc/request-guard'
 import type { RpcChannels } from '../../rpc/rpc-channel'
+import { lenient } from '../../rpc/messages/lenient'
+import { storeOf } from '../../rpc/messages/store'
 import { backOffMs } from '../../shared/back-off'
 import { Emitter } from '../../shared/emitter'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -271,7 +273,9 @@ export class RemoteCluster implements ShownCluster {
       throw error
     }
     const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === announced)
-    if (store === undefined ? nodeInfo?.role !== ClusterRole.COORDINATOR : !isSameStore(store, nodeInfo)) {
+    if (
+      store === undefined ? nodeInfo?.role !== ClusterRole.COORDINATOR : !isSameStore(lenient(storeOf)(store), nodeInfo)
+    ) {
       throw anotherNode(announced)
     }
   }

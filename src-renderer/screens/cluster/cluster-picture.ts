@@ -1,6 +1,7 @@
 import { storeNumber } from '../../../src-main/shared/node-number'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
-import type { CoordinatorView, ClusterOverview, RegionTile, StoreView } from '../../../src-main/inspection/overview'
+import type { CoordinatorView, ClusterOverview, StoreView } from '../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../src-main/inspection/region-row'
 import type { ClusterNodeInfo, ClusterNodeState } from '../../../src-main/cluster/cluster-events'
 import type { SessionView } from '../../../src-main/session/session-view'
 

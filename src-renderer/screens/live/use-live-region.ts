@@ -1,7 +1,7 @@
 import type { ComputedRef } from 'vue'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useRoute } from 'vue-router'
-import type { RegionTile } from '../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../src-main/inspection/region-row'
 import { useLessonStore } from '../../services/lesson-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { useRegionNames } from '../regions/use-region-names'

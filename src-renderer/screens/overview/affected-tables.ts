@@ -1,4 +1,4 @@
-import type { RegionTile } from '../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../src-main/inspection/region-row'
 import type { RemoteOverview } from '../../../src-main/inspection/remote-overview'
 import { squareStates } from '../../../src-main/shared/region-choices'
 

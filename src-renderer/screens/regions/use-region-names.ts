@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionTile } from '../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../src-main/inspection/region-row'
 import type { RegionKeys } from '../../../src-main/inspection/region-keys'
 import { groupBy } from '../../../src-main/shared/collections'
 import { useOverviewStore } from '../../services/overview-store'

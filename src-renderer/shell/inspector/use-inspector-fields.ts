@@ -80,12 +80,12 @@ export function useInspectorFields() {
       exact('name', row.name),
       { term: t('inspector.table'), ...tableOf(row.tableId) },
       exact('state', row.state),
-      exact('epoch', epochText(row)),
+      exact('epoch', epochText(row.epoch)),
       storeField(t('inspector.leader'), row.leaderStoreId),
       { term: t('inspector.replicas'), entities: stores(row.storeIds) },
       { term: t('inspector.startKey'), key: { view: detail.startKey, end: 'start' } },
       { term: t('inspector.endKey'), key: { view: detail.endKey, end: 'end' } },
-      exact('term', row.raft?.term),
+      exact('term', row.term),
       exact('first_index', row.raft?.firstIndex),
       exact('applied_index', row.raft?.appliedIndex),
       exact('committed_index', row.raft?.committedIndex),
@@ -103,8 +103,8 @@ export function useInspectorFields() {
     ]
   }
 
-  const tableOf = (tableId: number): Partial<InspectorField> =>
-    tableId === 0 ? { text: none } : { entities: [{ kind: 'table', tableId }] }
+  const tableOf = (tableId: number | undefined): Partial<InspectorField> =>
+    tableId === undefined ? { text: none } : { entities: [{ kind: 'table', tableId }] }
 
   function table({ detail }: Of<'table'>): readonly InspectorField[] {
     const { table: known } = detail
@@ -126,7 +126,7 @@ export function useInspectorFields() {
   function key({ key: view, value }: Of<'key'>): readonly InspectorField[] {
     return [
       exact(t('inspector.key'), view.text),
-      { term: t('inspector.table'), ...tableOf(view.tableId ?? 0) },
+      { term: t('inspector.table'), ...tableOf(view.tableId) },
       value.regionId === undefined
         ? { term: t('inspector.region'), text: none }
         : { term: t('inspector.region'), entities: [{ kind: 'region', regionId: value.regionId }] },

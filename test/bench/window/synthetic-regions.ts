@@ -1,5 +1,6 @@
 import type { ClusterOverview } from '../../../src-main/inspection/overview'
-import type { RangeEnd, RegionRow, RegionRowsPage, RegionRowsQuery } from '../../../src-main/inspection/region-rows'
+import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/inspection/region-rows'
+import type { RangeEnd, RegionRow } from '../../../src-main/inspection/region-row'
 
 const STORE_IDS = [20001, 20002, 20003]
 const FIRST_REGION = 80_001
@@ -61,10 +62,9 @@ function region(at: number): RegionRow {
   return {
     regionId: FIRST_REGION + at,
     name: `orders_${String(tableId)}_part_${String(at % REGIONS_PER_TABLE)}`,
-    confVersion: 1,
-    version: 1 + (at % 3),
+    epoch: { confVersion: 1, version: 1 + (at % 3) },
     state: 'REGION_NORMAL',
-    regionType: 'STORE_REGION',
+    type: 'STORE_REGION',
     raftStatus: 'REGION_RAFT_HEALTHY',
     leaderStoreId: leader,
     storeIds: STORE_IDS,
@@ -79,8 +79,12 @@ function region(at: number): RegionRow {
     storeEngine: 'STORE_ENG_RAFT_STORE',
     rawEngine: 'RAW_ENG_ROCKSDB',
     createdAtMs: TAKEN_AT_MS - at * 1000,
-    lastUpdateMs: TAKEN_AT_MS - (at % 300) * 1000,
+    updatedAtMs: TAKEN_AT_MS - (at % 300) * 1000,
+    hasRaft: true,
+    learnerStoreIds: [],
+    term: 1 + (at % 9),
     raft: {
+      leaderStoreId: leader,
       state: 'STATE_LEADER',
       readonly: false,
       term: 1 + (at % 9),
@@ -88,11 +92,17 @@ function region(at: number): RegionRow {
       committedIndex: lastIndex,
       firstIndex: 1,
       lastIndex,
-      diskIndex: lastIndex,
+      savedIndex: lastIndex,
       pendingIndex: 0,
       pendingQueueSize: 0,
-      stableFollowers: STORE_IDS.filter((storeId) => storeId !== leader),
-      unstableFollowers: [],
+      followers: STORE_IDS.filter((storeId) => storeId !== leader).map((storeId) => ({
+        storeId,
+        isStable: true,
+        isReached: true,
+        nextIndex: lastIndex + 1,
+        installingSnapshot: false,
+        consecutiveErrorTimes: 0,
+      })),
     },
     metricsIndex: lastIndex,
     sizeBytes: (at * 104_729) % 2 ** 26,

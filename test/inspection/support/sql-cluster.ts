@@ -46,7 +46,7 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: Remot
       schemas: () => Promise.resolve([create(SchemaSchema, { id: { entityId: 2n }, name: 'DINGO' })]),
       list: () => Promise.resolve([]),
     },
-    regions: { list: () => Promise.resolve(regions) },
+    inspection: { regionMap: () => Promise.resolve({ regions: [...regions] }) },
   } as unknown as ClusterClient
   const clock = new SimulatedClock()
   return {

@@ -106,11 +106,11 @@ describe('region rows', () => {
     rows.choose(all)
     await answerAll(300)
     rows.refresh()
-    expect(rows.rowAt(0)?.version).toBe(2)
+    expect(rows.rowAt(0)?.epoch.version).toBe(2)
     const [question] = open()
-    question?.answer({ ...somePage(0, 100, 300), rows: [someRegion(1, { version: 3 })] })
+    question?.answer({ ...somePage(0, 100, 300), rows: [someRegion(1, { epoch: { confVersion: 1, version: 3 } })] })
     await flushPromises()
-    expect(rows.rowAt(0)?.version).toBe(3)
+    expect(rows.rowAt(0)?.epoch.version).toBe(3)
   })
 
   it('updates the totals only once for equal times', async () => {

@@ -1,4 +1,5 @@
-import type { ClusterOverview, RegionTile } from '../../../src-main/inspection/overview'
+import type { ClusterOverview } from '../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../src-main/inspection/region-row'
 import type { ClusterNodeInfo, ClusterNodeState } from '../../../src-main/cluster/cluster-events'
 import type { SessionView } from '../../../src-main/session/session-view'
 import { closedSession } from './fake-api'

@@ -2,7 +2,7 @@
 import { computed, nextTick, ref, shallowRef, useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import type { RegionTile } from '../../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../../src-main/inspection/region-row'
 import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
 import { toApiError, useApiClient } from '../../../services/api-client'
 import ErrorCard from '../../../services/ErrorCard.vue'

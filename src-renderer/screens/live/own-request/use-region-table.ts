@@ -1,6 +1,6 @@
 import { computed, shallowRef, watch } from 'vue'
 import type { KeySegment } from '../../../../src-main/inspection/key-line'
-import type { RegionTile } from '../../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../../src-main/inspection/region-row'
 import { rangeContains } from '../../../../src-main/shared/model/key-range'
 import type { RowColumn } from '../../../../src-main/shared/rows/row-columns'
 import { isTransactionalKey } from '../../../../src-main/shared/store-key'

@@ -2,7 +2,7 @@
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import type { RegionTile } from '../../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../../src-main/inspection/region-row'
 import StoreBadge from '../../../services/StoreBadge.vue'
 import { moveFocusInList } from '../../../ui/move-focus'
 import { useRegionNames } from '../use-region-names'

@@ -38,14 +38,15 @@ const verdict = useVerdict(region)
 const row = computed(() => detail.row)
 const comparison = computed(() => region.comparison.value)
 const facts = computed(() => {
-  const { regionId, version, confVersion } = row.value
+  const { regionId, epoch } = row.value
+  const { version, confVersion } = epoch
   const { leader } = comparison.value
   return [
     ['region', String(regionId)],
     ['leader', leader ? `${leader.name}, ${t('regions.term', { term: leader.term })}` : '–'],
     ['rows', reported.keys(row.value)],
     ['size', reported.bytes(row.value.sizeBytes)],
-    ['epoch', t('regions.fact.epochText', { epoch: epochText(row.value), version, members: confVersion })],
+    ['epoch', t('regions.fact.epochText', { epoch: epochText(epoch), version, members: confVersion })],
   ] as const
 })
 
@@ -63,7 +64,7 @@ const concerns = ({ atMs, regions }: HistoryEvent) =>
     : regions.some(({ regionId }) => regionId === row.value.regionId)
 const decisions = useRegionDecisions(
   () => row.value.regionId,
-  () => [row.value.version, row.value.confVersion, row.value.leaderStoreId].join(),
+  () => [epochText(row.value.epoch), row.value.leaderStoreId].join(),
 )
 const decided = computed(() =>
   decisions.value

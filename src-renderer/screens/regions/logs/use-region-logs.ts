@@ -1,6 +1,7 @@
 import type { ComputedRef, Ref } from 'vue'
 import { computed, ref, shallowRef, watch } from 'vue'
-import type { RegionDetail, ReplicaRaft } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
 import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRaftLogs } from '../../../services/raft-logs'

@@ -26,7 +26,7 @@ const { region, detail, view } = defineProps<{
 const { t } = useI18n()
 const session = useSessionStore()
 const { headingOf } = useRegionNames()
-const hasRaft = computed(() => detail.row.storeEngine !== 'STORE_ENG_MONO_STORE')
+const hasRaft = computed(() => detail.row.hasRaft)
 const canMove = computed(
   () => hasRaft.value && (view === 'fields' || view === 'peers') && session.view?.capabilities.write === true,
 )

@@ -1,12 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type {
-  FollowerView,
-  RegionDetail,
-  ReplicaRaft,
-  ReplicaView,
-} from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail, ReplicaView } from '../../../../src-main/inspection/region-detail'
+import type { FollowerView, ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
 import EntityChip from '../../../services/EntityChip.vue'
 import { useOverviewStore } from '../../../services/overview-store'
 import { formatCount } from '../../../ui/format'
@@ -16,7 +12,7 @@ import TableCard from './TableCard.vue'
 const { detail } = defineProps<{ detail: RegionDetail }>()
 
 /** In the log, lowest first. */
-const positions = ['firstIndex', 'appliedIndex', 'committedIndex', 'durableIndex', 'lastIndex'] as const
+const positions = ['firstIndex', 'appliedIndex', 'committedIndex', 'savedIndex', 'lastIndex'] as const
 
 const { t, locale } = useI18n()
 const overview = useOverviewStore()
@@ -25,7 +21,13 @@ const answering = computed(() =>
     (replica): replica is ReplicaView & { readonly raft: ReplicaRaft } => replica.raft !== undefined,
   ),
 )
-const leaders = computed(() => answering.value.filter(({ raft }) => raft.followers.length > 0))
+const isOnKnownStore = (follower: FollowerView): follower is FollowerView & { readonly storeId: number } =>
+  follower.storeId !== undefined
+const leaders = computed(() =>
+  answering.value
+    .map(({ storeId, raft }) => ({ storeId, raft, followers: raft.followers.filter(isOnKnownStore) }))
+    .filter(({ followers }) => followers.length > 0),
+)
 const newestTerm = computed(() => Math.max(0, ...answering.value.map(({ raft }) => raft.term)))
 const count = (number: number) => formatCount(number, locale.value)
 const behind = ({ nextIndex }: FollowerView, { lastIndex }: ReplicaRaft) => Math.max(0, lastIndex + 1 - nextIndex)
@@ -50,7 +52,7 @@ const behind = ({ nextIndex }: FollowerView, { lastIndex }: ReplicaRaft) => Math
           t('regions.more.raft.readonly'),
         ]"
       >
-        <tr v-for="{ storeId, raft } in answering" :key="storeId">
+        <tr v-for="{ storeId, raft, votedFor } in answering" :key="storeId">
           <th scope="row"><EntityChip :entity="{ kind: 'store', storeId }" /></th>
           <td class="mono">{{ raft.state.replace(/^STATE_/, '') }}</td>
           <td class="mono">
@@ -58,7 +60,7 @@ const behind = ({ nextIndex }: FollowerView, { lastIndex }: ReplicaRaft) => Math
             <span v-if="raft.term < newestTerm" class="quiet">{{ t('regions.more.raft.olderTerm') }}</span>
           </td>
           <td>
-            <EntityChip v-if="raft.votedFor" :entity="{ kind: 'store', storeId: raft.votedFor }" />
+            <EntityChip v-if="votedFor" :entity="{ kind: 'store', storeId: votedFor }" />
             <span v-else class="quiet">–</span>
           </td>
           <td>
@@ -71,10 +73,10 @@ const behind = ({ nextIndex }: FollowerView, { lastIndex }: ReplicaRaft) => Math
         </tr>
       </TableCard>
       <TableCard
-        v-for="{ storeId, raft } in leaders"
+        v-for="{ storeId, raft, followers } in leaders"
         :key="storeId"
         :title="t('regions.more.raft.followers', { leader: overview.storeName(storeId) })"
-        :note="t('regions.more.raft.followersNote', { count: raft.followers.length })"
+        :note="t('regions.more.raft.followersNote', { count: followers.length })"
         :headings="[
           t('regions.more.raft.follower'),
           t('regions.more.raft.condition'),
@@ -84,7 +86,7 @@ const behind = ({ nextIndex }: FollowerView, { lastIndex }: ReplicaRaft) => Math
           t('regions.more.raft.errors'),
         ]"
       >
-        <tr v-for="follower in raft.followers" :key="follower.storeId">
+        <tr v-for="follower in followers" :key="follower.storeId">
           <th scope="row"><EntityChip :entity="{ kind: 'store', storeId: follower.storeId }" /></th>
           <td>{{ t(follower.isStable ? 'regions.more.raft.stable' : 'regions.more.raft.unstable') }}</td>
           <td class="mono">{{ count(follower.nextIndex) }}</td>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionRow } from '../../../../src-main/inspection/region-rows'
+import type { RegionRow } from '../../../../src-main/inspection/region-row'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRowProblems } from '../../../services/region-problems'
 import { useRegionRowsStore } from '../../../services/region-rows-store'

@@ -1,20 +1,22 @@
-import type { RegionRow } from '../../../../src-main/inspection/region-rows'
+import type { RegionRow } from '../../../../src-main/inspection/region-row'
+import type { ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
 import { epochText } from '../../../../src-main/shared/model/epoch'
 import type { RegionSortField } from '../../../../src-main/shared/region-choices'
 import type { en } from '../../../../src-main/shared/words/regions/en'
 import type { ColumnSet } from './region-query'
 
-/** Each has an explanation in `hint`. */
+/** Each column has a tooltip under `hint` in shared/words/regions. */
 export type RegionColumnId = keyof typeof en.hint
 
 export interface RegionColumn {
   readonly id: RegionColumnId
-  /** DingoDB's name; undefined if it has no such column. */
+  /** The heading: DingoDB's name of the field. Undefined for the two columns whose headings are translated. */
   readonly fieldName: string | undefined
   readonly width: number
   readonly grow?: boolean
   readonly kind: 'text' | 'count' | 'bytes' | 'time' | 'list'
   readonly sortBy?: RegionSortField
+  /** The views of the grid that show it, besides "All". */
   readonly sets: ReadonlyArray<Exclude<ColumnSet, 'all'>>
   /** Undefined if not reported. */
   value(row: RegionRow): string | number | boolean | readonly number[] | undefined
@@ -29,7 +31,10 @@ export function sortedStoreIds(storeIds: readonly number[]): readonly number[] {
   return [...storeIds].sort((one, other) => one - other)
 }
 
-/** In the order shown. */
+const followerStoreIds = ({ followers }: ReplicaRaft, areStable: boolean): readonly number[] =>
+  followers.filter(({ isStable }) => isStable === areStable).flatMap(({ storeId }) => storeId ?? [])
+
+/** The columns of the grid in Regions, in the order shown. */
 export const regionColumns: readonly RegionColumn[] = [
   {
     id: 'id',
@@ -80,7 +85,7 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 72,
     kind: 'text',
     sets: ['basics'],
-    value: epochText,
+    value: ({ epoch }) => epochText(epoch),
   },
   {
     id: 'type',
@@ -88,7 +93,7 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 112,
     kind: 'text',
     sets: [],
-    value: ({ regionType }) => withoutPrefix(regionType, 'REGION_'),
+    value: ({ type }) => withoutPrefix(type, 'REGION_'),
   },
   {
     id: 'state',
@@ -133,7 +138,7 @@ export const regionColumns: readonly RegionColumn[] = [
     kind: 'text',
     sortBy: 'tableName',
     sets: ['metrics'],
-    value: ({ tableId, tableName }) => (tableName === undefined ? String(tableId) : `${tableName} ${tableId}`),
+    value: ({ tableId = 0, tableName }) => (tableName === undefined ? String(tableId) : `${tableName} ${tableId}`),
   },
   {
     id: 'schema',
@@ -183,7 +188,7 @@ export const regionColumns: readonly RegionColumn[] = [
     kind: 'count',
     sortBy: 'term',
     sets: ['raft'],
-    value: ({ raft }) => raft?.term,
+    value: ({ term }) => term,
   },
   {
     id: 'appliedIndex',
@@ -219,12 +224,12 @@ export const regionColumns: readonly RegionColumn[] = [
     value: ({ raft }) => raft?.lastIndex,
   },
   {
-    id: 'diskIndex',
+    id: 'savedIndex',
     fieldName: 'DISK_INDEX',
     width: 104,
     kind: 'count',
     sets: ['raft'],
-    value: ({ raft }) => raft?.diskIndex,
+    value: ({ raft }) => raft?.savedIndex,
   },
   {
     id: 'lag',
@@ -257,7 +262,7 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 152,
     kind: 'list',
     sets: ['raft'],
-    value: ({ raft }) => raft?.stableFollowers,
+    value: ({ raft }) => raft && followerStoreIds(raft, true),
   },
   {
     id: 'unstableFollowers',
@@ -265,7 +270,7 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 168,
     kind: 'list',
     sets: ['raft'],
-    value: ({ raft }) => raft?.unstableFollowers,
+    value: ({ raft }) => raft && followerStoreIds(raft, false),
   },
   {
     id: 'size',
@@ -307,7 +312,7 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 184,
     kind: 'time',
     sets: ['metrics'],
-    value: ({ lastUpdateMs }) => lastUpdateMs,
+    value: ({ updatedAtMs }) => updatedAtMs,
   },
 ]
 

@@ -1,5 +1,6 @@
 import { lowerBound } from '../../../../src-main/shared/collections'
-import type { RegionGroup, RegionRow } from '../../../../src-main/inspection/region-rows'
+import type { RegionGroup } from '../../../../src-main/inspection/region-rows'
+import type { RegionRow } from '../../../../src-main/inspection/region-row'
 
 /** A region or a group heading. */
 export type RegionLine =

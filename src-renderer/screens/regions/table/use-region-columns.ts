@@ -1,7 +1,7 @@
 import { computed, toValue } from 'vue'
 import type { ComputedRef, MaybeRefOrGetter } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionRow } from '../../../../src-main/inspection/region-rows'
+import type { RegionRow } from '../../../../src-main/inspection/region-row'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRowProblems } from '../../../services/region-problems'
 import { useReportedFigures } from '../../../services/reported-figures'

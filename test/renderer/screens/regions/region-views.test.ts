@@ -102,8 +102,8 @@ describe('other views of a region', () => {
 
   it('shows where each replica is in its log', async () => {
     const raft = {
-      ...{ state: 'STATE_FOLLOWER', leaderStoreId: 20002, term: 4, votedFor: undefined, pendingQueueSize: 0 },
-      ...{ firstIndex: 11, appliedIndex: 12, committedIndex: 13, durableIndex: 14, lastIndex: 15 },
+      ...{ state: 'STATE_FOLLOWER', leaderStoreId: 20002, term: 4, pendingIndex: 0, pendingQueueSize: 0 },
+      ...{ firstIndex: 11, appliedIndex: 12, committedIndex: 13, savedIndex: 14, lastIndex: 15 },
       ...{ readonly: false, followers: [] },
     }
     const [replica] = detail.replicas
@@ -117,7 +117,9 @@ describe('other views of a region', () => {
   it.each(['', '?view=positions'])(
     'explains why a region without Raft has no logs, and asks for none, at /regions/80001%s',
     async (search) => {
-      detail = someDetail({ row: { ...someDetail().row, storeEngine: 'STORE_ENG_MONO_STORE' } }, [someFields()])
+      detail = someDetail({ row: { ...someDetail().row, storeEngine: 'STORE_ENG_MONO_STORE', hasRaft: false } }, [
+        someFields(),
+      ])
       const screen = await open(`/regions/80001${search}`)
       expect(screen.text()).toContain('This region has no Raft log')
       expect(door.calls.map(({ procedure }) => procedure)).toEqual(['inspection.regionDetail'])

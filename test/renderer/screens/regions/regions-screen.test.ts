@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { defineComponent, h, KeepAlive, ref } from 'vue'
-import type { RegionTile } from '../../../../src-main/inspection/overview'
+import type { RegionTile } from '../../../../src-main/inspection/region-row'
 import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
 import { useHistoryStore } from '../../../../src-renderer/services/history-store'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'

@@ -40,6 +40,7 @@ export function someDetail(
           ? { code: 'RPC_UNAVAILABLE', message: 'The store does not answer.', details: {} }
           : undefined,
       raft: undefined,
+      votedFor: undefined,
       record: undefined,
     })),
     differing: [],

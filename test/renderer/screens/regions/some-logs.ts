@@ -1,5 +1,6 @@
 import type { RaftLogEntryView, RaftLogPage } from '../../../../src-main/inspection/raft-log'
-import type { RegionDetail, ReplicaRaft } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
 import { someDetail, someFields } from './some-detail'
 
 /** Terms of the entries from index `first`, and how many of them are committed. */
@@ -29,7 +30,7 @@ export function entryOf(index: number, term: number): RaftLogEntryView {
 const endsOf = ({ first = 1, terms, committed }: SketchedLog) => ({
   firstIndex: first,
   lastIndex: first + terms.length - 1,
-  durableIndex: first + terms.length - 1,
+  savedIndex: first + terms.length - 1,
   committedIndex: first + committed - 1,
   appliedIndex: first + committed - 1,
 })
@@ -39,7 +40,7 @@ function raftOf(log: SketchedLog): ReplicaRaft {
     state: log.leads === true ? 'STATE_LEADER' : 'STATE_FOLLOWER',
     leaderStoreId: undefined,
     term: log.terms.at(-1) ?? 0,
-    votedFor: undefined,
+    pendingIndex: 0,
     pendingQueueSize: 0,
     readonly: false,
     followers: [],

@@ -1,5 +1,6 @@
 import type { KeyView } from '../../../../src-main/inspection/key-view'
-import type { RangeEnd, RegionRow, RegionRowsPage } from '../../../../src-main/inspection/region-rows'
+import type { RegionRowsPage } from '../../../../src-main/inspection/region-rows'
+import type { RangeEnd, RegionRow } from '../../../../src-main/inspection/region-row'
 
 export function someKey(text: string): KeyView {
   return { bytes: new TextEncoder().encode(text), text, parts: [], tableId: undefined, tableName: undefined }
@@ -13,10 +14,9 @@ export function someRegion(regionId: number, other: Partial<RegionRow> = {}): Re
   return {
     regionId,
     name: `region_${regionId}`,
-    confVersion: 1,
-    version: 2,
+    epoch: { confVersion: 1, version: 2 },
     state: 'REGION_NORMAL',
-    regionType: 'STORE_REGION',
+    type: 'STORE_REGION',
     raftStatus: 'REGION_RAFT_HEALTHY',
     leaderStoreId: 20001,
     storeIds: [20001, 20002, 20003],
@@ -31,8 +31,11 @@ export function someRegion(regionId: number, other: Partial<RegionRow> = {}): Re
     storeEngine: 'STORE_ENG_RAFT_STORE',
     rawEngine: 'RAW_ENG_ROCKSDB',
     createdAtMs: undefined,
-    lastUpdateMs: undefined,
+    updatedAtMs: undefined,
+    hasRaft: true,
+    learnerStoreIds: [],
     raft: undefined,
+    term: undefined,
     metricsIndex: undefined,
     sizeBytes: 2048,
     keyCount: undefined,

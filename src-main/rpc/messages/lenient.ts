@@ -1,0 +1,26 @@
+import { errnoOf } from '../dingo-error'
+import { Errno } from '../generated/dingodb/error_pb'
+
+const LARGEST = 2n ** 53n - 1n
+
+/**
+ * Makes a converter accept numbers above 2^53, which then become the largest safe integer. Use it for answers that are only
+ * shown: one absurd number from another machine must not hide all other regions and stores.
+ */
+export function lenient<Message, Result>(convert: (message: Message) => Result): (message: Message) => Result {
+  return (message) => {
+    try {
+      return convert(message)
+    } catch (thrown) {
+      if (errnoOf(thrown) !== Errno.EILLEGAL_PARAMTETERS) throw thrown
+      return convert(clamped(message) as Message)
+    }
+  }
+}
+
+function clamped(value: unknown): unknown {
+  if (typeof value === 'bigint') return value > LARGEST ? LARGEST : value < -LARGEST ? -LARGEST : value
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  if (Array.isArray(value)) return value.map(clamped)
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, clamped(field)]))
+}
