@@ -6,6 +6,8 @@ import type { Region } from '../shared/model/region'
 import { storeIdsOf } from '../shared/model/region'
 import { StoreType } from '../rpc/generated/dingodb/common_pb'
 import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
+import { jobOf } from '../rpc/messages/job'
+import { lenient } from '../rpc/messages/lenient'
 import type { ClusterClient } from '../client/cluster-client'
 import type { RegionChangeStep } from '../inspection/region-change'
 import { middleKeyOf, neighboursOf, regionChangeOf } from '../inspection/region-change'
@@ -160,7 +162,7 @@ const begun = (options: ParsedOptions, done: string, running: string): string =>
 function waiting(options: ParsedOptions, { output, signal }: CommandWorld) {
   let printed = 0
   const onProgress = (job: Job): void => {
-    const { steps, error } = regionChangeOf(job)
+    const { steps, error } = regionChangeOf(lenient(jobOf)(job))
     const reached = steps.filter(({ state }) => state !== 'waiting')
     // With JSON, standard error is for errors.
     if (!options.flag('json')) {

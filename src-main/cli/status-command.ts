@@ -7,6 +7,7 @@ import { addressOf } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import { readConditions } from '../inspection/read-conditions'
 import { missingStores } from '../inspection/region-jobs'
+import { listJobs } from '../inspection/read-job'
 import { isUnknownMethod } from '../rpc/dingo-error'
 import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
@@ -35,7 +36,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
     client.inspection.coordinatorMap({ signal }).then((map) => coordinatorStatus(client, map, signal)),
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read.
-    client.inspection.jobs({ signal }).catch((thrown: unknown) => {
+    listJobs(client, { signal }).catch((thrown: unknown) => {
       if (isUnknownMethod(thrown)) return []
       throw thrown
     }),
@@ -51,7 +52,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
   )
   const leaders = countBy(regions, ({ leaderStoreId }) => String(leaderStoreId))
   const blocked = jobs.map((job) => ({
-    jobId: Number(job.id),
+    jobId: job.id,
     name: job.name,
     missingStoreIds: missingStores(job, stores),
   }))

@@ -55,12 +55,13 @@ export function readBrpcMetrics(text: string): readonly MethodRequests[] | undef
     const [, method, kind] = (latency === undefined ? /^(.+)_(qps|eps|count)$/ : /^(.+)$/).exec(name) ?? []
     if (method === undefined || !/^rpc_server_\d+_/.test(method)) continue
     if (!/^\d+(?:\.\d+)?$/.test(value)) return undefined
+    const figure = Number(value)
     const figures = servers.get(method) ?? {}
     servers.set(method, figures)
-    if (kind === 'qps') figures.perSecond = Number(value)
-    else if (kind === 'eps') figures.errorsPerSecond = Number(value)
-    else if (kind === 'count') figures.calls = Number(value)
-    else if (latency !== undefined) figures[latency] = Number(value) / 1000
+    if (kind === 'qps') figures.perSecond = figure
+    else if (kind === 'eps') figures.errorsPerSecond = figure
+    else if (kind === 'count') figures.calls = figure
+    else if (latency !== undefined) figures[latency] = figure / 1000
   }
   if (servers.size === 0) return undefined
   const methods = new Map<string, MethodRequests>()

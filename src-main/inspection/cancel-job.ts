@@ -1,12 +1,13 @@
 import { SandboxError } from '../shared/sandbox-error'
 import type { Sentences } from '../shared/words/text'
 import { text } from '../shared/words/text'
+import type { Job } from '../shared/model/job'
 import type { Clock } from '../env'
-import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import { isSandboxVersion } from '../client/inspection-client'
 import { dropOrphan } from './orphan-regions'
 import { regionChangeOf } from './region-change'
+import { listJobs } from './read-job'
 
 /** The effects of cancelling a job. */
 export interface CancelPlan {
@@ -22,7 +23,8 @@ export interface CancelPlan {
 const IN_FLIGHT_MS = 3_000
 
 /** As far as the job came, also if it has ended. */
-const splitOf = (job: Job) => regionChangeOf({ ...job, finishTime: '' }).steps.find(({ kind }) => kind === 'split')
+const splitOf = (job: Job) =>
+  regionChangeOf({ ...job, finishedAtMs: undefined }).steps.find(({ kind }) => kind === 'split')
 
 /** @param job has not ended. @throws the errors of the client */
 export async function planCancel(client: ClusterClient, job: Job, options: OperationOptions = {}): Promise<CancelPlan> {
@@ -58,7 +60,7 @@ export async function cancelJob(
   try {
     await clock.sleep(IN_FLIGHT_MS, signal)
     // The job may have advanced since it was planned.
-    const [job] = await client.inspection.jobs({ jobId, signal })
+    const [job] = await listJobs(client, { jobId, signal })
     const split = job && splitOf(job)
     if (split !== undefined && split.state !== 'waiting') {
       throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.remains.split', { region: split.regionId }))

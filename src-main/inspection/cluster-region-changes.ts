@@ -4,7 +4,8 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { OperationName } from '../shared/stages'
 import { peerOperation } from '../shared/stages'
 import { text } from '../shared/words/text'
-import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
+import { jobOf } from '../rpc/messages/job'
+import { lenient } from '../rpc/messages/lenient'
 import type { ClusterClient } from '../client/cluster-client'
 import type { CancelPlan } from './cancel-job'
 import { cancelJob, planCancel } from './cancel-job'
@@ -15,6 +16,7 @@ import { dropOrphan } from './orphan-regions'
 import type { RegionJob } from './region-change'
 import { middleKeyOf, regionChangeOf } from './region-change'
 import { readRegion } from './region-map'
+import { readJob } from './read-job'
 
 export type WantedChange = { readonly regionId: number } & (
   | { readonly kind: 'split'; readonly key?: TypedBytes | undefined }
@@ -98,7 +100,7 @@ export class ClusterRegionChanges {
 
   /** @throws SandboxError CLIENT_NOT_FOUND */
   async get(jobId: number): Promise<RegionJob> {
-    const change = regionChangeOf(await findJob(this.#reader.client(), jobId))
+    const change = regionChangeOf(await readJob(this.#reader.client(), jobId))
     // The next overview shows the new regions.
     if (change.isFinished) this.#reader.forgetTables()
     return change
@@ -107,7 +109,7 @@ export class ClusterRegionChanges {
   /** @throws SandboxError CLIENT_NOT_FOUND */
   async planCancel(jobId: number): Promise<CancelPlan> {
     const client = this.#reader.client()
-    return planCancel(client, await findJob(client, jobId))
+    return planCancel(client, await readJob(client, jobId))
   }
 
   /**
@@ -118,8 +120,8 @@ export class ClusterRegionChanges {
    */
   async cancel(jobId: number, cleanUp = false): Promise<RegionJob> {
     const client = this.#reader.client()
-    const job = await findJob(client, jobId)
-    if (job.finishTime !== '') return this.get(jobId)
+    const job = await readJob(client, jobId)
+    if (job.finishedAtMs !== undefined) return this.get(jobId)
     const { isUndone, orphanId } = await planCancel(client, job)
     await cancelJob(client, this.#reader.clock, { jobId, orphanId: cleanUp ? orphanId : undefined })
     if (isUndone) return this.get(jobId)
@@ -140,7 +142,7 @@ export class ClusterRegionChanges {
   }
 
   async #begun(regionId: number): Promise<RegionJob> {
-    return regionChangeOf(await this.#reader.client().regions.latestChange(regionId))
+    return regionChangeOf(lenient(jobOf)(await this.#reader.client().regions.latestChange(regionId)))
   }
 
   async #splitKey(regionId: number, typed: TypedBytes | undefined): Promise<Uint8Array> {
@@ -162,10 +164,4 @@ export class ClusterRegionChanges {
       details: { field: 'key' },
     })
   }
-}
-
-async function findJob(client: ClusterClient, jobId: number): Promise<Job> {
-  const [job] = await client.inspection.jobs({ jobId })
-  if (job !== undefined) return job
-  throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noSuchJob', { job: jobId }), { details: { jobId } })
 }

@@ -2,6 +2,7 @@ import type { DecisionView } from '../shared/words/decisions'
 import type { LimitPreset, SchedulerMode, SchedulerName } from '../shared/scheduling'
 import { schedulingSettings } from '../shared/scheduling'
 import { SandboxError } from '../shared/sandbox-error'
+import { plainOf } from '../rpc/messages/plain'
 import type { ClusterReader } from './cluster-reader'
 import type { SchedulingView } from './scheduling-view'
 import { decisionView, schedulingView } from './scheduling-view'
@@ -27,7 +28,7 @@ export class ClusterScheduling {
     try {
       const { decisions } = await this.#reader.client().scheduling.read({ regionId })
       const names = await this.#reader.catalogue()
-      return decisions.map((decision) => decisionView(decision, names))
+      return decisions.map((decision) => decisionView(plainOf(decision), names))
     } catch (thrown) {
       // Only clusters of this program have schedulers. One that closes meanwhile must not look like an error of the page.
       if (SandboxError.from(thrown).code === 'INTERNAL') throw thrown
@@ -45,7 +46,7 @@ export class ClusterScheduling {
   /** Makes the change that a scheduler suggests. @returns the change, or why there is none */
   async run(scheduler: SchedulerName): Promise<DecisionView | undefined> {
     const decision = await this.#reader.client().scheduling.run(scheduler)
-    return decision && decisionView(decision, await this.#reader.catalogue())
+    return decision && decisionView(plainOf(decision), await this.#reader.catalogue())
   }
 
   setLeaving(storeId: number, isLeaving: boolean): Promise<void> {

@@ -1,5 +1,6 @@
 import { isEmptyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
+import { commandsOf } from '../shared/model/job'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { errnoOf } from '../rpc/dingo-error'
@@ -10,6 +11,7 @@ import { unanswered } from './read-conditions'
 import { contactStore } from './store-identity'
 import { isPlanned, readRegion } from './region-map'
 import { readStoreMap } from './read-stores'
+import { listJobs } from './read-job'
 
 const STORE_TIMEOUT_MS = 3_000
 
@@ -19,11 +21,8 @@ export async function runningSplits(
   options: OperationOptions = {},
 ): Promise<ReadonlyMap<number, number>> {
   const splits = new Map<number, number>()
-  for (const { id, tasks } of await client.inspection.jobs(options)) {
-    const commands = tasks.flatMap(({ storeOperations }) => storeOperations).flatMap(({ regionCmds }) => regionCmds)
-    for (const { Request } of commands) {
-      if (Request.case === 'splitRequest') splits.set(Number(Request.value.splitToRegionId), Number(id))
-    }
+  for (const job of await listJobs(client, options)) {
+    for (const command of commandsOf(job)) if (command.type === 'CMD_SPLIT') splits.set(command.childId, job.id)
   }
   return splits
 }

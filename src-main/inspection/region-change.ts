@@ -4,16 +4,15 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { Sentences } from '../shared/words/text'
 import { text } from '../shared/words/text'
 import type { Region } from '../shared/model/region'
+import { storeIdsOf } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { KeyRange } from '../shared/model/key-range'
-import { fromErrorMessage } from '../rpc/dingo-error'
-import type { Job, RegionCmd } from '../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../rpc/generated/dingodb/coordinator_pb'
-import { MergePhase } from '../rpc/generated/sandbox/region_command_pb'
+import type { Job } from '../shared/model/job'
+import type { CommandOf, RegionCommand } from '../shared/model/region-command'
 import type { ClusterClient } from '../client/cluster-client'
-import { lastErrorOf } from '../client/region-changes'
 import type { TableNames } from './key-view'
 import { scanPairs } from './scan-pairs'
+import { lastFailureOf } from './read-job'
 
 /**
  * - `split`: the region splits, and the new region elects a leader
@@ -49,23 +48,22 @@ export interface RegionJob {
 }
 
 export function regionChangeOf(job: Job): RegionJob {
-  const isFinished = job.finishTime !== ''
-  const lastFailure = lastErrorOf(job)
-  const steps = stepsOf(job, isFinished ? job.tasks.length : Number(job.nextStep))
+  const isFinished = job.finishedAtMs !== undefined
+  const steps = stepsOf(job, isFinished ? job.steps.length : job.nextStep)
   return {
-    jobId: Number(job.id),
+    jobId: job.id,
     // DingoDB's first step of a split is about the new region.
     regionId: (steps.find(({ kind }) => kind === 'split') ?? steps[0])?.regionId ?? 0,
     isFinished,
     hasFailed: job.status === 'FAILED' || job.status === 'CANCELLED' || job.status === 'CANCELLING',
     steps,
-    error: lastFailure && fromErrorMessage(lastFailure).words,
+    error: lastFailureOf(job),
   }
 }
 
 /** A task that only checks the effect of the task before belongs to the same step. */
-function stepsOf({ tasks }: Job, currentTask: number): readonly RegionChangeStep[] {
-  const commands = tasks.map(({ storeOperations }) => storeOperations.flatMap(({ regionCmds }) => regionCmds))
+function stepsOf({ steps: tasks }: Job, currentTask: number): readonly RegionChangeStep[] {
+  const commands = tasks.map((operations) => operations.flatMap((operation) => operation.commands))
   return commands.flatMap((own, at) => {
     const [first] = own
     const kind = first && kindOf(first)
@@ -73,49 +71,47 @@ function stepsOf({ tasks }: Job, currentTask: number): readonly RegionChangeStep
     const next = commands.findIndex(({ length }, task) => task > at && length > 0)
     const isDone = currentTask >= (next < 0 ? tasks.length : next)
     const state = isDone ? 'done' : currentTask >= at ? 'running' : 'waiting'
-    const { Request } = first
-    return [{ kind, regionId: Number(first.regionId), ...subjectsOf(Request, own), state }]
+    return [{ kind, regionId: first.regionId, ...subjectsOf(first, own), state }]
   })
 }
 
-function kindOf({ regionCmdType, sandbox }: RegionCmd): RegionChangeStepKind | undefined {
-  switch (regionCmdType) {
-    case RegionCmdType.CMD_SPLIT:
+function kindOf(command: RegionCommand): RegionChangeStepKind | undefined {
+  switch (command.type) {
+    case 'CMD_SPLIT':
       return 'split'
-    case RegionCmdType.CMD_MERGE:
-      return mergeSteps[sandbox?.merge?.phase ?? MergePhase.COMMIT]
-    case RegionCmdType.CMD_CREATE:
+    case 'CMD_MERGE':
+      // DingoDB's coordinators merge in one step. They name neither an epoch nor a phase, which reads as the first one.
+      return command.epoch === undefined && command.phase === 'FREEZE' ? 'merge' : mergeSteps[command.phase]
+    case 'CMD_CREATE':
       return 'create'
-    case RegionCmdType.CMD_CHANGE_PEER:
+    case 'CMD_CHANGE_PEER':
       return 'members'
-    case RegionCmdType.CMD_DELETE:
+    case 'CMD_DELETE':
       return 'delete'
     default:
       return undefined
   }
 }
 
-const mergeSteps = {
-  [MergePhase.FREEZE]: 'freeze',
-  [MergePhase.COMMIT]: 'merge',
-  [MergePhase.ROLLBACK]: 'unfreeze',
-} as const
+const mergeSteps: Partial<Record<CommandOf<'CMD_MERGE'>['phase'], RegionChangeStepKind>> = {
+  FREEZE: 'freeze',
+  COMMIT: 'merge',
+  ROLLBACK: 'unfreeze',
+}
 
 function subjectsOf(
-  Request: RegionCmd['Request'],
-  commands: readonly RegionCmd[],
+  first: RegionCommand,
+  commands: readonly RegionCommand[],
 ): Pick<RegionChangeStep, 'otherRegionId' | 'storeIds'> {
-  switch (Request.case) {
-    case 'splitRequest':
-      return { otherRegionId: Number(Request.value.splitToRegionId), storeIds: [] }
-    case 'mergeRequest':
-      return { otherRegionId: Number(Request.value.targetRegionId), storeIds: [] }
-    case 'changePeerRequest': {
-      const { peers = [] } = Request.value.regionDefinition ?? {}
-      return { otherRegionId: undefined, storeIds: peers.map(({ storeId }) => Number(storeId)) }
-    }
+  switch (first.type) {
+    case 'CMD_SPLIT':
+      return { otherRegionId: first.childId, storeIds: [] }
+    case 'CMD_MERGE':
+      return { otherRegionId: first.targetId, storeIds: [] }
+    case 'CMD_CHANGE_PEER':
+      return { otherRegionId: undefined, storeIds: storeIdsOf(first.region) }
     default:
-      return { otherRegionId: undefined, storeIds: commands.map(({ storeId }) => Number(storeId)) }
+      return { otherRegionId: undefined, storeIds: commands.map(({ storeId }) => storeId) }
   }
 }
 

@@ -1,13 +1,9 @@
 import { parseWallTime } from '../shared/timestamp'
-import { SandboxError } from '../shared/sandbox-error'
-import { text } from '../shared/words/text'
 import type { Store } from '../shared/model/store'
-import type { Job, RegionCmd, StoreOperation, TaskPreCheck } from '../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdStatus, RegionCmdType } from '../rpc/generated/dingodb/coordinator_pb'
-import { RaftNodeState, StoreRegionState } from '../rpc/generated/dingodb/common_pb'
+import type { Job, JobCheck, JobOperation } from '../shared/model/job'
+import type { RegionCommand } from '../shared/model/region-command'
+import { storeIdsOf } from '../shared/model/region'
 import type { RegionChangeRecord } from '../rpc/generated/dingodb/store_internal_pb'
-import { enumName } from '../rpc/messages/enums'
-import type { ClusterClient } from '../client/cluster-client'
 
 /** A job of the coordinators, in DingoDB's terms. */
 export interface JobDetail {
@@ -66,90 +62,73 @@ export interface ReplicaChangeEvent {
   readonly atMs: number | undefined
 }
 
-/** Reads a job, even one that has ended. @throws SandboxError CLIENT_NOT_FOUND; the errors of the client */
-export async function readJob(client: ClusterClient, jobId: number): Promise<JobDetail> {
-  const [job] = await client.inspection.jobs({ jobId })
-  if (job === undefined) {
-    throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noSuchJob', { job: jobId }), { details: { jobId } })
-  }
-  return jobDetail(job)
-}
-
 export function jobDetail(job: Job): JobDetail {
-  const tasks = job.tasks.map(({ storeOperations }) => ({
-    commands: storeOperations.flatMap(({ regionCmds }) => regionCmds).map(commandView),
-    checks: storeOperations.filter(({ preCheck }) => preCheck !== undefined).map(checkView),
+  const tasks = job.steps.map((operations) => ({
+    commands: operations.flatMap(({ commands }) => commands).map(commandView),
+    checks: operations.flatMap(checkView),
   }))
   const commands = tasks.flatMap((task) => task.commands)
-  const isFinished = job.finishTime !== ''
+  const isFinished = job.finishedAtMs !== undefined
   return {
-    jobId: Number(job.id),
+    jobId: job.id,
     name: job.name,
     status: job.status,
     isFinished,
-    createdAtMs: parseWallTime(job.createTime),
-    updatedAtMs: parseWallTime(job.updateTime),
-    finishedAtMs: parseWallTime(job.finishTime),
-    currentTask: isFinished ? undefined : Number(job.nextStep),
+    createdAtMs: knownTime(job.createdAtMs),
+    updatedAtMs: knownTime(job.updatedAtMs),
+    finishedAtMs: knownTime(job.finishedAtMs),
+    currentTask: isFinished ? undefined : job.nextStep,
     tasks,
     regionIds: [...new Set(commands.map(({ regionId }) => regionId))].sort((left, right) => left - right),
     lastError: commands.find(({ error }) => error !== undefined)?.error,
   }
 }
 
+const knownTime = (ms: number | undefined): number | undefined => (ms === 0 ? undefined : ms)
+
 /** The stores that the current task of a job still needs, in the order of their ids. */
-export function awaitedStores({ tasks, nextStep, finishTime }: Job): readonly number[] {
-  const current = finishTime === '' ? (tasks[Number(nextStep)]?.storeOperations ?? []) : []
-  const needed = current.flatMap(({ storeId, isSuccess, preCheck, regionCmds }) => {
+export function awaitedStores({ steps, nextStep, finishedAtMs }: Job): readonly number[] {
+  const current = finishedAtMs === undefined ? (steps[nextStep] ?? []) : []
+  const needed = current.flatMap(({ storeId, isDone, check, commands }) => {
     // DingoDB leaves the status of the commands unchanged.
-    if (isSuccess) return []
-    if (preCheck !== undefined) {
-      const check = preCheck.PreCheck
-      // The region has its new members only when all of them have the data.
-      return check.case === 'regionCheck' ? check.value.peers.map((peer) => peer.storeId) : [storeId]
-    }
-    return regionCmds.flatMap(({ status, storeId: target, Request }) => {
-      if (status === RegionCmdStatus.STATUS_DONE) return []
-      const { peers = [] } = (Request.case === 'changePeerRequest' && Request.value.regionDefinition) || {}
-      return [target, ...peers.map((peer) => peer.storeId)]
-    })
+    if (isDone) return []
+    // The region has its new members only when all of them have the data.
+    if (check?.kind === 'entry') return storeIdsOf({ peers: check.peers ?? [] })
+    if (check !== undefined) return [storeId]
+    return commands
+      .filter(({ status }) => status !== 'STATUS_DONE')
+      .flatMap((command) => [
+        command.storeId,
+        ...(command.type === 'CMD_CHANGE_PEER' ? storeIdsOf(command.region) : []),
+      ])
   })
-  return [...new Set(needed.map(Number))].filter((storeId) => storeId > 0).sort((left, right) => left - right)
+  return [...new Set(needed)].filter((storeId) => storeId > 0).sort((left, right) => left - right)
 }
 
 /** The stores that do not run, and without which a job cannot continue. */
 export const missingStores = (job: Job, stores: readonly Store[]): readonly number[] =>
   awaitedStores(job).filter((storeId) => stores.some(({ id, state }) => id === storeId && state !== 'STORE_NORMAL'))
 
-const commandView = (command: RegionCmd): JobCommandView => ({
-  commandId: Number(command.id),
-  type: enumName(RegionCmdType, command.regionCmdType),
-  regionId: Number(command.regionId),
-  storeId: Number(command.storeId),
-  status: enumName(RegionCmdStatus, command.status),
-  error: failureOf(command),
+const commandView = ({ id, type, regionId, storeId, status, error }: RegionCommand): JobCommandView => ({
+  commandId: id,
+  type,
+  regionId,
+  storeId,
+  status,
+  error: status === 'STATUS_FAIL' ? error?.message || status : undefined,
 })
 
-/** Undefined if the command has not failed. */
-function failureOf({ status, error }: RegionCmd): string | undefined {
-  if (status !== RegionCmdStatus.STATUS_FAIL) return undefined
-  return error?.errmsg || enumName(RegionCmdStatus, status)
+function checkView({ storeId, isDone, check }: JobOperation): JobCheckView[] {
+  if (check === undefined) return []
+  return [{ storeId: storeId > 0 ? storeId : undefined, regionId: check.regionId, waitsFor: waitsFor(check), isDone }]
 }
 
-const checkView = ({ storeId, isSuccess, preCheck }: StoreOperation): JobCheckView => ({
-  storeId: storeId > 0n ? Number(storeId) : undefined,
-  regionId: Number(preCheck?.PreCheck.value?.regionId ?? 0n),
-  waitsFor: waitsFor(preCheck?.PreCheck),
-  isDone: isSuccess,
-})
-
-function waitsFor(check: TaskPreCheck['PreCheck'] | undefined): JobCheckView['waitsFor'] {
-  if (check?.case !== 'storeRegionCheck') return check?.value?.peers.length ? 'members' : 'leader'
-  const { storeRegionState, range, raftNodeStatus, peers } = check.value
-  if (raftNodeStatus === RaftNodeState.STATE_LEADER) return 'leads'
-  if (storeRegionState === StoreRegionState.MERGING) return 'frozen'
-  if (range !== undefined) return 'keys'
-  return peers.length > 0 ? 'replica' : 'serves'
+function waitsFor(check: JobCheck): JobCheckView['waitsFor'] {
+  if (check.kind === 'entry') return check.peers === undefined ? 'leader' : 'members'
+  if (check.mustLead === true) return 'leads'
+  if (check.state === 'MERGING') return 'frozen'
+  if (check.range !== undefined) return 'keys'
+  return check.peers === undefined ? 'serves' : 'replica'
 }
 
 /** Lists the events in the change records of a store, oldest first. */

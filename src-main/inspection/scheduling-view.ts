@@ -1,4 +1,6 @@
 import type { Decision, GetSchedulingResponse } from '../rpc/generated/sandbox/scheduling_pb'
+import type { Plain } from '../rpc/messages/plain'
+import { plainOf } from '../rpc/messages/plain'
 import type { DecisionView } from '../shared/words/decisions'
 import type { LimitPreset, SchedulerMode, SchedulerName } from '../shared/scheduling'
 import { schedulingChoice } from '../shared/scheduling'
@@ -28,37 +30,34 @@ export interface SchedulingView {
   readonly decisions: DecisionView[]
 }
 
-export function schedulingView(answer: GetSchedulingResponse, names: TableNames): SchedulingView {
+export function schedulingView(message: GetSchedulingResponse, names: TableNames): SchedulingView {
+  const answer = plainOf(message)
   const settings = Object.fromEntries(answer.settings.map(({ name, value }) => [name, value]))
   return {
     ...schedulingChoice(settings),
     settings,
     isResting: answer.isResting,
-    stores: answer.stores.map(({ storeId, replicas, isLeaving }) => ({
-      storeId: Number(storeId),
-      replicas,
-      isLeaving,
-    })),
+    stores: [...answer.stores],
     latest: answer.latest.map((decision) => decisionView(decision, names)),
     decisions: answer.decisions.map((decision) => decisionView(decision, names)).reverse(),
   }
 }
 
-export function decisionView(decision: Decision, names: TableNames): DecisionView {
+export function decisionView(decision: Plain<Decision>, names: TableNames): DecisionView {
   const { id, atMs, scheduler, change, regionId, targetRegionId, fromStoreId, toStoreId, splitKey } = decision
   return {
-    jobId: Number(id),
-    atMs: Number(atMs),
+    jobId: id,
+    atMs,
     scheduler: scheduler as SchedulerName,
     reason: decision.reason,
     change: change === '' ? undefined : (change as DecisionView['change']),
-    regionId: Number(regionId),
-    targetRegionId: Number(targetRegionId),
-    fromStoreId: Number(fromStoreId),
-    toStoreId: Number(toStoreId),
+    regionId,
+    targetRegionId,
+    fromStoreId,
+    toStoreId,
     splitKey: splitKey.length === 0 ? '' : keyViewOf(splitKey, names).text,
-    figures: Object.fromEntries(Object.entries(decision.figures).map(([name, value]) => [name, Number(value)])),
-    rejections: decision.rejections.map((each) => ({ regionId: Number(each.regionId), reason: each.reason })),
+    figures: decision.figures,
+    rejections: decision.rejections,
     error: decision.error,
   }
 }

@@ -11,6 +11,7 @@ import { jobDetail } from '../../src-main/inspection/region-jobs'
 import type { RegionMetrics } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { RegionMetricsSchema, StoreRegionState, StoreState } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { jobOf } from '../../src-main/rpc/messages/job'
 import { CommandLine } from '../cli/support'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 
@@ -51,7 +52,9 @@ async function replay(state: string, { hello = 'Hello-normal', safePoint = `${st
       storeMetrics: storeMetrics.filter(({ id }) => storeId === 0n || id === storeId),
     }),
   })
-  const changing = jobList.filter(({ finishTime }) => finishTime === '').flatMap((job) => jobDetail(job).regionIds)
+  const changing = jobList
+    .filter(({ finishTime }) => finishTime === '')
+    .flatMap((job) => jobDetail(jobOf(job)).regionIds)
   /** Stores answer with their present state, which is newer than their last report while a job changes a region. */
   const present = (report: RegionMetrics): RegionMetrics => {
     const region = regions.find(({ id }) => id === report.id && changing.includes(Number(id)))

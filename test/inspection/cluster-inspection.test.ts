@@ -7,9 +7,10 @@ import { OverviewReader } from '../../src-main/inspection/overview-reader'
 import { readLogEntry, readLogPage } from '../../src-main/inspection/raft-log'
 import { readRegionDetail } from '../../src-main/inspection/region-detail'
 import { readRegionHistory } from '../../src-main/inspection/region-history'
-import { readJob } from '../../src-main/inspection/region-jobs'
+import { jobDetail } from '../../src-main/inspection/region-jobs'
 import { RegionRowsReader } from '../../src-main/inspection/region-rows'
 import type { RegionRowsQuery } from '../../src-main/inspection/region-rows'
+import { readJob } from '../../src-main/inspection/read-job'
 import { requireCapabilityOfAll } from '../support/capabilities'
 import { RealCluster } from '../cluster/real-cluster'
 import { keyOf } from '../support/raft-region'
@@ -99,7 +100,7 @@ describe('inspection of a cluster', () => {
 
   it('shows a job with its tasks, and rejects an unknown one', async () => {
     const [{ jobId = 0 } = {}] = await cluster.run(readRegionHistory(reader, regionId))
-    const job = await cluster.run(readJob(reader.client(), jobId))
+    const job = await cluster.run(readJob(reader.client(), jobId).then(jobDetail))
     expect(job).toMatchObject({
       jobId,
       name: 'CreateRegion',
@@ -111,7 +112,7 @@ describe('inspection of a cluster', () => {
     expect(job.tasks[0]?.commands.map(({ type, status, error }) => [type, status, error])).toEqual(
       [1, 2, 3].map(() => ['CMD_CREATE', 'STATUS_DONE', undefined]),
     )
-    await expect(cluster.run(readJob(reader.client(), jobId + 1000))).rejects.toMatchObject({
+    await expect(cluster.run(readJob(reader.client(), jobId + 1000).then(jobDetail))).rejects.toMatchObject({
       code: 'CLIENT_NOT_FOUND',
     })
   })
@@ -132,7 +133,7 @@ describe('inspection of a cluster', () => {
       after: { storeIds: [expect.any(Number), expect.any(Number), expect.any(Number)] },
     })
     expect(others).toEqual([])
-    const { tasks } = await cluster.run(readJob(reader.client(), split?.jobId ?? 0))
+    const { tasks } = await cluster.run(readJob(reader.client(), split?.jobId ?? 0).then(jobDetail))
     expect(tasks.flatMap(({ checks }) => checks)).toEqual([
       { storeId: undefined, regionId: childId, waitsFor: 'leader', isDone: true },
     ])

@@ -12,8 +12,9 @@ import { readLogEntry, readLogPage } from '../../inspection/raft-log'
 import { readRegionDetail } from '../../inspection/region-detail'
 import { readRegionFacts } from '../../inspection/region-facts'
 import { readRegionHistory } from '../../inspection/region-history'
-import { readJob } from '../../inspection/region-jobs'
+import { jobDetail } from '../../inspection/region-jobs'
 import { readRemoteOverview } from '../../inspection/remote-overview'
+import { readJob } from '../../inspection/read-job'
 import { procedure, router } from '../trpc'
 import { id, keyInput, traceId } from './inputs'
 
@@ -71,7 +72,7 @@ export const inspectionRouter = router({
     .query(({ ctx, input }) => ctx.history.list({ regionId: input.regionId, sinceMs: input.sinceMs })),
   job: procedure
     .input(z.strictObject({ jobId: id }))
-    .query(({ ctx, input }) => readJob(ctx.reader.client(), input.jobId)),
+    .query(async ({ ctx, input }) => jobDetail(await readJob(ctx.reader.client(), input.jobId))),
   raftLog: procedure
     .input(z.strictObject({ ...replica, fromIndex: z.int().min(0), limit: z.int().min(1).max(500) }))
     .query(({ ctx, input }) => readLogPage(ctx.reader, input)),
