@@ -31,9 +31,19 @@ export interface ApiOptions {
 }
 
 /** The API of the page. Electron and the HTTP server forward requests to it. */
-export type Api = ReturnType<typeof createApi>
+export interface Api {
+  /** Answers a request of the page. Never rejects: an unexpected error becomes the status 500. */
+  readonly handle: (request: Request) => Promise<Response>
+  /** Ends all event streams. Pages reconnect, and miss nothing. */
+  readonly endStreams: () => void
+  /** Resolves when a page has loaded its state. */
+  readonly whenFollowed: () => Promise<void>
+  /** Informs the pages that the program ends. @returns whether there are any */
+  readonly announceStop: () => boolean
+  readonly close: () => void
+}
 
-export function createApi(options: ApiOptions) {
+export function createApi(options: ApiOptions): Api {
   const { sandbox, assets, report } = options
   const hub = new EventHub(sandbox.env)
   const headers = securityHeaders(options.contentSecurityPolicy)
@@ -110,7 +120,6 @@ export function createApi(options: ApiOptions) {
   }
 
   return {
-    /** Never rejects. */
     async handle(request: Request): Promise<Response> {
       let response: Response
       try {
@@ -122,9 +131,7 @@ export function createApi(options: ApiOptions) {
       for (const [name, value] of Object.entries(headers)) response.headers.set(name, value)
       return response
     },
-    /** Ends all event streams. Pages reconnect, and miss nothing. */
     endStreams,
-    /** Resolves when a page has loaded its state. */
     whenFollowed: () =>
       new Promise<void>((resolve) => {
         if (hub.isFollowed('session')) {
@@ -136,7 +143,6 @@ export function createApi(options: ApiOptions) {
           resolve()
         })
       }),
-    /** Informs the pages that the program ends. @returns whether there are any */
     announceStop: () => {
       hub.publish({ topic: 'host', data: { state: 'stopping' } })
       return hub.isFollowed('host')

@@ -1,6 +1,6 @@
 import type { ProcessEvent } from './run-events'
 import type { ProcessUsage } from '../env/real'
-import type { WorkbenchRun, RunContext } from './runs/run'
+import type { RunContext, RunOutcome, SkippedRun } from './runs/run'
 
 /** For tasks that the user follows step by step, or that take turns with others. */
 export interface TaskContext extends RunContext {
@@ -11,4 +11,4 @@ export interface TaskContext extends RunContext {
   readonly usage?: (() => Promise<ProcessUsage>) | undefined
 }
 
-export type Task = (context: TaskContext) => ReturnType<WorkbenchRun>
+export type Task = (context: TaskContext) => Promise<RunOutcome | SkippedRun>

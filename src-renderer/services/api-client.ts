@@ -1,3 +1,4 @@
+import type { TRPCClient } from '@trpc/client'
 import { createTRPCClient, httpBatchLink, httpSubscriptionLink, splitLink, TRPCClientError } from '@trpc/client'
 import { EventSource } from 'eventsource'
 import { inject } from 'vue'
@@ -6,14 +7,15 @@ import type { ApiRouter } from '../../src-main/api/router'
 import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
 import { transformer } from '../../src-main/shared/transformer'
 
-export type ApiClient = ReturnType<typeof createApiClient>
+/** Has a method for each procedure of the program's router. */
+export type ApiClient = TRPCClient<ApiRouter>
 
 export type { SystemInfo } from '../../src-main/api/procedures/program'
 
 /** Like `fetch`, but sends the request to the program, wherever that runs; see program.ts. */
 export type FetchFromProgram = (address: string | URL | Request, init?: RequestInit) => Promise<Response>
 
-export function createApiClient(fetchFromProgram: FetchFromProgram) {
+export function createApiClient(fetchFromProgram: FetchFromProgram): ApiClient {
   const url = '/api'
   return createTRPCClient<ApiRouter>({
     links: [

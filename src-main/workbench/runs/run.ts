@@ -59,8 +59,13 @@ export interface RunOutcome {
   readonly notes?: readonly TextValue[]
 }
 
-/** @returns why the engine cannot be tested this way, if it is skipped */
-export type WorkbenchRun = (context: RunContext) => Promise<RunOutcome | { readonly skipped: TextValue }>
+/** The end of a run that did not take place. */
+export interface SkippedRun {
+  /** Why the engine cannot be tested this way. */
+  readonly skipped: TextValue
+}
+
+export type WorkbenchRun = (context: RunContext) => Promise<RunOutcome | SkippedRun>
 
 export type Runs = Readonly<Record<RunName, WorkbenchRun>>
 

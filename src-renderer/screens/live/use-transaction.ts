@@ -1,3 +1,4 @@
+import type { ComputedRef } from 'vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TransactionRow, TransactionRows } from '../../../src-main/shared/transaction-rows'
@@ -27,8 +28,52 @@ export function transactionOf({ summary, stages }: RequestMoment): TransactionRo
   return transaction.rows.length > 1 || hasRead ? transaction : undefined
 }
 
+/** A row of a transaction, as its card shows it. */
+export interface TransactionCard extends TransactionRow {
+  /** The keys of its region, in words. */
+  readonly region: string
+  /** The name of the store that leads its region. */
+  readonly leader: string | undefined
+  /** The number of that store, which determines its colour; 0 without a leader. */
+  readonly ordinal: number
+  /** The stores of `savedOn`, with their names. */
+  readonly saved: ReadonlyArray<{ readonly storeId: number; readonly name: string; readonly state: 'yes' }>
+  /** A sentence about its state. */
+  readonly about: string
+  /** `refused` as a sentence. */
+  readonly refusal: string | undefined
+  /** Whether it has a lock that names the row that decides. */
+  readonly pointsToPrimary: boolean
+}
+
+/** The values that other clients read at one stage of a transaction. */
+export interface TransactionColumn {
+  readonly title: string
+  /** One for each of {@link TransactionView.keys}. */
+  readonly values: readonly string[]
+  /** Undefined unless all values are known, and are numbers. */
+  readonly sum: string | undefined
+  readonly isNow: boolean
+  readonly isLater: boolean
+}
+
+/** A transaction at the shown moment. All texts are in the user's language. */
+export interface TransactionView {
+  /** Such as `Transfer 30 from anna to ben`. */
+  readonly title: string
+  readonly cards: readonly TransactionCard[]
+  /** The other program of a lesson: its transfer, and how far it is. */
+  readonly second: { readonly text: string; readonly state: string } | undefined
+  /** The keys of the values in each column. */
+  readonly keys: readonly string[]
+  /** Empty if the transaction has read nothing. */
+  readonly columns: readonly TransactionColumn[]
+  /** Whether some of its rows are still locked. */
+  readonly isUnfinished: boolean
+}
+
 /** The rows of the shown transaction, and what others read meanwhile. */
-export function useTransaction(region: Pick<LiveRegion, 'storeIds'>) {
+export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRef<TransactionView | undefined> {
   const { t, locale } = useI18n()
   const live = useLiveStore()
   const lesson = useLessonStore()
@@ -91,11 +136,9 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>) {
       leader: row.leaderId === undefined ? undefined : nameOf(row.leaderId),
       ordinal: overview.storesById.get(row.leaderId ?? 0)?.ordinal ?? 0,
       saved: row.savedOn.map((storeId) => ({ storeId, name: nameOf(storeId), state: 'yes' as const })),
-      after: row.after,
       about: aboutRow(row),
       refusal:
         row.refused && t('live.transaction.refused', { store: nameOf(row.refused.storeId), value: row.refused.value }),
-      /** Its lock names the row that decides. */
       pointsToPrimary: row.state === 'locked' && !isPrimary(row),
     })),
   )
@@ -142,7 +185,6 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>) {
     })
   })
 
-  /** `Transfer 30 from anna to ben` */
   const title = computed(() => {
     const changes = rows.value.map(({ before, after }) =>
       isNumber(before) && isNumber(after) ? Number(after) - Number(before) : NaN,
@@ -156,7 +198,6 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>) {
     return t('live.transaction.transfer', { amount, from: from?.key ?? '', to: to?.key ?? '' })
   })
 
-  /** The other program of a lesson. */
   const second = computed(() => {
     const transfer = live.shown?.lesson?.scene?.transfer
     if (transfer === undefined) return undefined
@@ -175,13 +216,9 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>) {
           title: title.value,
           cards: cards.value,
           second: second.value,
-          /** The keys of the values in each column. */
           keys: [...rows.value.map(({ key }) => key), ...otherRows.value.map(([key]) => key)],
           columns: columns.value,
-          /** Some locks are left. */
           isUnfinished: cards.value.some(({ state }) => state === 'locked'),
         },
   )
 }
-
-export type TransactionView = NonNullable<ReturnType<typeof useTransaction>['value']>
