@@ -3,10 +3,13 @@ import type { ClusterProgress } from '../cluster/cluster-events'
 import type { ClusterHost } from '../cluster/cluster-host'
 import { rawEngineTitle } from '../cluster/user-engine'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
+import { SandboxError } from '../shared/sandbox-error'
+import type { TextId } from '../shared/words/text'
+import { text } from '../shared/words/text'
 import type { ShownCluster } from './connections/connection'
 import type { SessionView, SessionWarning, WorkspaceReference, WriteLoadView } from './session-view'
 
-/** From the moment it is opened until it has closed. */
+/** The session's record of a cluster, from the moment it is opened until it has closed. */
 export interface OpenCluster {
   phase: Exclude<SessionView['phase'], 'closed'>
   /** Set for a cluster that this program does not run, which has neither `host` nor `client`. */
@@ -60,4 +63,26 @@ export function sessionViewOf(
     },
     error,
   }
+}
+
+const notRunning = {
+  closed: 'sessionErrors.noCluster',
+  starting: 'sessionErrors.starting',
+  running: 'sessionErrors.running',
+  closing: 'sessionErrors.closing',
+} as const satisfies Record<SessionView['phase'], TextId>
+
+/** The error CLUSTER_NOT_RUNNING, which says what the cluster is doing instead. */
+export const notRunningError = (cluster: OpenCluster | undefined): SandboxError =>
+  new SandboxError('CLUSTER_NOT_RUNNING', text(notRunning[cluster?.phase ?? 'closed']))
+
+/** The error CLUSTER_ALREADY_OPEN, which names the cluster that is in the way. */
+export function alreadyOpenError({ phase, workspace, remote }: OpenCluster): SandboxError {
+  const openName = remote?.view.name ?? workspace?.name
+  const name = openName ?? ''
+  const isOpen = text(phase === 'closing' ? 'sessionErrors.isClosing' : 'sessionErrors.isOpen', { name })
+  return new SandboxError('CLUSTER_ALREADY_OPEN', isOpen, {
+    advice: text('error.known.CLUSTER_ALREADY_OPEN.next'),
+    details: { directory: workspace?.directory ?? null, phase },
+  })
 }

@@ -1,4 +1,4 @@
-import { posix, join } from 'node:path'
+import { isAbsolute, join, posix, resolve } from 'node:path'
 import { SerialQueue } from '../shared/queues'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Disk } from '../env'
@@ -7,7 +7,7 @@ import { TOPOLOGY_LIMITS } from '../cluster/cluster-topology'
 import { toDiskPath } from '../cluster/disk-path'
 import { PlainData } from '../cluster/plain-data'
 import { rawEngineTitle } from '../cluster/user-engine'
-import type { RecentWorkspace } from './session-view'
+import type { OpenRequest, RecentWorkspace } from './session-view'
 
 /** The state of the folder is not saved, but read with the list. */
 export type RememberedWorkspace = Pick<
@@ -132,7 +132,7 @@ function absolutePath(directory: string): string {
  * @param parent absolute, in the system's notation; may be missing
  * @throws SandboxError DISK_IO
  */
-export async function newWorkspaceDirectory(
+async function newWorkspaceDirectory(
   disk: Pick<Disk, 'status'>,
   parent: string,
   name: string | undefined,
@@ -141,5 +141,22 @@ export async function newWorkspaceDirectory(
     const isPlain = name !== undefined && number === 1
     const directory = join(parent, isPlain ? name : `${name ?? 'cluster'}-${String(number)}`)
     if ((await disk.status(toDiskPath(directory))) === undefined) return directory
+  }
+}
+
+/** The folder that a request to open a cluster means; undefined for a cluster without one. */
+export async function chosenDirectory(
+  disk: Disk,
+  workspacesDirectory: string,
+  where: OpenRequest['where'],
+): Promise<string | undefined> {
+  switch (where.kind) {
+    case 'directory':
+      // Two spellings of one folder become the same.
+      return isAbsolute(where.directory) ? resolve(where.directory) : where.directory
+    case 'new':
+      return newWorkspaceDirectory(disk, workspacesDirectory, where.name)
+    case 'ephemeral':
+      return undefined
   }
 }

@@ -1,8 +1,6 @@
-import { isAbsolute, resolve } from 'node:path'
 import { Emitter } from '../shared/emitter'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
-import type { TextId } from '../shared/words/text'
 import { text } from '../shared/words/text'
 import { ClusterClient } from '../client/cluster-client'
 import type { Clock, Disk, Random } from '../env'
@@ -16,17 +14,10 @@ import { deleteWorkspace } from '../cluster/delete-workspace'
 import type { NodeIsolation } from '../cluster/node/node-handle'
 import type { ShownCluster } from './connections/connection'
 import type { OpenCluster } from './open-cluster'
-import { sessionViewOf } from './open-cluster'
+import { alreadyOpenError, notRunningError, sessionViewOf } from './open-cluster'
 import type { RecentWorkspaces } from './recent-workspaces'
-import { newWorkspaceDirectory, workspaceName } from './recent-workspaces'
-import type {
-  OpenRequest,
-  RecentWorkspace,
-  SessionView,
-  SessionWarning,
-  TrustedOpenRequest,
-  WriteLoadView,
-} from './session-view'
+import { chosenDirectory, workspaceName } from './recent-workspaces'
+import type { RecentWorkspace, SessionView, SessionWarning, TrustedOpenRequest, WriteLoadView } from './session-view'
 import { watchWorkspace } from '../cluster/workspace-watch'
 
 /** The open cluster of any kind, while it serves clients. */
@@ -101,7 +92,7 @@ export class Session {
     const cluster = this.#shown
     const client = cluster?.remote?.client ?? cluster?.client
     if (cluster?.phase === 'running' && client !== undefined) return { client }
-    throw new SandboxError('CLUSTER_NOT_RUNNING', text(notRunning[cluster?.phase ?? 'closed']))
+    throw notRunningError(cluster)
   }
 
   /** For what only the program that runs the nodes can do. @throws SandboxError CLUSTER_NOT_RUNNING, CLUSTER_IS_REMOTE */
@@ -129,7 +120,7 @@ export class Session {
   async open(request: TrustedOpenRequest): Promise<void> {
     if (this.#inFront !== undefined) await this.leaveFront()
     const before = this.#open
-    if (before !== undefined) throw busy(before)
+    if (before !== undefined) throw alreadyOpenError(before)
     const { promise: opened, resolve: isOpened } = deferred()
     const cluster: OpenCluster = { phase: 'starting', warnings: this.#earlyWarnings, opened }
     this.#open = cluster
@@ -161,7 +152,7 @@ export class Session {
   async show(remote: ShownCluster): Promise<void> {
     try {
       await this.close()
-      if (this.#open !== undefined) throw busy(this.#open)
+      if (this.#open !== undefined) throw alreadyOpenError(this.#open)
     } catch (thrown) {
       await remote.close()
       throw thrown
@@ -246,7 +237,7 @@ export class Session {
   /** @throws the errors of ClusterHost.open, CANCELLED */
   async #openHost(cluster: OpenCluster, request: TrustedOpenRequest): Promise<ClusterHost> {
     const { where, keepVersionsMs, exampleTable = false, ...options } = request
-    const directory = await this.#directoryOf(where)
+    const directory = await chosenDirectory(this.#parts.disk, this.#parts.workspacesDirectory, where)
     cluster.workspace = { directory, name: directory === undefined ? undefined : workspaceName(directory) }
     this.#publishView()
     this.#checkWanted(cluster)
@@ -272,18 +263,6 @@ export class Session {
       // The view shows the first error.
       this.#close(cluster, error).catch(() => undefined)
     })
-  }
-
-  async #directoryOf(where: OpenRequest['where']): Promise<string | undefined> {
-    switch (where.kind) {
-      case 'directory':
-        // Two spellings of one folder become the same.
-        return isAbsolute(where.directory) ? resolve(where.directory) : where.directory
-      case 'new':
-        return newWorkspaceDirectory(this.#parts.disk, this.#parts.workspacesDirectory, where.name)
-      case 'ephemeral':
-        return undefined
-    }
   }
 
   /** Starts the nodes of a cluster that was just opened. Never rejects. */
@@ -407,23 +386,6 @@ export class Session {
     this.#view = sessionViewOf(this.#shown, this.#error)
     this.#changes.fire()
   }
-}
-
-const notRunning = {
-  closed: 'sessionErrors.noCluster',
-  starting: 'sessionErrors.starting',
-  running: 'sessionErrors.running',
-  closing: 'sessionErrors.closing',
-} as const satisfies Record<SessionView['phase'], TextId>
-
-function busy({ phase, workspace, remote }: OpenCluster): SandboxError {
-  const openName = remote?.view.name ?? workspace?.name
-  const name = openName ?? ''
-  const isOpen = text(phase === 'closing' ? 'sessionErrors.isClosing' : 'sessionErrors.isOpen', { name })
-  return new SandboxError('CLUSTER_ALREADY_OPEN', isOpen, {
-    advice: text('error.known.CLUSTER_ALREADY_OPEN.next'),
-    details: { directory: workspace?.directory ?? null, phase },
-  })
 }
 
 function deferred(): { readonly promise: Promise<void>; readonly resolve: () => void } {

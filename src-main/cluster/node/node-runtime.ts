@@ -1,9 +1,7 @@
-import { formatHostPort } from '../../shared/host-port'
-import type { RawEngine } from '../../raw-engines/raw-engine'
 import { nodeNameOf } from '../../shared/node-number'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import type { Env, NodeSecret } from '../../env'
+import type { Env } from '../../env'
 import { makeDurableDirectory } from '../../env'
 import { FreezableClock } from '../../env/freezable-clock'
 import { PausableClock } from '../../env/pausable-clock'
@@ -14,9 +12,6 @@ import type { AgentCommand, AgentReport } from '../../tracing/agent-messages'
 import { RaftNodeManager } from '../../raft/node/raft-node-manager'
 import { ControlService } from '../../rpc/generated/sandbox/control_pb'
 import { StepService as StepServiceDescription } from '../../rpc/generated/sandbox/step_pb'
-import { InspectionService } from '../../rpc/generated/sandbox/inspection_pb'
-import { SECRET_FILE } from '../../rpc/node-access'
-import type { RpcServer } from '../../rpc/rpc-transport'
 import { ServiceRegistry } from '../../rpc/service-registry'
 import { joinDiskPath } from '../disk-path'
 import { canRestore } from '../../store/region/data-elsewhere'
@@ -24,16 +19,14 @@ import { CleanupStack } from './cleanup-stack'
 import { controlHandlers } from './control-service'
 import { EventLoopDelayMeter } from './event-loop-delay-meter'
 import { handOverGroups } from './hand-over-groups'
-import { inspectionHandlers } from './inspection/inspection-service'
-import { NodeMetrics } from './inspection/node-metrics'
-import { serveWatches } from './inspection/serve-watches'
-import { TracedCalls } from './inspection/traced-calls'
+import { serveInspection } from './inspection/serve-inspection'
 import { WatchStreams } from './inspection/watch-streams'
 import { reportLeaderChanges } from './leader-changes'
 import type { CreateNode, RunnableNode, NodeListener, StopOptions } from './runnable-node'
 import type { NodeConfig, NodeEndpoint } from './node-config'
 import type { LinkRule } from './node-link'
 import { NodeNetwork } from './node-network'
+import { NodeServers } from './node-servers'
 import { openNodeEngine } from './open-node-engine'
 import type { NodeStartPhases, NodeStatus } from './node-status'
 import type { NodeSurroundings } from './node-surroundings'
@@ -51,7 +44,6 @@ interface NodeParts {
   network?: NodeNetwork
   raftManager?: RaftNodeManager
   role?: RoleNode
-  readonly servers: RpcServer[]
 }
 
 /** A store or a coordinator with everything below it. */
@@ -69,10 +61,9 @@ export class NodeRuntime implements RunnableNode {
   readonly #listener: NodeListener
   readonly #meter: EventLoopDelayMeter
   readonly #cleanups = new CleanupStack()
-  readonly #parts: NodeParts = { servers: [] }
+  readonly #parts: NodeParts = {}
   readonly #watches = new WatchStreams()
-  /** The node makes a new secret at each start. */
-  readonly #secret: NodeSecret | undefined
+  readonly #servers: NodeServers
   #startedMs = 0
   #lastError: SandboxError | undefined
   #hasFailed = false
@@ -101,7 +92,6 @@ export class NodeRuntime implements RunnableNode {
     this.#tracing = this.#tracingLock.agent
     this.#stepService = new StepService(this.#tracingLock)
     this.#config = config
-    this.#secret = env.secrets?.create()
     this.#links = links
     this.#meter = new EventLoopDelayMeter(env.clock)
     this.#listener = {
@@ -127,6 +117,8 @@ export class NodeRuntime implements RunnableNode {
         if (!this.#isKilled) listener.onLeaderChanges(changes)
       },
     }
+    const { onWarning } = this.#listener
+    this.#servers = new NodeServers({ surroundings, config, gate: this.#gate, cleanups: this.#cleanups, onWarning })
   }
 
   /** @throws SandboxError ENGINE_*, RAFT_*, NETWORK_ADDRESS_IN_USE, DISK_*, CANCELLED */
@@ -259,23 +251,15 @@ export class NodeRuntime implements RunnableNode {
     network.registerServices(ports.raft)
     ports.server.add(ControlService, this.#controlHandlers())
     ports.server.addStream(StepServiceDescription.method.control, this.#stepService.handler)
-    const metrics = this.#metrics(rawEngine, raftManager, roleNode)
-    const config = this.#config
-    const watched = {
-      ...{ clock: this.#surroundings.env.clock, nodeClock: this.#env.clock, engine: rawEngine, nodeName: config.name },
-    }
-    const parts = {
-      disk,
-      raftManager,
+    serveInspection(ports.server, this.#watches, {
+      env: this.#env,
+      runningClock: this.#surroundings.env.clock,
+      config: this.#config,
       rawEngine,
-      tracedCalls: new TracedCalls(watched),
-      metrics,
-      garbage: roleNode.garbage,
-      lockWaits: roleNode.lockWaits,
-      regionsWithoutRaft: () => regionsWithoutRaft(roleNode),
-    }
-    ports.server.add(InspectionService, inspectionHandlers(parts))
-    serveWatches(ports.server, this.#watches, { ...watched, config, raftManager })
+      raftManager,
+      role: roleNode,
+      eventLoopDelay: () => this.#meter.read(),
+    })
 
     // Raft first, because clients need its groups. Without grace, because the streams of peers never end by themselves.
     await this.#serve(ports.raft, raft, 0)
@@ -284,7 +268,7 @@ export class NodeRuntime implements RunnableNode {
     this.#checkAlive()
     const nodeMs = elapsedMs()
     await this.#serve(ports.server, server, this.#config.settings.stopGraceMs)
-    await this.#publishSecret()
+    await this.#servers.publishSecret()
     this.#meter.start()
     this.#cleanups.push(() => {
       this.#meter.stop()
@@ -324,37 +308,9 @@ export class NodeRuntime implements RunnableNode {
     })
   }
 
-  async #serve(registry: ServiceRegistry, { host, port }: NodeEndpoint, graceMs: number): Promise<void> {
-    const { maxMessageBytes } = this.#config.settings
-    const server = await this.#surroundings.rpc.serve({
-      registry,
-      host,
-      port,
-      maxMessageBytes,
-      env: this.#surroundings.env,
-      onWarning: (error) => {
-        this.#listener.onWarning(error)
-      },
-      gate: this.#gate,
-      secret: this.#secret,
-      remoteAccess: this.#config.remoteAccess,
-    })
-    this.#parts.servers.push(server)
-    this.#cleanups.push(({ isOrderly }) => (isOrderly && graceMs > 0 ? server.close({ graceMs }) : server.closeNow()))
+  async #serve(registry: ServiceRegistry, endpoint: NodeEndpoint, graceMs: number): Promise<void> {
+    await this.#servers.serve(registry, endpoint, graceMs)
     this.#checkAlive()
-  }
-
-  /** Call it only after the node listens: another node may have used this address before. */
-  async #publishSecret(): Promise<void> {
-    const { directory, server } = this.#config
-    // After a kill, another node may already use this address.
-    this.#cleanups.push(({ isOrderly }) => (isOrderly ? this.#secret?.withdraw() : undefined))
-    try {
-      await this.#secret?.publish(formatHostPort(server), joinDiskPath(directory, SECRET_FILE))
-    } catch (thrown) {
-      // The node can still serve its clients.
-      this.#listener.onWarning(SandboxError.from(thrown))
-    }
   }
 
   #controlHandlers() {
@@ -368,18 +324,6 @@ export class NodeRuntime implements RunnableNode {
         this.#listener.onShutdown()
       },
       changeStores: (request) => this.#listener.onStoreRequest(request),
-    })
-  }
-
-  #metrics(rawEngine: RawEngine, raftManager: RaftNodeManager, role: RoleNode): NodeMetrics {
-    return new NodeMetrics({
-      clock: this.#surroundings.env.clock,
-      raftManager,
-      regionsWithoutRaft: () => regionsWithoutRaft(role),
-      rawEngine,
-      calls: role.metrics,
-      eventLoopDelay: () => this.#meter.read(),
-      heapUsedBytes: () => this.#env.memory().heapUsedBytes,
     })
   }
 
@@ -409,8 +353,8 @@ export class NodeRuntime implements RunnableNode {
   }
 
   #silence(): void {
-    const { servers, network, role } = this.#parts
-    for (const server of servers) void server.closeNow()
+    const { network, role } = this.#parts
+    this.#servers.closeNow()
     void network?.close()
     role?.silence()
   }

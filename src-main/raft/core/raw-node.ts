@@ -6,13 +6,12 @@ import type { ConfChange } from './model/conf-change'
 import { confChangeEntryType, encodeConfChange } from './model/conf-change'
 import type { ConfState } from './model/conf-state'
 import type { Entry } from './model/entry'
-import { entriesSize } from './model/entry'
-import type { HardState } from './log/storage'
 import type { Message } from './model/message'
 import { draftMessage } from './model/message'
 import type { NodeId } from './model/node-id'
 import { isMemberId } from './model/node-id'
-import type { SoftState, Ready } from './ready'
+import type { Ready } from './ready'
+import { ReadySource } from './ready-source'
 import { startElection } from './protocol/election'
 import { forgetLeader } from './protocol/follower'
 import { reportSnapshot, reportUnreachable } from './protocol/leader'
@@ -20,7 +19,6 @@ import { leaseTimeIs, owesLease, acceptHeartbeat, acceptHeartbeatAnswer } from '
 import { applyConfChange } from './protocol/membership-change'
 import { propose } from './protocol/proposal'
 import type { RaftState } from './protocol/raft-state'
-import { hardStateOf } from './protocol/raft-state'
 import { handleReadIndex, leasedReadIndex } from './protocol/read-index'
 import type { SendHeartbeat } from './protocol/replication'
 import { startRaft } from './protocol/restore'
@@ -30,13 +28,6 @@ import { tick } from './protocol/tick'
 import type { Refusal } from './errors'
 import type { RaftStatus } from './status'
 import { statusOf } from './status'
-import {
-  needsStorageAppend,
-  storageAppendMessage,
-  storageAppendResponse,
-  storageApplyMessage,
-  storageApplyResponse,
-} from './protocol/storage-messages'
 import type { Progress } from './tracker/progress'
 
 export type ProposalOutcome =
@@ -56,12 +47,7 @@ export type ProposalOutcome =
  */
 export class RawNode {
   readonly #raft: RaftState
-  readonly #asyncStorageWrites: boolean
-  #previousSoftState: SoftState
-  #previousHardState: HardState
-  /** Synchronous storage: the responses of the storage threads, handled by advance(). */
-  #stepsOnAdvance: readonly Message[] = []
-  #awaitsAdvance = false
+  readonly #readies: ReadySource
 
   /**
    * @throws RaftError INVALID_CONFIG, or INVALID_CONF_STATE if the stored membership is inconsistent
@@ -69,9 +55,7 @@ export class RawNode {
    */
   constructor(config: RaftConfig) {
     this.#raft = startRaft(resolveConfig(config))
-    this.#asyncStorageWrites = this.#raft.config.asyncStorageWrites
-    this.#previousSoftState = { leader: this.#raft.leader, role: this.#raft.role }
-    this.#previousHardState = hardStateOf(this.#raft)
+    this.#readies = new ReadySource(this.#raft)
   }
 
   get id(): NodeId {
@@ -255,18 +239,7 @@ export class RawNode {
   }
 
   hasReady(): boolean {
-    const raft = this.#raft
-    const { log } = raft
-    return (
-      raft.messages.length > 0 ||
-      raft.messagesAfterAppend.length > 0 ||
-      log.unstable.hasNextEntries ||
-      log.hasNextCommittedEntries(!this.#asyncStorageWrites) ||
-      raft.readStates.length > 0 ||
-      log.unstable.nextSnapshot() !== undefined ||
-      this.#softStateChanged() ||
-      this.#hardStateChanged()
-    )
+    return this.#readies.hasNext()
   }
 
   /**
@@ -276,80 +249,12 @@ export class RawNode {
    * @throws RaftError OUT_OF_ORDER if the last Ready was not advanced
    */
   ready(): Ready {
-    if (this.#awaitsAdvance) {
-      throw new RaftError('OUT_OF_ORDER', 'The last Ready was not advanced; call advance() before the next ready().')
-    }
-    const raft = this.#raft
-    const { log } = raft
-    const hardStateChanged = this.#hardStateChanged()
-    const hardState = hardStateChanged ? hardStateOf(raft) : undefined
-    const softState = this.#softStateChanged() ? { leader: raft.leader, role: raft.role } : undefined
-    const entries = log.unstable.nextEntries()
-    const snapshot = log.unstable.nextSnapshot()
-    const committedEntries = log.nextCommittedEntries(!this.#asyncStorageWrites)
-    const ready: Ready = {
-      softState,
-      hardState,
-      readStates: raft.readStates,
-      entries,
-      snapshot,
-      committedEntries,
-      messages: raft.messages,
-      mustSync:
-        entries.length > 0 || raft.term !== this.#previousHardState.term || raft.vote !== this.#previousHardState.vote,
-    }
-    if (this.#asyncStorageWrites) this.#addStorageMessages(ready)
-    else this.#addMessagesAfterAppend(ready)
-    this.#accept(ready)
-    return ready
-  }
-
-  /** Creates the orders to the storage threads. Messages that wait for storage are their responses. */
-  #addStorageMessages(ready: Ready): void {
-    const raft = this.#raft
-    if (needsStorageAppend(raft, ready)) raft.messages.push(storageAppendMessage(raft, ready))
-    if (ready.committedEntries.length > 0) raft.messages.push(storageApplyMessage(raft, ready.committedEntries))
-  }
-
-  /** The caller writes before it sends. Messages to this node itself wait for advance(). */
-  #addMessagesAfterAppend(ready: Ready): void {
-    const raft = this.#raft
-    const steps: Message[] = []
-    for (const message of raft.messagesAfterAppend) (message.to === raft.id ? steps : raft.messages).push(message)
-    const appended = storageAppendResponse(raft, ready.snapshot)
-    if (appended !== undefined) steps.push(appended)
-    if (ready.committedEntries.length > 0) steps.push(storageApplyResponse(raft, ready.committedEntries))
-    this.#stepsOnAdvance = steps
-    this.#awaitsAdvance = true
-  }
-
-  #accept(ready: Ready): void {
-    const raft = this.#raft
-    if (ready.softState !== undefined) this.#previousSoftState = ready.softState
-    if (ready.hardState !== undefined) this.#previousHardState = ready.hardState
-    if (ready.readStates.length > 0) raft.readStates = []
-    raft.messages = []
-    raft.messagesAfterAppend = []
-    raft.log.unstable.acceptInProgress()
-    const last = ready.committedEntries.at(-1)
-    if (last !== undefined) {
-      raft.log.acceptApplying(last.index, entriesSize(ready.committedEntries), !this.#asyncStorageWrites)
-    }
+    return this.#readies.next()
   }
 
   /** Completes the last Ready. @throws RaftError OUT_OF_ORDER with asynchronous storage, or without a Ready */
   advance(): void {
-    if (this.#asyncStorageWrites) {
-      throw new RaftError(
-        'OUT_OF_ORDER',
-        'With asynchronous storage there is no advance(); step the responses instead.',
-      )
-    }
-    if (!this.#awaitsAdvance) throw new RaftError('OUT_OF_ORDER', 'There is no Ready to advance; call ready() first.')
-    const steps = this.#stepsOnAdvance
-    this.#stepsOnAdvance = []
-    this.#awaitsAdvance = false
-    for (const message of steps) step(this.#raft, message)
+    this.#readies.advance()
   }
 
   /** The node's current status, for display and tests. Allocates; drivers should use the getters. */
@@ -412,14 +317,5 @@ export class RawNode {
       )
     }
     this.#raft.randomizedElectionTimeout = ticks
-  }
-
-  #softStateChanged(): boolean {
-    return this.#raft.leader !== this.#previousSoftState.leader || this.#raft.role !== this.#previousSoftState.role
-  }
-
-  #hardStateChanged(): boolean {
-    const { term, vote, commit } = this.#previousHardState
-    return this.#raft.term !== term || this.#raft.vote !== vote || this.#raft.log.committed !== commit
   }
 }

@@ -7,20 +7,19 @@ import { Emitter } from '../../shared/emitter'
 import { SerialQueue } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import { english, text } from '../../shared/words/text'
-import { benchedWith, benchEngines, benchTitles } from '../../workbench/bench/bench-engines'
-import { speedFigures } from '../../workbench/bench/figures'
-import { coreWorkloads, parseWorkload, withLoads } from '../../workbench/bench/workload'
+import { benchedWith } from '../../workbench/bench/bench-engines'
 import type { TestEvent } from '../../workbench/engine-tests'
 import { atEachChange, EngineTests } from '../../workbench/engine-tests'
 import type { EngineRunner } from '../../workbench/process/run-engine-work'
-import type { Finding, Measurement, ReplayStep, RunName, RunResult } from '../../workbench/run-events'
+import type { Finding, ReplayStep, RunName, RunResult } from '../../workbench/run-events'
 import { neededByCluster, runNames } from '../../workbench/run-events'
 import type { EngineHistory } from './engine-history'
+import { measureSpeed } from './measure-speed'
 import type { OwnEngines } from './own-engines'
 import { OperationsFile } from './operations-file'
 import type { EngineCode } from './engine-source'
 import { findSource } from './engine-source'
-import type { EngineChoice, RunView, ShownStep, SpeedChoice, SpeedView, WorkbenchView } from './workbench-view'
+import type { EngineChoice, RunView, ShownStep, SpeedChoice, WorkbenchView } from './workbench-view'
 
 const EXAMPLE = 'example'
 
@@ -345,31 +344,10 @@ export class Workbench {
 
   async #bench(engine: RawEngineSpec, signal: AbortSignal): Promise<void> {
     const choice = this.#speedChoice
-    const engines = benchedWith(engine, choice.engineId === undefined ? [] : [this.specOf(choice.engineId)])
-    const workloads = withLoads([...coreWorkloads].map(([name, text]) => parseWorkload(name, text, choice)))
-    const measured = new Map(workloads.map(({ name }) => [name, engines.map((): Measurement | undefined => undefined)]))
-    const figures = () => [...measured].map(([name, row]) => ({ name, figures: speedFigures(row) }))
-    let speed: SpeedView = {
-      ...{ choice, engines: benchTitles(engines), isRunning: true, workloads: figures(), finding: undefined },
-    }
-    const change = (changes: Partial<SpeedView>) => {
-      speed = { ...speed, ...changes }
+    const others = choice.engineId === undefined ? [] : [this.specOf(choice.engineId)]
+    await measureSpeed(this.#parts.runner, benchedWith(engine, others), choice, signal, (speed) => {
       this.#change({ speed })
-    }
-    change({})
-    try {
-      const [finding] = await benchEngines(this.#parts.runner, engines, workloads, {
-        signal,
-        onProgress: () => undefined,
-        onMeasured: (index, measurement) => {
-          measured.get(measurement.workload)?.splice(index, 1, measurement)
-          change({ workloads: figures() })
-        },
-      })
-      change({ finding })
-    } finally {
-      change({ isRunning: false })
-    }
+    })
   }
 
   /** The code has changed. Only bugs stay visible, until their run has ended again. */

@@ -1,5 +1,4 @@
 import { inOrder, criticalPath } from '../../shared/trace-order'
-import { Emitter } from '../../shared/emitter'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Clock, Random, Timer } from '../../env'
@@ -16,6 +15,7 @@ import type { OperationName } from '../../shared/stages'
 import { ControlledNodes } from './controlled-nodes'
 import { BreakpointList } from './breakpoint-list'
 import { toMermaid, toOtlp } from './trace-exports'
+import { TracePublisher } from './trace-publisher'
 import { stagesAhead, stopsFor } from './next-stages'
 import type { Trace, TraceLimits } from './trace-store'
 import { askedLeader, summaryOf, TraceStore } from './trace-store'
@@ -36,8 +36,6 @@ export interface TraceControllerOptions {
   readonly limits?: Partial<TraceLimits>
 }
 
-/** Changes within this time are published together. */
-const PUBLISH_DELAY_MS = 30
 /** For a page that reloads or reconnects. */
 const DETACH_GRACE_MS = 5_000
 const CLIENT = 0
@@ -52,11 +50,9 @@ export class TraceController implements TracingControl {
   readonly #breakpoints = new BreakpointList()
   readonly #nodes: ControlledNodes
   readonly #client: TraceAgent
-  readonly #states = new Emitter<TracingState>()
-  readonly onState = this.#states.event
-  readonly #stages = new Emitter<StageNews>()
-  readonly onStages = this.#stages.event
-  readonly #unpublished = new Map<string, StageEvent[]>()
+  readonly #publisher: TracePublisher
+  readonly onState: TracingControl['onState']
+  readonly onStages: TracingControl['onStages']
   #mode: StopMode = 'all-stop'
   #rule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
   #stops: readonly StepTarget[] = []
@@ -64,13 +60,21 @@ export class TraceController implements TracingControl {
   #debuggers = 0
   #isAttached = false
   #detachTimer: Timer | undefined
-  #publishTimer: Timer | undefined
   #isClosed = false
 
   constructor(options: TraceControllerOptions) {
     this.#options = options
     this.#store = new TraceStore(options.limits)
     const { clock, random, clientClock } = options
+    this.#publisher = new TracePublisher(clock, {
+      state: () => this.state,
+      newsOf: (traceId) => {
+        const trace = this.#store.find(traceId)
+        return trace && this.#newsOf(trace)
+      },
+    })
+    this.onState = this.#publisher.onState
+    this.onStages = this.#publisher.onStages
     this.#nodes = new ControlledNodes(clock)
     this.#client = new TraceAgent({
       nodeId: CLIENT,
@@ -107,13 +111,13 @@ export class TraceController implements TracingControl {
 
   attach(link: AgentConnection): void {
     this.#nodes.attach(link, this.#configuration())
-    this.#changed()
+    this.#publisher.changed()
   }
 
   detach(nodeId: number): void {
     this.#nodes.detach(nodeId)
     this.#resumeClocksIfNothingIsPaused()
-    this.#changed()
+    this.#publisher.changed()
   }
 
   report(nodeId: number, report: AgentReport): void {
@@ -129,7 +133,7 @@ export class TraceController implements TracingControl {
         this.#stops = remainingStops(this.#stops, report.held.event.traceId)
         if (this.#mode === 'all-stop') this.#nodes.setFrozen(true)
         // A user is waiting.
-        this.#publish()
+        this.#publisher.publish()
         return
       case 'released':
         this.#nodes.removeHold(nodeId, report.pauseId)
@@ -139,7 +143,7 @@ export class TraceController implements TracingControl {
         this.#breakpoints.count(report.hits)
         break
     }
-    this.#changed()
+    this.#publisher.changed()
   }
 
   /** Attaches a debugger. @returns detaches it */
@@ -231,17 +235,17 @@ export class TraceController implements TracingControl {
       trace.error = error === undefined ? undefined : SandboxError.from(error).serialize()
       // The followers may still be at work, step by step.
       this.#stops = remainingStops(this.#stops, traceId)
-      this.#changed()
+      this.#publisher.changed()
     }
     const routed: OnRouted = ({ regionId, key }) => {
       trace.regionId = regionId
       trace.key = key
-      this.#changed()
+      this.#publisher.changed()
     }
     void execute(requestTrace, routed).then(() => {
       ended(undefined)
     }, ended)
-    this.#changed()
+    this.#publisher.changed()
     return { traceId }
   }
 
@@ -330,19 +334,14 @@ export class TraceController implements TracingControl {
     this.#nodes.setFrozen(false)
     this.#isClosed = true
     this.#detachTimer?.cancel()
-    this.#publishTimer?.cancel()
     this.#client.detach()
     this.#store.clear()
-    this.#states.clear()
-    this.#stages.clear()
+    this.#publisher.close()
   }
 
   #addStage(event: StageEvent, pause?: { readonly isHeld: boolean }): void {
     const trace = this.#store.add(event, pause)
-    if (trace === undefined) return
-    const unpublished = this.#unpublished.get(trace.traceId) ?? []
-    unpublished.push(event)
-    this.#unpublished.set(trace.traceId, unpublished)
+    if (trace !== undefined) this.#publisher.addStage(trace.traceId, event)
   }
 
   #configuration(): AgentCommand {
@@ -360,7 +359,7 @@ export class TraceController implements TracingControl {
   }
 
   async #configure(): Promise<void> {
-    this.#changed()
+    this.#publisher.changed()
     await this.#nodes.broadcast(this.#configuration())
   }
 
@@ -395,24 +394,5 @@ export class TraceController implements TracingControl {
       ahead: isOver ? [] : stagesAhead(trace.operation, replicas, trace.stages.values()),
       replicas,
     }
-  }
-
-  #changed(): void {
-    if (this.#isClosed) return
-    this.#publishTimer ??= this.#options.clock.setTimer(PUBLISH_DELAY_MS, () => {
-      this.#publish()
-    })
-  }
-
-  #publish(): void {
-    this.#publishTimer?.cancel()
-    this.#publishTimer = undefined
-    const unpublished = [...this.#unpublished]
-    this.#unpublished.clear()
-    for (const [traceId, stages] of this.#stages.hasListeners ? unpublished : []) {
-      const trace = this.#store.find(traceId)
-      if (trace !== undefined) this.#stages.fire({ ...this.#newsOf(trace), stages })
-    }
-    if (this.#states.hasListeners) this.#states.fire(this.state)
   }
 }

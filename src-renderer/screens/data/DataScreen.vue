@@ -1,10 +1,9 @@
 <script setup lang="ts">
 import { useMediaQuery, watchDebounced } from '@vueuse/core'
 import { Plus, RotateCw } from '@lucide/vue'
-import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { KeySegment } from '../../../src-main/inspection/key-line'
-import type { KeyView } from '../../../src-main/inspection/key-view'
 import { bytesToHex } from '../../../src-main/shared/hex'
 import { rangeContains } from '../../../src-main/shared/model/key-range'
 import { useKeyLineStore } from '../../services/key-line-store'
@@ -21,7 +20,6 @@ import ConfirmDialog from '../../ui/ConfirmDialog.vue'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
-import { formatCount } from '../../ui/format'
 import IconButton from '../../ui/IconButton.vue'
 import { useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
@@ -30,7 +28,6 @@ import SegmentedControl from '../../ui/SegmentedControl.vue'
 import { mayDiscardVisible } from '../../ui/unsaved-input'
 import { useDataAddress } from './data-address'
 import type { DataView } from './data-address'
-import { useDeleteRows } from './delete-rows'
 import NewTable from './new-table/NewTable.vue'
 import IncompleteTables from './IncompleteTables.vue'
 import { boundsOf, isOfSql, isTransactionalKeyView } from './key-ranges'
@@ -47,10 +44,11 @@ import TableMenu from './TableMenu.vue'
 import { useMissingTable } from './use-missing-table'
 import { useRegions } from './use-regions'
 import { useRowList } from './use-row-list'
+import { useRowRemoval } from './use-row-removal'
 import { useRowSelection } from './use-row-selection'
 import { useRowSummary } from './use-row-summary'
 
-const { t, locale } = useI18n()
+const { t } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const tables = useTablesStore()
@@ -73,19 +71,15 @@ const list = useRowList(
 const rowsView = useTemplateRef<InstanceType<typeof RowsView>>('rowsView')
 const lockList = useTemplateRef<InstanceType<typeof LockList>>('lockList')
 const selection = useRowSelection(address)
-const markedOf = (keys: readonly KeyView[]) => new Set(keys.map(({ bytes }) => bytesToHex(bytes)))
-const deletions = useDeleteRows((restored) => {
-  // The user may have opened another table meanwhile.
-  const shown = restored.filter((each) => table.value === 'all' || table.value === each.tableId)
-  if (shown.length > 0) void selection.select(markedOf(shown))
-})
-/** The rows that the question names, even if the list changes behind it. */
-const keysToDelete = shallowRef<readonly KeyView[]>([])
-const isAskingToDelete = ref(false)
-const countToDelete = computed(() => ({ count: formatCount(keysToDelete.value.length, locale.value) }))
 const isAdding = ref(false)
 const isEditing = ref(false)
 const isDrawerOpen = ref(false)
+const { keysToDelete, isAskingToDelete, countToDelete, remove, removeSelected, canUndo, undo } = useRowRemoval({
+  table,
+  selection,
+  isAdding,
+  close,
+})
 
 const canWrite = computed(() => session.view?.capabilities.write === true)
 /** Indexes are only in the detail. */
@@ -196,28 +190,9 @@ function saved(hex: string): void {
   rowsView.value?.focus()
 }
 
-async function remove(keys: readonly KeyView[]): Promise<void> {
-  selection.dropSeveral()
-  const tableBefore = table.value
-  const left = await deletions.remove(keys)
-  // The user may have selected other rows meanwhile.
-  const asked = markedOf(keys)
-  const isSameSelection = [...selection.marked.value].every((hex) => asked.has(hex))
-  if (left === undefined || table.value !== tableBefore || !isSameSelection || isAdding.value) return
-  if (left.length === 0) close()
-  else await selection.select(markedOf(left))
-}
-
-async function removeSelected(): Promise<void> {
-  keysToDelete.value = selection.rows.value.map((each) => each.key)
-  if (keysToDelete.value.length > 1) isAskingToDelete.value = true
-  else await remove(keysToDelete.value)
-}
-
 const reload = () => void (lockList.value ?? list).read()
 
 const newTable = () => void openTable('new')
-const { canUndo, undo } = deletions
 provideDataCommands({
   canWrite,
   isOfSqlLayer,

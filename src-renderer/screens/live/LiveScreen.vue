@@ -40,6 +40,7 @@ import { useLiveHeadline } from './use-headline'
 import { useLiveRequest } from './use-live-request'
 import { useLiveRegion } from './use-live-region'
 import { useRowActions } from './use-row-actions'
+import { useShownRequest } from './use-shown-request'
 import { useStageView } from './use-stage-view'
 import { useTransaction } from './use-transaction'
 import { useVote } from './use-vote'
@@ -102,42 +103,7 @@ onDeactivated(() => {
   live.watchRegion(undefined)
 })
 
-/** The request that the user has left for another region. */
-let leftTraceId: string | undefined
-const summaryOf = (id: string | undefined) => tracing.state?.traces.find((each) => each.traceId === id)
-
-// Without a choice, show the request that is paused, so that the user can continue it. Never on another region.
-watch(
-  [() => tracing.pauses.find((held) => held.traceId !== undefined), traceId, region.asked, isInFront],
-  ([paused, shown, asked]) => {
-    if (paused === undefined || shown !== undefined || lesson.onLive !== undefined) return
-    if (!isInFront.value || route.name !== 'live') return
-    const isElsewhere =
-      asked !== undefined && asked !== paused.regionId && asked !== summaryOf(paused.traceId)?.regionId
-    if (isElsewhere && paused.traceId === leftTraceId) return
-    const query = { ...route.query, trace: paused.traceId, region: isElsewhere ? undefined : asked }
-    void router.replace({ name: 'live', query })
-  },
-  { immediate: true },
-)
-
-// A row that was written to a region that is gone is not in the log of the one that replaces it.
-watch([region.goneId, () => summaryOf(traceId.value)], ([goneId, summary]) => {
-  if (goneId === undefined || summary?.regionId !== goneId || route.name !== 'live') return
-  if (isChange(summary.operation) || summary.state === 'held' || summary.state === 'running') return
-  void router.replace({ query: { ...route.query, trace: undefined } })
-})
-
-// A breakpoint shows its request, unless the user is stepping through another one.
-watch(
-  () => tracing.pauses.find((held) => held.breakpointId !== undefined && held.traceId !== undefined)?.traceId,
-  (hit) => {
-    const isStepping = tracing.pauses.some((held) => held.traceId === traceId.value)
-    if (hit === undefined || traceId.value === undefined || isStepping) return
-    if (!isInFront.value || lesson.onLive !== undefined) return
-    void router.replace({ name: 'live', query: { ...route.query, trace: hit, stage: undefined, region: undefined } })
-  },
-)
+const { showRegion } = useShownRequest(region, traceId, isInFront)
 
 /** The lesson's text belongs to the shown moment. */
 const lessonShown = computed(() => lesson.onLive && (live.shown?.lesson ?? lesson.onLive))
@@ -208,8 +174,7 @@ const regions = computed(() =>
     id: String(regionId),
     label: name,
     run: () => {
-      leftTraceId = traceId.value ?? leftTraceId
-      void router.replace({ name: 'live', query: { ...route.query, trace: undefined, region: regionId } })
+      showRegion(regionId)
     },
   })),
 )

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { ChartNoAxesColumn, RotateCcw } from '@lucide/vue'
-import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { inBrowser, onWebsite } from '../../services/commands/platform'
@@ -21,7 +21,7 @@ import type { RunName } from '../../../src-main/workbench/run-events'
 import type { MenuItem } from '../../ui/menu-item'
 import CallAside from './calls/CallAside.vue'
 import CallsView from './calls/CallsView.vue'
-import { caseSteps, firstDifferentStep } from './case-steps'
+import { firstDifferentStep } from './case-steps'
 import ChooseEngine from './ChooseEngine.vue'
 import CrashCard from './CrashCard.vue'
 import { useEngineName } from './engine-name'
@@ -33,6 +33,7 @@ import OperationsView from './OperationsView.vue'
 import RunList from './RunList.vue'
 import RunOutcome from './RunOutcome.vue'
 import SpeedComparison from './SpeedComparison.vue'
+import { useChosenFinding } from './use-chosen-finding'
 import { useEngineWords } from './use-engine-words'
 
 /** The address has what is chosen: `?run=differential&bug=2&step=3`, `?view=speed`, `?view=file`, or `?view=calls&node=30001`. */
@@ -63,28 +64,7 @@ const isShowingCalls = computed(() => route.query['view'] === 'calls')
 const file = computed(() => (route.query['view'] === 'file' ? view.value?.file : undefined))
 const call = shallowRef<NumberedCall>()
 
-/** The user's choice, else the first one with a bug, else the current one. */
-const run = computed(
-  () =>
-    runs.value.find((each) => each.run === route.query['run']) ??
-    runs.value.find(({ result }) => (result?.findings.length ?? 0) > 0) ??
-    runs.value.find(({ state }) => state === 'running') ??
-    runs.value[0],
-)
-const findings = computed(() => run.value?.result?.findings ?? [])
-const at = computed(() => Math.max(0, Math.min(findings.value.length - 1, Number(route.query['bug'] ?? 1) - 1 || 0)))
-const finding = computed(() => findings.value[at.value])
-const steps = computed(() =>
-  finding.value?.operations === undefined
-    ? []
-    : caseSteps(finding.value, workbench.steps?.length ? workbench.steps : undefined),
-)
-const step = computed(() => {
-  const wanted = Number(route.query['step'])
-  if (wanted >= 1 && wanted <= steps.value.length) return wanted - 1
-  const first = firstDifferentStep(steps.value)
-  return first < 0 ? steps.value.length - 1 : first
-})
+const { run, findings, at, finding, steps, step } = useChosenFinding()
 const isAllDone = computed(() => runs.value.every(({ state }) => state === 'ended') && !hasBugs.value)
 /** Until the user chooses a test. */
 const isShowingAll = computed(() => isAllDone.value && route.query['run'] === undefined)
@@ -100,22 +80,6 @@ const crash = computed(() => {
   if (doing === undefined) return undefined
   return { doing: doing as TextValue, end: typeof end === 'string' ? end : undefined, output: String(output) }
 })
-
-// Not when only the progress of a run changes. The duration differs after each test, which may be of other code.
-watch(
-  [
-    () => engine.value?.engineId,
-    () => run.value?.run,
-    at,
-    () => finding.value?.operations,
-    () => run.value?.result?.tookMs,
-  ],
-  ([, name, index, operations]) => {
-    if (name === undefined || operations === undefined) workbench.forgetSteps()
-    else void workbench.replay(name, index)
-  },
-  { immediate: true },
-)
 
 function show(query: Readonly<Record<string, string | undefined>>): void {
   void router.replace({ query: { ...route.query, ...query } })

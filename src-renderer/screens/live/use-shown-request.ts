@@ -1,0 +1,69 @@
+import type { Ref } from 'vue'
+import { watch } from 'vue'
+import { useRoute, useRouter } from 'vue-router'
+import { isChange } from '../../../src-main/shared/change-steps'
+import { useLessonStore } from '../../services/lesson-store'
+import { useTracingStore } from '../../services/tracing-store'
+import type { LiveRegion } from './use-live-region'
+
+/**
+ * Changes the URL of Live when another request should be shown, such as one that a breakpoint has paused.
+ *
+ * @param traceId of the request that is shown now
+ * @param isInFront whether Live is the screen that the user sees
+ */
+export function useShownRequest(
+  region: LiveRegion,
+  traceId: Readonly<Ref<string | undefined>>,
+  isInFront: Readonly<Ref<boolean>>,
+) {
+  const route = useRoute()
+  const router = useRouter()
+  const lesson = useLessonStore()
+  const tracing = useTracingStore()
+
+  /** The request that the user has left for another region. */
+  let leftTraceId: string | undefined
+  const summaryOf = (id: string | undefined) => tracing.state?.traces.find((each) => each.traceId === id)
+
+  // Without a choice, show the request that is paused, so that the user can continue it. Never on another region.
+  watch(
+    [() => tracing.pauses.find((held) => held.traceId !== undefined), traceId, region.asked, isInFront],
+    ([paused, shown, asked]) => {
+      if (paused === undefined || shown !== undefined || lesson.onLive !== undefined) return
+      if (!isInFront.value || route.name !== 'live') return
+      const isElsewhere =
+        asked !== undefined && asked !== paused.regionId && asked !== summaryOf(paused.traceId)?.regionId
+      if (isElsewhere && paused.traceId === leftTraceId) return
+      const query = { ...route.query, trace: paused.traceId, region: isElsewhere ? undefined : asked }
+      void router.replace({ name: 'live', query })
+    },
+    { immediate: true },
+  )
+
+  // A row that was written to a region that is gone is not in the log of the one that replaces it.
+  watch([region.goneId, () => summaryOf(traceId.value)], ([goneId, summary]) => {
+    if (goneId === undefined || summary?.regionId !== goneId || route.name !== 'live') return
+    if (isChange(summary.operation) || summary.state === 'held' || summary.state === 'running') return
+    void router.replace({ query: { ...route.query, trace: undefined } })
+  })
+
+  // A breakpoint shows its request, unless the user is stepping through another one.
+  watch(
+    () => tracing.pauses.find((held) => held.breakpointId !== undefined && held.traceId !== undefined)?.traceId,
+    (hit) => {
+      const isStepping = tracing.pauses.some((held) => held.traceId === traceId.value)
+      if (hit === undefined || traceId.value === undefined || isStepping) return
+      if (!isInFront.value || lesson.onLive !== undefined) return
+      void router.replace({ name: 'live', query: { ...route.query, trace: hit, stage: undefined, region: undefined } })
+    },
+  )
+
+  /** Shows another region, and does not return to the present request by itself. */
+  function showRegion(regionId: number): void {
+    leftTraceId = traceId.value ?? leftTraceId
+    void router.replace({ name: 'live', query: { ...route.query, trace: undefined, region: regionId } })
+  }
+
+  return { showRegion }
+}
