@@ -2,8 +2,8 @@ import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { Clock } from '../env'
 import type { NodeId } from '../raft/core/model/node-id'
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { storeOf } from '../rpc/messages/store'
 import { throwIfError } from '../rpc/response-error'
 import type { RpcChannels } from '../rpc/rpc-channel'
 
@@ -66,11 +66,9 @@ async function registeredStores({ channels, coordinators, stores, signal }: Read
     const options = { timeoutMs: CALL_TIMEOUT_MS, signal }
     const answer = await channels.to(address).unary(CoordinatorService.method.getStoreMap, { epoch: 0n }, options)
     throwIfError(answer)
-    const known = answer.storemap?.stores ?? []
-    return known.filter(({ id, state, serverLocation }) => {
-      const address = stores.get(Number(id))
-      const knownAddress = `${serverLocation?.host ?? ''}:${String(serverLocation?.port ?? 0)}`
-      return state === StoreState.STORE_NORMAL && address === knownAddress
+    const known = (answer.storemap?.stores ?? []).map(storeOf)
+    return known.filter(({ id, state, serverLocation: { host, port } }) => {
+      return state === 'STORE_NORMAL' && stores.get(id) === `${host}:${String(port)}`
     }).length
   })
   try {

@@ -5,7 +5,11 @@ import type { Env, Random } from '../env'
 import type { NodeId } from '../raft/core/model/node-id'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import { errnoOf } from '../rpc/dingo-error'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
+import { peerOn } from '../shared/model/region'
+import type { Store } from '../shared/model/store'
+import { enumValue } from '../rpc/messages/enums'
+import { regionEntryOf } from '../rpc/messages/region'
+import { storeOf } from '../rpc/messages/store'
 import { StoreInState } from '../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
@@ -125,9 +129,7 @@ export class ClusterStores {
       { epoch: 0n, tenantId: ALL_TENANTS },
       { signal, isLarge: true },
     )
-    const regions = (regionmap?.regions ?? []).filter(({ definition }) =>
-      definition?.peers.some((peer) => Number(peer.storeId) === storeId),
-    ).length
+    const regions = (regionmap?.regions ?? []).map(regionEntryOf).filter((region) => peerOn(region, storeId)).length
     if (regions > 0) throw storeInUse(storeId, name, regions)
     const store = await this.#find(storeId)
     if (store === undefined) return
@@ -147,7 +149,7 @@ export class ClusterStores {
     while (!ending.aborted && workspace.record.removedStores.length > 0) {
       // Without a leader, it tries again later, too.
       const known = await this.#stores().catch(ignore)
-      const removed = known?.filter(({ id }) => workspace.record.removedStores.includes(Number(id)))
+      const removed = known?.filter(({ id }) => workspace.record.removedStores.includes(id))
       if (removed?.length === 0) return
       for (const store of removed ?? []) await this.#forget(store).catch(ignore)
       await env.clock.sleep(FORGET_EVERY_MS, ending).catch(ignore)
@@ -155,22 +157,22 @@ export class ClusterStores {
   }
 
   async #forget(store: Store): Promise<void> {
-    await this.#setInState(store, StoreInState.STORE_OUT)
-    const { id: storeId, keyring } = store
+    await this.#setInState(store, 'STORE_OUT')
     try {
-      await this.#coordinators.call(deleteStore, { storeId, keyring }, { signal: this.#parts.ending })
+      await this.#coordinators.call(deleteStore, credentialsOf(store), { signal: this.#parts.ending })
     } catch (thrown) {
       // The answer to an earlier attempt was lost.
       if (errnoOf(thrown) !== Errno.ESTORE_NOT_FOUND) throw thrown
     }
   }
 
-  async #setInState({ id: storeId, keyring }: Store, storeInState: StoreInState): Promise<void> {
-    await this.#coordinators.call(updateStore, { storeId, keyring, storeInState }, { signal: this.#parts.ending })
+  async #setInState(store: Store, inState: Store['inState']): Promise<void> {
+    const request = { ...credentialsOf(store), storeInState: enumValue(StoreInState, inState) }
+    await this.#coordinators.call(updateStore, request, { signal: this.#parts.ending })
   }
 
   async #find(storeId: NodeId): Promise<Store | undefined> {
-    return (await this.#stores()).find(({ id }) => Number(id) === storeId)
+    return (await this.#stores()).find(({ id }) => id === storeId)
   }
 
   get #coordinators(): CoordinatorChannel {
@@ -182,9 +184,12 @@ export class ClusterStores {
   /** Lists the stores that the leading coordinator knows. */
   async #stores(): Promise<readonly Store[]> {
     const { storemap } = await this.#coordinators.call(getStoreMap, { epoch: 0n }, { signal: this.#parts.ending })
-    return storemap?.stores ?? []
+    return (storemap?.stores ?? []).map(storeOf)
   }
 }
+
+/** The fields with which a request names a store, and proves that it may change it. */
+const credentialsOf = ({ id, keyring }: Store) => ({ storeId: BigInt(id), keyring })
 
 function storeInUse(storeId: NodeId, name: string, regions: number): SandboxError {
   const inUse = text('clusterErrors.storeInUse', {
