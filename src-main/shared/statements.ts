@@ -75,7 +75,8 @@ export const LEADER_OF = 'leader of '
 const isPlaceholder = (part: string) => /^[A-Z]+\??$/.test(part)
 const isArgument = (part: string) => isPlaceholder(part) || part.includes('|')
 
-const argumentNames = (form: string): readonly string[] =>
+/** The names of the arguments of a form, in their order and without `?`. */
+export const argumentNames = (form: string): readonly string[] =>
   form
     .split(' ')
     .filter(isArgument)

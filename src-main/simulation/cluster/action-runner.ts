@@ -10,12 +10,13 @@ import { canBeTornTail } from '../../raft/log/log-damage'
 import type { NodeId } from '../../raft/core/model/node-id'
 import { CoordinatorChannel } from '../../rpc/coordinator-channel'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { Action, ActionForm, TransactionShape } from './actions'
-import { messageFates } from './actions'
+import type { Action, Performers } from './actions'
+import { messageFates, typedValuesOf } from './actions'
 import type { ClusterWatch } from './cluster-watch'
 import type { MessageDisturbance } from './disturbed-transport'
 import { EagerClient } from './eager-client'
 import { messageKind } from './message-kind'
+import { requestPerformers } from './perform-requests'
 import type { NetworkSettings } from './run-settings'
 import { changeSettings } from './run-settings'
 import type { SimulatedCluster } from './simulated-cluster'
@@ -26,22 +27,11 @@ const linkOf = (from: NodeId, to: NodeId, regionId: number) => [from, to, region
 /** The names of the coordinators' jobs that change a region. */
 const changes: ReadonlySet<string> = new Set(['SplitRegion', 'MergeRegion', 'ChangePeerRegion'])
 
-/** Takes the values of the action's arguments. */
-type Performer = (first: string, second: string, third: string, fourth: string, ...more: readonly string[]) => unknown
-
-const put = (value: string) => (key: string) => ({ kind: 'put', key, value }) as const
-const insert = (value: string) => (key: string) =>
-  ({ kind: 'compare-and-set', key, expected: null, replacement: value, isInsert: true }) as const
-const remove = (key: string) => ({ kind: 'delete', key }) as const
-/** @param expected empty if the key must not exist */
-const compareAndSet = (expected: string, replacement: string) => (key: string) =>
-  ({ kind: 'compare-and-set', key, expected: expected || null, replacement }) as const
-
 /** Performs actions on a simulated cluster. An action that is impossible at the moment does nothing. */
 export class ActionRunner {
-  /** Their disk had a fault in this run, so that they may fail. */
+  /** The nodes whose disk had a fault in this run, so that they may fail. */
   readonly faultyDisks = new Set<NodeId>()
-  /** They cannot start while the others do not have all their data. */
+  /** The nodes with a damaged log. They cannot start while the others do not have all their data. */
   readonly damagedLogs = new Set<NodeId>()
   /** How much later nodes apply entries. */
   readonly applyDelaysMs = new Map<NodeId, number>()
@@ -59,181 +49,7 @@ export class ActionRunner {
   readonly #hangingDisks = new Set<NodeId>()
   readonly #diskFaults = new Map<NodeId, ActiveDiskFault[]>()
 
-  readonly #performers: Readonly<Record<ActionForm, Performer>> = {
-    'put KEY VALUE': (path, value) => this.#workload.ask(path, put(value)),
-    'put KEY VALUE if VALUE': (path, value, expected) => this.#workload.ask(path, compareAndSet(expected, value)),
-    'get KEY': (path) => this.#workload.ask(path, (key) => ({ kind: 'get', key })),
-    'delete KEY': (path) => this.#workload.ask(path, remove),
-    'insert KEY VALUE': (path, value) => this.#workload.ask(path, insert(value)),
-    'get KEY as of MS': (path, ms) => this.#workload.getAsOf(path, Number(ms)),
-    'delete-range KEY to KEY': (start, end) => this.#workload.deleteRange(start, end),
-    'scan KEY to KEY PAGING? PAGING? PAGING?': (start, end, ...paging) => {
-      const given = new Map(paging.filter(Boolean).map((word) => word.split('=') as [string, string]))
-      const [page, limit, pauseMs] = ['page', 'limit', 'pause'].map((name) =>
-        given.has(name) ? Number(given.get(name)) : undefined,
-      )
-      return this.#workload.scan(start, end, { page, limit, pauseMs })
-    },
-    'batch put KEY VALUE and KEY VALUE': (first, value, second, other) =>
-      this.#workload.askTogether([
-        [first, put(value)],
-        [second, put(other)],
-      ]),
-    'batch put KEY VALUE if VALUE and KEY VALUE if VALUE': (
-      first,
-      value,
-      expected,
-      second,
-      other = '',
-      otherExpected = '',
-    ) =>
-      this.#workload.askTogether([
-        [first, compareAndSet(expected, value)],
-        [second, compareAndSet(otherExpected, other)],
-      ]),
-    'batch insert KEY VALUE and KEY VALUE': (first, value, second, other) =>
-      this.#workload.askTogether([
-        [first, insert(value)],
-        [second, insert(other)],
-      ]),
-    'batch delete KEY and KEY': (first, second) =>
-      this.#workload.askTogether([
-        [first, remove],
-        [second, remove],
-      ]),
-    'table NAME REGIONS?': (name, partitions) => this.#workload.createTable(name, Number(partitions || 1)),
-    'transactional-table NAME REGIONS?': (name, partitions) =>
-      this.#workload.createTable(name, Number(partitions || 1), { isTransactional: true }),
-    'append VALUE to KEY and KEY': (value, first, second) => this.#workload.append(value, [first, second]),
-    'append VALUE to KEY and KEY for COUNT calls': (value, first, second, calls) =>
-      this.#workload.append(value, [first, second], { calls: Number(calls) }),
-    'append VALUE to KEY and KEY as SHAPE MS?': (value, first, second, shape, ms = '0') =>
-      this.#workload.append(value, [first, second], { shape: shape as TransactionShape, pauseMs: Number(ms) }),
-    'read KEY and KEY': (first, second) => this.#workload.readTogether([first, second]),
-    'read KEY and KEY COUNT times': async (first, second, count) => {
-      for (let left = Number(count); left > 0; left -= 1) await this.#workload.readTogether([first, second])
-    },
-    'read KEY and KEY again after MS': (first, second, ms) => this.#workload.readTogether([first, second], Number(ms)),
-    'read-all NAME': (name) => this.#workload.readTable(name),
-    'drop NAME': (name) => this.#workload.drop(name),
-    'kill NODE': (name) => this.#each([name], (nodeId) => this.#host.killNode(nodeId)),
-    'power-loss NODE': (name) => this.#each([name], (nodeId) => this.#cluster.losePower(nodeId)),
-    'power-loss NODE keeps SURVIVAL': (name, survival) =>
-      this.#each([name], (nodeId) => {
-        const kept = survival as Survival
-        return this.#cluster.losePower(nodeId, { writes: kept, names: kept })
-      }),
-    'power-loss NODE in COUNT writes': (name, count) =>
-      this.#each([name], (nodeId) => {
-        const own = this.#host.nodes().find((node) => node.nodeId === nodeId)?.name ?? ''
-        this.#cluster.losePowerIn(nodeId, Number(count), () => {
-          void this.perform({ form: 'kill NODE', values: [own] })
-        })
-      }),
-    'lose-disk NODE': (name) => this.#each([name], (nodeId) => this.#loseDisk(nodeId)),
-    'damage-log NODE': (name) => this.#each([name], (nodeId) => this.#damageLog(nodeId)),
-    'start NODE': (name) =>
-      this.#each([name], (nodeId) =>
-        // Otherwise the starts of a store with a damaged log, which waits for others, would queue up.
-        this.#stateOf(nodeId) === 'starting' ? undefined : this.#restart(nodeId),
-      ),
-    'stop NODE': (name) => this.#each([name], (nodeId) => this.#host.stopNode(nodeId)),
-    'add-store': () => this.#host.addStore(),
-    'remove-store NODE': (name) => this.#each([name], (nodeId) => this.#host.removeStore(nodeId)),
-    'pause NODE': (name) => this.#each([name], (nodeId) => this.#pause(nodeId)),
-    'pause NODE after MESSAGE for MS': (name, kind, ms) =>
-      this.#each([name], (nodeId) => {
-        this.#pausesAfter.set(nodeId, { kind, ms: Number(ms) })
-      }),
-    'suspend NODE': (name) =>
-      this.#each([name], async (nodeId) => {
-        if (await this.#pause(nodeId)) this.#cluster.machine(nodeId).clock.suspend()
-      }),
-    'resume NODE': (name) => this.#each([name], (nodeId) => this.#host.resumeNode(nodeId)),
-    'disconnect NODE': (name) =>
-      this.#each([name], (nodeId) =>
-        this.#disconnect(
-          nodeId,
-          this.#host.nodes().map((node) => node.nodeId),
-        ),
-      ),
-    'disconnect NODE from NODE': (name, other) =>
-      this.#each([name, other], (from, to) => this.#host.faults.disconnectLink(from, to)),
-    'disconnect NODE to NODE': (name, other) =>
-      this.#each([name, other], (from, to) => this.#host.faults.disconnectLink(from, to, 'one-way')),
-    'delay NODE to NODE MS': (name, other, ms) =>
-      this.#each([name, other], (from, to) => this.#host.faults.delayLink(from, to, Number(ms), 'one-way')),
-    'message NODE to NODE of REGION FATE': (name, other, regionId, fate) =>
-      this.#each([name, other], (from, to) => {
-        this.#planned.set(linkOf(from, to, Number(regionId)), messageFates[fate as keyof typeof messageFates])
-      }),
-    reconnect: () => this.#host.faults.reconnectAll(),
-    'network SETTING SETTING? SETTING? SETTING?': (...settings) => {
-      this.#setNetwork(changeSettings(this.#soundNetwork, settings.filter(Boolean)))
-    },
-    'disk NODE slow MS': (name, ms) => this.#breakDisk(name, { fault: { kind: 'delay', delayMs: Number(ms) } }),
-    'disk NODE fail COUNT': (name, count) =>
-      this.#breakDisk(name, { operations: ['sync', 'write'], count: Number(count), fault: { kind: 'fail' } }),
-    'disk NODE hang': (name) => this.#breakDisk(name, { fault: { kind: 'hang' } }),
-    'disk NODE sound': (name) =>
-      this.#each([name], (nodeId) => {
-        this.#mendDisk(nodeId)
-      }),
-    'slow-apply NODE MS': (name, ms) =>
-      this.#each([name], (nodeId) => {
-        this.applyDelaysMs.set(nodeId, Number(ms))
-      }),
-    'slow-reads NODE MS': (name, ms) =>
-      this.#each([name], (nodeId) => {
-        this.readDelaysMs.set(nodeId, Number(ms))
-      }),
-    'clock NODE RATE': (name, rate) =>
-      this.#each([name], (nodeId) => {
-        const machine = this.#cluster.machine(nodeId)
-        machine.setClockOptions({ ...machine.clockOptions, rate: Number(rate) })
-        if (machine.isRunning) machine.clock.setRate(Number(rate))
-      }),
-    'clock NODE ahead MS': (name, ms) =>
-      this.#each([name], (nodeId) => {
-        const machine = this.#cluster.machine(nodeId)
-        machine.setClockOptions({ ...machine.clockOptions, wallOffsetMs: Number(ms) })
-        if (machine.isRunning) machine.clock.setWallOffset(Number(ms))
-      }),
-    'reseed WORD': (seed) => {
-      this.#cluster.reseed(seed)
-    },
-    'snapshot NODE': (name) =>
-      this.#each([name], (nodeId) =>
-        Promise.all([...(this.#watch.nodes.get(nodeId)?.raftManager.nodes ?? [])].map((node) => node.saveSnapshot())),
-      ),
-    'transfer KEY to NODE': (path, name) =>
-      this.#each([`leader of ${path}`, name], (from, to) => {
-        const manager = this.#watch.nodes.get(from)?.raftManager
-        return manager?.find(this.#workload.regionIdOf(path) ?? -1)?.transferLeadership(to)
-      }),
-    'transfer KEY': (path) =>
-      this.#each([`leader of ${path}`], (from) => {
-        const member = this.#watch.nodes.get(from)?.raftManager.find(this.#workload.regionIdOf(path) ?? -1)
-        const other = member?.confState.voters.find((id) => nodeOfMember(id) !== from)
-        return other === undefined ? undefined : member?.transferLeadership(other)
-      }),
-    'split KEY': (path) => this.#workload.split(path),
-    'merge KEY': (path) => this.#workload.merge(path),
-    merge: () => this.#workload.merge(),
-    'move KEY to NODE': (path, name) => this.#each([name], (storeId) => this.#workload.move(path, storeId)),
-    'cancel-changes': () => this.#cancelChanges(),
-    schedulers: () => this.#workload.turnSchedulersOn(),
-    'eager-client': () => {
-      const client = new EagerClient(this.#cluster, this.#watch, this.#workload.keyValues)
-      this.#watch.onRegionChange = (regionId, nodeId) => {
-        // As an event of its own, because the node is still changing.
-        this.#cluster.env.clock.setTimer(0, () => {
-          client.visit(regionId, nodeId).catch(this.#threw)
-        })
-      }
-    },
-    finish: () => undefined,
-  }
+  readonly #performers: Performers
 
   constructor(parts: {
     readonly cluster: SimulatedCluster
@@ -248,15 +64,17 @@ export class ActionRunner {
     this.#workload = parts.workload
     this.network = parts.network
     this.#threw = parts.threw
+    this.#performers = { ...requestPerformers(parts.workload), ...this.#faultPerformers() }
     this.#watch.onSent = this.#sent
     this.#soundNetwork = { ...parts.network, loss: 0, duplicate: 0, reorder: 0 }
   }
 
   /** @returns the answer to a request of a client, or a SandboxError that says why the action failed */
-  async perform({ form, values }: Action): Promise<unknown> {
-    const [first = '', second = '', third = '', fourth = '', ...more] = values
+  async perform(action: Action): Promise<unknown> {
+    // The form determines the types of the arguments, but TypeScript cannot relate the two here.
+    const perform = this.#performers[action.form] as (...values: ReadonlyArray<string | number>) => unknown
     try {
-      return await this.#performers[form](first, second, third, fourth, ...more)
+      return await perform(...typedValuesOf(action))
     } catch (thrown) {
       // Such as a node that is down already, or is killed while it stops. A defect has the code INTERNAL.
       if (!SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
@@ -283,7 +101,7 @@ export class ActionRunner {
     await Promise.all(host.nodes().map(({ nodeId }) => this.#restart(nodeId)))
   }
 
-  /** Of the next message, which it decides only once. */
+  /** The planned fate of the next message on a link. It applies only once. */
   takeFate(from: NodeId, to: NodeId, regionId: number): MessageDisturbance | undefined {
     const link = linkOf(from, to, regionId)
     const fate = this.#planned.get(link)
@@ -297,6 +115,130 @@ export class ActionRunner {
     if (path === undefined) return this.#host.nodes().find((node) => node.name === name)?.nodeId
     const regionId = this.#workload.regionIdOf(path)
     return regionId === undefined ? undefined : this.#watch.leaderOf(regionId)
+  }
+
+  #faultPerformers() {
+    return {
+      'kill NODE': (name) => this.#each([name], (nodeId) => this.#host.killNode(nodeId)),
+      'power-loss NODE': (name) => this.#each([name], (nodeId) => this.#cluster.losePower(nodeId)),
+      'power-loss NODE keeps SURVIVAL': (name, survival) =>
+        this.#each([name], (nodeId) => {
+          const kept = survival as Survival
+          return this.#cluster.losePower(nodeId, { writes: kept, names: kept })
+        }),
+      'power-loss NODE in COUNT writes': (name, count) =>
+        this.#each([name], (nodeId) => {
+          const own = this.#host.nodes().find((node) => node.nodeId === nodeId)?.name ?? ''
+          this.#cluster.losePowerIn(nodeId, count, () => {
+            void this.perform({ form: 'kill NODE', values: [own] })
+          })
+        }),
+      'lose-disk NODE': (name) => this.#each([name], (nodeId) => this.#loseDisk(nodeId)),
+      'damage-log NODE': (name) => this.#each([name], (nodeId) => this.#damageLog(nodeId)),
+      'start NODE': (name) =>
+        this.#each([name], (nodeId) =>
+          // Otherwise the starts of a store with a damaged log, which waits for others, would queue up.
+          this.#stateOf(nodeId) === 'starting' ? undefined : this.#restart(nodeId),
+        ),
+      'stop NODE': (name) => this.#each([name], (nodeId) => this.#host.stopNode(nodeId)),
+      'add-store': () => this.#host.addStore(),
+      'remove-store NODE': (name) => this.#each([name], (nodeId) => this.#host.removeStore(nodeId)),
+      'pause NODE': (name) => this.#each([name], (nodeId) => this.#pause(nodeId)),
+      'pause NODE after MESSAGE for MS': (name, kind, ms) =>
+        this.#each([name], (nodeId) => {
+          this.#pausesAfter.set(nodeId, { kind, ms })
+        }),
+      'suspend NODE': (name) =>
+        this.#each([name], async (nodeId) => {
+          if (await this.#pause(nodeId)) this.#cluster.machine(nodeId).clock.suspend()
+        }),
+      'resume NODE': (name) => this.#each([name], (nodeId) => this.#host.resumeNode(nodeId)),
+      'disconnect NODE': (name) =>
+        this.#each([name], (nodeId) =>
+          this.#disconnect(
+            nodeId,
+            this.#host.nodes().map((node) => node.nodeId),
+          ),
+        ),
+      'disconnect NODE from NODE': (name, other) =>
+        this.#each([name, other], (from, to) => this.#host.faults.disconnectLink(from, to)),
+      'disconnect NODE to NODE': (name, other) =>
+        this.#each([name, other], (from, to) => this.#host.faults.disconnectLink(from, to, 'one-way')),
+      'delay NODE to NODE MS': (name, other, ms) =>
+        this.#each([name, other], (from, to) => this.#host.faults.delayLink(from, to, ms, 'one-way')),
+      'message NODE to NODE of REGION FATE': (name, other, regionId, fate) =>
+        this.#each([name, other], (from, to) => {
+          this.#planned.set(linkOf(from, to, regionId), messageFates[fate as keyof typeof messageFates])
+        }),
+      reconnect: () => this.#host.faults.reconnectAll(),
+      'network SETTING SETTING? SETTING? SETTING?': (...settings) => {
+        this.#setNetwork(
+          changeSettings(
+            this.#soundNetwork,
+            settings.filter((setting) => setting !== undefined),
+          ),
+        )
+      },
+      'disk NODE slow MS': (name, ms) => this.#breakDisk(name, { fault: { kind: 'delay', delayMs: ms } }),
+      'disk NODE fail COUNT': (name, count) =>
+        this.#breakDisk(name, { operations: ['sync', 'write'], count, fault: { kind: 'fail' } }),
+      'disk NODE hang': (name) => this.#breakDisk(name, { fault: { kind: 'hang' } }),
+      'disk NODE sound': (name) =>
+        this.#each([name], (nodeId) => {
+          this.#mendDisk(nodeId)
+        }),
+      'slow-apply NODE MS': (name, ms) =>
+        this.#each([name], (nodeId) => {
+          this.applyDelaysMs.set(nodeId, ms)
+        }),
+      'slow-reads NODE MS': (name, ms) =>
+        this.#each([name], (nodeId) => {
+          this.readDelaysMs.set(nodeId, ms)
+        }),
+      'clock NODE RATE': (name, rate) =>
+        this.#each([name], (nodeId) => {
+          const machine = this.#cluster.machine(nodeId)
+          machine.setClockOptions({ ...machine.clockOptions, rate })
+          if (machine.isRunning) machine.clock.setRate(rate)
+        }),
+      'clock NODE ahead MS': (name, ms) =>
+        this.#each([name], (nodeId) => {
+          const machine = this.#cluster.machine(nodeId)
+          machine.setClockOptions({ ...machine.clockOptions, wallOffsetMs: ms })
+          if (machine.isRunning) machine.clock.setWallOffset(ms)
+        }),
+      'reseed WORD': (seed) => {
+        this.#cluster.reseed(seed)
+      },
+      'snapshot NODE': (name) =>
+        this.#each([name], (nodeId) =>
+          Promise.all([...(this.#watch.nodes.get(nodeId)?.raftManager.nodes ?? [])].map((node) => node.saveSnapshot())),
+        ),
+      'transfer KEY to NODE': (path, name) =>
+        this.#each([`leader of ${path}`, name], (from, to) => {
+          const manager = this.#watch.nodes.get(from)?.raftManager
+          return manager?.find(this.#workload.regionIdOf(path) ?? -1)?.transferLeadership(to)
+        }),
+      'transfer KEY': (path) =>
+        this.#each([`leader of ${path}`], (from) => {
+          const member = this.#watch.nodes.get(from)?.raftManager.find(this.#workload.regionIdOf(path) ?? -1)
+          const other = member?.confState.voters.find((id) => nodeOfMember(id) !== from)
+          return other === undefined ? undefined : member?.transferLeadership(other)
+        }),
+      'move KEY to NODE': (path, name) => this.#each([name], (storeId) => this.#workload.move(path, storeId)),
+      'cancel-changes': () => this.#cancelChanges(),
+      schedulers: () => this.#workload.turnSchedulersOn(),
+      'eager-client': () => {
+        const client = new EagerClient(this.#cluster, this.#watch, this.#workload.keyValues)
+        this.#watch.onRegionChange = (regionId, nodeId) => {
+          // As an event of its own, because the node is still changing.
+          this.#cluster.env.clock.setTimer(0, () => {
+            client.visit(regionId, nodeId).catch(this.#threw)
+          })
+        }
+      },
+      finish: () => undefined,
+    } satisfies Partial<Performers>
   }
 
   readonly #sent = (from: NodeId, message: Message): void => {

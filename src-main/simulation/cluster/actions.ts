@@ -1,5 +1,5 @@
 import type { ArgumentRule, Statement } from '../../shared/statements'
-import { LEADER_OF, valuesOf } from '../../shared/statements'
+import { argumentNames, LEADER_OF, valuesOf } from '../../shared/statements'
 import { checkTable, MAX_PARTITIONS } from '../../shared/table-description'
 import type { Survival } from '../../env/simulated/crash-options'
 import type { ClusterTopology } from '../../cluster/cluster-topology'
@@ -212,4 +212,28 @@ export function requiredTopology(actions: readonly Action[]): ClusterTopology {
   }
   const added = actions.filter(({ form }) => form === 'add-store').length
   return { coordinators: most.coordinator, stores: Math.max(1, most.store - added) }
+}
+
+const numericArguments = ['MS', 'COUNT', 'RATE', 'REGION', 'REGIONS'] as const
+
+type ValueOfWord<Word extends string> = Word extends `${infer Name}?`
+  ? Partial<ValueOfWord<Name>>
+  : Word extends (typeof numericArguments)[number]
+    ? [number]
+    : Word extends Uppercase<Word>
+      ? [string]
+      : []
+
+/** The types of a form's arguments, such as `[string, number]` for `disk NODE slow MS`. */
+type ValuesOfForm<Form extends string> = Form extends `${infer Word} ${infer Rest}`
+  ? [...ValueOfWord<Word>, ...ValuesOfForm<Rest>]
+  : ValueOfWord<Form>
+
+/** For each form, the function that performs its actions. */
+export type Performers = { readonly [Form in ActionForm]: (...values: ValuesOfForm<Form>) => unknown }
+
+/** The values of an action as its performer takes them, with numbers for the numeric arguments. */
+export function typedValuesOf({ form, values }: Action): ReadonlyArray<string | number> {
+  const names = argumentNames(form)
+  return values.map((value, place) => (numericArguments.some((name) => name === names[place]) ? Number(value) : value))
 }

@@ -10,7 +10,6 @@ import type { DrawnAction } from './draw-load'
 import { LoadSource } from './draw-load'
 import { TransactionSource } from './draw-transactions'
 import { messageKinds } from './message-kind'
-import type { RunSettings } from './run-settings'
 
 /** Mean time in ms between faults of a kind that a run has. Elections take about 2 s. */
 const MEAN_INTERVAL_MS = {
@@ -35,7 +34,7 @@ const MEAN_INTERVAL_MS = {
   'slow-reads': 8_000,
   rolling: 15_000,
 } as const
-/** Those that a change of regions has to survive in each of its steps. */
+/** The faults that a change of regions has to survive in each of its steps. */
 const FAULTS_DURING_CHANGES = [
   'kill',
   'power-loss',
@@ -47,7 +46,7 @@ const FAULTS_DURING_CHANGES = [
   'snapshot',
   'transfer',
 ] as const
-/** One after the other, until the group has a new leader. */
+/** Faults that hit one node after the other, each until its groups have new leaders. */
 const ROLLING_FAULTS: ReadonlyArray<(node: string) => readonly [begin: Action, end: Action]> = [
   (node: string) => [action('pause NODE', node), action('resume NODE', node)],
   (node: string) => [action('kill NODE', node), action('start NODE', node)],
@@ -61,9 +60,9 @@ const MAX_DELAYS_MS = [5, 30, 100, 400, 1_500] as const
 type ClusterFault = keyof typeof MEAN_INTERVAL_MS
 const clusterFaults = Object.keys(MEAN_INTERVAL_MS) as readonly ClusterFault[]
 
-/** Before a power loss: within a start, or later. */
+/** The writes before a power loss: few hit a node while it starts, more hit it later. */
 const MOST_WRITES = [5, 50] as const
-/** From memory, or from a busy disk. */
+/** The time of a read from memory, or from a busy disk. */
 const MOST_READ_MS = [2, 50] as const
 const MEAN_FAULT_MS = [500, 2_000, 5_000] as const
 const MAX_AHEAD_MS = 5_000
@@ -72,33 +71,6 @@ const MAX_TABLES = 4
 const CREATION_MS = 2_000
 /** Longer than an election, and short enough that clients still wait for its answers. */
 const OLD_LEADER_MS = 5_000
-
-export function drawSettings(seed: string, random: Random, { isDurable, stores }: Weights): RunSettings {
-  // The more time messages take, the more requests meet.
-  const least = random.pick([0.1, 0.2, 1, 5])
-  // The rest of a seed does not depend on it.
-  const storage = random.fork('storage')
-  return {
-    seed,
-    coordinators: random.pick([1, 3, 3, 3, 5]),
-    stores: random.pick(stores),
-    network: {
-      delay: [least, least * random.pick([1, 3, 10])],
-      ...{ loss: 0, duplicate: 0, reorder: random.fork('reorder').pick([0, 0.01, 0.1, 0.1]) },
-    },
-    disk: {
-      sync: random.pick([
-        [0.1, 1],
-        [0.5, 5],
-        [0, 0.1],
-      ] as const),
-    },
-    engine: storage.pick([isDurable ? 'durable' : undefined, 'durable']),
-    segmentBytes: storage.pick([undefined, 1_000, 10_000]),
-    messageBytes: random.fork('messages').pick([undefined, undefined, undefined, 1, 2_000]),
-    program: undefined,
-  }
-}
 
 /** Draws the load and the faults of a run, as actions in order of time. A fault includes its later repair. */
 export class ActionSource {
@@ -197,7 +169,7 @@ export class ActionSource {
     for (const [kind, nextMs] of this.#next) this.#next.set(kind, nextMs + endMs + 100 - startMs)
   }
 
-  /** For the whole run, as on real machines. */
+  /** Sets each clock slightly wrong for the whole run, as on real machines. */
   #misadjustClocks(atMs: number): void {
     const random = this.#random
     for (const node of this.#nodes) {
@@ -403,13 +375,13 @@ export class ActionSource {
     else if (choice <= 5) this.#drawFault(random.pick(FAULTS_DURING_CHANGES), soonMs, leaderOrOther())
   }
 
-  /** Of clients that may still ask the old leader when it resumes. */
+  /** Plans reads of clients that may still ask the old leader when it resumes. */
   #planLateReads(key: string, endMs: number): void {
     this.#plan(endMs - 20, action('put KEY VALUE', key, this.#load.value(key)))
     this.#plan(endMs - 5, ...Array.from({ length: 3 }, () => action('get KEY', key)))
   }
 
-  /** Also nodes that have failed. Those that run are not affected. */
+  /** Mends all disks, and starts the nodes that are down or have failed. */
   #startAll(atMs: number): void {
     this.#plan(atMs, ...this.#nodes.flatMap((node) => [action('disk NODE sound', node), action('start NODE', node)]))
   }

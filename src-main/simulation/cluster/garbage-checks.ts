@@ -90,3 +90,19 @@ async function findGarbage(rawEngine: RawEngine, range: KeyRange): Promise<Uint8
   }
   return undefined
 }
+
+/** Reports as violations what stores have not removed within `limitMs`. */
+export function reportUncollected(watch: ClusterWatch, cluster: SimulatedCluster, limitMs: number): void {
+  const partial = findPartialSnapshot(cluster)
+  if (partial !== undefined) {
+    const { nodeId, path } = partial
+    watch.report('no-leftovers', text('violations.partialSnapshot', { node: nodeId, path }), nodeId)
+  }
+  const { nodeId, regionId } = findUncollected(watch) ?? { nodeId: 0, regionId: 0 }
+  const said = text('violations.notCollected', {
+    seconds: limitMs / 1000,
+    node: nodeId,
+    region: regionId,
+  })
+  watch.report('no-leftovers', said, nodeId, regionId)
+}

@@ -12,7 +12,7 @@ import type { Action } from './actions'
 import type { ClusterViolation } from './cluster-watch'
 import { ClusterWatch } from './cluster-watch'
 import { checkData } from './data-checks'
-import { checkGarbage, findPartialSnapshot, findUncollected } from './garbage-checks'
+import { checkGarbage, findPartialSnapshot, findUncollected, reportUncollected } from './garbage-checks'
 import { MetadataChecks } from './metadata-checks'
 import type { PlantedBug } from './planted-bugs'
 import { plantedBugs } from './planted-bugs'
@@ -303,18 +303,7 @@ export class Replay {
       await checkGarbage(this.#watch)
       return this.violation === undefined
     }
-    const partial = findPartialSnapshot(this.cluster)
-    if (partial !== undefined) {
-      const { nodeId, path } = partial
-      this.#watch.report('no-leftovers', text('violations.partialSnapshot', { node: nodeId, path }), nodeId)
-    }
-    const { nodeId, regionId } = findUncollected(this.#watch) ?? { nodeId: 0, regionId: 0 }
-    const said = text('violations.notCollected', {
-      seconds: COLLECTION_LIMIT_MS / 1000,
-      node: nodeId,
-      region: regionId,
-    })
-    this.#watch.report('no-leftovers', said, nodeId, regionId)
+    reportUncollected(this.#watch, this.cluster, COLLECTION_LIMIT_MS)
     return false
   }
 
