@@ -1,7 +1,7 @@
 import type { RawEngine } from '../raw-engines/raw-engine'
 import type { Env } from '../env'
 import type { RaftNodeManager } from '../raft/node/raft-node-manager'
-import type { RegionMetrics } from '../rpc/generated/dingodb/common_pb'
+import type { ReplicaReport } from '../rpc/messages/replica-report'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import type { SandboxError } from '../shared/sandbox-error'
 import type { SchedulerMode } from '../shared/scheduling'
@@ -79,7 +79,7 @@ export interface ControlContext extends Pick<Env, 'openFiles'> {
 /** The stores' reports since this coordinator leads. */
 export interface ReplicaReports {
   /** A store's latest report of its replica of a region; undefined if it has none, or has not reported it. */
-  readonly replicaOn: (storeId: number, regionId: number) => RegionMetrics | undefined
+  readonly replicaOn: (storeId: number, regionId: number) => ReplicaReport | undefined
   /** Whether the store may have a replica of a region: it has one, or has not listed all its regions yet. */
   readonly mayHave: (storeId: number, regionId: number) => boolean
   /** The store that leads the region; 0 if unknown. */

@@ -1,7 +1,6 @@
 import { shortageOf } from '../engine/engine-errors'
 import type { Random, Timer } from '../env'
 import type { RaftNode } from '../raft/node/raft-node'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { MetaService } from '../rpc/generated/dingodb/meta_pb'
 import { NodeService } from '../rpc/generated/dingodb/node_pb'
@@ -9,6 +8,7 @@ import { VersionService } from '../rpc/generated/dingodb/version_pb'
 import { SchedulingService } from '../rpc/generated/sandbox/scheduling_pb'
 import type { ServiceRegistry } from '../rpc/service-registry'
 import { backOffMs } from '../shared/back-off'
+import type { Store } from '../shared/model/store'
 import { SandboxError } from '../shared/sandbox-error'
 import { noProbe } from '../tracing/trace-probe'
 import { JobWaits } from './control/job-waits'
@@ -95,7 +95,7 @@ export class CoordinatorNode {
   /** As far as this coordinator has applied the log, by id. */
   get stores(): ReadonlyMap<number, Store> {
     const known = this.#services?.machine.state.list(stores) ?? []
-    return new Map(known.map((store) => [Number(store.id), store]))
+    return new Map(known.map((store) => [store.id, store]))
   }
 
   /**

@@ -147,10 +147,8 @@ export function branchViewOf(branch: OpenBranch): LabBranch {
 
 /** Also those that were dropped or merged away, whose tables may be unknown. */
 export function recordedRegionsOf({ metadata }: Replay, parts: ReturnType<typeof partsOf>): readonly RecordedRegion[] {
-  const names = new Map(metadata?.list(tables).map((table) => [table.id, table.definition?.name ?? '']))
-  const known = new Map(
-    metadata?.list(regionTable).map(({ id, definition }) => [Number(id), names.get(definition?.tableId ?? 0n) ?? '']),
-  )
+  const names = new Map(metadata?.list(tables).map((table) => [table.id, table.name]))
+  const known = new Map(metadata?.list(regionTable).map(({ id, tableId }) => [id, names.get(tableId) ?? '']))
   const recorded = parts.flatMap(({ part }) => [...part.regions.keys()])
   return [...new Set([...known.keys(), ...recorded])].map((regionId) => ({
     regionId,

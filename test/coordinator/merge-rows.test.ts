@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { mergeRows, REMOVED } from '../../src-main/coordinator/meta/meta-state'
 import { regions } from '../../src-main/coordinator/meta/meta-table'
 
-const rowsOf = (keys: readonly number[]) => keys.map((key) => ({ id: BigInt(key), isNew: false }))
+const rowsOf = (keys: readonly number[]) => keys.map((key) => ({ id: key, isNew: false }))
 
 describe('merging changes into a sorted list of rows', () => {
   it('gives the same result as sorting all rows', () => {
@@ -12,10 +12,10 @@ describe('merging changes into a sorted list of rows', () => {
     fc.assert(
       fc.property(keys, changes, (known, changed) => {
         const sorted = [...known].sort((left, right) => left - right)
-        const byKey = new Map<number, unknown>(rowsOf(sorted).map((row) => [Number(row.id), row]))
+        const byKey = new Map<number, unknown>(rowsOf(sorted).map((row) => [row.id, row]))
         const planned = new Map<number, unknown>()
         for (const [key, isRemoved] of changed) {
-          const row = { id: BigInt(key), isNew: true }
+          const row = { id: key, isNew: true }
           planned.set(key, isRemoved ? REMOVED : row)
           if (isRemoved) byKey.delete(key)
           else byKey.set(key, row)
@@ -31,10 +31,10 @@ describe('merging changes into a sorted list of rows', () => {
     const rows = Array.from({ length: 10_000 }, (_, key) => ({
       get id() {
         looks += 1
-        return BigInt(key)
+        return key
       },
     }))
-    expect(mergeRows(regions, rows, new Map([[10_000, { id: 10_000n }]]))).toHaveLength(10_001)
+    expect(mergeRows(regions, rows, new Map([[10_000, { id: 10_000 }]]))).toHaveLength(10_001)
     expect(looks).toBeLessThan(50)
   })
 })

@@ -1,4 +1,3 @@
-import { create } from '@bufbuild/protobuf'
 import { describe, expect, it } from 'vitest'
 import { MetaDraft } from '../../src-main/coordinator/meta/meta-state'
 import { MetaStateMachine } from '../../src-main/coordinator/meta/meta-state-machine'
@@ -11,7 +10,6 @@ import {
   schemas,
 } from '../../src-main/coordinator/meta/meta-table'
 import { RawMemEngine } from '../../src-main/raw-engines/memory/raw-mem-engine'
-import { SchemaInternalSchema } from '../../src-main/rpc/generated/dingodb/coordinator_internal_pb'
 import { IdEpochType } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 
 const confState = { voters: [1, 2, 3], votersOutgoing: [], learners: [4], learnersNext: [], autoLeave: false }
@@ -30,7 +28,7 @@ function addSchema(
   term = 1,
 ): Promise<Uint8Array> {
   const draft = new MetaDraft(machine.state)
-  draft.put(schemas, id, create(SchemaInternalSchema, { id: BigInt(id), name: `schema ${String(id)}` }))
+  draft.put(schemas, id, { id, name: `schema ${String(id)}`, tenantId: 0 })
   draft.countEpochs()
   return draft.toIncrement(term, baseIndex, clock)
 }
@@ -55,7 +53,7 @@ describe('the metadata state machine', () => {
     const second = await addSchema(machine, 1_002)
     const results = await machine.apply({ entries: [entry(2, first), entry(3, second)], confState })
     expect(results).toEqual(['applied', 'stale'])
-    expect(machine.state.list(schemas).map(({ id }) => id)).toEqual([1_001n])
+    expect(machine.state.list(schemas).map(({ id }) => id)).toEqual([1_001])
     const ofOldTerm = await addSchema(machine, 1_003, machine.lastIncrementIndex, 1)
     expect(await machine.apply({ entries: [entry(4, ofOldTerm, 2)], confState })).toEqual(['stale'])
     expect(machine.applied.last).toEqual({ index: 4, term: 2 })
@@ -107,8 +105,8 @@ describe('a draft', () => {
     const outer = new MetaDraft(machine.state)
     const inner = new MetaDraft(outer)
     inner.delete(schemas, 1_001)
-    inner.put(schemas, 1_000, create(SchemaInternalSchema, { id: 1_000n }))
-    expect(inner.list(schemas).map(({ id }) => id)).toEqual([1_000n])
+    inner.put(schemas, 1_000, { id: 1_000, name: 'a', tenantId: 0 })
+    expect(inner.list(schemas).map(({ id }) => id)).toEqual([1_000])
     expect(outer.isEmpty).toBe(true)
     outer.absorb(inner)
     expect(outer.get(schemas, 1_001)).toBeUndefined()

@@ -10,6 +10,7 @@ import { simulatedEnv } from '../../src-main/env/simulated'
 import type { CallContext } from '../../src-main/rpc/call'
 import { GetRegionMapRequestSchema } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { RegionInternalSchema } from '../../src-main/rpc/generated/dingodb/coordinator_internal_pb'
+import { regionEntryOf } from '../../src-main/rpc/messages/region'
 
 /** More than one slice. */
 const REGIONS = 2_500
@@ -20,7 +21,7 @@ describe('the map of many regions', () => {
     const nodeClock = new FreezableClock(clock)
     nodeClock.freeze()
     const rows = Array.from({ length: REGIONS }, (_, index) =>
-      create(RegionInternalSchema, { id: BigInt(80_001 + index) }),
+      regionEntryOf(create(RegionInternalSchema, { id: BigInt(80_001 + index) })),
     )
     const view = { get: () => undefined, list: () => rows } as unknown as MetaView
     const control = { read: (query: (now: MetaView) => unknown) => Promise.resolve(query(view)) }

@@ -2,15 +2,18 @@ import { create } from '@bufbuild/protobuf'
 import { expect, test } from 'vitest'
 import { RegionReports } from '../../src-main/coordinator/liveness/region-reports'
 import { RegionMetricsSchema, StoreRegionState } from '../../src-main/rpc/generated/dingodb/common_pb'
+import { replicaReportOf } from '../../src-main/rpc/messages/replica-report'
 
 const { NORMAL, DELETED } = StoreRegionState
 const region = (id: number, leaderId: number, term = 1, storeRegionState = NORMAL) =>
-  create(RegionMetricsSchema, {
-    id: BigInt(id),
-    leaderStoreId: BigInt(leaderId),
-    storeRegionState,
-    braftStatus: { term: BigInt(term) },
-  })
+  replicaReportOf(
+    create(RegionMetricsSchema, {
+      id: BigInt(id),
+      leaderStoreId: BigInt(leaderId),
+      storeRegionState,
+      braftStatus: { term: BigInt(term) },
+    }),
+  )
 
 test('the store that reports the newest term as leader leads until it reports another leader', () => {
   const reports = new RegionReports()
@@ -40,7 +43,9 @@ test('a region whose replicas are closed has different next leaders, but none of
   const silent = new Set<number>()
   const reports = new RegionReports((storeId) => silent.has(storeId))
   const closed = (id: number) =>
-    create(RegionMetricsSchema, { id: BigInt(id), storeRegionState: NORMAL, sandbox: { isClosed: true } })
+    replicaReportOf(
+      create(RegionMetricsSchema, { id: BigInt(id), storeRegionState: NORMAL, sandbox: { isClosed: true } }),
+    )
   for (const storeId of [1, 2, 3]) reports.report(storeId, [closed(6), closed(7)], true)
   expect([reports.leaderOf(6), reports.leaderOf(7)]).toEqual([1, 2])
   silent.add(2)
@@ -52,7 +57,7 @@ test('a region whose replicas are closed has different next leaders, but none of
 test('closed replicas are needed if another one lacks entries, unless the region is led', () => {
   const reports = new RegionReports()
   const replica = (lastIndex: bigint, isClosed = true) =>
-    create(RegionMetricsSchema, { id: 7n, braftStatus: { lastIndex }, sandbox: { isClosed } })
+    replicaReportOf(create(RegionMetricsSchema, { id: 7n, braftStatus: { lastIndex }, sandbox: { isClosed } }))
   reports.report(1, [replica(4n)], true)
   reports.report(2, [replica(4n)], true)
   expect(reports.neededReplicas().size).toBe(0)

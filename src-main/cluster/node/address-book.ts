@@ -1,12 +1,12 @@
 import { formatHostPort } from '../../shared/host-port'
 import type { NodeId } from '../../raft/core/model/node-id'
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
 import { reachable } from '../../store/meta/store-meta-manager'
 import type { NodeConfig } from './node-config'
+import type { NodeLocation } from '../../shared/host-port'
 
 /** The stores that the coordinators know. */
 export interface LearnedStores {
-  readonly stores: ReadonlyMap<NodeId, Pick<Store, 'serverLocation' | 'raftLocation'>>
+  readonly stores: ReadonlyMap<NodeId, Partial<Record<'serverLocation' | 'raftLocation', NodeLocation | undefined>>>
 }
 
 /** The configuration takes precedence, because coordinators may report where a store was before it moved. */

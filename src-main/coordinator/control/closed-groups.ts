@@ -1,9 +1,8 @@
 import type { Timer } from '../../env'
-import { nodeAddress } from '../../rpc/node-address'
 import { askRaftPosition } from '../../rpc/raft-position'
 import { markCovered } from '../../shared/coverage-points'
 import type { RegionReports } from '../liveness/region-reports'
-import { stores } from '../meta/meta-table'
+import { serverAddressOf } from '../model/stores'
 import type { JobRunnerOptions } from './job-runner'
 
 const INTERVAL_MS = 5_000
@@ -35,9 +34,9 @@ export class ClosedGroups {
   /** Asking for a replica's position opens it. Never rejects. */
   async #wake(regionId: number, storeId: number): Promise<void> {
     const { control, channels } = this.#options
-    const location = control.state.get(stores, storeId)?.serverLocation
-    if (location === undefined) return
+    const address = serverAddressOf(control.state, storeId)
+    if (address === undefined) return
     markCovered('closed replicas wake because another one lacks entries')
-    await askRaftPosition(channels.to(nodeAddress(location)), regionId, { timeoutMs: CALL_TIMEOUT_MS })
+    await askRaftPosition(channels.to(address), regionId, { timeoutMs: CALL_TIMEOUT_MS })
   }
 }

@@ -1,15 +1,15 @@
-import { create, toBinary } from '@bufbuild/protobuf'
+import { toBinary } from '@bufbuild/protobuf'
 import { groupBy } from '../../shared/collections'
+import type { CommandError, RegionCommand } from '../../shared/model/region-command'
+import type { Store } from '../../shared/model/store'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { Clock, Timer } from '../../env'
 import { stage } from '../../tracing/stage'
 import { bytesDatum } from '../../tracing/stage-data'
-import type { Location, Store } from '../../rpc/generated/dingodb/common_pb'
-import { StoreState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdSchema, RegionCmdStatus, RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
-import { Errno, ErrorSchema } from '../../rpc/generated/dingodb/error_pb'
+import { RegionCmdSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { PushService } from '../../rpc/generated/dingodb/push_pb'
+import { commandErrorOf, regionCommandMessage } from '../../rpc/messages/region-command'
 import { nodeAddress } from '../../rpc/node-address'
 import { throwIfError } from '../../rpc/response-error'
 import type { RpcChannels } from '../../rpc/rpc-channel'
@@ -64,7 +64,7 @@ export class JobRunner {
   /** Stores with a push in flight. */
   readonly #busy = new Set<number>()
   /** The earliest time to send each command again, on the monotonic clock. */
-  readonly #notBefore = new Map<bigint, number>()
+  readonly #notBefore = new Map<number, number>()
   /** Consecutive failed pushes of each store. */
   readonly #refusals = new Map<number, number>()
   #timer: Timer | undefined
@@ -125,27 +125,27 @@ export class JobRunner {
   }
 
   /** The next commands for each store. New commands come first, so that repeated ones cannot block them. */
-  #dueByStore(): ReadonlyMap<number, readonly RegionCmd[]> {
+  #dueByStore(): ReadonlyMap<number, readonly RegionCommand[]> {
     const { clock, control } = this.#options
     const now = clock.monotonicMs()
-    const notBefore = ({ id }: RegionCmd): number => this.#notBefore.get(id) ?? 0
-    const due = new Map<number, { readonly commands: RegionCmd[]; newCount: number }>()
+    const notBefore = ({ id }: RegionCommand): number => this.#notBefore.get(id) ?? 0
+    const due = new Map<number, { readonly commands: RegionCommand[]; newCount: number }>()
     // Usually all stores are busy or have a full push soon, so the remaining jobs can be skipped.
-    let wanting = control.state.list(stores).filter(({ id }) => !this.#busy.has(Number(id))).length
+    let wanting = control.state.list(stores).filter(({ id }) => !this.#busy.has(id)).length
     for (const job of control.state.list(jobs)) {
       if (wanting <= 0) break
       // Until the effect of accepted commands is seen, they are sent again.
       const isRepeating = isChecking(job)
       for (const operation of activeOperations(job)) {
-        if ((operation.isSuccess && !isRepeating) || isGivenUp(operation)) continue
-        for (const command of operation.regionCmds) {
+        if ((operation.isDone && !isRepeating) || isGivenUp(operation)) continue
+        for (const command of operation.commands) {
           const storeId = this.#addresseeOf(command)
           const confirmMs = isPending(command) ? 0 : CONFIRM_MS
           if (this.#busy.has(storeId) || notBefore(command) + confirmMs > now) continue
           if (!isPending(command) && !isRepeating) continue
           const ofStore = due.get(storeId) ?? { commands: [], newCount: 0 }
           due.set(storeId, ofStore)
-          ofStore.commands.push({ ...command, storeId: BigInt(storeId) })
+          ofStore.commands.push({ ...command, storeId })
           if (notBefore(command) > 0) continue
           ofStore.newCount += 1
           if (ofStore.newCount === MAX_PUSHED_COMMANDS) wanting -= 1
@@ -161,21 +161,21 @@ export class JobRunner {
   }
 
   /** Commands for a region's leader follow the leader. */
-  #addresseeOf({ regionCmdType, regionId, storeId }: RegionCmd): number {
-    const leaderId = isForLeader(regionCmdType) ? this.#options.context.reports.leaderOf(Number(regionId)) : 0
-    return leaderId === 0 ? Number(storeId) : leaderId
+  #addresseeOf({ type, regionId, storeId }: RegionCommand): number {
+    const leaderId = isForLeader(type) ? this.#options.context.reports.leaderOf(regionId) : 0
+    return leaderId === 0 ? storeId : leaderId
   }
 
-  async #push(storeId: number, commands: readonly RegionCmd[]): Promise<void> {
+  async #push(storeId: number, commands: readonly RegionCommand[]): Promise<void> {
     const store = this.#options.control.state.get(stores, storeId)
     // Commands wait while their store is offline.
-    if (store?.serverLocation === undefined || store.state === StoreState.STORE_OFFLINE) return
+    if (store?.state !== 'STORE_NORMAL') return
     this.#busy.add(storeId)
     const { clock } = this.#options
     const begunMs = clock.monotonicMs()
     try {
       for (const group of this.#inPushOrder(commands)) {
-        const results = await this.#pushGroup(store, store.serverLocation, group)
+        const results = await this.#pushGroup(store, group)
         if (!this.#isRunning || results.length === 0) return
         await this.#options.control.run((draft) => {
           applyCommandResults(draft, this.#options.context, results)
@@ -193,29 +193,27 @@ export class JobRunner {
   }
 
   /** @returns the store's answer to each command; none if the push failed */
-  async #pushGroup(
-    store: Store,
-    location: Location,
-    commands: readonly RegionCmd[],
-  ): Promise<readonly CommandResult[]> {
+  async #pushGroup(store: Store, commands: readonly RegionCommand[]): Promise<readonly CommandResult[]> {
     const { channels, tracer, clock, settings, context } = this.#options
-    const regionCmds = commands.map((command) => ({ ...command, retry: this.#isRepeated(command) }))
-    const pause = (id: bigint, pauseMs: number) => this.#notBefore.set(id, clock.monotonicMs() + pauseMs)
+    const sent = commands.map((command) => ({ ...command, isRetry: this.#isRepeated(command) }))
+    const pause = (id: number, pauseMs: number) => this.#notBefore.set(id, clock.monotonicMs() + pauseMs)
     for (const { id } of commands) pause(id, settings.jobIntervalMs)
     const trace = commands[0] && tracer.jobs.traceOf(commands[0].jobId)
     // One push carries all of them, so each stage can only show its command, and pause before the push.
-    for (const command of regionCmds) {
+    for (const command of sent) {
       await stage(
         trace,
         'coordinator.pushRegionCmd',
         () => ({
-          before: [bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, command))],
+          before: [
+            bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, regionCommandMessage(command))),
+          ],
           cause: text('causes.coordinator.push', {
-            command: RegionCmdType[command.regionCmdType],
-            regionId: Number(command.regionId),
-            storeId: Number(store.id),
+            command: command.type,
+            regionId: command.regionId,
+            storeId: store.id,
           }),
-          peerId: Number(store.id),
+          peerId: store.id,
         }),
         () => undefined,
       )
@@ -223,10 +221,10 @@ export class JobRunner {
     let response
     try {
       response = await channels
-        .to(nodeAddress(location))
+        .to(nodeAddress(store.serverLocation))
         .unary(
           PushService.method.pushStoreOperation,
-          { storeOperation: { storeId: store.id, regionCmds } },
+          { storeOperation: { storeId: BigInt(store.id), regionCmds: sent.map(regionCommandMessage) } },
           { timeoutMs: PUSH_TIMEOUT_MS, traceId: trace?.traceId },
         )
       // The store refused the whole push, for instance because it is still starting.
@@ -236,11 +234,12 @@ export class JobRunner {
       for (const { id } of commands) pause(id, settings.jobIntervalMs)
       return []
     }
-    this.#refusals.delete(Number(store.id))
-    const answers = new Map(response.regionCmdResults.map((answer) => [answer.regionCmdId, answer]))
+    this.#refusals.delete(store.id)
+    const answers = new Map(response.regionCmdResults.map((answer) => [Number(answer.regionCmdId), answer]))
     return commands.map((command) => {
       const answer = answers.get(command.id)
-      const result = { command, error: answer === undefined ? notAnswered(store, command) : (answer.error ?? NO_ERROR) }
+      const error = answer?.error === undefined ? NO_ERROR : commandErrorOf(answer.error)
+      const result = { command, error: answer === undefined ? notAnswered(store, command) : error }
       const outcome = commandOutcome(context, result)
       if (outcome === 'delivered') pause(command.id, CONFIRM_MS)
       else pause(command.id, outcome === 'waiting' ? WAITING_PAUSE_MS : settings.jobIntervalMs)
@@ -250,8 +249,8 @@ export class JobRunner {
 
   /** Warns once if a store keeps refusing. A store that restarts refuses only for a moment. */
   #refused(store: Store, count: number, cause: SandboxError): void {
-    const refusals = (this.#refusals.get(Number(store.id)) ?? 0) + 1
-    this.#refusals.set(Number(store.id), refusals)
+    const refusals = (this.#refusals.get(store.id) ?? 0) + 1
+    this.#refusals.set(store.id, refusals)
     if (refusals !== REFUSALS_BEFORE_WARNING) return
     const refuses = text('regionErrors.refuses', { store: String(store.id), count })
     const lastError = text('requestErrors.lastError', { reason: cause.words })
@@ -259,22 +258,21 @@ export class JobRunner {
   }
 
   /** CMD_CREATE first and CMD_DELETE last. The creations get their own push, and so does each trace: a push carries one trace id. */
-  #inPushOrder(commands: readonly RegionCmd[]): ReadonlyArray<readonly RegionCmd[]> {
-    const { CMD_CREATE, CMD_DELETE } = RegionCmdType
-    const rank = ({ regionCmdType: type }: RegionCmd) => (type === CMD_CREATE ? 0 : type === CMD_DELETE ? 2 : 1)
+  #inPushOrder(commands: readonly RegionCommand[]): ReadonlyArray<readonly RegionCommand[]> {
+    const rank = ({ type }: RegionCommand) => (type === 'CMD_CREATE' ? 0 : type === 'CMD_DELETE' ? 2 : 1)
     const sorted = commands.toSorted((left, right) => rank(left) - rank(right))
-    const traceIdOf = ({ jobId }: RegionCmd) => this.#options.tracer.jobs.traceOf(jobId)?.traceId ?? ''
+    const traceIdOf = ({ jobId }: RegionCommand) => this.#options.tracer.jobs.traceOf(jobId)?.traceId ?? ''
     return [...groupBy(sorted, (command) => `${String(rank(command) === 0)} ${traceIdOf(command)}`).values()]
   }
 
   /** A store executes a command whose id it knows again only if the command is marked `retry`. */
-  #isRepeated({ id, regionCmdType, status }: RegionCmd): boolean {
-    if (status === RegionCmdStatus.STATUS_FAIL) return true
-    return regionCmdType === RegionCmdType.CMD_DELETE && this.#notBefore.has(id)
+  #isRepeated({ id, type, status }: RegionCommand): boolean {
+    if (status === 'STATUS_FAIL') return true
+    return type === 'CMD_DELETE' && this.#notBefore.has(id)
   }
 }
 
-function notAnswered({ id }: Store, command: RegionCmd) {
-  const errmsg = `Store ${String(id)} answered without a result for command ${String(command.id)}.`
-  return create(ErrorSchema, { errcode: Errno.EINTERNAL, errmsg })
+function notAnswered({ id }: Store, command: RegionCommand): CommandError {
+  const message = `Store ${String(id)} answered without a result for command ${String(command.id)}.`
+  return { ...NO_ERROR, errno: Errno.EINTERNAL, message }
 }

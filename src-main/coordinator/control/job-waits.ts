@@ -7,14 +7,14 @@ import type { Clock } from '../../env'
 export class JobWaits {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   /** By job, on the monotonic clock. */
-  readonly #begunMs = new Map<bigint, number>()
+  readonly #begunMs = new Map<number, number>()
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
   }
 
   /** Since the first call for this job. */
-  elapsedMs(jobId: bigint): number {
+  elapsedMs(jobId: number): number {
     const now = this.#clock.monotonicMs()
     const begunMs = this.#begunMs.get(jobId) ?? now
     this.#begunMs.set(jobId, begunMs)

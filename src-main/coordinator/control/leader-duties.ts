@@ -1,5 +1,5 @@
 import { SandboxError } from '../../shared/sandbox-error'
-import { ExecutorState, StoreState } from '../../rpc/generated/dingodb/common_pb'
+import { ExecutorState } from '../../rpc/generated/dingodb/common_pb'
 import { Liveness } from '../liveness/liveness'
 import type { RegionReports } from '../liveness/region-reports'
 import type { MetaTable } from '../meta/meta-table'
@@ -46,8 +46,8 @@ export class LeaderDuties {
         for (const storeId of storeIds) {
           const store = draft.get(stores, storeId)
           // The store may have sent a heartbeat in the meantime.
-          if (store?.state !== StoreState.STORE_NORMAL || !this.liveness.isSilent(storeId)) continue
-          draft.put(stores, storeId, { ...store, state: StoreState.STORE_OFFLINE, epoch: store.epoch + 1n })
+          if (store?.state !== 'STORE_NORMAL' || !this.liveness.isSilent(storeId)) continue
+          draft.put(stores, storeId, { ...store, state: 'STORE_OFFLINE', changeCount: store.changeCount + 1 })
         }
       })
     })
@@ -118,12 +118,12 @@ export class LeaderDuties {
     }
     if (this.#term !== term) return
     const { state: view } = this.#options.control
-    const knownStores = view.list(stores).filter(({ state }) => state !== StoreState.STORE_NEW)
-    this.liveness.begin(knownStores.map(({ id }) => Number(id)))
+    const knownStores = view.list(stores).filter(({ state }) => state !== 'STORE_NEW')
+    this.liveness.begin(knownStores.map(({ id }) => id))
     const knownExecutors = view.list(executors).filter(({ state }) => state !== ExecutorState.EXECUTOR_NEW)
     this.executorLiveness.begin(knownExecutors.map(({ id }) => id))
     this.leaseLiveness.begin([])
-    for (const { id, value } of view.list(leases)) this.leaseLiveness.seen(String(id), Number(value) * 1_000)
+    for (const { id, ttlSeconds } of view.list(leases)) this.leaseLiveness.seen(String(id), ttlSeconds * 1_000)
     this.#runner.begin()
     this.#closedGroups.begin()
     this.scheduler.begin()

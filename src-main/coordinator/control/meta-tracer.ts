@@ -3,12 +3,13 @@ import { toBinary } from '@bufbuild/protobuf'
 import type { TraceProbe, RequestTrace } from '../../tracing/trace-probe'
 import { stage } from '../../tracing/stage'
 import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
+import { commandsOf } from '../../shared/model/job'
 import type { OperationName, StageName } from '../../shared/stages'
 import type { CallContext } from '../../rpc/call'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { definitionMessage } from '../../rpc/messages/region'
 import { MetaDraft } from '../meta/meta-state'
-import { counterOf, jobs, regions } from '../meta/meta-table'
-import { commandsOf } from '../model/jobs'
+import { jobs, lastIdOf, regions } from '../meta/meta-table'
 import { text } from '../../shared/words/text'
 import type { ControlFunction, MetaControl } from './meta-control'
 import { TracedJobs } from './traced-jobs'
@@ -65,7 +66,7 @@ export class MetaTracer {
       () => ({ before: [], cause: text('causes.coordinator.commit') }),
       () =>
         this.#control.run((draft) => {
-          const lastJobId = counterOf(draft, IdEpochType.ID_NEXT_JOB)
+          const lastJobId = lastIdOf(draft, IdEpochType.ID_NEXT_JOB)
           const answer = plan(draft)
           if (trace !== undefined) commands = this.#followJobs(draft, lastJobId, trace)
           return answer
@@ -102,9 +103,9 @@ export class MetaTracer {
       // The refusal that counts is the one on the latest state, when the change is made.
       return
     }
-    const planned = draft.list(regions).filter(({ id }) => this.#control.state.get(regions, Number(id)) === undefined)
+    const planned = draft.list(regions).filter(({ id }) => this.#control.state.get(regions, id) === undefined)
     if (planned.length === 0) return
-    const definitions = planned.map(({ definition }) => definition)
+    const definitions = planned.map(definitionMessage)
     // The plan has them already: this stage shows them, and pauses before they are committed.
     await stage(
       trace,
@@ -119,7 +120,7 @@ export class MetaTracer {
   }
 
   /** Traces the jobs after `lastJobId`. @returns the number of their commands */
-  #followJobs(draft: MetaDraft, lastJobId: bigint, trace: RequestTrace): number {
+  #followJobs(draft: MetaDraft, lastJobId: number, trace: RequestTrace): number {
     const planned = draft.list(jobs).filter(({ id }) => id > lastJobId)
     this.jobs.follow(planned, trace)
     return planned.flatMap(commandsOf).length

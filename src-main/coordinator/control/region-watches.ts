@@ -1,8 +1,9 @@
 import { create } from '@bufbuild/protobuf'
 import type { Clock } from '../../env'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import type { MetaEvent } from '../../rpc/generated/dingodb/meta_pb'
 import { MetaEventSchema$, MetaEventType } from '../../rpc/generated/dingodb/meta_pb'
+import { regionEntryMessage } from '../../rpc/messages/region'
+import type { RegionEntry } from '../../shared/model/region'
 import type { MetaView } from '../meta/meta-table'
 import { regions } from '../meta/meta-table'
 
@@ -32,7 +33,7 @@ export class RegionWatches {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #watches = new Map<bigint, RegionWatch>()
   /** As of the last look. Up to date only while there are watches. */
-  #regions: readonly RegionInternal[] = []
+  #regions: readonly RegionEntry[] = []
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
@@ -79,10 +80,10 @@ export class RegionWatches {
 }
 
 /** Compares two lists that are sorted by id. */
-function eventsBetween(before: readonly RegionInternal[], after: readonly RegionInternal[]): readonly MetaEvent[] {
+function eventsBetween(before: readonly RegionEntry[], after: readonly RegionEntry[]): readonly MetaEvent[] {
   const events: MetaEvent[] = []
   let position = 0
-  const deleteUpTo = (id: bigint | undefined): void => {
+  const deleteUpTo = (id: number | undefined): void => {
     for (let old = before[position]; old !== undefined && (id === undefined || old.id < id); old = before[position]) {
       events.push(eventOf(DELETE, old))
       position += 1
@@ -102,8 +103,6 @@ function eventsBetween(before: readonly RegionInternal[], after: readonly Region
   return events
 }
 
-function eventOf(eventType: MetaEventType, region: RegionInternal): MetaEvent {
-  const { id, epoch, regionType, definition, state, createTimestamp, deletedTimestamp } = region
-  const value = { id, epoch, regionType, state, createTimestamp, deletedTimestamp, ...(definition && { definition }) }
-  return create(MetaEventSchema$, { eventType, event: { case: 'region', value } })
+function eventOf(eventType: MetaEventType, region: RegionEntry): MetaEvent {
+  return create(MetaEventSchema$, { eventType, event: { case: 'region', value: regionEntryMessage(region) } })
 }

@@ -1,7 +1,5 @@
-import { create } from '@bufbuild/protobuf'
 import { LOGICAL_BITS, TIMESTAMP_EPOCH_MS } from '../../shared/timestamp'
 import type { Clock } from '../../env'
-import { IdEpochInternalSchema } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import type { Leadership } from './leadership'
 import type { MetaControl } from './meta-control'
 import { timestampBounds } from '../meta/meta-table'
@@ -69,7 +67,7 @@ export class TimestampOracle {
   /** The next timestamp and the bound, for inspection. */
   get info(): { readonly next: TimestampRun; readonly bound: number } {
     const isValid = this.#term !== 0 && this.#term === this.#leadership.ledTerm
-    const stored = Number(this.#control.state.get(timestampBounds, 0)?.value ?? 0n)
+    const stored = this.#control.state.get(timestampBounds, 0) ?? 0
     return isValid
       ? { next: this.#next, bound: this.#bound }
       : { next: { physical: stored, logical: 0 }, bound: stored }
@@ -102,12 +100,12 @@ export class TimestampOracle {
 
   async #reserve(term: number): Promise<void> {
     const { first, bound } = await this.#control.run((draft) => {
-      const stored = Number(draft.get(timestampBounds, 0)?.value ?? 0n)
+      const stored = draft.get(timestampBounds, 0) ?? 0
       const isMine = this.#term === term
       // The leader that stored the bound may have allocated everything below it.
       const from = isMine ? this.#next.physical + 1 : stored
       const until = Math.max(from, stored, this.#now()) + RESERVE_MS
-      draft.put(timestampBounds, 0, create(IdEpochInternalSchema, { id: 0n, value: BigInt(until) }))
+      draft.put(timestampBounds, 0, until)
       return { first: stored, bound: until }
     })
     if (this.#term !== term) {

@@ -1,8 +1,10 @@
 import { toBinary } from '@bufbuild/protobuf'
-import type { RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import type { Job } from '../../rpc/generated/dingodb/coordinator_pb'
 import { JobSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { jobMessage } from '../../rpc/messages/job'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import type { Job } from '../../shared/model/job'
+import type { RegionEntry } from '../../shared/model/region'
+import { storeIdsOf } from '../../shared/model/region'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { OperationName } from '../../shared/stages'
 import { stage } from '../../tracing/stage'
@@ -21,15 +23,15 @@ const endAtStores: ReadonlySet<OperationName> = new Set(['CreateTable', 'CreateR
 
 /** The effect of the next step of the jobs. */
 interface Effect {
-  readonly changed: readonly RegionInternal[]
+  readonly changed: readonly RegionEntry[]
   /** All replicas of its source are frozen: from now on, this merge cannot be given up. */
-  readonly decidedMerge: bigint | undefined
+  readonly decidedMerge: number | undefined
 }
 
 /** Traces the jobs of traced calls, until the stores have reported the effect of their commands. */
 export class TracedJobs {
   readonly #control: MetaControl
-  readonly #traces = new Map<bigint, RequestTrace>()
+  readonly #traces = new Map<number, RequestTrace>()
   /** Stages of {@link advance}, by trace. */
   readonly #advancing = new Map<string, Promise<void>>()
 
@@ -38,7 +40,7 @@ export class TracedJobs {
   }
 
   /** The trace of a job; undefined if it is not traced. */
-  traceOf(jobId: bigint): RequestTrace | undefined {
+  traceOf(jobId: number): RequestTrace | undefined {
     return this.#traces.get(jobId)
   }
 
@@ -55,7 +57,7 @@ export class TracedJobs {
    *
    * @param replicas that a store has reported
    */
-  async advance(plan: ControlFunction<void>, replicas: readonly RegionMetrics[] = []): Promise<void> {
+  async advance(plan: ControlFunction<void>, replicas: readonly ReplicaReport[] = []): Promise<void> {
     if (this.#traces.size === 0) return this.#control.runIfNeeded(plan)
     const { changed, decidedMerge } = this.#effectOf(plan)
     const jobId = decidedMerge ?? (changed.length === 0 ? undefined : this.#jobOfReport(replicas))
@@ -67,7 +69,7 @@ export class TracedJobs {
       return this.advance(plan, replicas)
     }
     if (trace === undefined) return this.#control.runIfNeeded(plan)
-    const before = changed.flatMap(({ id }) => this.#control.state.get(regions, Number(id)) ?? [])
+    const before = changed.flatMap(({ id }) => this.#control.state.get(regions, id) ?? [])
     const data = { before: before.map(regionDatum), after: changed.map(regionDatum) }
     const advanced = stage(
       trace,
@@ -87,12 +89,12 @@ export class TracedJobs {
   committed(): void {
     for (const [jobId, trace] of this.#traces) {
       const { state } = this.#control
-      if (endAtStores.has(trace.operation) || state.get(jobs, Number(jobId)) !== undefined) continue
+      if (endAtStores.has(trace.operation) || state.get(jobs, jobId) !== undefined) continue
       this.#traces.delete(jobId)
-      const job = state.get(archivedJobs, Number(jobId))
+      const job = state.get(archivedJobs, jobId)
       if (job === undefined) continue
       const ending = trace.enter('coordinator.finishJob', () => ({
-        before: [bytesDatum('job', JobSchema.typeName, toBinary(JobSchema, job))],
+        before: [bytesDatum('job', JobSchema.typeName, toBinary(JobSchema, jobMessage(job)))],
         cause: text('causes.coordinator.finishJob', { status: job.status }),
       }))
       const hasEnded = text('regionErrors.jobEnded', { job: String(jobId), status: job.status })
@@ -103,11 +105,10 @@ export class TracedJobs {
     }
   }
 
-  #jobOfReport(replicas: readonly RegionMetrics[]): bigint | undefined {
-    for (const { sandbox } of replicas) {
-      const jobId = sandbox?.lastChangeJobId ?? 0n
+  #jobOfReport(replicas: readonly ReplicaReport[]): number | undefined {
+    for (const { lastChangeJobId: jobId } of replicas) {
       const trace = this.#traces.get(jobId)
-      const job = this.#control.state.get(jobs, Number(jobId))
+      const job = this.#control.state.get(jobs, jobId)
       // While replicas freeze, only the decision counts.
       if (trace !== undefined && !endAtStores.has(trace.operation) && !(job && isFreezing(job))) return jobId
     }
@@ -119,17 +120,17 @@ export class TracedJobs {
     const draft = new MetaDraft(state)
     plan(draft)
     const isDecided = ({ id }: Job): boolean => {
-      const after = draft.get(jobs, Number(id))
+      const after = draft.get(jobs, id)
       return after?.status === 'RUNNING' && !isFreezing(after)
     }
     return {
-      changed: draft.list(regions).filter((region) => state.get(regions, Number(region.id)) !== region),
+      changed: draft.list(regions).filter((region) => state.get(regions, region.id) !== region),
       decidedMerge: state.list(jobs).find((job) => isFreezing(job) && isDecided(job))?.id,
     }
   }
 }
 
-function regionDatum({ id, definition, state }: RegionInternal) {
-  const { range, epoch, peers } = definition ?? {}
-  return jsonDatum(`region ${String(id)}`, 'meta', { range, epoch, state, peers: peers?.map(({ storeId }) => storeId) })
+function regionDatum(region: RegionEntry) {
+  const { id, range, epoch, state } = region
+  return jsonDatum(`region ${String(id)}`, 'meta', { range, epoch, state, peers: storeIdsOf(region) })
 }

@@ -1,13 +1,17 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { equals } from '@bufbuild/protobuf'
 import { dingoError } from '../../rpc/dingo-error'
-import { toNumber } from '../../rpc/int64'
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
-import { StoreInState, StoreSchema, StoreState } from '../../rpc/generated/dingodb/common_pb'
+import { StoreSchema } from '../../rpc/generated/dingodb/common_pb'
 import type { StoreHeartbeatRequest, StoreHeartbeatResponseSchema } from '../../rpc/generated/dingodb/coordinator_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { RegionsOfStoreSchema } from '../../rpc/generated/sandbox/replica_report_pb'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { replicaReportOf } from '../../rpc/messages/replica-report'
+import { storeMessage, storeOf } from '../../rpc/messages/store'
+import type { NodeLocation } from '../../shared/host-port'
 import { formatHostPort, isHostPort } from '../../shared/host-port'
+import type { Store } from '../../shared/model/store'
 import type { MetaDraft } from '../meta/meta-state'
 import { counterOf, regions, stores } from '../meta/meta-table'
 import { advanceJobs } from '../model/job-progress'
@@ -30,49 +34,47 @@ export async function storeHeartbeat(
   const { leadership, control, context, reports, liveness, tracer } = service
   await leadership.ready()
   const store = requireSender(request.store)
-  const storeId = toNumber(store.id, 'The store id')
   await control.runIfNeeded((draft) => {
     registerStore(draft, context.wallTimeMs(), store, request.selfStoremapEpoch)
   })
-  liveness.seen(storeId)
+  liveness.seen(store.id)
   const { storeMetrics } = request
-  if (storeMetrics?.storeOwnMetrics !== undefined) reports.reportOwn(storeId, storeMetrics.storeOwnMetrics)
-  const metrics = Object.values(storeMetrics?.regionMetricsMap ?? {})
+  if (storeMetrics?.storeOwnMetrics !== undefined) reports.reportOwn(store.id, storeMetrics.storeOwnMetrics)
+  const replicas = Object.values(storeMetrics?.regionMetricsMap ?? {}).map(replicaReportOf)
+  const isPartial = storeMetrics?.isPartialRegionMetrics ?? true
+  const listed = storeMetrics?.sandbox && plainOf(storeMetrics.sandbox.regionIds)
   // Most heartbeats are partial and carry no regions. A full one without regions says that the store has none.
-  const isAboutRegions = metrics.length > 0 || storeMetrics?.isPartialRegionMetrics === false
-  if (storeMetrics !== undefined && (isAboutRegions || storeMetrics.sandbox !== undefined)) {
-    reports.report(storeId, metrics, storeMetrics.isPartialRegionMetrics, ({ id, regionDefinition }) => {
-      const region = control.state.get(regions, Number(id))
-      return region === undefined || mayLead(region, store.id, regionDefinition)
+  if (replicas.length > 0 || !isPartial || listed !== undefined) {
+    reports.report(store.id, replicas, isPartial, (replica) => {
+      const region = control.state.get(regions, replica.regionId)
+      return region === undefined || mayLead(region, store.id, replica.region)
     })
-    if (storeMetrics.sandbox !== undefined) reports.list(storeId, storeMetrics.sandbox.regionIds.map(Number))
+    if (listed !== undefined) reports.list(store.id, listed)
+    const allRegionIds = isPartial ? listed : replicas.map(({ regionId }) => regionId)
     await tracer.jobs.advance((draft) => {
-      applyRegionReport(draft, context, store.id, storeMetrics)
+      applyRegionReport(draft, context, store.id, replicas, allRegionIds)
       advanceJobs(draft, context)
-    }, metrics)
+    }, replicas)
   }
-  const listed = storeMetrics?.sandbox?.regionIds ?? []
-  const unknown = listed.filter((id) => reports.replicaOn(storeId, Number(id)) === undefined)
+  const unknown = (listed ?? []).filter((regionId) => reports.replicaOn(store.id, regionId) === undefined)
   const epoch = counterOf(control.state, IdEpochType.EPOCH_STORE)
   return {
     storemapEpoch: epoch,
     storemap: storeMapOf(control.state, liveness, epoch),
     clusterState: clusterStateOf(control.state),
-    ...(unknown.length > 0 && { sandbox: { regionIds: unknown } }),
+    ...(unknown.length > 0 && { sandbox: messageOf(RegionsOfStoreSchema, { regionIds: unknown }) }),
   }
 }
 
-function requireSender(store: Store | undefined): Store {
-  const { id = 0n, serverLocation, raftLocation } = store ?? {}
-  const isComplete = id > 0n && hasAddress(serverLocation) && hasAddress(raftLocation)
-  if (store !== undefined && isComplete) return store
+function requireSender(sender: StoreHeartbeatRequest['store']): Store {
+  const store = sender && storeOf(sender)
+  if (store !== undefined && store.id > 0 && hasAddress(store.serverLocation) && hasAddress(store.raftLocation))
+    return store
   const message = 'A heartbeat needs the id of the store, and host and port of its server and Raft addresses.'
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
 }
 
-function hasAddress(location: Store['serverLocation']): boolean {
-  return location !== undefined && isHostPort(formatHostPort(location))
-}
+const hasAddress = (location: NodeLocation): boolean => isHostPort(formatHostPort(location))
 
 /**
  * Adds a new store, or updates its addresses and its state.
@@ -80,7 +82,7 @@ function hasAddress(location: Store['serverLocation']): boolean {
  * @param mapEpoch of the sender's store map; 0 before its first heartbeat is answered
  */
 function registerStore(draft: MetaDraft, wallTimeMs: number, sender: Store, mapEpoch: bigint): void {
-  const known = draft.get(stores, Number(sender.id))
+  const known = draft.get(stores, sender.id)
   // A late heartbeat must not bring it back. After a loss of the metadata, stores know a greater epoch.
   if (known === undefined && mapEpoch > 0n && mapEpoch <= counterOf(draft, IdEpochType.EPOCH_STORE)) {
     throw dingoError(Errno.ESTORE_NOT_FOUND, `Store ${String(sender.id)} was removed. Restart it to add it again.`)
@@ -92,15 +94,15 @@ function registerStore(draft: MetaDraft, wallTimeMs: number, sender: Store, mapE
   if (sender.keyring !== OPEN_KEYRING && known?.keyring !== sender.keyring) {
     throw dingoError(Errno.EKEYRING_ILLEGAL, `Wrong keyring for store ${String(sender.id)}.`)
   }
-  const store = {
+  const store: Store = {
     ...sender,
-    epoch: known?.epoch ?? 0n,
-    state: StoreState.STORE_NORMAL,
-    inState: known?.inState ?? StoreInState.STORE_IN,
+    changeCount: known?.changeCount ?? 0,
+    state: 'STORE_NORMAL',
+    inState: known?.inState ?? 'STORE_IN',
     keyring: known?.keyring ?? sender.keyring,
-    createTimestamp: known?.createTimestamp ?? BigInt(wallTimeMs),
-    lastSeenTimestamp: 0n,
+    createdAtMs: known?.createdAtMs ?? wallTimeMs,
+    lastSeenAtMs: 0,
   }
-  if (known !== undefined && equals(StoreSchema, store, known)) return
-  draft.put(stores, Number(sender.id), { ...store, epoch: store.epoch + 1n })
+  if (known !== undefined && equals(StoreSchema, storeMessage(store), storeMessage(known))) return
+  draft.put(stores, sender.id, { ...store, changeCount: store.changeCount + 1 })
 }

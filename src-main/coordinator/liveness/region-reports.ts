@@ -1,16 +1,16 @@
-import type { RegionMetrics, StoreOwnMetrics } from '../../rpc/generated/dingodb/common_pb'
-import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
+import type { StoreOwnMetrics } from '../../rpc/generated/dingodb/common_pb'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
 import type { ReplicaReports } from '../coordinator-node-options'
 
 interface LeaderReport {
   readonly storeId: number
-  readonly term: bigint
-  readonly metrics: RegionMetrics
+  readonly term: number
+  readonly replica: ReplicaReport
 }
 
 /** Metrics that stores reported about themselves and their regions. Kept in the leader's memory only: heartbeats renew them. */
 export class RegionReports implements ReplicaReports {
-  readonly #byStore = new Map<number, Map<number, RegionMetrics>>()
+  readonly #byStore = new Map<number, Map<number, ReplicaReport>>()
   readonly #leaders = new Map<number, LeaderReport>()
   readonly #own = new Map<number, StoreOwnMetrics>()
   /** All regions of each store that has listed them to this leader. */
@@ -37,27 +37,27 @@ export class RegionReports implements ReplicaReports {
    */
   report(
     storeId: number,
-    metrics: readonly RegionMetrics[],
+    replicas: readonly ReplicaReport[],
     isPartial: boolean,
-    mayLead: (region: RegionMetrics) => boolean = () => true,
+    mayLead: (replica: ReplicaReport) => boolean = () => true,
   ): void {
-    const ofStore = (isPartial ? this.#byStore.get(storeId) : undefined) ?? new Map<number, RegionMetrics>()
+    const ofStore = (isPartial ? this.#byStore.get(storeId) : undefined) ?? new Map<number, ReplicaReport>()
     this.#byStore.set(storeId, ofStore)
     if (!isPartial) this.list(storeId, [])
-    for (const region of metrics) {
-      const regionId = Number(region.id)
-      if (region.storeRegionState === StoreRegionState.DELETED) {
+    for (const replica of replicas) {
+      const { regionId } = replica
+      if (replica.state === 'DELETED') {
         ofStore.delete(regionId)
         this.#listed.get(storeId)?.delete(regionId)
       } else {
-        ofStore.set(regionId, region)
+        ofStore.set(regionId, replica)
         this.#listed.get(storeId)?.add(regionId)
       }
-      const term = region.braftStatus?.term ?? 0n
+      const term = replica.raft?.term ?? 0
       const known = this.#leaders.get(regionId)
-      if (Number(region.leaderStoreId) === storeId && mayLead(region)) {
+      if (replica.leaderStoreId === storeId && mayLead(replica)) {
         if (known === undefined || known.storeId === storeId || term >= known.term) {
-          this.#leaders.set(regionId, { storeId, term, metrics: region })
+          this.#leaders.set(regionId, { storeId, term, replica })
         }
       } else if (known?.storeId === storeId) {
         // The store stepped down. The new leader will report.
@@ -96,13 +96,13 @@ export class RegionReports implements ReplicaReports {
    * replicas has fewer entries, or more.
    */
   neededReplicas(): ReadonlyMap<number, number> {
-    const logs = new Map<number, { readonly storeId: number; readonly lastIndex: bigint; readonly isClosed: boolean }>()
+    const logs = new Map<number, { readonly storeId: number; readonly lastIndex: number; readonly isClosed: boolean }>()
     const needed = new Map<number, number>()
     for (const [storeId, replicas] of this.#byStore) {
       if (this.#isSilent(storeId)) continue
-      for (const [regionId, { sandbox, braftStatus }] of replicas) {
-        if (braftStatus === undefined || this.#isLed(regionId)) continue
-        const own = { storeId, lastIndex: braftStatus.lastIndex, isClosed: sandbox?.isClosed === true }
+      for (const [regionId, { isClosed, raft }] of replicas) {
+        if (raft === undefined || this.#isLed(regionId)) continue
+        const own = { storeId, lastIndex: raft.lastIndex, isClosed }
         const other = logs.get(regionId) ?? own
         // An open replica with more entries campaigns by itself.
         const isOwnBetter = own.isClosed && (!other.isClosed || own.lastIndex > other.lastIndex)
@@ -123,17 +123,17 @@ export class RegionReports implements ReplicaReports {
   #nextLeaderOf(regionId: number): number {
     const closed: number[] = []
     for (const [storeId, replicas] of this.#byStore)
-      if (replicas.get(regionId)?.sandbox?.isClosed === true && !this.#isSilent(storeId)) closed.push(storeId)
+      if (replicas.get(regionId)?.isClosed === true && !this.#isSilent(storeId)) closed.push(storeId)
     return closed.sort((left, right) => left - right)[regionId % closed.length] ?? 0
   }
 
-  replicaOn(storeId: number, regionId: number): RegionMetrics | undefined {
+  replicaOn(storeId: number, regionId: number): ReplicaReport | undefined {
     return this.#byStore.get(storeId)?.get(regionId)
   }
 
-  /** The latest metrics from the region's leader. */
-  leaderMetrics(regionId: number): RegionMetrics | undefined {
-    return this.#leaders.get(regionId)?.metrics ?? this.replicaOn(this.leaderOf(regionId), regionId)
+  /** The latest report from the region's leader. */
+  leaderReport(regionId: number): ReplicaReport | undefined {
+    return this.#leaders.get(regionId)?.replica ?? this.replicaOn(this.leaderOf(regionId), regionId)
   }
 
   leaderCount(storeId: number): number {
@@ -142,9 +142,9 @@ export class RegionReports implements ReplicaReports {
     return count
   }
 
-  /** Region metrics of a store, by region id. */
-  ofStore(storeId: number): ReadonlyMap<number, RegionMetrics> {
-    return this.#byStore.get(storeId) ?? new Map<number, RegionMetrics>()
+  /** The reports of a store, by region id. */
+  ofStore(storeId: number): ReadonlyMap<number, ReplicaReport> {
+    return this.#byStore.get(storeId) ?? new Map<number, ReplicaReport>()
   }
 
   ownOf(storeId: number): StoreOwnMetrics | undefined {

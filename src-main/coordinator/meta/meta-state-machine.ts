@@ -1,4 +1,4 @@
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -10,6 +10,7 @@ import type { Entry } from '../../raft/core/model/entry'
 import type { AppliedState, ApplyBatch, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
 import type { MetaChange, MetaIncrement } from '../../rpc/generated/sandbox/coordinator_meta_pb'
 import { AppliedMetaSchema, MetaIncrementSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
 import { ROWS_IN_A_TURN, MetaState } from './meta-state'
 import type { MetaKey } from './meta-table'
 import { metaKey, metaTables, parseMetaKey } from './meta-table'
@@ -121,7 +122,7 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
       const { table: prefix, change } = changed
       const table = metaTables.find((candidate) => candidate.prefix === prefix)
       if (table === undefined) throw unknownTable(prefix)
-      const row = change.case === 'put' ? fromBinary(table.schema, change.value) : undefined
+      const row = change.case === 'put' ? table.decode(change.value) : undefined
       decoded.push(() => {
         if (row === undefined) this.state.delete(prefix, keyOf(changed))
         else this.state.put(prefix, keyOf(changed), row)
@@ -137,21 +138,12 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
     this.#lastIncrementIndex = 0
     const stored = await this.#engine.get(APPLIED_KEY, { columnFamily: FAMILY })
     if (stored === undefined) return
-    const { index, term, lastIncrementIndex, membership } = fromBinary(AppliedMetaSchema, stored)
-    this.#applied = {
-      last: { index: Number(index), term: Number(term) },
-      confState: {
-        voters: (membership?.voters ?? []).map(Number),
-        votersOutgoing: (membership?.votersOutgoing ?? []).map(Number),
-        learners: (membership?.learners ?? []).map(Number),
-        learnersNext: (membership?.learnersNext ?? []).map(Number),
-        autoLeave: membership?.autoLeave ?? false,
-      },
-    }
-    this.#lastIncrementIndex = Number(lastIncrementIndex)
+    const { index, term, lastIncrementIndex, membership } = plainOf(fromBinary(AppliedMetaSchema, stored))
+    this.#applied = { last: { index, term }, confState: membership ?? NO_MEMBERS }
+    this.#lastIncrementIndex = lastIncrementIndex
     for await (const { key, value } of this.#engine.iterate({ columnFamily: FAMILY })) {
       const row = parseMetaKey(key)
-      if (row !== undefined) this.state.put(row.table.prefix, row.key, fromBinary(row.table.schema, value))
+      if (row !== undefined) this.state.put(row.table.prefix, row.key, row.table.decode(value))
     }
   }
 }
@@ -177,19 +169,10 @@ function unknownTable(prefix: string): SandboxError {
 }
 
 function encodeApplied({ last, confState }: AppliedState, lastIncrementIndex: number): Uint8Array {
-  const message = create(AppliedMetaSchema, {
-    index: BigInt(last.index),
-    term: BigInt(last.term),
-    lastIncrementIndex: BigInt(lastIncrementIndex),
-    membership: {
-      voters: confState.voters.map(BigInt),
-      votersOutgoing: confState.votersOutgoing.map(BigInt),
-      learners: confState.learners.map(BigInt),
-      learnersNext: confState.learnersNext.map(BigInt),
-      autoLeave: confState.autoLeave,
-    },
-  })
-  return toBinary(AppliedMetaSchema, message)
+  return toBinary(
+    AppliedMetaSchema,
+    messageOf(AppliedMetaSchema, { ...last, lastIncrementIndex, membership: confState }),
+  )
 }
 
 async function* replay(pieces: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void, void> {

@@ -1,11 +1,12 @@
-import type { MessageInitShape, MessageShape } from '@bufbuild/protobuf'
-import { create, toBinary } from '@bufbuild/protobuf'
+import { toBinary } from '@bufbuild/protobuf'
 import { lowerBound } from '../../shared/collections'
 import type { MetaKey, MetaTable, MetaView } from './meta-table'
-import { metaTables, counterOf, idEpochs } from './meta-table'
-import { IdEpochInternalSchema } from '../../rpc/generated/dingodb/coordinator_internal_pb'
+import { counterOf, idEpochs, lastIdOf, metaTables } from './meta-table'
 import type { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { MetaIncrement } from '../../rpc/generated/sandbox/coordinator_meta_pb'
 import { MetaIncrementSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import type { PlainFields } from '../../rpc/messages/plain'
+import { messageOf } from '../../rpc/messages/plain'
 import type { Clock } from '../../env'
 import { inSlices } from '../../env/in-slices'
 
@@ -152,13 +153,18 @@ export class MetaDraft implements MetaView {
 
   /** The next unused id of a counter. */
   nextId(type: IdEpochType): number {
-    const last = Math.max(MAX_RESERVED_ID, Number(counterOf(this, type)))
-    this.setCounter(type, BigInt(last + 1))
+    const last = Math.max(MAX_RESERVED_ID, lastIdOf(this, type))
+    this.useIdsUpTo(type, last + 1)
     return last + 1
   }
 
+  /** Makes sure that {@link nextId} returns only greater ids. */
+  useIdsUpTo(type: IdEpochType, id: number): void {
+    if (id > lastIdOf(this, type)) this.setCounter(type, BigInt(id))
+  }
+
   setCounter(type: IdEpochType, value: bigint): void {
-    this.put(idEpochs, type, create(IdEpochInternalSchema, { id: BigInt(type), value }))
+    this.put(idEpochs, type, { id: type, value })
   }
 
   /** Adds the changes of a draft that is based on this one. */
@@ -186,20 +192,20 @@ export class MetaDraft implements MetaView {
     baseIndex: number,
     clock: Pick<Clock, 'atEndOfTurn'>,
   ): Promise<Uint8Array<ArrayBuffer>> {
-    type Change = NonNullable<MessageInitShape<typeof MetaIncrementSchema>['changes']>[number]
+    type Change = NonNullable<PlainFields<MetaIncrement>['changes']>[number]
     const changes: Change[] = []
-    for (const { prefix, schema } of metaTables) {
+    for (const table of metaTables) {
+      const { prefix } = table
       const encode = ([key, row]: readonly [MetaKey, unknown]): void => {
         const change =
           row === REMOVED
             ? ({ case: 'delete', value: true } as const)
-            : ({ case: 'put', value: toBinary(schema, row as MessageShape<typeof schema>) } as const)
-        changes.push({ table: prefix, ...(typeof key === 'string' ? { textKey: key } : { key: BigInt(key) }), change })
+            : ({ case: 'put', value: table.encode(row) } as const)
+        changes.push({ table: prefix, ...(typeof key === 'string' ? { textKey: key } : { key }), change })
       }
       await inSlices([...(this.#changes.get(prefix) ?? [])], clock, encode, ROWS_IN_A_TURN)
     }
-    const increment = { term: BigInt(term), baseIndex: BigInt(baseIndex), changes }
-    return toBinary(MetaIncrementSchema, create(MetaIncrementSchema, increment))
+    return toBinary(MetaIncrementSchema, messageOf(MetaIncrementSchema, { term, baseIndex, changes }))
   }
 
   /** The changes of a table; add new ones here. */

@@ -1,31 +1,31 @@
-import type { DescMessage } from '@bufbuild/protobuf'
-import type { GenMessage } from '@bufbuild/protobuf/codegenv2'
 import { noBytes } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
-import type { Executor, ExecutorUser, Store } from '../../rpc/generated/dingodb/common_pb'
-import { ExecutorSchema, ExecutorUserSchema, StoreSchema } from '../../rpc/generated/dingodb/common_pb'
-import type {
-  IdEpochInternal,
-  RegionInternal,
-  SchemaInternal,
-  TableInternal,
-} from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import {
-  IdEpochInternalSchema,
-  RegionInternalSchema,
-  SchemaInternalSchema,
-  TableInternalSchema,
-} from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import type { Job } from '../../rpc/generated/dingodb/coordinator_pb'
-import { IdEpochType, JobSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { Job } from '../../shared/model/job'
+import type { RegionEntry } from '../../shared/model/region'
+import type { Store } from '../../shared/model/store'
+import type { Schema } from '../../shared/model/table'
+import { ExecutorSchema, ExecutorUserSchema } from '../../rpc/generated/dingodb/common_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { Tenant } from '../../rpc/generated/dingodb/meta_pb'
 import { TenantSchema } from '../../rpc/generated/dingodb/meta_pb'
 import type { Kv } from '../../rpc/generated/dingodb/version_pb'
 import { KvSchema } from '../../rpc/generated/dingodb/version_pb'
 import type { ClusterFlags } from '../../rpc/generated/sandbox/coordinator_meta_pb'
 import { ClusterFlagsSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
-import type { Decision } from '../../rpc/generated/sandbox/scheduling_pb'
-import { DecisionSchema } from '../../rpc/generated/sandbox/scheduling_pb'
+import type { TableEntry } from '../../rpc/messages/table'
+import type { DecisionRecord, DeletedRegion, KeyLease, MetaCounter, RowCodec } from './row-codecs'
+import {
+  counterCodec,
+  decisionCodec,
+  jobCodec,
+  leaseCodec,
+  messageCodec,
+  regionCodec,
+  schemaCodec,
+  storeCodec,
+  tableCodec,
+  timestampBoundCodec,
+} from './row-codecs'
 
 /** The id of the coordinators' Raft group, which DingoDB calls 0-META. */
 export const META_REGION_ID = 0
@@ -33,14 +33,12 @@ export const META_REGION_ID = 0
 /** A text where the id is not a number below 2^53. Bytes are in hex, which keeps their order. */
 export type MetaKey = number | string
 
-/** A table of the coordinators' metadata: rows of one message type by key. */
-export interface MetaTable<Row, Key extends MetaKey = number> {
+/** A table of the coordinators' metadata: records of one type by key. */
+export interface MetaTable<Row, Key extends MetaKey = number> extends RowCodec<Row> {
   /** The prefix of its keys, as in DingoDB. It must never change: it is on disk and in the log. */
   readonly prefix: string
-  readonly schema: DescMessage
   /** The counter that grows with each change of the table. */
   readonly epoch: IdEpochType | undefined
-  /** Not for tables with a single row. */
   keyOf(row: Row): Key
   /** Reads a key that {@link metaKey} wrote. */
   parseKey(text: string): Key
@@ -53,75 +51,59 @@ export interface MetaView {
   list<Row>(table: MetaTable<Row, MetaKey>): readonly Row[]
 }
 
-function table<Row extends { $typeName: string }>(
+function table<Row>(
   prefix: string,
-  schema: GenMessage<Row & { $typeName: Row['$typeName'] }>,
+  codec: RowCodec<Row>,
+  keyOf: (row: Row) => number,
   epoch?: IdEpochType,
 ): MetaTable<Row> {
-  return {
-    prefix,
-    schema,
-    epoch,
-    keyOf: (row) => Number((row as unknown as { readonly id: bigint }).id),
-    parseKey: Number,
-  }
+  return { ...codec, prefix, epoch, keyOf, parseKey: Number }
 }
 
-function textTable<Row extends { $typeName: string }>(
+function textTable<Row>(
   prefix: string,
-  schema: GenMessage<Row & { $typeName: Row['$typeName'] }>,
+  codec: RowCodec<Row>,
   keyOf: (row: Row) => string,
   epoch?: IdEpochType,
 ): MetaTable<Row, string> {
-  return { prefix, schema, epoch, keyOf, parseKey: String }
+  return { ...codec, prefix, epoch, keyOf, parseKey: String }
 }
 
-/** Counters of ids and epochs by their IdEpochType. */
-export const idEpochs: MetaTable<IdEpochInternal> = table('IDEPOCH', IdEpochInternalSchema)
-export const stores: MetaTable<Store> = table('STORE__', StoreSchema, IdEpochType.EPOCH_STORE)
-/** Schemas that users created. Built-in ones have no row. */
-export const schemas: MetaTable<SchemaInternal> = table('SCHEMA_', SchemaInternalSchema, IdEpochType.EPOCH_SCHEMA)
-export const tables: MetaTable<TableInternal> = table('TABLE__', TableInternalSchema, IdEpochType.EPOCH_TABLE)
-export const deletedTables: MetaTable<TableInternal> = table('DTABLE_', TableInternalSchema)
-export const regions: MetaTable<RegionInternal> = table('REGION_', RegionInternalSchema, IdEpochType.EPOCH_REGION)
-/** Regions that a majority of their stores has deleted. A store that still reports one gets another deletion command. */
-export const deletedRegions: MetaTable<RegionInternal> = table('DREGION', RegionInternalSchema)
-/** Open jobs, with the commands for the stores in them. */
-export const jobs: MetaTable<Job> = table('JOB', JobSchema)
-/** Jobs that ended, newest kept. */
-export const archivedJobs: MetaTable<Job> = table('DJOB_', JobSchema)
-/** The next auto-increment value, by table id. DingoDB has a separate Raft group for these. */
-export const autoIncrements: MetaTable<IdEpochInternal> = table('AUTOINC', IdEpochInternalSchema)
-/** One row, key 0: the physical part below which timestamps may have been allocated. DingoDB has a separate Raft group for it. */
-export const timestampBounds: MetaTable<IdEpochInternal> = table('TSOSAVE', IdEpochInternalSchema)
-/** One row, key 0. */
-export const clusterFlags: MetaTable<ClusterFlags> = table('CLUSTER', ClusterFlagsSchema)
+const byId = ({ id }: { readonly id: number }): number => id
+const singleRow = (): number => 0
 
-/** Why schedulers have changed regions, by the id of the job; newest kept. */
-export const decisions: MetaTable<Decision> = table('SCHEDULE', DecisionSchema)
+/** Counters of ids and epochs by their IdEpochType. */
+export const idEpochs = table<MetaCounter>('IDEPOCH', counterCodec, byId)
+export const stores = table<Store>('STORE__', storeCodec, byId, IdEpochType.EPOCH_STORE)
+/** Schemas that users created. Built-in ones have no row. */
+export const schemas = table<Schema>('SCHEMA_', schemaCodec, byId, IdEpochType.EPOCH_SCHEMA)
+export const tables = table<TableEntry>('TABLE__', tableCodec, byId, IdEpochType.EPOCH_TABLE)
+export const deletedTables = table<TableEntry>('DTABLE_', tableCodec, byId)
+export const regions = table<RegionEntry>('REGION_', regionCodec, byId, IdEpochType.EPOCH_REGION)
+/** Regions that a majority of their stores has deleted. A store that still reports one gets another deletion command. */
+export const deletedRegions = table<DeletedRegion>('DREGION', regionCodec, byId)
+/** Open jobs, with the commands for the stores in them. */
+export const jobs = table<Job>('JOB', jobCodec, byId)
+/** The newest jobs that have ended. */
+export const archivedJobs = table<Job>('DJOB_', jobCodec, byId)
+/** The next auto-increment value, by table id. DingoDB has a separate Raft group for these. */
+export const autoIncrements = table<MetaCounter>('AUTOINC', counterCodec, byId)
+/** One row, key 0: the physical part below which timestamps may have been allocated. DingoDB has a separate Raft group for it. */
+export const timestampBounds = table<number>('TSOSAVE', timestampBoundCodec, singleRow)
+/** One row, key 0. */
+export const clusterFlags = table<ClusterFlags>('CLUSTER', messageCodec(ClusterFlagsSchema), singleRow)
+
+/** The newest decisions for which schedulers have changed regions, by the id of the job. */
+export const decisions = table<DecisionRecord>('SCHEDULE', decisionCodec, byId)
 
 /** SQL layers that send heartbeats. */
-export const executors: MetaTable<Executor, string> = textTable(
-  'EXECUTO',
-  ExecutorSchema,
-  ({ id }) => id,
-  IdEpochType.EPOCH_EXECUTOR,
-)
-export const executorUsers: MetaTable<ExecutorUser, string> = textTable(
-  'EXECUSR',
-  ExecutorUserSchema,
-  ({ user }) => user,
-)
-export const tenants: MetaTable<Tenant> = table('TENANT_', TenantSchema)
+export const executors = textTable('EXECUTO', messageCodec(ExecutorSchema), ({ id }) => id, IdEpochType.EPOCH_EXECUTOR)
+export const executorUsers = textTable('EXECUSR', messageCodec(ExecutorUserSchema), ({ user }) => user)
+export const tenants = table<Tenant>('TENANT_', messageCodec(TenantSchema), ({ id }) => Number(id))
 
 /** The keys of VersionService with their newest values. */
-export const versionKvs: MetaTable<Kv, string> = textTable('KVINDEX', KvSchema, ({ kv }) =>
-  bytesToHex(kv?.key ?? noBytes),
-)
-/** The TTL in seconds of each lease of VersionService. */
-export const leases: MetaTable<IdEpochInternal, string> = textTable('KVLEASE', IdEpochInternalSchema, ({ id }) =>
-  String(id),
-)
+export const versionKvs = textTable<Kv>('KVINDEX', messageCodec(KvSchema), ({ kv }) => bytesToHex(kv?.key ?? noBytes))
+export const leases = textTable<KeyLease>('KVLEASE', leaseCodec, ({ id }) => String(id))
 
 /** All tables, in the order in which inspectors show them. */
 export const metaTables: ReadonlyArray<MetaTable<unknown, MetaKey>> = [
@@ -145,10 +127,13 @@ export const metaTables: ReadonlyArray<MetaTable<unknown, MetaKey>> = [
   leases,
 ]
 
-/** The value of an epoch, or the last id that was used. */
+/** The value of an epoch, a revision or a safe point. */
 export function counterOf(view: MetaView, type: IdEpochType): bigint {
   return view.get(idEpochs, type)?.value ?? 0n
 }
+
+/** The last id that a counter has allocated; 0 before the first. */
+export const lastIdOf = (view: MetaView, type: IdEpochType): number => Number(counterOf(view, type))
 
 /** The key of a row in the raw engine: prefix, underscore, and the key as a text. */
 export function metaKey(prefix: string, key: MetaKey): Uint8Array {

@@ -1,18 +1,17 @@
 import { create } from '@bufbuild/protobuf'
-import type { Job, RegionCmd, StoreOperation } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdStatus, RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { Error as DingoErrorMessage } from '../../rpc/generated/dingodb/error_pb'
 import { Errno, ErrorSchema } from '../../rpc/generated/dingodb/error_pb'
-import { MergePhase } from '../../rpc/generated/sandbox/region_command_pb'
+import { commandErrorOf } from '../../rpc/messages/region-command'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { jobs, stores } from '../meta/meta-table'
 import { failJob } from './job-cancel'
 import { advanceJobs } from './job-progress'
-import { operationsOf, updateJob } from './jobs'
+import { updateJob } from './jobs'
 import { CHANGES } from './region-checks'
 import { settleDrops } from './replica-deletions'
 import { markCovered } from '../../shared/coverage-points'
+import type { Job, JobOperation } from '../../shared/model/job'
+import type { CommandError, RegionCommand } from '../../shared/model/region-command'
 
 /** Most errors stored with an operation. The oldest go first. */
 const KEPT_ERRORS = 5
@@ -33,13 +32,13 @@ const FINAL: ReadonlySet<Errno> = new Set([
 
 /** A store's answer to a command. */
 export interface CommandResult {
-  /** With the store that answered. */
-  readonly command: RegionCmd
-  /** Errno OK for success. */
-  readonly error: DingoErrorMessage
+  /** Its `storeId` is the store that answered. */
+  readonly command: RegionCommand
+  /** Its errno is OK for success. */
+  readonly error: CommandError
 }
 
-export const NO_ERROR: DingoErrorMessage = create(ErrorSchema, { errcode: Errno.OK })
+export const NO_ERROR: CommandError = commandErrorOf(create(ErrorSchema))
 
 /**
  * The meaning of a store's answer to a command. `delivered`: the store accepted a deletion, which is done when the store reports
@@ -51,27 +50,28 @@ export type CommandOutcome = 'done' | 'delivered' | 'moved' | 'waiting' | 'faile
 
 export function commandOutcome(
   { reports }: Pick<ControlContext, 'reports'>,
-  { command, error: { errcode } }: CommandResult,
+  { command, error }: CommandResult,
 ): CommandOutcome {
-  const { regionCmdType, regionId } = command
-  const isAccepted = errcode === Errno.OK || errcode === Errno.EREGION_REPEAT_COMMAND
-  if (regionCmdType === RegionCmdType.CMD_DELETE) {
-    if (errcode === Errno.EREGION_NOT_FOUND || errcode === Errno.EREGION_DELETED) return 'done'
-    return isAccepted || errcode === Errno.EREGION_DELETING ? 'delivered' : 'failed'
+  const { type, regionId } = command
+  const errno = error.errno as Errno
+  const isAccepted = errno === Errno.OK || errno === Errno.EREGION_REPEAT_COMMAND
+  if (type === 'CMD_DELETE') {
+    if (errno === Errno.EREGION_NOT_FOUND || errno === Errno.EREGION_DELETED) return 'done'
+    return isAccepted || errno === Errno.EREGION_DELETING ? 'delivered' : 'failed'
   }
-  if (regionCmdType === RegionCmdType.CMD_CREATE) {
-    if (errcode === Errno.EREGION_RANGE_CONFLICT) return 'waiting'
-    if (errcode === Errno.EREGION_EXIST) return 'done'
+  if (type === 'CMD_CREATE') {
+    if (errno === Errno.EREGION_RANGE_CONFLICT) return 'waiting'
+    if (errno === Errno.EREGION_EXIST) return 'done'
   }
   if (isAccepted) return 'done'
-  if (errcode === Errno.ERAFT_NOTLEADER) return 'moved'
-  if (!CHANGES.has(regionCmdType)) return 'failed'
+  if (errno === Errno.ERAFT_NOTLEADER) return 'moved'
+  if (!CHANGES.has(type)) return 'failed'
   // Once a merge is decided, an earlier leader may still execute it, unless the epoch has changed.
-  const isDecided = (command.sandbox?.merge?.phase ?? MergePhase.FREEZE) !== MergePhase.FREEZE
-  if (errcode !== Errno.EREGION_VERSION) return FINAL.has(errcode) && !isDecided ? 'refused' : 'failed'
+  const isDecided = command.type === 'CMD_MERGE' && command.phase !== 'FREEZE'
+  if (errno !== Errno.EREGION_VERSION) return FINAL.has(errno) && !isDecided ? 'refused' : 'failed'
   // The epoch also differs after this job's own change.
-  const replica = reports.replicaOn(reports.leaderOf(Number(regionId)), Number(regionId))
-  const isChangedByOther = replica !== undefined && replica.sandbox?.lastChangeJobId !== command.jobId
+  const replica = reports.replicaOn(reports.leaderOf(regionId), regionId)
+  const isChangedByOther = replica !== undefined && replica.lastChangeJobId !== command.jobId
   return isChangedByOther ? 'refused' : 'failed'
 }
 
@@ -84,72 +84,72 @@ export function applyCommandResults(
   const deletions: Job[] = []
   for (const result of results) {
     const { command } = result
-    const job = draft.get(jobs, Number(command.jobId))
-    const operation = job && operationsOf(job).find(({ regionCmds }) => regionCmds.some(({ id }) => id === command.id))
+    const job = draft.get(jobs, command.jobId)
+    const operation = job && job.steps.flat().find(({ commands }) => commands.some(({ id }) => id === command.id))
     if (job === undefined || operation === undefined) continue
     const outcome = commandOutcome(context, result)
     if (isKnown(operation, result, outcome)) continue
     updateJob(draft, context, job, (each) => (each === operation ? changed(draft, operation, result, outcome) : each))
-    const updated = draft.get(jobs, Number(job.id))
+    const updated = draft.get(jobs, job.id)
     if (outcome === 'refused' && updated !== undefined) {
       markCovered('a store refuses a command for good')
       failJob(draft, context, updated)
     }
-    if (outcome === 'done' && command.regionCmdType === RegionCmdType.CMD_DELETE) deletions.push(job)
+    if (outcome === 'done' && command.type === 'CMD_DELETE') deletions.push(job)
   }
   advanceJobs(draft, context)
   settleDrops(draft, context, deletions)
 }
 
 /** Whether the operation says so already. Recording the same answer again would only fill the log. */
-function isKnown({ errors, regionCmds }: StoreOperation, result: CommandResult, outcome: CommandOutcome): boolean {
+function isKnown({ errors, commands }: JobOperation, result: CommandResult, outcome: CommandOutcome): boolean {
   const { command, error } = result
   if (outcome === 'delivered') return true
-  const known = regionCmds.find(({ id }) => id === command.id)
-  if (outcome === 'done') return known?.status === RegionCmdStatus.STATUS_DONE && known.storeId === command.storeId
-  const isSameError = errors.at(-1)?.errcode === error.errcode
+  const known = commands.find(({ id }) => id === command.id)
+  if (outcome === 'done') return known?.status === 'STATUS_DONE' && known.storeId === command.storeId
+  const isSameError = errors.at(-1)?.errno === error.errno
   if (outcome === 'waiting') return isSameError
-  return outcome === 'failed' && CHANGES.has(command.regionCmdType) && isFailed(known) && isSameError
+  return outcome === 'failed' && CHANGES.has(command.type) && isFailed(known) && isSameError
 }
 
-const isFailed = (command: RegionCmd | undefined): boolean => command?.status === RegionCmdStatus.STATUS_FAIL
+const isFailed = (command: RegionCommand | undefined): boolean => command?.status === 'STATUS_FAIL'
 
 function changed(
   draft: MetaDraft,
-  operation: StoreOperation,
+  operation: JobOperation,
   { command, error }: CommandResult,
   outcome: CommandOutcome,
-): StoreOperation {
+): JobOperation {
   if (outcome === 'waiting') return { ...operation, errors: withError(operation, error) }
-  const status = outcome === 'done' ? RegionCmdStatus.STATUS_DONE : RegionCmdStatus.STATUS_FAIL
-  const isMoved = outcome === 'moved' && draft.get(stores, Number(error.storeId)) !== undefined
+  const status = outcome === 'done' ? 'STATUS_DONE' : 'STATUS_FAIL'
+  const isMoved = outcome === 'moved' && draft.get(stores, error.leaderStoreId) !== undefined
   if (isMoved) markCovered('a command follows the leader to another store')
-  const storeId = isMoved ? error.storeId : command.storeId
+  const storeId = isMoved ? error.leaderStoreId : command.storeId
   return withStatus(sentTo(storeId, operation), command.id, status, error)
 }
 
 /** The operation after the status of one of its commands has changed. */
 export function withStatus(
-  operation: StoreOperation,
-  commandId: bigint,
-  status: RegionCmdStatus,
-  error: DingoErrorMessage | undefined,
-): StoreOperation {
-  if (!operation.regionCmds.some(({ id }) => id === commandId)) return operation
-  const regionCmds = operation.regionCmds.map((command) =>
+  operation: JobOperation,
+  commandId: number,
+  status: RegionCommand['status'],
+  error: CommandError | undefined,
+): JobOperation {
+  if (!operation.commands.some(({ id }) => id === commandId)) return operation
+  const commands = operation.commands.map((command) =>
     command.id === commandId ? { ...command, status, ...(error !== undefined && { error }) } : command,
   )
-  const isSuccess = regionCmds.every((command) => command.status === RegionCmdStatus.STATUS_DONE)
-  const changed = { ...operation, regionCmds, isSuccess }
-  if (status !== RegionCmdStatus.STATUS_FAIL) return changed
+  const isDone = commands.every((command) => command.status === 'STATUS_DONE')
+  const changed = { ...operation, commands, isDone }
+  if (status !== 'STATUS_FAIL') return changed
   return { ...changed, retryCount: operation.retryCount + 1, errors: withError(operation, error) }
 }
 
 /** A command for the leader of a region belongs to the store that leads. */
-function sentTo(storeId: bigint, operation: StoreOperation): StoreOperation {
-  return { ...operation, storeId, regionCmds: operation.regionCmds.map((command) => ({ ...command, storeId })) }
+function sentTo(storeId: number, operation: JobOperation): JobOperation {
+  return { ...operation, storeId, commands: operation.commands.map((command) => ({ ...command, storeId })) }
 }
 
-function withError({ errors }: StoreOperation, error: DingoErrorMessage | undefined): DingoErrorMessage[] {
+function withError({ errors }: JobOperation, error: CommandError | undefined): readonly CommandError[] {
   return error === undefined ? errors : [...errors, error].slice(-KEPT_ERRORS)
 }

@@ -1,8 +1,5 @@
-import { create } from '@bufbuild/protobuf'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import type { IdEpochInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import { IdEpochInternalSchema } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { GenerateAutoIncrementRequest } from '../../rpc/generated/dingodb/meta_pb'
 import type { MetaDraft } from '../meta/meta-state'
@@ -11,11 +8,6 @@ import { autoIncrements } from '../meta/meta-table'
 import { requireCount } from './request-checks'
 
 const MAX_VALUE = (1n << 63n) - 1n
-
-/** The row that stores the next value. */
-export function autoIncrementRow(tableId: number, next: bigint): IdEpochInternal {
-  return create(IdEpochInternalSchema, { id: BigInt(tableId), value: next })
-}
 
 /** The next value. @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_NOT_FOUND */
 export function requireAutoIncrement(view: MetaView, tableId: number): bigint {
@@ -30,7 +22,7 @@ export function requireAutoIncrement(view: MetaView, tableId: number): bigint {
  * @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_EXIST, EILLEGAL_PARAMTETERS
  */
 export function createAutoIncrement(draft: MetaDraft, tableId: number, start: bigint): void {
-  const row = autoIncrementRow(tableId, requirePositive(start, 'The first value'))
+  const row = { id: tableId, value: requirePositive(start, 'The first value') }
   const known = draft.get(autoIncrements, tableId)
   if (known === undefined) draft.put(autoIncrements, tableId, row)
   else if (known.value !== start) {
@@ -50,7 +42,7 @@ export function updateAutoIncrement(draft: MetaDraft, tableId: number, start: bi
     const message = `The next value of table ${String(tableId)} is ${String(current)}. Set it to a greater value, or force the change to ${String(next)}.`
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
-  draft.put(autoIncrements, tableId, autoIncrementRow(tableId, next))
+  draft.put(autoIncrements, tableId, { id: tableId, value: next })
 }
 
 /**
@@ -72,7 +64,7 @@ export function generateAutoIncrement(
   const endId = startId + count * increment
   if (endId > MAX_VALUE)
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.autoIncrementEnd', { table: tableId }))
-  draft.put(autoIncrements, tableId, autoIncrementRow(tableId, endId))
+  draft.put(autoIncrements, tableId, { id: tableId, value: endId })
   return { startId, endId }
 }
 

@@ -1,13 +1,13 @@
+import type { Job } from '../../shared/model/job'
+import { commandsOf } from '../../shared/model/job'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import type { Job } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
 import { regions } from '../meta/meta-table'
-import { archiveJob, commandsOf, remainingCommands } from './jobs'
+import { archiveJob, remainingCommands } from './jobs'
 import { abortMerge, isFreezing } from './plan-merge'
 import type { CancelObstacle } from './plan-peer-change'
 import { obstacleToUndo, undoPeerChange } from './plan-peer-change'
@@ -27,7 +27,7 @@ export function failJob(draft: MetaDraft, context: ControlContext, job: Job): vo
 export function cancelAndUndoJob(draft: MetaDraft, context: ControlContext, job: Job): void {
   const obstacle = obstacleTo(draft, job)
   if (obstacle !== undefined) {
-    const jobId = Number(job.id)
+    const jobId = job.id
     const refused = text('regionErrors.notCancelled', { job: jobId, name: job.name, reason: obstacle.reason })
     throw dingoError(Errno.EREGION_CMD_ONGOING_CONFLICT, refused, { advice: obstacle.advice, details: { jobId } })
   }
@@ -38,7 +38,7 @@ export function cancelAndUndoJob(draft: MetaDraft, context: ControlContext, job:
 
 /** Undefined if the job can be cancelled. */
 export function obstacleTo(view: MetaView, job: Job): CancelObstacle | undefined {
-  const isDeletion = remainingCommands(job).every(({ regionCmdType }) => regionCmdType === RegionCmdType.CMD_DELETE)
+  const isDeletion = remainingCommands(job).every(({ type }) => type === 'CMD_DELETE')
   if (isDeletion) return { reason: text('regionErrors.onlyDeletes') }
   switch (job.name) {
     case 'SplitRegion':
@@ -58,8 +58,6 @@ export function obstacleTo(view: MetaView, job: Job): CancelObstacle | undefined
 export function isMerged(view: MetaView, job: Job): boolean {
   const [command] = commandsOf(job)
   return (
-    job.name === 'MergeRegion' &&
-    job.status === 'RUNNING' &&
-    view.get(regions, Number(command?.regionId ?? 0n)) === undefined
+    job.name === 'MergeRegion' && job.status === 'RUNNING' && view.get(regions, command?.regionId ?? 0) === undefined
   )
 }

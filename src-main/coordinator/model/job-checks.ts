@@ -1,59 +1,47 @@
-import type { Peer, Range } from '../../rpc/generated/dingodb/common_pb'
-import { RaftNodeState, RegionState, StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionCheck, StoreRegionCheck, TaskPreCheck } from '../../rpc/generated/dingodb/coordinator_pb'
-import { compareBytes } from '../../shared/bytes'
+import { RaftNodeState } from '../../rpc/generated/dingodb/common_pb'
+import { NO_DEFINITION } from '../../rpc/messages/region'
+import type { EntryCheck, JobCheck, ReplicaCheck } from '../../shared/model/job'
+import { isSameRange } from '../../shared/model/key-range'
+import type { Peer } from '../../shared/model/peer'
+import type { Region } from '../../shared/model/region'
 import type { ReplicaReports } from '../coordinator-node-options'
 import type { MetaView } from '../meta/meta-table'
 import { regions } from '../meta/meta-table'
 
-/**
- * Whether all fields that are set match what the store reported (`StoreRegionCheck`), or the coordinators' record of the region
- * (`RegionCheck`). Store 0 is the one that leads the region. False if the store has not reported the region to this leader of the coordinators.
- */
-export function checkHolds(view: MetaView, reports: ReplicaReports, { PreCheck: check }: TaskPreCheck): boolean {
-  if (check.case === 'regionCheck') return recordMatches(view, check.value)
-  return check.case === 'storeRegionCheck' && reportMatches(reports, check.value)
+/** Whether a condition of a job holds. False if the store has not reported the region to this leader of the coordinators. */
+export function checkHolds(view: MetaView, reports: ReplicaReports, check: JobCheck): boolean {
+  return check.kind === 'entry' ? entryMatches(view, check) : reportMatches(reports, check)
 }
 
-function recordMatches(view: MetaView, { regionId, range, state, peers }: RegionCheck): boolean {
-  const region = view.get(regions, Number(regionId))
+function entryMatches(view: MetaView, check: EntryCheck): boolean {
+  const region = view.get(regions, check.regionId)
   if (region === undefined) return false
-  return (
-    (range === undefined || sameRange(range, region.definition?.range)) &&
-    (state === RegionState.REGION_NONE || state === region.state) &&
-    (peers.length === 0 || haveSameMembers(peers, region.definition?.peers ?? []))
-  )
+  return regionMatches(region, check) && (check.state === undefined || check.state === region.state)
 }
 
-function reportMatches(reports: ReplicaReports, check: StoreRegionCheck): boolean {
-  const { range, storeRegionState: state, raftNodeStatus: role, peers, sandbox } = check
-  const regionId = Number(check.regionId)
-  const report = reports.replicaOn(Number(check.storeId) || reports.leaderOf(regionId), regionId)
+function reportMatches(reports: ReplicaReports, check: ReplicaCheck): boolean {
+  const { storeId, regionId, state, mustLead = false, lastChangeJobId } = check
+  const report = reports.replicaOn(storeId || reports.leaderOf(regionId), regionId)
   if (report === undefined) return false
-  const { regionDefinition: definition } = report
-  const jobId = sandbox?.lastChangeJobId ?? 0n
   return (
-    (range === undefined || sameRange(range, definition?.range)) &&
-    (state === StoreRegionState.NEW || state === report.storeRegionState) &&
-    (role === RaftNodeState.STATE_NONE || role === report.braftStatus?.raftState) &&
-    (peers.length === 0 || haveSameMembers(peers, definition?.peers ?? [])) &&
-    (jobId === 0n || jobId === report.sandbox?.lastChangeJobId)
+    regionMatches(report.region ?? NO_DEFINITION, check) &&
+    (state === undefined || state === report.state) &&
+    (!mustLead || report.raft?.raftState === RaftNodeState.STATE_LEADER) &&
+    (lastChangeJobId === undefined || lastChangeJobId === report.lastChangeJobId)
   )
 }
 
-export function sameRange(left: Range | undefined, right: Range | undefined): boolean {
-  if (left === undefined || right === undefined) return left === right
-  return compareBytes(left.startKey, right.startKey) === 0 && compareBytes(left.endKey, right.endKey) === 0
+function regionMatches(region: Region, { range, peers }: JobCheck): boolean {
+  return (
+    (range === undefined || isSameRange(range, region.range)) &&
+    (peers === undefined || haveSameMembers(peers, region.peers))
+  )
 }
 
 /** Whether both lists name the same members, in any order. */
-export function haveSameMembers(left: readonly Peer[], right: readonly Peer[]): boolean {
+function haveSameMembers(left: readonly Peer[], right: readonly Peer[]): boolean {
   const names = new Set(left.map(memberName))
   return names.size === right.length && right.every((peer) => names.has(memberName(peer)))
 }
 
-const memberName = (peer: Peer): string =>
-  `${String(peer.storeId)}/${String(incarnationOfPeer(peer))}/${String(peer.role)}`
-
-/** Which of the replicas that a store has had of a region this is. 0 for the members with which the region began. */
-export const incarnationOfPeer = ({ raftLocation }: Peer): number => raftLocation?.index ?? 0
+const memberName = ({ storeId, incarnation, role }: Peer): string => [storeId, incarnation, role].join('/')

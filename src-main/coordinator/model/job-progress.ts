@@ -1,12 +1,23 @@
-import type { Job, StoreOperation } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { isSameEpoch } from '../../shared/model/epoch'
+import type { Job, JobOperation } from '../../shared/model/job'
+import { commandsOf } from '../../shared/model/job'
+import { peerOn } from '../../shared/model/region'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
 import { jobs, regions } from '../meta/meta-table'
 import { failJob, isMerged } from './job-cancel'
-import { checkHolds, incarnationOfPeer } from './job-checks'
-import { activeOperations, archiveJob, commandsOf, isChecking, isGivenUp, putJob, withReason } from './jobs'
+import { checkHolds } from './job-checks'
+import {
+  activeOperations,
+  archiveJob,
+  currentOperations,
+  isChecking,
+  isGivenUp,
+  putJob,
+  withCurrentOperations,
+  withReason,
+} from './jobs'
 import { abortMerge, isFreezeOverdue, withFrozenSource, withLateStores } from './plan-merge'
 import { obstacleToAddition } from './plan-peer-change'
 import { isOnline } from './region-checks'
@@ -19,9 +30,8 @@ export function advanceJobs(draft: MetaDraft, context: ControlContext): void {
 
 function advanceJob(draft: MetaDraft, context: ControlContext, job: Job): void {
   let current = job
-  while (Number(current.nextStep) < current.tasks.length) {
-    const operations = current.tasks[Number(current.nextStep)]?.storeOperations ?? []
-    const open = operations.filter((operation) => !isDone(draft, context, operation))
+  while (current.nextStep < current.steps.length) {
+    const open = currentOperations(current).filter((operation) => !isDone(draft, context, operation))
     if (open.length > 0) {
       const isHopeless = isChecking(current)
         ? activeOperations(current).some(isGivenUp)
@@ -42,38 +52,32 @@ function advanceJob(draft: MetaDraft, context: ControlContext, job: Job): void {
 }
 
 /** Whether a merged replica is missing only because its store is offline. It merges when it returns, if it does. */
-function isAway(view: MetaView, { preCheck }: StoreOperation): boolean {
-  const check = preCheck?.PreCheck
-  return check?.case === 'storeRegionCheck' && !isOnline(view, check.value)
+function isAway(view: MetaView, { check }: JobOperation): boolean {
+  return check?.kind === 'replica' && !isOnline(view, check.storeId)
 }
 
-function isDone(view: MetaView, { reports }: ControlContext, operation: StoreOperation): boolean {
-  const { isSuccess, preCheck } = operation
-  return isSuccess || isReplaced(view, operation) || (preCheck !== undefined && checkHolds(view, reports, preCheck))
+function isDone(view: MetaView, { reports }: ControlContext, operation: JobOperation): boolean {
+  const { check } = operation
+  return operation.isDone || isReplaced(view, operation) || (check !== undefined && checkHolds(view, reports, check))
 }
 
 /** Whether the region has given up this replica before its store created it. */
-function isReplaced(view: MetaView, { regionCmds }: StoreOperation): boolean {
-  return regionCmds.some(({ regionCmdType, regionId, storeId, sandbox }) => {
-    if (regionCmdType !== RegionCmdType.CMD_CREATE || sandbox?.isJoining === true) return false
-    const peers = view.get(regions, Number(regionId))?.definition?.peers
-    return peers?.some((peer) => peer.storeId === storeId && incarnationOfPeer(peer) === 0) === false
+function isReplaced(view: MetaView, { commands }: JobOperation): boolean {
+  return commands.some((command) => {
+    if (command.type !== 'CMD_CREATE' || command.isJoining) return false
+    const region = view.get(regions, command.regionId)
+    return region !== undefined && peerOn(region, command.storeId)?.incarnation !== 0
   })
 }
 
 function nextStepOf(job: Job): Job {
-  const tasks = job.tasks.map((task, step) => {
-    if (step !== Number(job.nextStep)) return task
-    return { ...task, storeOperations: task.storeOperations.map((operation) => ({ ...operation, isSuccess: true })) }
-  })
-  return { ...job, tasks, nextStep: job.nextStep + 1n }
+  return { ...withCurrentOperations(job, (operation) => ({ ...operation, isDone: true })), nextStep: job.nextStep + 1 }
 }
 
 /** Whether the region has changed since its missing replica was planned. The next full report of the store plans another one. */
 function isOutdatedRepair(view: MetaView, job: Job): boolean {
   const [command] = commandsOf(job)
-  if (job.name !== 'RepairReplica' || command?.Request.case !== 'createRequest') return false
-  const planned = command.Request.value.regionDefinition?.epoch
-  const current = view.get(regions, Number(command.regionId))?.definition?.epoch
-  return current?.version !== planned?.version || current?.confVersion !== planned?.confVersion
+  if (job.name !== 'RepairReplica' || command?.type !== 'CMD_CREATE') return false
+  const current = view.get(regions, command.regionId)
+  return current === undefined || !isSameEpoch(current.epoch, command.region.epoch)
 }

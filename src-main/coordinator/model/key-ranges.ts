@@ -1,13 +1,11 @@
 import { lowerBound } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
-import { compareBytes, noBytes } from '../../shared/bytes'
+import { compareBytes } from '../../shared/bytes'
+import type { KeyRange } from '../../shared/model/key-range'
 import { isEmptyRange, LONGEST_KEY } from '../../shared/model/key-range'
+import type { RegionEntry } from '../../shared/model/region'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import { keyRangeOf } from '../../rpc/messages/region'
-import type { Range } from '../../rpc/generated/dingodb/common_pb'
-import { RegionState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { MetaView } from '../meta/meta-table'
 import { regions } from '../meta/meta-table'
@@ -22,12 +20,12 @@ const MIN_KEY_BYTES = 8
  *
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
-export function requireFreeRange(view: MetaView, range: Range | undefined): Range {
+export function requireFreeRange(view: MetaView, range: KeyRange | undefined): KeyRange {
   const checked = requireRange(range)
-  const [taken] = regionsInRange(view, checked.startKey, checked.endKey, 1)
+  const [taken] = regionsInRange(view, checked.start, checked.end, 1)
   if (taken === undefined) return checked
-  const [start, end] = [bytesToHex(checked.startKey), bytesToHex(checked.endKey)]
-  const refused = text('tableErrors.overlappingRange', { start, end, region: Number(taken.id) })
+  const [start, end] = [bytesToHex(checked.start), bytesToHex(checked.end)]
+  const refused = text('tableErrors.overlappingRange', { start, end, region: taken.id })
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused, { advice: text('advice.freeRange') })
 }
 
@@ -41,32 +39,32 @@ export function requireBoundary({ length }: Uint8Array): void {
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.longBoundary', { bytes: length, most: LONGEST_KEY }))
 }
 
-function requireRange(range: Range | undefined): Range {
+function requireRange(range: KeyRange | undefined): KeyRange {
   const illegal = (message: string) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   if (range === undefined) throw illegal('The region has no range. Set a start key and an end key.')
-  const { startKey, endKey } = range
-  if (startKey.length < MIN_KEY_BYTES || endKey.length < MIN_KEY_BYTES) {
+  const { start, end } = range
+  if (start.length < MIN_KEY_BYTES || end.length < MIN_KEY_BYTES) {
     throw illegal(`The keys of a range need at least ${String(MIN_KEY_BYTES)} bytes: a namespace and an id.`)
   }
-  for (const key of [startKey, endKey]) requireBoundary(key)
-  if (startKey[0] !== endKey[0] || !NAMESPACES.has(startKey[0] ?? 0)) {
+  for (const key of [start, end]) requireBoundary(key)
+  if (start[0] !== end[0] || !NAMESPACES.has(start[0] ?? 0)) {
     throw illegal('Both keys of a range begin with the same namespace, one of r, t, w and x.')
   }
-  if (isEmptyRange(keyRangeOf(range))) throw illegal('The start key of a range must be less than its end key.')
+  if (isEmptyRange(range)) throw illegal('The start key of a range must be less than its end key.')
   return range
 }
 
 /** Regions that hold data and are not being deleted, by start key; no two of them share keys. */
-const sortedByStart = new WeakMap<readonly RegionInternal[], readonly RegionInternal[]>()
+const sortedByStart = new WeakMap<readonly RegionEntry[], readonly RegionEntry[]>()
 
-function regionsByStart(view: MetaView): readonly RegionInternal[] {
+function regionsByStart(view: MetaView): readonly RegionEntry[] {
   const all = view.list(regions)
   let sorted = sortedByStart.get(all)
   if (sorted === undefined) {
     sorted = all
-      .filter(({ state }) => state !== RegionState.REGION_DELETING)
-      .filter(({ definition }) => definition?.range !== undefined && !isEmptyRange(keyRangeOf(definition.range)))
-      .sort((left, right) => compareBytes(startOf(left), startOf(right)))
+      .filter(({ state }) => state !== 'REGION_DELETING')
+      .filter(({ range }) => !isEmptyRange(range))
+      .sort((left, right) => compareBytes(left.range.start, right.range.start))
     sortedByStart.set(all, sorted)
   }
   return sorted
@@ -83,22 +81,18 @@ export function regionsInRange(
   key: Uint8Array,
   end: Uint8Array | null | undefined,
   limit: number,
-): readonly RegionInternal[] {
+): readonly RegionEntry[] {
   const sorted = regionsByStart(view)
   // The last region that starts at or before the key may hold it.
-  const after = lowerBound(sorted, (region) => compareBytes(startOf(region), key) <= 0)
-  const found: RegionInternal[] = []
+  const after = lowerBound(sorted, (region) => compareBytes(region.range.start, key) <= 0)
+  const found: RegionEntry[] = []
   for (let position = Math.max(0, after - 1); position < sorted.length; position += 1) {
     const region = sorted[position]
     if (region === undefined || (limit > 0 && found.length >= limit)) break
-    const start = startOf(region)
+    const start = region.range.start
     if (end === undefined ? compareBytes(start, key) > 0 : end !== null && compareBytes(start, end) >= 0) break
-    const isBefore = compareBytes(region.definition?.range?.endKey ?? key, key) <= 0
+    const isBefore = compareBytes(region.range.end, key) <= 0
     if (!isBefore) found.push(region)
   }
   return found
-}
-
-function startOf({ definition }: RegionInternal): Uint8Array {
-  return definition?.range?.startKey ?? noBytes
 }

@@ -1,20 +1,17 @@
-import { create } from '@bufbuild/protobuf'
 import { dingoError } from '../../rpc/dingo-error'
-import type { IdEpochInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import { IdEpochInternalSchema } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { LeaseGrantRequest } from '../../rpc/generated/dingodb/version_pb'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
 import { leases } from '../meta/meta-table'
+import type { KeyLease } from '../meta/row-codecs'
 
-/** In seconds. */
-const MIN_TTL = 3n
-const MAX_TTL = 300n
+const MIN_TTL_SECONDS = 3
+const MAX_TTL_SECONDS = 300
 
 /** @throws SandboxError DINGODB_ERROR ELEASE_NOT_EXISTS_OR_EXPIRED */
-export function requireLease(view: MetaView, id: bigint): IdEpochInternal {
+export function requireLease(view: MetaView, id: bigint): KeyLease {
   const lease = view.get(leases, String(id))
   if (lease !== undefined) return lease
   const message = `The lease ${String(id)} does not exist or has expired. Request a new one with LeaseGrant.`
@@ -27,18 +24,18 @@ export function requireLease(view: MetaView, id: bigint): IdEpochInternal {
  * @param request `ID` 0 lets the coordinator choose; `TTL` is limited to 3 to 300 s
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a negative id, or if the id has another TTL
  */
-export function grantLease(draft: MetaDraft, request: Pick<LeaseGrantRequest, 'ID' | 'TTL'>): IdEpochInternal {
+export function grantLease(draft: MetaDraft, request: Pick<LeaseGrantRequest, 'ID' | 'TTL'>): KeyLease {
   if (request.ID < 0n) {
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The lease id ${String(request.ID)} is negative. Use 0 to get one.`)
   }
-  const value = request.TTL < MIN_TTL ? MIN_TTL : request.TTL > MAX_TTL ? MAX_TTL : request.TTL
+  const ttlSeconds = Math.min(MAX_TTL_SECONDS, Math.max(MIN_TTL_SECONDS, Number(request.TTL)))
   const id = request.ID === 0n ? unusedId(draft) : request.ID
   const known = draft.get(leases, String(id))
-  if (known !== undefined && known.value !== value) {
-    const message = `The lease ${String(id)} already exists with a TTL of ${String(known.value)} s. Choose another id.`
+  if (known !== undefined && known.ttlSeconds !== ttlSeconds) {
+    const message = `The lease ${String(id)} already exists with a TTL of ${String(known.ttlSeconds)} s. Choose another id.`
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
-  const lease = known ?? create(IdEpochInternalSchema, { id, value })
+  const lease = known ?? { id, ttlSeconds }
   if (known === undefined) draft.put(leases, String(id), lease)
   return lease
 }

@@ -1,25 +1,23 @@
-import type { MessageInitShape } from '@bufbuild/protobuf'
-import { create } from '@bufbuild/protobuf'
 import { compareBytes } from '../../shared/bytes'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
-import { dingoError, toErrorMessage } from '../../rpc/dingo-error'
-import type { Peer, Range, RegionEpoch } from '../../rpc/generated/dingodb/common_pb'
-import { RangeSchema, RegionState, StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import type { Job, RegionCmd, StoreOperation } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
-import { Errno, ErrorSchema } from '../../rpc/generated/dingodb/error_pb'
-import type { MergeSchema } from '../../rpc/generated/sandbox/region_command_pb'
-import { CommandDetailsSchema, MergePhase } from '../../rpc/generated/sandbox/region_command_pb'
+import { dingoError } from '../../rpc/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { toCommandError } from '../../rpc/messages/region-command'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { jobs, regions } from '../meta/meta-table'
-import type { PlannedCommand, PlannedStep } from './jobs'
-import { nextJobId, planJob, planTasks, putJob, updateJob } from './jobs'
+import type { PlannedStep } from './jobs'
+import { currentOperations, nextJobId, planJob, planSteps, putJob, updateJob, withCurrentOperations } from './jobs'
 import { requireHealthy, requireNoChange } from './region-checks'
 import { requireRegion } from './regions'
+import { haveSameItems } from '../../shared/collections'
 import { markCovered } from '../../shared/coverage-points'
+import type { Job, JobOperation, ReplicaCheck } from '../../shared/model/job'
+import type { KeyRange } from '../../shared/model/key-range'
+import type { RegionEntry } from '../../shared/model/region'
+import { storeIdsOf } from '../../shared/model/region'
+import type { RegionCommand } from '../../shared/model/region-command'
 
 /** For all replicas of the source to freeze. Clients wait for so long at most. */
 const FREEZE_DEADLINE_MS = 10_000
@@ -44,84 +42,53 @@ export function planMerge(draft: MetaDraft, context: ControlContext, sourceId: n
   const targetLeader = requireHealthy(draft, context, target, Errno.EMERGE_STATUS_ILLEGAL)
 
   const jobId = nextJobId(draft)
-  const sandbox = { lastChangeJobId: BigInt(jobId) }
-  const command = commandFor(sourceId, targetId)
-  const onEachStore = (value: { regionId: bigint; storeRegionState: StoreRegionState; range?: Range }) =>
-    (source.definition?.peers ?? []).map(
-      ({ storeId }) => ({ case: 'storeRegionCheck', value: { ...value, storeId, sandbox } }) as const,
-    )
+  const merge = { type: 'CMD_MERGE', sourceId, targetId } as const
+  const onEachStore = (condition: Pick<ReplicaCheck, 'regionId' | 'state' | 'range'>): ReplicaCheck[] =>
+    source.peers.map(({ storeId }) => ({ kind: 'replica', storeId, lastChangeJobId: jobId, ...condition }))
   const steps: PlannedStep[] = [
-    [command(sourceId, sourceLeader, source.definition?.epoch, { phase: MergePhase.FREEZE })],
-    onEachStore({ regionId: source.id, storeRegionState: StoreRegionState.MERGING }),
-    [command(targetId, targetLeader, target.definition?.epoch, { phase: MergePhase.COMMIT })],
-    onEachStore({ regionId: target.id, storeRegionState: StoreRegionState.NORMAL, range }),
+    [{ ...merge, phase: 'FREEZE', regionId: sourceId, storeId: sourceLeader, epoch: source.epoch }],
+    onEachStore({ regionId: sourceId, state: 'MERGING' }),
+    [{ ...merge, phase: 'COMMIT', regionId: targetId, storeId: targetLeader, epoch: target.epoch }],
+    onEachStore({ regionId: targetId, state: 'NORMAL', range }),
   ]
   return planJob(draft, context, 'MergeRegion', steps, jobId)
 }
 
 /** @returns the keys of both regions @throws SandboxError DINGODB_ERROR EMERGE_* */
-function requireMergeable(source: RegionInternal, target: RegionInternal): Range {
-  const left = source.definition
-  const right = target.definition
+function requireMergeable(source: RegionEntry, target: RegionEntry): KeyRange {
   const refuse = (errno: Errno, reason: Text, advice?: Text) => {
-    const regions = { source: Number(source.id), target: Number(target.id) }
+    const regions = { source: source.id, target: target.id }
     return dingoError(errno, text('regionErrors.notMerged', { ...regions, reason }), { advice })
   }
-  if (source.regionType !== target.regionType) {
+  if (source.type !== target.type) {
     throw refuse(Errno.EMERGE_REGION_TYPE_NOT_MATCH, text('regionErrors.otherType'))
   }
-  if (left?.storeEngine !== right?.storeEngine) {
+  if (source.storeEngine !== target.storeEngine) {
     throw refuse(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('regionErrors.otherStoreEngine'))
   }
-  if (left?.rawEngine !== right?.rawEngine) {
+  if (source.rawEngine !== target.rawEngine) {
     throw refuse(Errno.EMERGE_RAW_ENGINE_NOT_MATCH, text('regionErrors.otherRawEngine'))
   }
   const isSamePart =
-    left?.partId === right?.partId && left?.tableId === right?.tableId && left?.indexId === right?.indexId
+    source.partitionId === target.partitionId && source.tableId === target.tableId && source.indexId === target.indexId
   if (!isSamePart) throw refuse(Errno.EMERGE_PART_NOT_MATCH, text('regionErrors.otherPartition'))
-  const storesOf = (peers: readonly Peer[] = []) =>
-    peers
-      .map(({ storeId }) => String(storeId))
-      .sort()
-      .join()
-  if (storesOf(left?.peers) !== storesOf(right?.peers)) {
+  if (!haveSameItems(storeIdsOf(source), storeIdsOf(target))) {
     throw refuse(Errno.EMERGE_PEER_NOT_MATCH, text('regionErrors.otherStores'), text('advice.moveReplicasFirst'))
   }
-  const range = left?.range && right?.range && unionOf(left.range, right.range)
+  const range = unionOf(source.range, target.range)
   if (range !== undefined) return range
   throw refuse(Errno.EMERGE_RANGE_NOT_MATCH, text('regionErrors.notNeighbours'))
 }
 
 /** The keys of two neighbouring ranges; undefined if they are not neighbours. */
-export function unionOf(left: Range, right: Range): Range | undefined {
-  if (compareBytes(left.endKey, right.startKey) === 0) {
-    return create(RangeSchema, { startKey: left.startKey, endKey: right.endKey })
-  }
-  if (compareBytes(right.endKey, left.startKey) !== 0) return undefined
-  return create(RangeSchema, { startKey: right.startKey, endKey: left.endKey })
+export function unionOf(left: KeyRange, right: KeyRange): KeyRange | undefined {
+  if (compareBytes(left.end, right.start) === 0) return { start: left.start, end: right.end }
+  return compareBytes(right.end, left.start) === 0 ? { start: right.start, end: left.end } : undefined
 }
-
-const commandFor =
-  (sourceId: number, targetId: number) =>
-  (
-    regionId: number,
-    storeId: number,
-    regionEpoch: RegionEpoch | undefined,
-    merge: MessageInitShape<typeof MergeSchema>,
-  ): PlannedCommand => ({
-    storeId,
-    regionId,
-    regionCmdType: RegionCmdType.CMD_MERGE,
-    Request: {
-      case: 'mergeRequest',
-      value: { sourceRegionId: BigInt(sourceId), targetRegionId: BigInt(targetId) },
-    },
-    sandbox: { ...(regionEpoch !== undefined && { regionEpoch }), merge },
-  })
 
 /** Whether the merge can still be aborted: the target has no command yet to take the source's range. */
 export function isFreezing(job: Job): boolean {
-  return job.name === 'MergeRegion' && job.status === 'RUNNING' && Number(job.nextStep) <= FROZEN_CHECK
+  return job.name === 'MergeRegion' && job.status === 'RUNNING' && job.nextStep <= FROZEN_CHECK
 }
 
 /** Whether the source's replicas had enough time to freeze. */
@@ -130,16 +97,14 @@ export function isFreezeOverdue(context: ControlContext, job: Job): boolean {
 }
 
 /** Records which stores have not frozen the source in time. */
-export function withLateStores(job: Job, late: readonly StoreOperation[]): Job {
-  const region = Number(freezeCommandOf(job)?.regionId ?? 0n)
-  const blamed = (operation: StoreOperation): StoreOperation => {
-    if (!late.includes(operation) || operation.preCheck === undefined) return operation
-    const values = { store: Number(operation.storeId), region, seconds: FREEZE_DEADLINE_MS / 1_000 }
-    const error = toErrorMessage(dingoError(Errno.ERETRY_LATER, text('regionErrors.notFrozen', values)))
-    return { ...operation, errors: [create(ErrorSchema, error)] }
-  }
-  const tasks = job.tasks.map((task) => ({ ...task, storeOperations: task.storeOperations.map(blamed) }))
-  return { ...job, tasks }
+export function withLateStores(job: Job, late: readonly JobOperation[]): Job {
+  const region = freezeCommandOf(job)?.regionId ?? 0
+  return withCurrentOperations(job, (operation) => {
+    if (!late.includes(operation) || operation.check === undefined) return operation
+    const values = { store: operation.storeId, region, seconds: FREEZE_DEADLINE_MS / 1_000 }
+    const error = dingoError(Errno.ERETRY_LATER, text('regionErrors.notFrozen', values))
+    return { ...operation, errors: [toCommandError(error)] }
+  })
 }
 
 /**
@@ -147,34 +112,14 @@ export function withLateStores(job: Job, late: readonly StoreOperation[]): Job {
  * decision for the merge.
  */
 export function withFrozenSource(context: ControlContext, job: Job): Job {
-  if (job.name !== 'MergeRegion' || job.status !== 'RUNNING' || Number(job.nextStep) !== COMMIT) return job
-  const freeze = freezeCommandOf(job)
-  const storeId = job.tasks[FROZEN_CHECK]?.storeOperations[0]?.storeId ?? 0n
-  const report = context.reports.replicaOn(Number(storeId), Number(freeze?.regionId ?? 0n))
-  const { epoch: sourceEpoch, range: sourceRange } = report?.regionDefinition ?? {}
-  const source = report?.sandbox?.frozen
-  const merge = {
-    phase: MergePhase.COMMIT,
-    ...(sourceEpoch !== undefined && { sourceEpoch }),
-    ...(sourceRange !== undefined && { sourceRange }),
-    ...(source !== undefined && { source }),
-  }
-  const withSource = (command: RegionCmd): RegionCmd => {
-    const { regionEpoch } = command.sandbox ?? {}
-    return {
-      ...command,
-      sandbox: create(CommandDetailsSchema, { ...(regionEpoch !== undefined && { regionEpoch }), merge }),
-    }
-  }
-  const tasks = job.tasks.map((task, step) => {
-    if (step !== COMMIT) return task
-    const storeOperations = task.storeOperations.map((operation) => ({
-      ...operation,
-      regionCmds: operation.regionCmds.map(withSource),
-    }))
-    return { ...task, storeOperations }
-  })
-  return { ...job, tasks }
+  if (job.name !== 'MergeRegion' || job.status !== 'RUNNING' || job.nextStep !== COMMIT) return job
+  const storeId = job.steps[FROZEN_CHECK]?.[0]?.storeId ?? 0
+  const { region, frozen } = context.reports.replicaOn(storeId, freezeCommandOf(job)?.regionId ?? 0) ?? {}
+  const source = region && frozen && { epoch: region.epoch, range: region.range, frozen }
+  return withCurrentOperations(job, (operation) => ({
+    ...operation,
+    commands: operation.commands.map((command) => ({ ...command, source })),
+  }))
 }
 
 /**
@@ -185,26 +130,21 @@ export function withFrozenSource(context: ControlContext, job: Job): Job {
 export function skipLostTargets(
   draft: MetaDraft,
   context: ControlContext,
-  storeId: bigint,
-  present: ReadonlySet<string>,
+  storeId: number,
+  present: ReadonlySet<number>,
 ): void {
-  const isLost = ({ isSuccess, preCheck }: StoreOperation): boolean => {
-    const check = preCheck?.PreCheck
-    if (isSuccess || check?.case !== 'storeRegionCheck') return false
-    const { regionId, storeId: checked } = check.value
-    const isDropped = draft.get(regions, Number(regionId))?.state === RegionState.REGION_DELETING
-    return checked === storeId && isDropped && !present.has(String(regionId))
+  const isLost = ({ isDone, check }: JobOperation): boolean => {
+    if (isDone || check?.kind !== 'replica') return false
+    const isDropped = draft.get(regions, check.regionId)?.state === 'REGION_DELETING'
+    return check.storeId === storeId && isDropped && !present.has(check.regionId)
   }
-  const committed = draft.list(jobs).filter(({ name, nextStep }) => name === 'MergeRegion' && Number(nextStep) > COMMIT)
+  const committed = draft.list(jobs).filter(({ name, nextStep }) => name === 'MergeRegion' && nextStep > COMMIT)
   for (const job of committed) {
-    if (!activeCheck(job).some(isLost)) continue
+    if (!currentOperations(job).some(isLost)) continue
     markCovered('a merge ends without a replica that was lost')
-    updateJob(draft, context, job, (operation) => (isLost(operation) ? { ...operation, isSuccess: true } : operation))
+    updateJob(draft, context, job, (operation) => (isLost(operation) ? { ...operation, isDone: true } : operation))
   }
 }
-
-const activeCheck = ({ tasks, nextStep }: Job): readonly StoreOperation[] =>
-  tasks[Number(nextStep)]?.storeOperations ?? []
 
 /**
  * Decides against a merge: its remaining steps make the source accept requests again. They are necessary even if the source is not
@@ -212,23 +152,16 @@ const activeCheck = ({ tasks, nextStep }: Job): readonly StoreOperation[] =>
  */
 export function abortMerge(draft: MetaDraft, context: ControlContext, job: Job): void {
   const freeze = freezeCommandOf(job)
-  if (freeze?.Request.case !== 'mergeRequest') return
-  const { sourceRegionId, targetRegionId } = freeze.Request.value
+  if (freeze?.type !== 'CMD_MERGE') return
   markCovered('a merge is taken back')
-  const sourceId = Number(sourceRegionId)
-  const command = commandFor(sourceId, Number(targetRegionId))
-  const isNormal = {
-    regionId: sourceRegionId,
-    storeRegionState: StoreRegionState.NORMAL,
-    sandbox: { lastChangeJobId: job.id },
-  }
-  const steps: PlannedStep[] = [
-    [command(sourceId, Number(freeze.storeId), freeze.sandbox?.regionEpoch, { phase: MergePhase.ROLLBACK })],
-    [{ case: 'storeRegionCheck', value: isNormal }],
+  const { type, storeId, regionId, epoch, sourceId, targetId } = freeze
+  const rollback: PlannedStep[] = [
+    [{ type, phase: 'ROLLBACK', storeId, regionId, epoch, sourceId, targetId }],
+    [{ kind: 'replica', storeId: 0, regionId, state: 'NORMAL', lastChangeJobId: job.id }],
   ]
-  const kept = job.tasks.slice(0, COMMIT)
-  const tasks = [...kept, ...planTasks(draft, context, Number(job.id), steps, kept.length)]
-  putJob(draft, context, { ...job, tasks, nextStep: BigInt(kept.length), status: 'CANCELLING' })
+  const kept = job.steps.slice(0, COMMIT)
+  const steps = [...kept, ...planSteps(draft, context, job.id, rollback)]
+  putJob(draft, context, { ...job, steps, nextStep: kept.length, status: 'CANCELLING' })
 }
 
-const freezeCommandOf = (job: Job): RegionCmd | undefined => job.tasks[0]?.storeOperations[0]?.regionCmds[0]
+const freezeCommandOf = (job: Job): RegionCommand | undefined => job.steps[0]?.[0]?.commands[0]

@@ -1,16 +1,16 @@
 import { compareBytes } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
+import { commandsOf } from '../../shared/model/job'
+import type { RegionCommand } from '../../shared/model/region-command'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import { RegionState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
-import { IdEpochType, RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
-import { archivedJobs, counterOf, jobs, regions } from '../meta/meta-table'
-import { commandsOf, planJob } from './jobs'
+import { archivedJobs, jobs, regions } from '../meta/meta-table'
+import { planJob } from './jobs'
 import { requireBoundary } from './key-ranges'
 import { requireHealthy, requireNoChange } from './region-checks'
 import { requireRegion, requireRoomForRegions, requireWritable, takeRegionId } from './regions'
@@ -35,8 +35,8 @@ export function planSplit(
   if (earlier !== undefined) return earlier
   const region = requireRegion(draft, regionId)
   requireNoChange(draft, [regionId])
-  const { range, epoch } = region.definition ?? {}
-  const isInside = range !== undefined && compareBytes(range.startKey, key) < 0 && compareBytes(key, range.endKey) < 0
+  const { range, epoch } = region
+  const isInside = compareBytes(range.start, key) < 0 && compareBytes(key, range.end) < 0
   if (!isInside) {
     throw dingoError(Errno.EKEY_INVALID, text('regionErrors.splitKey', { region: regionId, key: bytesToHex(key) }))
   }
@@ -44,37 +44,23 @@ export function planSplit(
   const leaderId = requireHealthy(draft, context, region, Errno.ESPLIT_STATUS_ILLEGAL)
   requireWritable(draft)
   requireRoomForRegions(draft, context, 1)
-  const child = BigInt(takeRegionId(draft, childId))
+  const id = takeRegionId(draft, childId)
   // No other region gets the id before the child exists.
-  if (child > counterOf(draft, IdEpochType.ID_NEXT_REGION)) draft.setCounter(IdEpochType.ID_NEXT_REGION, child)
-  const value = {
-    splitFromRegionId: region.id,
-    splitToRegionId: child,
-    splitWatershedKey: key,
-    storeCreateRegion: true,
-  }
+  draft.useIdsUpTo(IdEpochType.ID_NEXT_REGION, id)
   return planJob(draft, context, 'SplitRegion', [
-    [
-      {
-        storeId: leaderId,
-        regionId,
-        regionCmdType: RegionCmdType.CMD_SPLIT,
-        Request: { case: 'splitRequest', value },
-        sandbox: { ...(epoch !== undefined && { regionEpoch: epoch }) },
-      },
-    ],
-    [{ case: 'regionCheck', value: { regionId: child, state: RegionState.REGION_NORMAL } }],
+    [{ type: 'CMD_SPLIT', storeId: leaderId, regionId, epoch, childId: id, key }],
+    [{ kind: 'entry', regionId: id, state: 'REGION_NORMAL' }],
   ])
 }
 
 /** The job that splits the region in this way, or has done so. Clients repeat requests whose answers were lost. */
 function findSplit(view: MetaView, regionId: number, childId: number, key: Uint8Array): number | undefined {
-  const isSame = ({ Request }: RegionCmd): boolean =>
-    Request.case === 'splitRequest' &&
-    Request.value.splitFromRegionId === BigInt(regionId) &&
-    Request.value.splitToRegionId === BigInt(childId) &&
-    compareBytes(Request.value.splitWatershedKey, key) === 0
+  const isSame = (command: RegionCommand): boolean =>
+    command.type === 'CMD_SPLIT' &&
+    command.regionId === regionId &&
+    command.childId === childId &&
+    compareBytes(command.key, key) === 0
   const find = (table: typeof jobs) => view.list(table).find((job) => commandsOf(job).some(isSame))
   const job = find(jobs) ?? (view.get(regions, childId) && find(archivedJobs))
-  return job && Number(job.id)
+  return job?.id
 }

@@ -1,20 +1,17 @@
+import type { Job } from '../../shared/model/job'
+import { commandsOf } from '../../shared/model/job'
+import type { Peer } from '../../shared/model/peer'
+import type { RegionEntry } from '../../shared/model/region'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import type { Peer } from '../../rpc/generated/dingodb/common_pb'
-import { PeerRole, RaftNodeState, RegionState, StoreState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import type { Job } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { jobs } from '../meta/meta-table'
-import { archiveJob, commandsOf, planJob } from './jobs'
+import { archiveJob, planJob } from './jobs'
 import { requireRegion } from './regions'
 import { followerStatus, requireStore, withCurrentLocations } from './stores'
-
-const { CMD_TRANSFER_LEADER } = RegionCmdType
 
 const TRANSFER_DEADLINE_MS = 10_000
 
@@ -43,46 +40,44 @@ export function planTransfer(
   }
   for (const job of draft.list(jobs)) {
     const isEarlier = commandsOf(job).some(
-      (command) => command.regionCmdType === CMD_TRANSFER_LEADER && Number(command.regionId) === regionId,
+      (command) => command.type === 'CMD_TRANSFER_LEADER' && command.regionId === regionId,
     )
     if (isEarlier) archiveJob(draft, context, job, 'CANCELLED')
   }
-  const Request = { case: 'transferLeaderRequest', value: { peer, isForce: isForced } } as const
-  const isLeader = { storeId: peer.storeId, regionId: region.id, raftNodeStatus: RaftNodeState.STATE_LEADER }
   return planJob(draft, context, 'TransferLeader', [
-    [{ storeId: leaderId, regionId, regionCmdType: CMD_TRANSFER_LEADER, Request }],
-    [{ case: 'storeRegionCheck', value: isLeader }],
+    [{ type: 'CMD_TRANSFER_LEADER', storeId: leaderId, regionId, peer, isForced }],
+    [{ kind: 'replica', storeId, regionId, mustLead: true }],
   ])
 }
 
 /** Whether the target had enough time to take over. Another election may have ended its leadership before it was reported. */
 export function isTransferOverdue(context: ControlContext, job: Job): boolean {
-  const isWaiting = job.name === 'TransferLeader' && Number(job.nextStep) > 0
+  const isWaiting = job.name === 'TransferLeader' && job.nextStep > 0
   return isWaiting && context.jobWaits.elapsedMs(job.id) > TRANSFER_DEADLINE_MS
 }
 
-function requireState({ id, state }: RegionInternal, isForced: boolean): void {
-  if (state === RegionState.REGION_NORMAL || (isForced && state === RegionState.REGION_STANDBY)) return
-  const refused = text('regionErrors.notTransferred', { region: Number(id), state: RegionState[state] })
+function requireState({ id, state }: RegionEntry, isForced: boolean): void {
+  if (state === 'REGION_NORMAL' || (isForced && state === 'REGION_STANDBY')) return
+  const refused = text('regionErrors.notTransferred', { region: id, state })
   throw dingoError(Errno.EREGION_STATE, refused)
 }
 
 function requireTarget(
   draft: MetaDraft,
   { reports }: ControlContext,
-  { id, definition }: RegionInternal,
+  { id, peers }: RegionEntry,
   storeId: number,
   leaderId: number,
 ): Peer {
   const illegal = (reason: Text) => dingoError(Errno.EILLEGAL_PARAMTETERS, reason)
-  const replica = { region: Number(id), store: storeId }
-  const peer = withCurrentLocations(draft, definition?.peers ?? []).find((each) => Number(each.storeId) === storeId)
+  const replica = { region: id, store: storeId }
+  const peer = withCurrentLocations(draft, peers).find((each) => each.storeId === storeId)
   if (peer === undefined) throw illegal(text('regionErrors.noReplica', replica))
   if (storeId === leaderId) throw illegal(text('regionErrors.leadsAlready', replica))
-  if (peer.role !== PeerRole.VOTER) throw illegal(text('regionErrors.learner', replica))
-  if (requireStore(draft, storeId).state !== StoreState.STORE_NORMAL) {
+  if (peer.role !== 'voter') throw illegal(text('regionErrors.learner', replica))
+  if (requireStore(draft, storeId).state !== 'STORE_NORMAL') {
     throw illegal(text('regionErrors.cannotLead', { store: storeId }))
   }
-  if (followerStatus(reports.replicaOn(leaderId, Number(id)), peer)?.installingSnapshot !== true) return peer
+  if (followerStatus(reports.replicaOn(leaderId, id), peer)?.installingSnapshot !== true) return peer
   throw dingoError(Errno.EREGION_BUSY, text('regionErrors.installing', replica), { advice: text('advice.later') })
 }

@@ -1,11 +1,8 @@
+import type { RegionEntry } from '../../shared/model/region'
+import type { CommandType, RegionCommand } from '../../shared/model/region-command'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import { PeerRole, RegionState, StoreRegionState, StoreState } from '../../rpc/generated/dingodb/common_pb'
-import type { Peer } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlContext, ReplicaReports } from '../coordinator-node-options'
 import type { MetaView } from '../meta/meta-table'
@@ -13,29 +10,27 @@ import { jobs, stores } from '../meta/meta-table'
 import { remainingCommands } from './jobs'
 import { followerStatus } from './stores'
 
-const { CMD_SPLIT, CMD_MERGE, CMD_CHANGE_PEER, CMD_TRANSFER_LEADER } = RegionCmdType
 /** The commands that change a region's range or peers. A region executes one of them at a time. */
-export const CHANGES: ReadonlySet<RegionCmdType> = new Set([CMD_SPLIT, CMD_MERGE, CMD_CHANGE_PEER])
+export const CHANGES: ReadonlySet<CommandType> = new Set(['CMD_SPLIT', 'CMD_MERGE', 'CMD_CHANGE_PEER'])
 
 /** Whether only the store that leads the region can execute the command. */
-export const isForLeader = (type: RegionCmdType): boolean => CHANGES.has(type) || type === CMD_TRANSFER_LEADER
+export const isForLeader = (type: CommandType): boolean => CHANGES.has(type) || type === 'CMD_TRANSFER_LEADER'
 
 /** The regions that a command concerns. */
-export function regionIdsOfCommand({ regionId, Request }: RegionCmd): readonly bigint[] {
-  if (Request.case === 'mergeRequest') return [Request.value.sourceRegionId, Request.value.targetRegionId]
-  if (Request.case === 'splitRequest') return [regionId, Request.value.splitToRegionId]
-  return [regionId]
+export function regionIdsOfCommand(command: RegionCommand): readonly number[] {
+  if (command.type === 'CMD_MERGE') return [command.sourceId, command.targetId]
+  return command.type === 'CMD_SPLIT' ? [command.regionId, command.childId] : [command.regionId]
 }
 
 /** @throws SandboxError DINGODB_ERROR ETASK_LIST_CONFLICT if a job changes one of the regions */
 export function requireNoChange(view: MetaView, regionIds: readonly number[]): void {
   for (const job of view.list(jobs)) {
     const changed = remainingCommands(job)
-      .filter(({ regionCmdType }) => CHANGES.has(regionCmdType))
+      .filter(({ type }) => CHANGES.has(type))
       .flatMap(regionIdsOfCommand)
-    const busy = regionIds.find((regionId) => changed.includes(BigInt(regionId)))
+    const busy = regionIds.find((regionId) => changed.includes(regionId))
     if (busy === undefined) continue
-    const jobId = Number(job.id)
+    const jobId = job.id
     const refused = text('regionErrors.beingChanged', { region: busy, job: jobId, name: job.name })
     const advice = text('advice.afterJob')
     throw dingoError(Errno.ETASK_LIST_CONFLICT, refused, { advice, details: { regionId: busy, jobId } })
@@ -49,24 +44,19 @@ export function requireNoChange(view: MetaView, regionIds: readonly number[]): v
  * @returns the store that leads the region
  * @throws SandboxError DINGODB_ERROR
  */
-export function requireHealthy(
-  view: MetaView,
-  { reports }: ControlContext,
-  region: RegionInternal,
-  errno: Errno,
-): number {
+export function requireHealthy(view: MetaView, { reports }: ControlContext, region: RegionEntry, errno: Errno): number {
   const leaderId = requireLed(view, { reports }, region, errno)
-  for (const peer of region.definition?.peers ?? []) {
-    const storeId = Number(peer.storeId)
-    const replica = reports.replicaOn(storeId, Number(region.id))
-    if (!isOnline(view, peer)) throw notReady(region, errno, text('regionErrors.offline', { store: storeId }))
-    if (peer.role !== PeerRole.VOTER) {
+  for (const peer of region.peers) {
+    const { storeId } = peer
+    const replica = reports.replicaOn(storeId, region.id)
+    if (!isOnline(view, storeId)) throw notReady(region, errno, text('regionErrors.offline', { store: storeId }))
+    if (peer.role !== 'voter') {
       throw notReady(region, errno, text('regionErrors.noVoter', { store: storeId }))
     }
-    if (replica?.storeRegionState !== StoreRegionState.NORMAL) {
+    if (replica?.state !== 'NORMAL') {
       throw notReady(region, errno, text('regionErrors.notNormal', { store: storeId }))
     }
-    if (followerStatus(reports.replicaOn(leaderId, Number(region.id)), peer)?.installingSnapshot === true) {
+    if (followerStatus(reports.replicaOn(leaderId, region.id), peer)?.installingSnapshot === true) {
       throw notReady(region, errno, text('regionErrors.receiving', { store: storeId }))
     }
   }
@@ -77,13 +67,13 @@ export function requireHealthy(
 export function requireLed(
   view: MetaView,
   { reports }: Pick<ControlContext, 'reports'>,
-  region: RegionInternal,
+  region: RegionEntry,
   errno: Errno,
 ): number {
-  if (region.state !== RegionState.REGION_NORMAL) {
-    throw notReady(region, errno, text('regionErrors.state', { state: RegionState[region.state] }))
+  if (region.state !== 'REGION_NORMAL') {
+    throw notReady(region, errno, text('regionErrors.state', { state: region.state }))
   }
-  const leaderId = onlineLeader(view, reports, Number(region.id))
+  const leaderId = onlineLeader(view, reports, region.id)
   if (leaderId !== 0) return leaderId
   throw notReady(region, errno, text('regionErrors.noLeader'))
 }
@@ -91,15 +81,15 @@ export function requireLed(
 /** The store that leads the region; 0 if unknown. A store that went offline stays the last known leader until another one reports. */
 export function onlineLeader(view: MetaView, reports: Pick<ReplicaReports, 'leaderOf'>, regionId: number): number {
   const storeId = reports.leaderOf(regionId)
-  return isOnline(view, { storeId: BigInt(storeId) }) ? storeId : 0
+  return isOnline(view, storeId) ? storeId : 0
 }
 
-/** Whether the store of a peer sends heartbeats. */
-export function isOnline(view: MetaView, { storeId }: Pick<Peer, 'storeId'>): boolean {
-  return view.get(stores, Number(storeId))?.state === StoreState.STORE_NORMAL
+/** Whether a store sends heartbeats. */
+export function isOnline(view: MetaView, storeId: number): boolean {
+  return view.get(stores, storeId)?.state === 'STORE_NORMAL'
 }
 
-function notReady({ id }: RegionInternal, errno: Errno, reason: Text) {
-  const refused = text('regionErrors.notNow', { region: Number(id), reason })
+function notReady({ id }: RegionEntry, errno: Errno, reason: Text) {
+  const refused = text('regionErrors.notNow', { region: id, reason })
   return dingoError(errno, refused, { advice: text('advice.later') })
 }

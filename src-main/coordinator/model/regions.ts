@@ -1,24 +1,22 @@
-import { create } from '@bufbuild/protobuf'
+import { commandsOf } from '../../shared/model/job'
+import type { Region, RegionEntry, RegionStateName } from '../../shared/model/region'
 import { text } from '../../shared/words/text'
 import { requireOpenFiles } from '../../engine/open-files'
 import { dingoError } from '../../rpc/dingo-error'
-import type { RegionDefinition, RegionType } from '../../rpc/generated/dingodb/common_pb'
-import { RegionDefinitionSchema, RegionState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import { RegionInternalSchema } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import { IdEpochType, RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
 import { clusterFlags, deletedRegions, jobs, regions } from '../meta/meta-table'
-import { commandsOf, planJob } from './jobs'
+import type { DeletedRegion } from '../meta/row-codecs'
+import { planJob } from './jobs'
 
 /** Regions in the cluster, at most. */
 const MAX_REGIONS = 40_000
 
 /** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
-export function requireRegion(view: MetaView, regionId: number): RegionInternal {
+export function requireRegion(view: MetaView, regionId: number): RegionEntry {
   const region = view.get(regions, regionId)
   if (region !== undefined) return region
   throw dingoError(Errno.EREGION_NOT_FOUND, text('regionErrors.noRegion', { region: regionId }))
@@ -47,22 +45,20 @@ export function requireRoomForRegions(view: MetaView, context: ControlContext, c
 export function planRegion(
   draft: MetaDraft,
   context: ControlContext,
-  regionType: RegionType,
-  planned: Partial<Omit<RegionDefinition, '$typeName'>> & { readonly id: bigint },
+  planned: Omit<Region, 'epoch' | 'revision'> & Pick<RegionEntry, 'type'>,
 ): void {
-  const { id } = planned
-  const regionId = Number(id)
-  const definition = create(RegionDefinitionSchema, { ...planned, epoch: { confVersion: 1n, version: 1n } })
-  const createTimestamp = BigInt(context.wallTimeMs())
-  const state = RegionState.REGION_NEW
-  draft.put(regions, regionId, create(RegionInternalSchema, { id, regionType, definition, state, createTimestamp }))
-  const commands = definition.peers.map(({ storeId }) => ({
-    storeId: Number(storeId),
-    regionId,
-    regionCmdType: RegionCmdType.CMD_CREATE,
-    Request: { case: 'createRequest', value: { regionDefinition: definition } } as const,
-  }))
-  planJob(draft, context, 'CreateRegion', [commands])
+  const region: RegionEntry = {
+    ...planned,
+    epoch: { confVersion: 1, version: 1 },
+    revision: 0,
+    state: 'REGION_NEW',
+    changeCount: 0,
+    createdAtMs: context.wallTimeMs(),
+    deletedAtMs: 0,
+  }
+  draft.put(regions, region.id, region)
+  const creation = { type: 'CMD_CREATE', regionId: region.id, region, isJoining: false } as const
+  planJob(draft, context, 'CreateRegion', [region.peers.map(({ storeId }) => ({ ...creation, storeId }))])
 }
 
 /** The next unused region id. Clients may also choose ids themselves. */
@@ -96,10 +92,15 @@ function isChildOfSplit(view: MetaView, regionId: number): boolean {
   return view
     .list(jobs)
     .flatMap(commandsOf)
-    .some(({ Request }) => Request.case === 'splitRequest' && Request.value.splitToRegionId === BigInt(regionId))
+    .some((command) => command.type === 'CMD_SPLIT' && command.childId === regionId)
 }
 
-/** Changes the state of a region and increments its epoch. Does nothing if the state is the same. */
-export function setRegionState(draft: MetaDraft, region: RegionInternal, state: RegionState): void {
-  if (region.state !== state) draft.put(regions, Number(region.id), { ...region, state, epoch: region.epoch + 1n })
+/** Changes the state of a region and increments its change count. Does nothing if the state is the same. */
+export function setRegionState(draft: MetaDraft, region: RegionEntry, state: RegionStateName): void {
+  if (region.state !== state) draft.put(regions, region.id, { ...region, state, changeCount: region.changeCount + 1 })
+}
+
+/** The row of a region in the table of deleted ones. */
+export function asDeleted(region: RegionEntry, context: ControlContext): DeletedRegion {
+  return { ...region, state: 'REGION_DELETED', changeCount: region.changeCount + 1, deletedAtMs: context.wallTimeMs() }
 }

@@ -1,6 +1,3 @@
-import { RegionState } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { jobs, regions } from '../meta/meta-table'
@@ -8,6 +5,7 @@ import { planJob, remainingCommands } from './jobs'
 import { joiningReplica } from './plan-peer-change'
 import { regionIdsOfCommand } from './region-checks'
 import { markCovered } from '../../shared/coverage-points'
+import type { RegionEntry } from '../../shared/model/region'
 
 /** Most stores are only a moment late. */
 const CHILD_STARTS_WITHIN_MS = 10_000
@@ -21,36 +19,33 @@ const CHILD_STARTS_WITHIN_MS = 10_000
 export function repairMissing(
   draft: MetaDraft,
   context: ControlContext,
-  storeId: bigint,
-  present: ReadonlySet<string>,
+  storeId: number,
+  present: ReadonlySet<number>,
 ): void {
-  const missing = draft.list(regions).filter(({ id, definition }) => {
-    const { peers = [] } = definition ?? {}
+  const missing = draft.list(regions).filter(({ id, peers }) => {
     // A single replica has no other to get its data from.
-    return peers.length > 1 && peers.some((peer) => peer.storeId === storeId) && !present.has(String(id))
+    return peers.length > 1 && peers.some((peer) => peer.storeId === storeId) && !present.has(id)
   })
   if (missing.length === 0) return
   const commands = draft
     .list(jobs)
     .flatMap(remainingCommands)
-    .filter(({ regionCmdType }) => regionCmdType !== RegionCmdType.CMD_DELETE)
+    .filter(({ type }) => type !== 'CMD_DELETE')
   const changing = new Set(commands.flatMap(regionIdsOfCommand))
   // If only a minority has executed a split, the others get the parent without it, and the child cannot elect a leader.
-  const isStuck = ({ id, state }: RegionInternal) => {
-    if (state !== RegionState.REGION_NEW || commands.some(({ regionId }) => regionId === id)) return false
-    const split = commands.find(
-      ({ Request }) => Request.case === 'splitRequest' && Request.value.splitToRegionId === id,
-    )
+  const isStuck = ({ id, state }: RegionEntry) => {
+    if (state !== 'REGION_NEW' || commands.some(({ regionId }) => regionId === id)) return false
+    const split = commands.find((command) => command.type === 'CMD_SPLIT' && command.childId === id)
     const isOverdue = split !== undefined && context.jobWaits.elapsedMs(split.jobId) >= CHILD_STARTS_WITHIN_MS
     if (isOverdue) markCovered('a split has reached only a minority')
     return isOverdue
   }
   for (const region of missing) {
-    const { id, state, definition } = region
-    const isReady = (state === RegionState.REGION_NORMAL && !changing.has(id)) || isStuck(region)
-    if (definition !== undefined && isReady) {
+    const { id, state } = region
+    const isReady = (state === 'REGION_NORMAL' && !changing.has(id)) || isStuck(region)
+    if (isReady) {
       markCovered('a store gets a missing replica again')
-      planJob(draft, context, 'RepairReplica', [[joiningReplica(definition, storeId)]])
+      planJob(draft, context, 'RepairReplica', [[joiningReplica(region, storeId)]])
     }
   }
 }

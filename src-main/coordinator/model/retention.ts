@@ -1,8 +1,8 @@
-import type { Peer } from '../../rpc/generated/dingodb/common_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { Peer } from '../../shared/model/peer'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
-import { archivedJobs, counterOf, deletedRegions, deletedTables, stores } from '../meta/meta-table'
+import { archivedJobs, deletedRegions, deletedTables, lastIdOf, stores } from '../meta/meta-table'
 import { MAX_ARCHIVED_JOBS } from './jobs'
 import { isOnline } from './region-checks'
 import { ReplicaDeletions } from './replica-deletions'
@@ -31,42 +31,41 @@ export class Retention {
     // If the clock was set back, sweep now.
     if (now < this.#nextSweepMs && this.#nextSweepMs - now <= intervalMs) return
     this.#nextSweepMs = now + intervalMs
-    const oldestMs = BigInt(Math.floor(now - this.#retentionMs))
+    const oldestMs = Math.floor(now - this.#retentionMs)
     this.#sweepTables(draft, oldestMs)
     this.#sweepRegions(draft, oldestMs)
     this.#sweepJobs(draft)
   }
 
-  #sweepTables(draft: MetaDraft, oldestMs: bigint): void {
-    for (const { id, definition } of draft.list(deletedTables)) {
-      if ((definition?.deleteTimestamp ?? 0n) < oldestMs) draft.delete(deletedTables, Number(id))
+  #sweepTables(draft: MetaDraft, oldestMs: number): void {
+    for (const { id, deletedAtMs } of draft.list(deletedTables)) {
+      if (deletedAtMs < oldestMs) draft.delete(deletedTables, id)
     }
   }
 
-  #sweepRegions(draft: MetaDraft, oldestMs: bigint): void {
-    const old = draft.list(deletedRegions).filter(({ deletedTimestamp }) => deletedTimestamp < oldestMs)
+  #sweepRegions(draft: MetaDraft, oldestMs: number): void {
+    const old = draft.list(deletedRegions).filter(({ deletedAtMs }) => deletedAtMs < oldestMs)
     if (old.length === 0) return
     const { reports } = this.#context
-    const mayHave = (peer: Peer, regionId: bigint) =>
-      draft.get(stores, Number(peer.storeId)) !== undefined &&
-      (!isOnline(draft, peer) || reports.mayHave(Number(peer.storeId), Number(regionId)))
+    const mayHave = (peer: Peer, regionId: number) =>
+      draft.get(stores, peer.storeId) !== undefined &&
+      (!isOnline(draft, peer.storeId) || reports.mayHave(peer.storeId, regionId))
     const drops = new ReplicaDeletions(draft, this.#context)
-    const lastId = counterOf(draft, IdEpochType.ID_NEXT_REGION)
+    const lastId = lastIdOf(draft, IdEpochType.ID_NEXT_REGION)
     for (const region of old) {
       // A store that missed the end of a merge has no job that deletes its replica. It learns of it when it reports the replica.
-      const isNeeded = region.definition?.peers.some((peer) => mayHave(peer, region.id)) === true
+      const isNeeded = region.peers.some((peer) => mayHave(peer, region.id))
       // Stores that were offline need the record to learn of the deletion, and it keeps client-chosen ids from being reused.
-      if (!isNeeded && drops.pendingCount(region) === 0 && region.id <= lastId)
-        draft.delete(deletedRegions, Number(region.id))
+      if (!isNeeded && drops.pendingCount(region) === 0 && region.id <= lastId) draft.delete(deletedRegions, region.id)
     }
   }
 
   /** Removes old jobs that newer ones did not replace, because they ended late. */
   #sweepJobs(draft: MetaDraft): void {
-    const oldest = counterOf(draft, IdEpochType.ID_NEXT_JOB) - BigInt(MAX_ARCHIVED_JOBS)
+    const oldest = lastIdOf(draft, IdEpochType.ID_NEXT_JOB) - MAX_ARCHIVED_JOBS
     for (const { id } of draft.list(archivedJobs)) {
       if (id > oldest) break
-      draft.delete(archivedJobs, Number(id))
+      draft.delete(archivedJobs, id)
     }
   }
 }

@@ -1,38 +1,34 @@
-import { create } from '@bufbuild/protobuf'
+import type { Schema } from '../../shared/model/table'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import { toNumber } from '../../rpc/int64'
-import type { SchemaInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
-import { SchemaInternalSchema } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
-import type { CreateSchemaRequest, DingoCommonId } from '../../rpc/generated/dingodb/meta_pb'
 import { ReservedSchemaIds } from '../../rpc/generated/dingodb/meta_pb'
 import type { MetaDraft } from '../meta/meta-state'
 import { MAX_RESERVED_ID } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
 import { schemas, tables } from '../meta/meta-table'
 
+const ROOT_ID: number = ReservedSchemaIds.ROOT_SCHEMA
+
 /** DingoDB's built-in schemas, by id. */
-const RESERVED: readonly SchemaInternal[] = [
+const RESERVED: readonly Schema[] = [
   [ReservedSchemaIds.ROOT_SCHEMA, 'ROOT'] as const,
   [ReservedSchemaIds.META_SCHEMA, 'META'] as const,
   [ReservedSchemaIds.DINGO_SCHEMA, 'DINGO'] as const,
   [ReservedSchemaIds.MYSQL_SCHEMA, 'MYSQL'] as const,
   [ReservedSchemaIds.INFORMATION_SCHEMA, 'INFORMATION_SCHEMA'] as const,
-].map(([id, name]) => create(SchemaInternalSchema, { id: BigInt(id), name }))
+].map(([id, name]) => ({ id, name, tenantId: 0 }))
 
 /** All schemas, the reserved ones first. */
-export function listSchemas(view: MetaView): readonly SchemaInternal[] {
+export function listSchemas(view: MetaView): readonly Schema[] {
   return [...RESERVED, ...view.list(schemas)]
 }
 
 /** @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND */
-export function requireSchema(view: MetaView, id: DingoCommonId | undefined): SchemaInternal {
-  const schemaId = toNumber(id?.entityId ?? -1n, 'The schema id')
-  const schema = RESERVED.find((reserved) => Number(reserved.id) === schemaId) ?? view.get(schemas, schemaId)
-  if (id !== undefined && schema !== undefined) return schema
-  if (id === undefined) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no schema.')
+export function requireSchema(view: MetaView, schemaId: number): Schema {
+  const schema = RESERVED.find((reserved) => reserved.id === schemaId) ?? view.get(schemas, schemaId)
+  if (schema !== undefined) return schema
   throw dingoError(Errno.ESCHEMA_NOT_FOUND, text('tableErrors.noSchema', { schema: schemaId }))
 }
 
@@ -41,48 +37,50 @@ export function requireSchema(view: MetaView, id: DingoCommonId | undefined): Sc
  *
  * @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND, EILLEGAL_PARAMTETERS
  */
-export function requireTableSchema(view: MetaView, id: DingoCommonId | undefined): SchemaInternal {
-  const schema = requireSchema(view, id)
-  if (schema.id !== BigInt(ReservedSchemaIds.ROOT_SCHEMA)) return schema
+export function requireTableSchema(view: MetaView, schemaId: number): Schema {
+  const schema = requireSchema(view, schemaId)
+  if (schema.id !== ROOT_ID) return schema
   const advice = text('advice.otherSchema')
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.rootSchema'), { advice })
 }
 
 /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_NOT_FOUND */
-export function requireSchemaByName(view: MetaView, name: string): SchemaInternal {
+export function requireSchemaByName(view: MetaView, name: string): Schema {
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no schema.')
   const schema = listSchemas(view).find((candidate) => candidate.name === name)
   if (schema !== undefined) return schema
   throw dingoError(Errno.ESCHEMA_NOT_FOUND, text('tableErrors.noSchemaNamed', { schema: name }))
 }
 
-/** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_EXISTS */
-export function createSchema(draft: MetaDraft, request: CreateSchemaRequest): SchemaInternal {
-  const { parentSchemaId: parent, schemaName: name, tenantId } = request
-  if (parent !== undefined && parent.entityId !== BigInt(ReservedSchemaIds.ROOT_SCHEMA)) {
+/**
+ * @param wanted with the id 0 for the next unused one
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_EXISTS
+ */
+export function createSchema(draft: MetaDraft, parentId: number, wanted: Schema): Schema {
+  const { name } = wanted
+  if (parentId !== ROOT_ID) {
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A schema can only be created in the ROOT schema, id 0.')
   }
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.noSchemaName'))
   if (listSchemas(draft).some((schema) => schema.name === name)) {
     throw dingoError(Errno.ESCHEMA_EXISTS, text('tableErrors.schemaExists', { schema: name }))
   }
-  const schemaId = chooseSchemaId(draft, toNumber(request.schemaId, 'The schema id'))
-  const schema = create(SchemaInternalSchema, { id: BigInt(schemaId), name, tenantId })
-  draft.put(schemas, schemaId, schema)
+  const schema = { ...wanted, id: chooseSchemaId(draft, wanted.id) }
+  draft.put(schemas, schema.id, schema)
   return schema
 }
 
 /** @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND, EILLEGAL_PARAMTETERS, ESCHEMA_NOT_EMPTY */
-export function dropSchema(draft: MetaDraft, id: DingoCommonId | undefined): void {
-  const schema = requireSchema(draft, id)
-  if (schema.id <= BigInt(MAX_RESERVED_ID)) {
+export function dropSchema(draft: MetaDraft, schemaId: number): void {
+  const schema = requireSchema(draft, schemaId)
+  if (schema.id <= MAX_RESERVED_ID) {
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.schemaBuiltIn', { schema: schema.name }))
   }
-  if (draft.list(tables).some(({ schemaId }) => schemaId === schema.id)) {
+  if (draft.list(tables).some((table) => table.schemaId === schemaId)) {
     const refused = text('tableErrors.schemaNotEmpty', { schema: schema.name })
     throw dingoError(Errno.ESCHEMA_NOT_EMPTY, refused, { advice: text('advice.dropTables') })
   }
-  draft.delete(schemas, Number(schema.id))
+  draft.delete(schemas, schema.id)
 }
 
 function chooseSchemaId(draft: MetaDraft, wanted: number): number {

@@ -1,9 +1,12 @@
-import { create } from '@bufbuild/protobuf'
+import type { Peer } from '../../shared/model/peer'
+import type { Store } from '../../shared/model/store'
 import { text } from '../../shared/words/text'
 import { dingoError } from '../../rpc/dingo-error'
-import type { Peer, RaftPeerStatus, RegionMetrics, Store, StoreType } from '../../rpc/generated/dingodb/common_pb'
-import { PeerSchema, PeerRole, StoreInState, StoreState } from '../../rpc/generated/dingodb/common_pb'
+import type { RaftPeerStatus } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { Plain } from '../../rpc/messages/plain'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { nodeAddress } from '../../rpc/node-address'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaView } from '../meta/meta-table'
 import { regions, stores } from '../meta/meta-table'
@@ -17,11 +20,11 @@ export function requireStore(view: MetaView, storeId: number): Store {
 
 export interface StoreChoice {
   readonly count: number
-  readonly storeType: StoreType
+  readonly storeType: Store['type']
   /** Only stores with this tag; by default any. */
   readonly resourceTag?: string
   /** Only these stores; by default or if empty any. */
-  readonly storeIds?: readonly bigint[]
+  readonly storeIds?: readonly number[]
 }
 
 /**
@@ -38,54 +41,57 @@ export function selectStores(
   if (count < 1) {
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, `A region has at least one replica, not ${String(count)}.`)
   }
-  const replicas = new Map<bigint, number>()
-  for (const { storeId } of view.list(regions).flatMap(({ definition }) => definition?.peers ?? [])) {
+  const replicas = new Map<number, number>()
+  for (const { storeId } of view.list(regions).flatMap(({ peers }) => peers)) {
     replicas.set(storeId, (replicas.get(storeId) ?? 0) + 1)
   }
   const candidates = view
     .list(stores)
-    .filter((store) => store.state === StoreState.STORE_NORMAL && store.inState === StoreInState.STORE_IN)
-    .filter((store) => store.storeType === storeType)
+    .filter((store) => store.state === 'STORE_NORMAL' && store.inState === 'STORE_IN')
+    .filter((store) => store.type === storeType)
     .filter((store) => resourceTag === '' || store.resourceTag === resourceTag)
     .filter(({ id }) => storeIds.length === 0 || storeIds.includes(id))
     .map((store) => ({
       store,
-      load: [replicas.get(store.id) ?? 0, context.reports.leaderCount(Number(store.id))] as const,
+      load: [replicas.get(store.id) ?? 0, context.reports.leaderCount(store.id)] as const,
     }))
     .sort(
       ({ load: [replicasLeft, leadersLeft], store: left }, { load: [replicasRight, leadersRight], store: right }) =>
-        replicasLeft - replicasRight || leadersLeft - leadersRight || Number(left.id - right.id),
+        replicasLeft - replicasRight || leadersLeft - leadersRight || left.id - right.id,
     )
   if (candidates.length < count) {
     const needed = text('regionErrors.stores', { count })
     const refused = text('regionErrors.tooFewStores', { stores: needed, candidates: candidates.length })
     throw dingoError(Errno.EREGION_UNAVAILABLE, refused, { advice: text('advice.startStoresOrFewerReplicas') })
   }
-  return candidates.slice(0, count).map(({ store }) =>
-    create(PeerSchema, {
-      storeId: store.id,
-      role: PeerRole.VOTER,
-      ...(store.serverLocation !== undefined && { serverLocation: store.serverLocation }),
-      ...(store.raftLocation !== undefined && { raftLocation: store.raftLocation }),
-    }),
-  )
+  return candidates.slice(0, count).map(({ store }) => voterOn(store, 0))
+}
+
+/** A new voting member of a region on a store. */
+export function voterOn({ id, serverLocation, raftLocation }: Store, incarnation: number): Peer {
+  return { storeId: id, role: 'voter', serverLocation, raftLocation, incarnation }
+}
+
+/** The address at which a store serves requests; undefined for an unknown store, and before its first heartbeat. */
+export function serverAddressOf(view: MetaView, storeId: number): string | undefined {
+  const store = view.get(stores, storeId)
+  return store === undefined || store.state === 'STORE_NEW' ? undefined : nodeAddress(store.serverLocation)
 }
 
 /** Peers with the current addresses of their stores, which may have changed after a restart. Their incarnations stay. */
 export function withCurrentLocations(view: MetaView, peers: readonly Peer[]): Peer[] {
   return peers.map((peer) => {
-    const store = view.get(stores, Number(peer.storeId))
-    if (store?.serverLocation === undefined || store.raftLocation === undefined) return peer
-    const raftLocation = { ...store.raftLocation, index: peer.raftLocation?.index ?? 0 }
-    return { ...peer, serverLocation: store.serverLocation, raftLocation }
+    const store = view.get(stores, peer.storeId)
+    if (store === undefined || store.state === 'STORE_NEW') return peer
+    return { ...peer, serverLocation: store.serverLocation, raftLocation: store.raftLocation }
   })
 }
 
 /** The leader's last report of a follower; undefined if it does not know it. */
-export function followerStatus(leader: RegionMetrics | undefined, peer: Peer): RaftPeerStatus | undefined {
-  const { host = '', port = 0, index = 0 } = peer.raftLocation ?? {}
-  const name = `${host}:${String(port)}:${String(index)}`
-  const { stableFollowers = {}, unstableFollowers = {} } = leader?.braftStatus ?? {}
+export function followerStatus(leader: ReplicaReport | undefined, peer: Peer): Plain<RaftPeerStatus> | undefined {
+  const { host, port } = peer.raftLocation
+  const name = `${host}:${String(port)}:${String(peer.incarnation)}`
+  const { stableFollowers = {}, unstableFollowers = {} } = leader?.raft ?? {}
   return unstableFollowers[name] ?? stableFollowers[name]
 }
 
@@ -96,20 +102,20 @@ export function followerStatus(leader: RegionMetrics | undefined, peer: Peer): R
  */
 export class LeaderOrder {
   readonly #peers: readonly Peer[]
-  readonly #firstIn = new Map<bigint, number>()
+  readonly #firstIn = new Map<number, number>()
 
   constructor(view: MetaView, peers: readonly Peer[]) {
     this.#peers = peers
-    for (const { definition } of view.list(regions)) this.#count(definition?.peers[0])
+    for (const region of view.list(regions)) this.#count(region.peers[0])
   }
 
   /** The peers of the next region, in order. */
   next(): Peer[] {
     const [first] = [...this.#peers].sort(
-      (left, right) => this.#countOf(left) - this.#countOf(right) || Number(left.storeId - right.storeId),
+      (left, right) => this.#countOf(left) - this.#countOf(right) || left.storeId - right.storeId,
     )
     this.#count(first)
-    return [...this.#peers].sort((left, right) => Number(right === first) - Number(left === first))
+    return first === undefined ? [] : [first, ...this.#peers.filter((peer) => peer !== first)]
   }
 
   #countOf({ storeId }: Peer): number {

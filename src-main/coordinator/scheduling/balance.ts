@@ -1,6 +1,6 @@
 import { LEAST_DIFFERENCE } from '../../shared/scheduling'
 import type { ClusterLoad, Decision, Obstacle, Rejection, RegionLoad, StoreLoad } from './decision'
-import { firstPossible, nothingToDo } from './decision'
+import { firstPossible, isOnStore, nothingToDo } from './decision'
 
 /**
  * A store sends a heartbeat every 2 s. One that was just killed leads nothing, but must not get the leadership back: the
@@ -16,8 +16,7 @@ export function balanceLeaders(load: ClusterLoad): Decision {
     reason: 'unequal-leaders',
     kind: 'transfer',
     countOf: ({ leaders }) => leaders,
-    candidates: (from, to) =>
-      load.regions.filter(({ leaderId, storeIds }) => leaderId === from.id && storeIds.includes(to.id)),
+    candidates: (from, to) => load.regions.filter((each) => each.leaderId === from.id && isOnStore(each, to.id)),
   })
 }
 
@@ -27,11 +26,12 @@ export function balanceRegions(load: ClusterLoad): Decision {
     reason: 'unequal-regions',
     kind: 'move',
     countOf: ({ replicas }) => replicas,
-    candidates: (from, to) =>
-      load.regions
-        .filter(({ storeIds }) => storeIds.includes(from.id) && !storeIds.includes(to.id))
-        // Followers first: clients do not notice their moves.
-        .sort((left, right) => Number(left.leaderId === from.id) - Number(right.leaderId === from.id)),
+    candidates: (from, to) => {
+      const movable = load.regions.filter((each) => isOnStore(each, from.id) && !isOnStore(each, to.id))
+      const isLeader = ({ leaderId }: RegionLoad) => leaderId === from.id
+      // Followers first: clients do not notice their moves.
+      return [...movable.filter((each) => !isLeader(each)), ...movable.filter(isLeader)]
+    },
   })
 }
 
@@ -53,7 +53,7 @@ function balance({ stores }: ClusterLoad, { reason, kind, countOf, candidates }:
       const attempt = firstPossible(candidates(from, to), restingOrReady)
       for (const rejection of attempt.rejections) rejections.set(rejection.regionId, rejection)
       if (attempt.found === undefined) continue
-      const change = { kind, regionId: attempt.found.id, from: from.id, to: to.id }
+      const change = { kind, regionId: attempt.found.region.id, from: from.id, to: to.id }
       const figures = { from: countOf(from), to: countOf(to), leastDifference: LEAST_DIFFERENCE }
       return { reason, change, figures, rejections: [...rejections.values()] }
     }
@@ -61,7 +61,7 @@ function balance({ stores }: ClusterLoad, { reason, kind, countOf, candidates }:
   return rejections.size === 0 ? nothingToDo : { reason: 'no-region-ready', rejections: [...rejections.values()] }
 }
 
-function restingOrReady(region: RegionLoad): RegionLoad | Obstacle {
-  if (!region.isHealthy) return 'replica-not-ready'
-  return region.sinceMoveMs < REST_MS ? 'changed-recently' : region
+function restingOrReady(load: RegionLoad): RegionLoad | Obstacle {
+  if (!load.isHealthy) return 'replica-not-ready'
+  return load.sinceMoveMs < REST_MS ? 'changed-recently' : load
 }

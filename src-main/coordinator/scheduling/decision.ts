@@ -1,6 +1,7 @@
-import type { KeyRange } from '../../shared/model/key-range'
+import type { RegionEntry } from '../../shared/model/region'
+import { peerOn } from '../../shared/model/region'
 
-/** As the coordinators know it. Counts include replicas that are being created. */
+/** How busy a store is, as far as the coordinators know. Counts include replicas that are being created. */
 export interface StoreLoad {
   readonly id: number
   readonly isOnline: boolean
@@ -29,9 +30,9 @@ export type Obstacle =
   /** No store can take another replica. */
   | 'no-other-store'
 
+/** What the schedulers know about a region beyond its entry. */
 export interface RegionLoad {
-  readonly id: number
-  readonly storeIds: readonly number[]
+  readonly region: RegionEntry
   /** 0 if unknown. */
   readonly leaderId: number
   /** The first obstacle to any change. */
@@ -44,9 +45,6 @@ export interface RegionLoad {
   readonly sinceResizeMs: number
   /** Undefined if its present range has not been measured. */
   readonly size: { readonly bytes: number; readonly keys: number } | undefined
-  readonly range: KeyRange
-  /** Equal for regions that may be merged. */
-  readonly part: string
   /** Whether a scheduler has split it. */
   readonly wasSplit: boolean
   /** Whether a scheduler has chosen its start key. */
@@ -100,13 +98,16 @@ export const nothingToDo: Decision = { reason: 'nothing-to-do' }
 /** Looks for a region that can be changed, and keeps the reasons of the others. */
 export function firstPossible<Found>(
   regions: readonly RegionLoad[],
-  attempt: (region: RegionLoad) => Found | Obstacle,
+  attempt: (load: RegionLoad) => Found | Obstacle,
 ): { readonly found: Found | undefined; readonly rejections: readonly Rejection[] } {
   const rejections: Rejection[] = []
-  for (const region of regions) {
-    const outcome = region.obstacle ?? attempt(region)
+  for (const load of regions) {
+    const outcome = load.obstacle ?? attempt(load)
     if (typeof outcome !== 'string') return { found: outcome, rejections }
-    rejections.push({ regionId: region.id, reason: outcome as Obstacle })
+    rejections.push({ regionId: load.region.id, reason: outcome as Obstacle })
   }
   return { found: undefined, rejections }
 }
+
+/** Whether a store has a replica of the region. */
+export const isOnStore = ({ region }: RegionLoad, storeId: number): boolean => peerOn(region, storeId) !== undefined

@@ -1,5 +1,5 @@
 import type { Change, ClusterLoad, Decision, Obstacle, RegionLoad, StoreLoad } from './decision'
-import { firstPossible, nothingToDo } from './decision'
+import { firstPossible, isOnStore, nothingToDo } from './decision'
 import type { SchedulingLimits } from './scheduling-settings'
 
 /** Replaces the replicas of a store that has been offline for too long. */
@@ -27,8 +27,8 @@ function emptyFirst(
 ): Decision {
   const rejections = []
   for (const store of stores) {
-    const held = load.regions.filter(({ storeIds }) => storeIds.includes(store.id))
-    const attempt = firstPossible(held, (region) => replaceOn(load, store, region))
+    const held = load.regions.filter((each) => isOnStore(each, store.id))
+    const attempt = firstPossible(held, (each) => replaceOn(load, store, each))
     rejections.push(...attempt.rejections)
     if (attempt.found !== undefined) return { ...explain(store), change: attempt.found, rejections }
   }
@@ -36,19 +36,19 @@ function emptyFirst(
 }
 
 /** If no store can take the replica, at least the leader moves. */
-function replaceOn({ stores }: ClusterLoad, { id: from }: StoreLoad, region: RegionLoad): Change | Obstacle {
-  const regionId = region.id
+function replaceOn({ stores }: ClusterLoad, { id: from }: StoreLoad, load: RegionLoad): Change | Obstacle {
+  const regionId = load.region.id
   const available = stores.filter(({ isOnline, isLeaving }) => isOnline && !isLeaving)
   const target = least(
-    available.filter(({ id }) => !region.storeIds.includes(id)),
+    available.filter(({ id }) => !isOnStore(load, id)),
     ({ replicas }) => replicas,
   )
   if (target !== undefined) return { kind: 'move', regionId, from, to: target.id }
   const follower = least(
-    available.filter(({ id }) => region.storeIds.includes(id)),
+    available.filter(({ id }) => isOnStore(load, id)),
     ({ leaders }) => leaders,
   )
-  if (region.leaderId !== from || follower === undefined) return 'no-other-store'
+  if (load.leaderId !== from || follower === undefined) return 'no-other-store'
   return { kind: 'transfer', regionId, from, to: follower.id }
 }
 

@@ -1,13 +1,13 @@
-import { create } from '@bufbuild/protobuf'
 import type { Clock, Timer } from '../../env'
-import type { Decision as DecisionRecord } from '../../rpc/generated/sandbox/scheduling_pb'
-import { DecisionSchema, SplitKeyService } from '../../rpc/generated/sandbox/scheduling_pb'
+import { FindSplitKeyRequestSchema, SplitKeyService } from '../../rpc/generated/sandbox/scheduling_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { dingoError } from '../../rpc/dingo-error'
-import { nodeAddress } from '../../rpc/node-address'
 import { throwIfError } from '../../rpc/response-error'
 import type { RpcChannels } from '../../rpc/rpc-channel'
-import { StoreInState } from '../../rpc/generated/dingodb/common_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import { noBytes } from '../../shared/bytes'
+import { commandsOf } from '../../shared/model/job'
+import { storeIdsOf } from '../../shared/model/region'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { SchedulerMode, SchedulerName } from '../../shared/scheduling'
 import { schedulerNames } from '../../shared/scheduling'
@@ -18,16 +18,19 @@ import type { ControlContext, CoordinatorSettings } from '../coordinator-node-op
 import type { RegionReports } from '../liveness/region-reports'
 import type { Liveness } from '../liveness/liveness'
 import type { MetaDraft } from '../meta/meta-state'
-import { decisions, jobs, regions, stores } from '../meta/meta-table'
-import { commandsOf, remainingCommands } from '../model/jobs'
+import { decisions, jobs, stores } from '../meta/meta-table'
+import type { DecisionRecord } from '../meta/row-codecs'
+import { remainingCommands } from '../model/jobs'
 import { planMerge } from '../model/plan-merge'
 import { planPeerChange } from '../model/plan-peer-change'
-import { isForLeader, regionIdsOfCommand } from '../model/region-checks'
+import { isForLeader } from '../model/region-checks'
+import { requireRegion } from '../model/regions'
 import { planSplit } from '../model/plan-split'
 import { planTransfer } from '../model/plan-transfer'
+import { serverAddressOf } from '../model/stores'
 import { balanceLeaders, balanceRegions } from './balance'
 import { clusterLoad, isLoadKnown } from './cluster-load'
-import type { Change, ClusterLoad, Decision } from './decision'
+import type { Change, ClusterLoad, Decision, StoreLoad } from './decision'
 import { drain, repair } from './replace-replicas'
 import type { Oversized } from './split-and-merge'
 import { findOversized, mergeSmall } from './split-and-merge'
@@ -150,8 +153,7 @@ export class Scheduler {
     const { settings } = this
     const isOn = (name: SchedulerName) => settings.modeOf(name) !== 'off'
     if (schedulerNames.some((name) => name !== 'drain' && isOn(name))) return true
-    const isLeaving = () =>
-      this.#options.control.state.list(stores).some(({ inState }) => inState === StoreInState.STORE_OUT)
+    const isLeaving = () => this.#options.control.state.list(stores).some(({ inState }) => inState === 'STORE_OUT')
     return isOn('drain') && isLeaving()
   }
 
@@ -184,7 +186,7 @@ export class Scheduler {
 
   /** Whether the scheduler has changed something, in which case it may have more to do. */
   async #hasChanged(name: SchedulerName, load: ClusterLoad, limits: SchedulingLimits, mode: RunMode): Promise<boolean> {
-    return this.#isLeader && (await this.#run(name, load, limits, mode)).id !== 0n
+    return this.#isLeader && (await this.#run(name, load, limits, mode)).id !== 0
   }
 
   async #run(name: SchedulerName, load: ClusterLoad, limits: SchedulingLimits, mode: RunMode): Promise<DecisionRecord> {
@@ -220,8 +222,8 @@ export class Scheduler {
   #openChanges(name: SchedulerName): number {
     const { state } = this.#options.control
     return state.list(jobs).filter((job) => {
-      const isOwn = state.get(decisions, Number(job.id))?.scheduler === name
-      return isOwn && remainingCommands(job).some(({ regionCmdType }) => isForLeader(regionCmdType))
+      const isOwn = state.get(decisions, job.id)?.scheduler === name
+      return isOwn && remainingCommands(job).some(({ type }) => isForLeader(type))
     }).length
   }
 
@@ -257,13 +259,13 @@ export class Scheduler {
   async #withSplitKey(oversized: Oversized, { regions: all }: ClusterLoad): Promise<Decision | undefined> {
     const { regionId, afterBytes, afterKeys, ...decision } = oversized
     const { control, channels } = this.#options
-    const leaderId = all.find(({ id }) => id === regionId)?.leaderId ?? 0
-    const location = control.state.get(stores, leaderId)?.serverLocation
-    const request = { regionId: BigInt(regionId), afterBytes: BigInt(afterBytes), afterKeys: BigInt(afterKeys) }
+    const leaderId = all.find(({ region }) => region.id === regionId)?.leaderId ?? 0
+    const address = serverAddressOf(control.state, leaderId)
+    const request = messageOf(FindSplitKeyRequestSchema, { regionId, afterBytes, afterKeys })
     try {
-      if (location === undefined) return { ...decision, reason: 'no-region-ready' }
+      if (address === undefined) return { ...decision, reason: 'no-region-ready' }
       const response = await channels
-        .to(nodeAddress(location))
+        .to(address)
         .unary(SplitKeyService.method.findSplitKey, request, { timeoutMs: FIND_KEY_TIMEOUT_MS })
       throwIfError(response)
       if (response.key.length === 0) return undefined
@@ -277,12 +279,11 @@ export class Scheduler {
   #plan(draft: MetaDraft, change: Change, record: DecisionRecord): DecisionRecord {
     const jobId = planChange(draft, this.#options.context, change)
     const job = draft.get(jobs, jobId)
-    const [, childId = 0n] =
-      change.kind === 'split' && job !== undefined ? commandsOf(job).flatMap(regionIdsOfCommand) : []
-    const made = { ...record, id: BigInt(jobId), ...(childId !== 0n && { targetRegionId: childId }) }
+    const [command] = job === undefined ? [] : commandsOf(job)
+    const made = { ...record, id: jobId, ...(command?.type === 'CMD_SPLIT' && { targetRegionId: command.childId }) }
     draft.put(decisions, jobId, made)
     const known = draft.list(decisions)
-    for (const { id } of known.slice(0, Math.max(0, known.length - MAX_DECISIONS))) draft.delete(decisions, Number(id))
+    for (const { id } of known.slice(0, Math.max(0, known.length - MAX_DECISIONS))) draft.delete(decisions, id)
     return made
   }
 
@@ -291,30 +292,35 @@ export class Scheduler {
     load: ClusterLoad,
     { reason, change, figures = {}, rejections = [] }: Decision,
   ): DecisionRecord {
-    const entries = Object.entries(figures).map(([name, value]) => [name, BigInt(Math.round(value))])
-    return create(DecisionSchema, {
-      atMs: BigInt(Math.floor(this.#options.context.wallTimeMs())),
+    const isMove = change?.kind === 'move' || change?.kind === 'transfer'
+    return {
+      id: 0,
+      atMs: Math.floor(this.#options.context.wallTimeMs()),
       scheduler,
       reason,
       change: change?.kind ?? '',
-      regionId: BigInt(change?.regionId ?? 0),
-      ...(change?.kind === 'split' && { splitKey: change.key }),
-      ...(change?.kind === 'merge' && { targetRegionId: BigInt(change.targetRegionId) }),
-      ...((change?.kind === 'move' || change?.kind === 'transfer') && {
-        fromStoreId: BigInt(change.from),
-        toStoreId: BigInt(change.to),
-      }),
-      figures: Object.fromEntries(entries) as Record<string, bigint>,
-      stores: load.stores.map(storeLoadMessage),
-      rejections: rejections
-        .slice(0, MAX_REJECTIONS)
-        .map(({ regionId, reason: why }) => ({ regionId: BigInt(regionId), reason: why })),
-    })
+      regionId: change?.regionId ?? 0,
+      splitKey: change?.kind === 'split' ? change.key : noBytes,
+      targetRegionId: change?.kind === 'merge' ? change.targetRegionId : 0,
+      fromStoreId: isMove ? change.from : 0,
+      toStoreId: isMove ? change.to : 0,
+      figures: Object.fromEntries(Object.entries(figures).map(([name, value]) => [name, Math.round(value)])),
+      stores: load.stores.map(recordedLoad),
+      rejections: rejections.slice(0, MAX_REJECTIONS),
+      error: '',
+    }
   }
 }
 
-export function storeLoadMessage({ id, replicas, leaders, isLeaving, isOnline }: ClusterLoad['stores'][number]) {
-  return { storeId: BigInt(id), replicas, leaders, isLeaving, isOnline }
+/** The load of a store as decisions record it. */
+export function recordedLoad({
+  id,
+  replicas,
+  leaders,
+  isLeaving,
+  isOnline,
+}: StoreLoad): DecisionRecord['stores'][number] {
+  return { storeId: id, replicas, leaders, isLeaving, isOnline }
 }
 
 /** @returns the id of the job @throws SandboxError DINGODB_ERROR if the change is impossible now */
@@ -324,6 +330,6 @@ function planChange(draft: MetaDraft, context: ControlContext, change: Change): 
   if (kind === 'merge') return planMerge(draft, context, regionId, change.targetRegionId)
   const { from, to } = change
   if (kind === 'transfer') return planTransfer(draft, context, regionId, to)
-  const present = (draft.get(regions, regionId)?.definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+  const present = storeIdsOf(requireRegion(draft, regionId))
   return planPeerChange(draft, context, regionId, [...present.filter((storeId) => storeId !== from), to])
 }

@@ -1,4 +1,7 @@
 import { compareBytes } from '../../shared/bytes'
+import { haveSameItems } from '../../shared/collections'
+import type { RegionEntry } from '../../shared/model/region'
+import { storeIdsOf } from '../../shared/model/region'
 import { isOfSqlCatalogue } from '../../shared/store-key'
 import type { ClusterLoad, Decision, Obstacle, RegionLoad } from './decision'
 import { firstPossible, nothingToDo } from './decision'
@@ -29,14 +32,14 @@ export function findOversized(
   const limit = isByKeys ? splitKeysNumber : regionMaxSize
   const valueOf = ({ size }: RegionLoad) => (isByKeys ? size?.keys : size?.bytes) ?? 0
   const large = regions
-    .filter((region) => valueOf(region) >= limit && !isOfSqlCatalogue(region.range.start))
+    .filter((load) => valueOf(load) >= limit && !isOfSqlCatalogue(load.region.range.start))
     .sort((left, right) => valueOf(right) - valueOf(left))
-  const { found, rejections } = firstPossible(large, (region) =>
-    isIndivisible(region.id) ? 'no-split-key' : healthy(region),
+  const { found, rejections } = firstPossible(large, (load) =>
+    isIndivisible(load.region.id) ? 'no-split-key' : healthy(load),
   )
   if (found === undefined) return large.length === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
   return {
-    regionId: found.id,
+    regionId: found.region.id,
     reason: isByKeys ? 'too-many-keys' : 'too-large',
     figures: {
       regionSize: found.size?.bytes ?? 0,
@@ -54,33 +57,33 @@ export function mergeSmall({ regions }: ClusterLoad, limits: SchedulingLimits): 
   const { regionMaxSize, splitKeysNumber, mergeMaxSize, mergeMaxKeys, mergeRestMs } = limits
   const sorted = regions
     .filter(({ wasSplit }) => wasSplit)
-    .sort((left, right) => compareBytes(left.range.start, right.range.start))
+    .sort((left, right) => compareBytes(left.region.range.start, right.region.range.start))
   const targets = new Map<RegionLoad, RegionLoad>()
   const isSmall = ({ size }: RegionLoad) =>
     size !== undefined && size.bytes <= mergeMaxSize && size.keys <= mergeMaxKeys
-  for (const [position, region] of sorted.entries()) {
+  for (const [position, source] of sorted.entries()) {
     const target = [sorted[position - 1], sorted[position + 1]].find((next) => {
-      if (next?.size === undefined || region.size === undefined || !areSmallNeighbours(region, next)) return false
+      if (next?.size === undefined || source.size === undefined || !areSmallNeighbours(source, next)) return false
       const isRoomy =
-        region.size.bytes + next.size.bytes <= MERGED_SHARE * regionMaxSize &&
-        region.size.keys + next.size.keys <= MERGED_SHARE * splitKeysNumber
-      return isRoomy && isSmall(region)
+        source.size.bytes + next.size.bytes <= MERGED_SHARE * regionMaxSize &&
+        source.size.keys + next.size.keys <= MERGED_SHARE * splitKeysNumber
+      return isRoomy && isSmall(source)
     })
-    if (target !== undefined) targets.set(region, target)
+    if (target !== undefined) targets.set(source, target)
   }
-  const { found, rejections } = firstPossible([...targets.keys()], (region) => {
-    const target = targets.get(region) ?? region
+  const { found, rejections } = firstPossible([...targets.keys()], (source) => {
+    const target = targets.get(source) ?? source
     if (target.obstacle !== undefined) return target.obstacle
-    if (!region.isHealthy || !target.isHealthy) return 'replica-not-ready'
-    return Math.min(region.sinceResizeMs, target.sinceResizeMs) < mergeRestMs ? 'changed-recently' : { region, target }
+    if (!source.isHealthy || !target.isHealthy) return 'replica-not-ready'
+    return Math.min(source.sinceResizeMs, target.sinceResizeMs) < mergeRestMs ? 'changed-recently' : { source, target }
   })
   if (found === undefined) return targets.size === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }
   return {
     reason: 'neighbours-small',
-    change: { kind: 'merge', regionId: found.region.id, targetRegionId: found.target.id },
+    change: { kind: 'merge', regionId: found.source.region.id, targetRegionId: found.target.region.id },
     figures: {
-      regionSize: found.region.size?.bytes ?? 0,
-      regionKeys: found.region.size?.keys ?? 0,
+      regionSize: found.source.size?.bytes ?? 0,
+      regionKeys: found.source.size?.keys ?? 0,
       targetSize: found.target.size?.bytes ?? 0,
       targetKeys: found.target.size?.keys ?? 0,
       mergeMaxSize,
@@ -90,15 +93,18 @@ export function mergeSmall({ regions }: ClusterLoad, limits: SchedulingLimits): 
   }
 }
 
-const healthy = (region: RegionLoad): RegionLoad | Obstacle => (region.isHealthy ? region : 'replica-not-ready')
+const healthy = (load: RegionLoad): RegionLoad | Obstacle => (load.isHealthy ? load : 'replica-not-ready')
+
+/** Only regions for which this is equal can be merged. */
+const partOf = ({ type, tableId, indexId, partitionId, storeEngine, rawEngine }: RegionEntry): string =>
+  [type, tableId, indexId, partitionId, storeEngine, rawEngine].join()
 
 function areSmallNeighbours(left: RegionLoad, right: RegionLoad): boolean {
-  const touches = ({ range: { end } }: RegionLoad, { range: { start }, startsAtSplit }: RegionLoad) =>
-    compareBytes(end, start) === 0 && startsAtSplit
+  const touches = (first: RegionLoad, second: RegionLoad) =>
+    compareBytes(first.region.range.end, second.region.range.start) === 0 && second.startsAtSplit
   return (
-    left.part === right.part &&
+    partOf(left.region) === partOf(right.region) &&
     (touches(left, right) || touches(right, left)) &&
-    left.storeIds.length === right.storeIds.length &&
-    left.storeIds.every((storeId) => right.storeIds.includes(storeId))
+    haveSameItems(storeIdsOf(left.region), storeIdsOf(right.region))
   )
 }

@@ -1,23 +1,34 @@
 import { name, version } from '../../../package.json'
+import { inSlices } from '../../env/in-slices'
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { create } from '@bufbuild/protobuf'
 import { timestampAt } from '../../shared/timestamp'
 import { bytesToHex } from '../../shared/hex'
+import { peerOn } from '../../shared/model/region'
 import { dingoError, toErrorMessage } from '../../rpc/dingo-error'
 import { toNumber } from '../../rpc/int64'
 import type { ServiceHandlers } from '../../rpc/call'
 import {
+  CoordinatorMapSchema,
   CoordinatorState,
   ExecutorState,
   LocationSchema,
   StoreInState,
+  StoreMetricsSchema,
   StoreSchema,
-  StoreState,
 } from '../../rpc/generated/dingodb/common_pb'
 import type { CoordinatorService, HelloRequest, HelloResponseSchema } from '../../rpc/generated/dingodb/coordinator_pb'
-import { IdEpochType, UpdateGCSafePointRequest_GcFlagType } from '../../rpc/generated/dingodb/coordinator_pb'
+import {
+  CreateStoreResponseSchema,
+  IdEpochType,
+  UpdateGCSafePointRequest_GcFlagType,
+} from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { ClusterFlagsSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
+import { enumName } from '../../rpc/messages/enums'
+import { messageOf } from '../../rpc/messages/plain'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
+import { storeOf } from '../../rpc/messages/store'
 import { storeHeartbeat } from '../liveness/heartbeat'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
@@ -67,7 +78,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       const leaderLocation = leadership.leader?.serverLocation
       const location = leaderLocation && create(LocationSchema, leaderLocation)
       const coordinators = node.coordinators.map(({ id, serverLocation }) => ({
-        id: BigInt(id),
+        id,
         state: CoordinatorState.COORDINATOR_NORMAL,
         location: serverLocation,
       }))
@@ -82,7 +93,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
           autoIncrementLeaderLocation: location,
         }),
         coordinatorLocations: node.coordinators.map(({ serverLocation }) => serverLocation),
-        ...(request.getCoordinatorMap && { coordinatorMap: { epoch, coordinators } }),
+        ...(request.getCoordinatorMap && { coordinatorMap: messageOf(CoordinatorMapSchema, { epoch, coordinators }) }),
       }
     },
 
@@ -103,11 +114,16 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
         let storeId = draft.nextId(IdEpochType.ID_NEXT_STORE)
         while (draft.get(stores, storeId) !== undefined) storeId = draft.nextId(IdEpochType.ID_NEXT_STORE)
         const keyring = bytesToHex(keyrings.bytes(KEYRING_BYTES))
-        const createTimestamp = BigInt(context.wallTimeMs())
-        const id = BigInt(storeId)
-        const store = create(StoreSchema, { id, keyring, createTimestamp, epoch: 1n, state: StoreState.STORE_NEW })
-        draft.put(stores, storeId, store)
-        return { storeId: id, keyring }
+        const unknown = storeOf(create(StoreSchema))
+        draft.put(stores, storeId, {
+          ...unknown,
+          id: storeId,
+          keyring,
+          state: 'STORE_NEW',
+          changeCount: 1,
+          createdAtMs: context.wallTimeMs(),
+        })
+        return messageOf(CreateStoreResponseSchema, { storeId, keyring })
       })
     },
 
@@ -117,16 +133,14 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       await control.run((draft) => {
         const store = requireStoreWithKeyring(draft, storeId, request.keyring)
         const isUsed =
-          draft.list(jobs).some((job) => joiningStore(job) === request.storeId) ||
-          draft
-            .list(regions)
-            .some(({ definition }) => definition?.peers.some((peer) => peer.storeId === request.storeId))
-        if (isUsed || (store.inState === StoreInState.STORE_IN && store.state === StoreState.STORE_NORMAL)) {
+          draft.list(jobs).some((job) => joiningStore(job) === storeId) ||
+          draft.list(regions).some((region) => peerOn(region, storeId) !== undefined)
+        if (isUsed || (store.inState === 'STORE_IN' && store.state === 'STORE_NORMAL')) {
           const message = `Store ${String(storeId)} is in use. Set it to STORE_OUT with UpdateStore and remove its regions first.`
           throw dingoError(Errno.ESTORE_IN_USE, message)
         }
         draft.delete(stores, storeId)
-        cleanStoreOperations(draft, context, request.storeId)
+        cleanStoreOperations(draft, context, storeId)
       })
       liveness.forget(storeId)
       reports.forgetStore(storeId)
@@ -135,41 +149,40 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
 
     updateStore(request) {
       const storeId = toNumber(request.storeId, 'The store id')
-      const { storeInState: inState } = request
-      requireKnown(StoreInState, inState, 'state of a store in the cluster')
+      requireKnown(StoreInState, request.storeInState, 'state of a store in the cluster')
+      const inState = enumName(StoreInState, request.storeInState)
       return service().control.run((draft) => {
         const store = requireStoreWithKeyring(draft, storeId, request.keyring)
-        if (store.inState !== inState) draft.put(stores, storeId, { ...store, inState, epoch: store.epoch + 1n })
+        if (store.inState !== inState)
+          draft.put(stores, storeId, { ...store, inState, changeCount: store.changeCount + 1 })
         return {}
       })
     },
 
-    getStoreMetrics(request) {
-      const { control, reports } = service()
+    async getStoreMetrics(request) {
+      const { control, reports, clock } = service()
       const storeId = toNumber(request.storeId, 'The store id')
-      const { regionId } = request
-      if (regionId > 0n && storeId === 0) {
+      const regionId = toNumber(request.regionId, 'The region id')
+      if (regionId > 0 && storeId === 0) {
         throw dingoError(
           Errno.EILLEGAL_PARAMTETERS,
           'A request for the metrics of a region on a store also needs the id of the store.',
         )
       }
-      return control.read((state) => {
-        if (storeId !== 0) requireStore(state, storeId)
-        const storeIds = storeId === 0 ? state.list(stores).map(({ id }) => Number(id)) : [storeId]
-        const storeMetrics = storeIds.map((id) => {
-          const all = reports.ofStore(id)
-          const one = all.get(Number(regionId))
-          const wanted = regionId === 0n ? all : one === undefined ? [] : [[Number(regionId), one] as const]
-          const storeOwnMetrics = reports.ownOf(id)
-          return {
-            id: BigInt(id),
-            ...(storeOwnMetrics !== undefined && { storeOwnMetrics }),
-            regionMetricsMap: Object.fromEntries(wanted),
-          }
+      const { epoch, reported } = await control.read((state) => ({
+        epoch: counterOf(state, IdEpochType.EPOCH_STORE),
+        reported: (storeId === 0 ? state.list(stores) : [requireStore(state, storeId)]).map(({ id }) => ({
+          message: messageOf(StoreMetricsSchema, { id, storeOwnMetrics: reports.ownOf(id) }),
+          replicas: regionId === 0 ? [...reports.ofStore(id).values()] : [reports.replicaOn(id, regionId) ?? []].flat(),
+        })),
+      }))
+      // In slices, so that heartbeats can be processed in between.
+      for (const { message, replicas } of reported) {
+        await inSlices(replicas, clock, (replica) => {
+          message.regionMetricsMap[replica.regionId] = replicaReportMessage(replica)
         })
-        return { epoch: counterOf(state, IdEpochType.EPOCH_STORE), storeMetrics }
-      })
+      }
+      return { epoch, storeMetrics: reported.map(({ message }) => message) }
     },
 
     getStoreOwnMetrics(request) {
@@ -177,7 +190,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       const wanted = request.storeIds.map((id) => toNumber(id, 'The store id'))
       return control.read((state) => {
         for (const storeId of wanted) requireStore(state, storeId)
-        const storeIds = wanted.length === 0 ? state.list(stores).map(({ id }) => Number(id)) : wanted
+        const storeIds = wanted.length === 0 ? state.list(stores).map(({ id }) => id) : wanted
         return { storeOwnMetrics: storeIds.flatMap((id) => reports.ownOf(id) ?? []) }
       })
     },

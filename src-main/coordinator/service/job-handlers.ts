@@ -2,16 +2,22 @@ import { create } from '@bufbuild/protobuf'
 import { dingoError } from '../../rpc/dingo-error'
 import { toNumber } from '../../rpc/int64'
 import type { ServiceHandlers } from '../../rpc/call'
-import type { CoordinatorService, Job, StoreOperation } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdStatus, StoreOperationSchema } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { Error as DingoErrorMessage } from '../../rpc/generated/dingodb/error_pb'
+import type { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdStatus } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno, ErrorSchema } from '../../rpc/generated/dingodb/error_pb'
+import { enumName } from '../../rpc/messages/enums'
+import { jobMessage } from '../../rpc/messages/job'
+import { commandErrorOf, regionCommandMessage } from '../../rpc/messages/region-command'
+import { groupBy } from '../../shared/collections'
+import type { Job } from '../../shared/model/job'
+import { commandsOf } from '../../shared/model/job'
+import type { CommandError } from '../../shared/model/region-command'
 import type { MetaView } from '../meta/meta-table'
 import { archivedJobs, jobs } from '../meta/meta-table'
-import { applyCommandResults, withStatus } from '../model/apply-command-results'
+import { applyCommandResults, NO_ERROR, withStatus } from '../model/apply-command-results'
 import { cancelAndUndoJob, obstacleTo } from '../model/job-cancel'
 import { advanceJobs } from '../model/job-progress'
-import { activeOperations, commandsOf, reopenedJob, updateJob } from '../model/jobs'
+import { activeOperations, reopenedJob, updateJob } from '../model/jobs'
 import { cleanStoreOperations } from '../model/plan-drop'
 import { settleDrops } from '../model/replica-deletions'
 import type { GetServiceContext } from './service-context'
@@ -24,14 +30,16 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
   return {
     getJobList(request) {
       const jobId = toNumber(request.jobId, 'The job id')
+      const archiveStartId = Number(request.archiveStartId)
       return service().control.read((state) => {
         const open = state.list(jobs)
-        const archived = request.includeArchive || jobId !== 0 ? archivePage(state, request) : []
+        const archived =
+          request.includeArchive || jobId !== 0 ? archivePage(state, archiveStartId, request.archiveLimit) : []
         const wanted =
           jobId === 0
             ? [...open, ...archived]
             : [state.get(jobs, jobId) ?? state.get(archivedJobs, jobId)].flatMap(present)
-        return { jobList: request.getJobIdOnly ? wanted.map(({ id }) => ({ id })) : wanted }
+        return { jobList: request.getJobIdOnly ? wanted.map(({ id }) => ({ id: BigInt(id) })) : wanted.map(jobMessage) }
       })
     },
 
@@ -50,25 +58,29 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
     },
 
     getStoreOperation(request) {
-      return service().control.read((state) => ({ storeOperations: operationsByStore(state, request.storeId) }))
+      const storeId = toNumber(request.storeId, 'The store id')
+      return service().control.read((state) => ({ storeOperations: operationsByStore(state, storeId) }))
     },
 
     cleanStoreOperation(request) {
       const { control, context } = service()
+      const storeId = toNumber(request.storeId, 'The store id')
       return control.run((draft) => {
-        cleanStoreOperations(draft, context, request.storeId)
+        cleanStoreOperations(draft, context, storeId)
         return {}
       })
     },
 
     getRegionCmd(request) {
-      const { storeId, startRegionCmdId, endRegionCmdId } = request
+      const storeId = toNumber(request.storeId, 'The store id')
+      const { startRegionCmdId, endRegionCmdId } = request
       return service().control.read((state) => {
         const regionCmds = [...state.list(archivedJobs), ...state.list(jobs)]
           .flatMap(commandsOf)
-          .filter((command) => storeId === 0n || command.storeId === storeId)
+          .filter((command) => storeId === 0 || command.storeId === storeId)
           .filter(({ id }) => id >= startRegionCmdId && (endRegionCmdId === 0n || id <= endRegionCmdId))
-          .sort((left, right) => Number(left.id - right.id))
+          .sort((left, right) => left.id - right.id)
+          .map(regionCommandMessage)
         const regionCmdErrors = regionCmds.map(({ error }) => error ?? create(ErrorSchema))
         return { regionCmds, regionCmdErrors }
       })
@@ -77,23 +89,25 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
     updateRegionCmdStatus(request) {
       const { control, context } = service()
       const jobId = toNumber(request.jobId, 'The job id')
-      const { status, regionCmdId, error } = request
+      const commandId = toNumber(request.regionCmdId, 'The id of a region command')
+      const status = enumName(RegionCmdStatus, request.status)
+      const error = request.error && commandErrorOf(request.error)
       return control.run((draft) => {
-        if (status !== RegionCmdStatus.STATUS_DONE && status !== RegionCmdStatus.STATUS_FAIL) {
-          const message = `Invalid status ${String(status)} of a region command: a store reports STATUS_DONE or STATUS_FAIL.`
+        if (status !== 'STATUS_DONE' && status !== 'STATUS_FAIL') {
+          const message = `Invalid status ${String(request.status)} of a region command: a store reports STATUS_DONE or STATUS_FAIL.`
           throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
         }
-        const hasFailed = status === RegionCmdStatus.STATUS_FAIL
-        const job = draft.get(jobs, jobId) ?? (hasFailed ? reopenedJob(draft, jobId, regionCmdId) : undefined)
-        if (job === undefined || !commandsOf(job).some(({ id }) => id === regionCmdId)) {
-          const message = `There is no open job ${String(jobId)} with the command ${String(regionCmdId)}.`
+        const hasFailed = status === 'STATUS_FAIL'
+        const job = draft.get(jobs, jobId) ?? (hasFailed ? reopenedJob(draft, jobId, commandId) : undefined)
+        const command = job && commandsOf(job).find(({ id }) => id === commandId)
+        if (job === undefined || command === undefined) {
+          const message = `There is no open job ${String(jobId)} with the command ${String(commandId)}.`
           throw dingoError(Errno.EREGION_CMD_NOT_FOUND, message)
         }
-        const command = commandsOf(job).find(({ id }) => id === regionCmdId)
-        if (command !== undefined && hasFailed) {
+        if (hasFailed) {
           applyCommandResults(draft, context, [{ command, error: failureOf(error) }])
         } else {
-          updateJob(draft, context, job, (operation) => withStatus(operation, regionCmdId, status, error))
+          updateJob(draft, context, job, (operation) => withStatus(operation, commandId, status, error))
           advanceJobs(draft, context)
           settleDrops(draft, context, [job])
         }
@@ -104,32 +118,28 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
 }
 
 /** Some stores report a failure without its reason. */
-function failureOf(error: DingoErrorMessage | undefined): DingoErrorMessage {
-  if (error !== undefined && error.errcode !== Errno.OK) return error
-  return create(ErrorSchema, { errcode: Errno.EINTERNAL, errmsg: 'The store did not report the reason.' })
+function failureOf(error: CommandError | undefined): CommandError {
+  if (error !== undefined && error.errno !== NO_ERROR.errno) return error
+  return { ...NO_ERROR, errno: Errno.EINTERNAL, message: 'The store did not report the reason.' }
 }
 
-function archivePage(
-  view: MetaView,
-  { archiveStartId, archiveLimit }: { readonly archiveStartId: bigint; readonly archiveLimit: number },
-): readonly Job[] {
+function archivePage(view: MetaView, startId: number, limit: number): readonly Job[] {
   return view
     .list(archivedJobs)
-    .filter(({ id }) => id >= archiveStartId)
-    .slice(0, archiveLimit > 0 ? archiveLimit : ARCHIVE_PAGE)
+    .filter(({ id }) => id >= startId)
+    .slice(0, limit > 0 ? limit : ARCHIVE_PAGE)
 }
 
-function operationsByStore(view: MetaView, wanted: bigint): StoreOperation[] {
-  const byStore = new Map<bigint, StoreOperation>()
-  for (const job of view.list(jobs)) {
-    for (const operation of activeOperations(job)) {
-      const { storeId } = operation
-      if (operation.isSuccess || (wanted !== 0n && storeId !== wanted)) continue
-      const known = byStore.get(storeId) ?? create(StoreOperationSchema, { storeId })
-      byStore.set(storeId, { ...known, regionCmds: [...known.regionCmds, ...operation.regionCmds] })
-    }
-  }
-  return [...byStore.values()]
+/** @param wanted the id of a store; 0 for all */
+function operationsByStore(view: MetaView, wanted: number) {
+  const open = view
+    .list(jobs)
+    .flatMap(activeOperations)
+    .filter(({ isDone, storeId }) => !isDone && (wanted === 0 || storeId === wanted))
+  return [...groupBy(open, ({ storeId }) => storeId)].map(([storeId, operations]) => ({
+    storeId: BigInt(storeId),
+    regionCmds: operations.flatMap(({ commands }) => commands).map(regionCommandMessage),
+  }))
 }
 
 function present<T>(value: T | undefined): readonly T[] {

@@ -1,20 +1,24 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import { noBytes } from '../../shared/bytes'
+import type { Schema, Table } from '../../shared/model/table'
 import { dingoError } from '../../rpc/dingo-error'
 import { toNumber } from '../../rpc/int64'
 import type { ServiceHandlers } from '../../rpc/call'
-import type { SchemaInternal, TableInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type {
-  DingoCommonIdSchema,
+  DingoCommonId,
   SchemaSchema,
+  TableDefinitionWithId,
   TableDefinitionWithIdSchema,
 } from '../../rpc/generated/dingodb/meta_pb'
-import { EntityType, MetaService, ReservedSchemaIds } from '../../rpc/generated/dingodb/meta_pb'
+import { EntityType, MetaService, ReservedSchemaIds, TableMetricsSchema } from '../../rpc/generated/dingodb/meta_pb'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import type { TableEntry } from '../../rpc/messages/table'
+import { tableDefinitionMessage } from '../../rpc/messages/table'
+import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
-import { counterOf, deletedTables, tables } from '../meta/meta-table'
+import { counterOf, deletedTables } from '../meta/meta-table'
 import { requireCount } from '../model/request-checks'
 import {
   createSchema,
@@ -25,10 +29,9 @@ import {
   requireTableSchema,
 } from '../model/schemas'
 import { createTable, dropTable, nextTableId, regionsOfTable, requireTable, tablesOf } from '../model/tables'
+import { commonIdMessage, requireSchemaId, requireTableId } from './common-ids'
 import type { GetServiceContext } from './service-context'
 import { memoryInfoOf } from './service-context'
-
-type CommonId = MessageInitShape<typeof DingoCommonIdSchema>
 
 /** Handlers of MetaService for schemas and tables. */
 export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof MetaService> {
@@ -47,7 +50,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     getSchema(request) {
       return service().control.read((state) => ({
-        schema: schemaMessage(state, requireSchema(state, request.schemaId)),
+        schema: schemaMessage(state, requireSchema(state, requireSchemaId(request.schemaId))),
       }))
     },
 
@@ -58,46 +61,54 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     },
 
     createSchema(request) {
-      return service().control.run((draft) => ({ schema: schemaMessage(draft, createSchema(draft, request)) }))
+      const { parentId, ...wanted } = plainOf({
+        parentId: request.parentSchemaId?.entityId ?? 0n,
+        id: request.schemaId,
+        name: request.schemaName,
+        tenantId: request.tenantId,
+      })
+      return service().control.run((draft) => ({ schema: schemaMessage(draft, createSchema(draft, parentId, wanted)) }))
     },
 
     dropSchema(request) {
       return service().control.run((draft) => {
-        dropSchema(draft, request.schemaId)
+        dropSchema(draft, requireSchemaId(request.schemaId))
         return {}
       })
     },
 
     getTablesBySchema(request) {
       return service().control.read((state) => ({
-        tableDefinitionWithIds: tablesOf(state, requireSchema(state, request.schemaId)).map(tableMessage),
+        tableDefinitionWithIds: tablesOf(state, requireSchema(state, requireSchemaId(request.schemaId))).map(
+          tableMessage,
+        ),
       }))
     },
 
     getTablesCount(request) {
       return service().control.read((state) => ({
-        tablesCount: BigInt(tablesOf(state, requireSchema(state, request.schemaId)).length),
+        tablesCount: BigInt(tablesOf(state, requireSchema(state, requireSchemaId(request.schemaId))).length),
       }))
     },
 
     getTable(request) {
       return service().control.read((state) => ({
-        tableDefinitionWithId: tableMessage(requireTable(state, request.tableId)),
+        tableDefinitionWithId: tableMessage(requireTable(state, requireTableId(request.tableId))),
       }))
     },
 
     getTables(request) {
       // A table with its indexes. There are no indexes, so this is the table alone.
       return service().control.read((state) => ({
-        tableDefinitionWithIds: [tableMessage(requireTable(state, request.tableId))],
+        tableDefinitionWithIds: [tableMessage(requireTable(state, requireTableId(request.tableId)))],
       }))
     },
 
     getTableByName(request) {
       return service().control.read((state) => {
         if (request.tableName === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no table.')
-        const schema = requireSchema(state, request.schemaId)
-        const table = tablesOf(state, schema).find(({ definition }) => definition?.name === request.tableName)
+        const schema = requireSchema(state, requireSchemaId(request.schemaId))
+        const table = tablesOf(state, schema).find(({ name }) => name === request.tableName)
         if (table !== undefined) return { tableDefinitionWithId: tableMessage(table) }
         const message = `The schema ${schema.name} has no table named ${request.tableName}.`
         throw dingoError(Errno.ETABLE_NOT_FOUND, message)
@@ -107,9 +118,9 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     getTableRange(request) {
       const { control, messages } = service()
       return control.read((state) => {
-        const table = requireTable(state, request.tableId)
+        const table = requireTable(state, requireTableId(request.tableId))
         const rangeDistribution = regionsOfTable(state, table.id).map((region) => ({
-          id: { entityType: EntityType.PART, parentEntityId: region.definition?.partId ?? 0n, entityId: region.id },
+          id: commonIdMessage(EntityType.PART, region.partitionId, region.id),
           ...messages.located(state, region),
           regionmapEpoch: counterOf(state, IdEpochType.EPOCH_REGION),
           storemapEpoch: counterOf(state, IdEpochType.EPOCH_STORE),
@@ -121,27 +132,23 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     getTableMetrics(request) {
       const { control, reports } = service()
       return control.read((state) => {
-        const table = requireTable(state, request.tableId)
+        const table = requireTable(state, requireTableId(request.tableId))
         const parts = regionsOfTable(state, table.id)
-        const known = parts.flatMap(({ id }) => reports.leaderMetrics(Number(id)) ?? [])
-        return {
-          tableMetrics: {
-            id: tableId(table),
-            tableMetrics: {
-              rowsCount: known.reduce((sum, { rowCount }) => sum + rowCount, 0n),
-              tableSize: known.reduce((sum, { regionSize }) => sum + regionSize, 0n),
-              partCount: BigInt(table.definition?.tablePartition?.partitions.length ?? 0),
-              minKey: known.find(({ minKey }) => minKey.length > 0)?.minKey ?? noBytes,
-              maxKey: [...known].reverse().find(({ maxKey }) => maxKey.length > 0)?.maxKey ?? noBytes,
-            },
-          },
-        }
+        const known = parts.flatMap(({ id }) => reports.leaderReport(id)?.figures ?? [])
+        const tableMetrics = messageOf(TableMetricsSchema, {
+          rowsCount: known.reduce((sum, { keyCount }) => sum + keyCount, 0),
+          tableSize: known.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+          partCount: table.definition.tablePartition?.partitions.length,
+          minKey: known.find(({ minKey }) => minKey !== undefined)?.minKey,
+          maxKey: known.findLast(({ maxKey }) => maxKey !== undefined)?.maxKey,
+        })
+        return { tableMetrics: { id: tableId(table), tableMetrics } }
       })
     },
 
     createTableId(request) {
       return service().control.run((draft) => {
-        const schema = requireTableSchema(draft, request.schemaId)
+        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
         return { tableId: newTableId(draft, schema.id) }
       })
     },
@@ -149,7 +156,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     createTableIds(request) {
       const count = toNumber(request.count, 'The count')
       return service().control.run((draft) => {
-        const schema = requireTableSchema(draft, request.schemaId)
+        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
         requireCount(count, 'ids')
         return { tableIds: Array.from({ length: count }, () => newTableId(draft, schema.id)) }
       })
@@ -157,7 +164,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     generateTableIds(request) {
       return service().control.run((draft) => {
-        const schema = requireTableSchema(draft, request.schemaId)
+        const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
         const { hasTable = false, tablePartCount = 0, indexCount = 0, indexPartCount = [] } = request.count ?? {}
         if (indexPartCount.length !== indexCount) {
           throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request needs a number of partitions for each index.')
@@ -168,14 +175,13 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
           'ids',
         )
         const ids = partCounts.map((parts, position) => {
-          const owner = newTableId(draft, schema.id)
+          const ownerId = nextTableId(draft)
           const entityType = hasTable && position === 0 ? EntityType.TABLE : EntityType.INDEX
-          const partIds = Array.from({ length: parts }, () => ({
-            entityType: EntityType.PART,
-            parentEntityId: owner.entityId,
-            entityId: BigInt(draft.nextId(IdEpochType.ID_NEXT_TABLE)),
-          }))
-          return { tableId: { ...owner, entityType }, partIds }
+          const newPartId = () => commonIdMessage(EntityType.PART, ownerId, draft.nextId(IdEpochType.ID_NEXT_TABLE))
+          return {
+            tableId: commonIdMessage(entityType, schema.id, ownerId),
+            partIds: Array.from({ length: parts }, newPartId),
+          }
         })
         return { ids }
       })
@@ -185,7 +191,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
       const { context, tracer } = service()
       const asked = { operation: 'CreateTable', method: MetaService.method.createTable, request, call } as const
       const planned = { tenantId: 0n, ...request }
-      const table = await tracer.run(asked, (draft) => createTable(draft, context, request.schemaId, planned))
+      const table = await tracer.run(asked, (draft) => createRequested(draft, context, request.schemaId, planned))
       return { tableId: tableId(table) }
     },
 
@@ -193,7 +199,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
       const { context, tracer } = service()
       const asked = { operation: 'CreateTable', method: MetaService.method.createTables, request, call } as const
       const created = await tracer.run(asked, (draft) =>
-        request.tableDefinitionWithIds.map((planned) => createTable(draft, context, request.schemaId, planned)),
+        request.tableDefinitionWithIds.map((planned) => createRequested(draft, context, request.schemaId, planned)),
       )
       return { tableIds: created.map(tableId) }
     },
@@ -201,51 +207,60 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     async dropTable(request, call) {
       const { context, tracer } = service()
       const asked = { operation: 'DropTable', method: MetaService.method.dropTable, request, call } as const
-      await tracer.run(asked, (draft) => dropTable(draft, context, request.tableId))
+      await tracer.run(asked, (draft) => dropTable(draft, context, requireTableId(request.tableId)))
       return {}
     },
 
     async dropTables(request, call) {
       const { context, tracer } = service()
       const asked = { operation: 'DropTable', method: MetaService.method.dropTables, request, call } as const
-      await tracer.run(asked, (draft) => request.tableIds.map((id) => dropTable(draft, context, id)))
+      await tracer.run(asked, (draft) => request.tableIds.map((id) => dropTable(draft, context, requireTableId(id))))
       return {}
     },
 
     getDeletedTable(request) {
-      const wanted = request.tableId?.entityId ?? 0n
+      const wanted = toNumber(request.tableId?.entityId ?? 0n, 'The table id')
       return service().control.read((state) => ({
         tableDefinitionWithIds: state
           .list(deletedTables)
-          .filter(({ id }) => wanted === 0n || id === wanted)
+          .filter(({ id }) => wanted === 0 || id === wanted)
           .map(tableMessage),
       }))
     },
   }
 }
 
-function newTableId(draft: MetaDraft, schemaId: bigint) {
-  const entityId = BigInt(nextTableId(draft))
-  return { entityType: EntityType.TABLE, parentEntityId: schemaId, entityId }
+function createRequested(
+  draft: MetaDraft,
+  context: ControlContext,
+  schemaId: DingoCommonId | undefined,
+  requested: Pick<TableDefinitionWithId, 'tableId' | 'tableDefinition' | 'tenantId'>,
+): TableEntry {
+  const schema = requireTableSchema(draft, requireSchemaId(schemaId))
+  return createTable(draft, context, schema, {
+    id: requireTableId(requested.tableId),
+    tenantId: toNumber(requested.tenantId, 'The tenant id'),
+    definition: requested.tableDefinition,
+  })
 }
 
-function tableId({ id, schemaId }: TableInternal): CommonId {
-  return { entityType: EntityType.TABLE, parentEntityId: schemaId, entityId: id }
+function newTableId(draft: MetaDraft, schemaId: number): DingoCommonId {
+  return tableId({ id: nextTableId(draft), schemaId })
 }
 
-function tableMessage(table: TableInternal): MessageInitShape<typeof TableDefinitionWithIdSchema> {
-  const { definition, tenantId } = table
-  return { tableId: tableId(table), ...(definition !== undefined && { tableDefinition: definition }), tenantId }
+function tableId({ id, schemaId }: Pick<Table, 'id' | 'schemaId'>): DingoCommonId {
+  return commonIdMessage(EntityType.TABLE, schemaId, id)
 }
 
-function schemaMessage(view: MetaView, schema: SchemaInternal): MessageInitShape<typeof SchemaSchema> {
-  const owned = view.list(tables).filter(({ schemaId }) => schemaId === schema.id)
-  const parentEntityId = BigInt(ReservedSchemaIds.ROOT_SCHEMA)
+function tableMessage(table: TableEntry): MessageInitShape<typeof TableDefinitionWithIdSchema> {
+  return { tableId: tableId(table), tableDefinition: tableDefinitionMessage(table), tenantId: BigInt(table.tenantId) }
+}
+
+function schemaMessage(view: MetaView, schema: Schema): MessageInitShape<typeof SchemaSchema> {
   return {
-    id: { entityType: EntityType.SCHEMA, parentEntityId, entityId: schema.id },
+    id: commonIdMessage(EntityType.SCHEMA, ReservedSchemaIds.ROOT_SCHEMA, schema.id),
     name: schema.name,
-    tableIds: owned.map(tableId),
-    revision: schema.revision,
-    tenantId: schema.tenantId,
+    tableIds: tablesOf(view, schema).map(tableId),
+    tenantId: BigInt(schema.tenantId),
   }
 }

@@ -1,16 +1,22 @@
 import { noBytes } from '../../shared/bytes'
+import type { RegionEntry } from '../../shared/model/region'
+import type { Store } from '../../shared/model/store'
+import type { Region as RegionMessage, RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
 import { inSlices } from '../../env/in-slices'
 import { dingoError } from '../../rpc/dingo-error'
 import { toNumber } from '../../rpc/int64'
 import { peerOperation } from '../../shared/stages'
 import { text } from '../../shared/words/text'
 import type { ServiceHandlers } from '../../rpc/call'
-import type { Region, RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
-import { RawEngine, RegionType, StoreRegionState, StoreType } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
+import { IndexParameterSchema, RawEngine, RegionType } from '../../rpc/generated/dingodb/common_pb'
+import { StorageEngine } from '../../rpc/generated/dingodb/common_pb.d'
 import type { CreateRegionRequest } from '../../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService, IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { enumName } from '../../rpc/messages/enums'
+import { plainOf } from '../../rpc/messages/plain'
+import { keyRangeOf } from '../../rpc/messages/region'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import { counterOf, deletedRegions, regions } from '../meta/meta-table'
@@ -33,21 +39,23 @@ import { LeaderOrder, selectStores } from '../model/stores'
 import { nextTableId } from '../model/tables'
 import { planTransfer } from '../model/plan-transfer'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
+import { toBinary } from '@bufbuild/protobuf'
 
 /** The tenant id of a request that wants the regions of all tenants. */
-const ALL_TENANTS = -1n
+const ALL_TENANTS = -1
 
-const STORE_TYPE_OF: Readonly<Record<RegionType, StoreType>> = {
-  [RegionType.STORE_REGION]: StoreType.NODE_TYPE_STORE,
-  [RegionType.INDEX_REGION]: StoreType.NODE_TYPE_INDEX,
-  [RegionType.DOCUMENT_REGION]: StoreType.NODE_TYPE_DOCUMENT,
+const STORE_TYPE_OF: Readonly<Record<RegionType, Store['type']>> = {
+  [RegionType.STORE_REGION]: 'NODE_TYPE_STORE',
+  [RegionType.INDEX_REGION]: 'NODE_TYPE_INDEX',
+  [RegionType.DOCUMENT_REGION]: 'NODE_TYPE_DOCUMENT',
 }
 
 /** Handlers of CoordinatorService for regions. */
 export function regionHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
   return {
     getRegionMap(request) {
-      return regionMap(service(), regions, ({ definition }) => isOfTenant(definition?.tenantId ?? 0n, request.tenantId))
+      const wanted = toNumber(request.tenantId, 'The tenant id')
+      return regionMap(service(), regions, ({ tenantId }) => wanted === ALL_TENANTS || tenantId === wanted)
     },
 
     getDeletedRegionMap() {
@@ -71,13 +79,13 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       if (key.length === 0) {
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A scan of regions needs a start key.')
       }
-      // Some clients send the largest number to ask for all.
-      const max = limit > 0n && limit <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(limit) : 0
+      // Some clients send 2^63-1 to ask for all, which needs no exact conversion.
+      const max = Math.max(0, Number(limit))
       const isUpToTheEnd = rangeEnd.length === 1 && rangeEnd[0] === 0
       const end = rangeEnd.length === 0 ? undefined : isUpToTheEnd ? null : rangeEnd
       return control.read((state) => ({
         regions: regionsInRange(state, key, end, max).map((region) => ({
-          regionId: region.id,
+          regionId: BigInt(region.id),
           ...messages.located(state, region),
         })),
       }))
@@ -87,7 +95,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const { context, tracer } = service()
       const { createRegion: method } = CoordinatorService.method
       const asked = { operation: 'CreateRegion', method, request, call } as const
-      return tracer.run(asked, (draft) => ({ regionId: createRegion(draft, context, request) }))
+      return tracer.run(asked, (draft) => ({ regionId: BigInt(createRegion(draft, context, request)) }))
     },
 
     async dropRegion(request, call) {
@@ -132,8 +140,8 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const regionId = toNumber(request.regionId, 'The region id')
       return control.read((state) => {
         if (regionId !== 0) requireRegion(state, regionId)
-        const wanted = regionId === 0 ? state.list(regions).map(({ id }) => Number(id)) : [regionId]
-        return { regionMetrics: wanted.flatMap((id) => reports.leaderMetrics(id) ?? []) }
+        const wanted = regionId === 0 ? state.list(regions).map(({ id }) => id) : [regionId]
+        return { regionMetrics: wanted.flatMap((id) => reports.leaderReport(id) ?? []).map(replicaReportMessage) }
       })
     },
 
@@ -144,8 +152,8 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
         // By store id, as in DingoDB: one orphan per store is reported.
         const orphanRegions: Record<string, RegionMetrics> = {}
         for (const id of storeId === 0 ? reports.storeIds : [storeId]) {
-          for (const metrics of reports.ofStore(id).values()) {
-            if (metrics.storeRegionState === StoreRegionState.ORPHAN) orphanRegions[String(id)] = metrics
+          for (const replica of reports.ofStore(id).values()) {
+            if (replica.state === 'ORPHAN') orphanRegions[String(id)] = replicaReportMessage(replica)
           }
         }
         return { orphanRegions }
@@ -182,7 +190,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const regionId = toNumber(id, 'The region id')
       const storeIds = peers.map(({ storeId }) => toNumber(storeId, 'The store id'))
       const { changePeerRegion: method } = CoordinatorService.method
-      const present = control.state.get(regions, regionId)?.definition?.peers ?? []
+      const present = control.state.get(regions, regionId)?.peers ?? []
       const operation = peerOperation(present.length, storeIds.length)
       await tracer.run({ operation, regionId, method, request, call }, (draft) =>
         planPeerChange(draft, context, regionId, storeIds),
@@ -207,65 +215,60 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 async function regionMap(
   { control, messages, clock }: CoordinatorServiceContext,
   table: typeof regions,
-  isWanted: (region: RegionInternal) => boolean,
-): Promise<{ epoch: bigint; regionmap: { epoch: bigint; regions: Region[] } }> {
+  isWanted: (region: RegionEntry) => boolean,
+): Promise<{ epoch: bigint; regionmap: { epoch: bigint; regions: RegionMessage[] } }> {
   const { state, epoch, rows } = await control.read((now) => ({
     state: now,
     epoch: counterOf(now, IdEpochType.EPOCH_REGION),
     rows: now.list(table),
   }))
-  const listed: Region[] = []
+  const listed: RegionMessage[] = []
   await inSlices(rows, clock, (region) => {
     if (isWanted(region)) listed.push(messages.region(state, region, false))
   })
   return { epoch, regionmap: { epoch, regions: listed } }
 }
 
-function isOfTenant(tenantId: bigint, wanted: bigint): boolean {
-  return wanted === ALL_TENANTS || tenantId === wanted
-}
-
-function createRegion(draft: MetaDraft, context: ControlContext, request: CreateRegionRequest): bigint {
+function createRegion(draft: MetaDraft, context: ControlContext, request: CreateRegionRequest): number {
   if (request.splitFromRegionId !== 0n) {
     const message = 'A region cannot be created for a split. Call SplitRegion, which creates the new region itself.'
     throw dingoError(Errno.ENOT_SUPPORT, message)
   }
   const wantedId = toNumber(request.regionId, 'The region id')
-  const range = requireFreeRange(draft, request.range)
+  const range = requireFreeRange(draft, request.range && keyRangeOf(request.range))
   requireWritable(draft)
   requireRoomForRegions(draft, context, 1)
-  const id = BigInt(takeRegionId(draft, wantedId))
-  const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName, indexParameter } = request
+  const id = takeRegionId(draft, wantedId)
+  const { regionType, rawEngine, storeEngine, resourceTag, regionName, indexParameter } = request
+  const { schemaId, tableId, indexId, partId: partitionId, tenantId } = request
+  const storeIds = plainOf(request.storeIds)
   requireKnown(RegionType, regionType, 'type of a region')
   requireKnown(RawEngine, rawEngine, 'raw engine')
   requireServedEngine(storeEngine)
   const replicas = storeIds.length > 0 ? storeIds.length : toNumber(request.replicaNum, 'The number of replicas')
   const count = replicaCount(storeEngine, replicas)
   const peers = selectStores(draft, context, { count, storeType: STORE_TYPE_OF[regionType], resourceTag, storeIds })
-  planRegion(draft, context, regionType, {
+  planRegion(draft, context, {
     id,
+    type: enumName(RegionType, regionType),
     name: request.useRegionNameDirect ? regionName : `${regionName}[${String(id)}]`,
     range,
     peers: new LeaderOrder(draft, peers).next(),
-    rawEngine,
-    storeEngine,
-    schemaId: request.schemaId,
-    tableId: request.tableId,
-    indexId: request.indexId,
-    partId: request.partId,
-    tenantId: request.tenantId,
-    ...(indexParameter !== undefined && { indexParameter }),
+    rawEngine: enumName(RawEngine, rawEngine),
+    storeEngine: enumName(StorageEngine, storeEngine),
+    ...plainOf({ schemaId, tableId, indexId, partitionId, tenantId }),
+    indexParameter: indexParameter && toBinary(IndexParameterSchema, indexParameter),
   })
   return id
 }
 
 /** Forgets a region that all its stores have deleted. A store that still has it needs the record. */
-function forgetDeleted(draft: MetaDraft, context: ControlContext, region: RegionInternal): void {
+function forgetDeleted(draft: MetaDraft, context: ControlContext, region: RegionEntry): void {
   if (new ReplicaDeletions(draft, context).pendingCount(region) > 0) {
-    const refused = text('regionErrors.stillDeleted', { region: Number(region.id) })
+    const refused = text('regionErrors.stillDeleted', { region: region.id })
     throw dingoError(Errno.EREGION_DELETING, refused, { advice: text('advice.afterDeletion') })
   }
-  draft.delete(deletedRegions, Number(region.id))
+  draft.delete(deletedRegions, region.id)
 }
 
 function nextIdOf(draft: MetaDraft, type: IdEpochType): number {

@@ -1,19 +1,25 @@
-import { create } from '@bufbuild/protobuf'
-import type { Peer, Region, RegionMetrics, RegionStatus } from '../../rpc/generated/dingodb/common_pb'
+import type { Region as RegionMessage } from '../../rpc/generated/dingodb/common_pb'
+import type { RegionStatus } from '../../rpc/generated/dingodb/common_pb'
 import {
-  PeerRole,
   RegionHeartbeatState,
   RegionRaftStatus,
   RegionSchema,
   RegionStatusSchema,
   ReplicaStatus,
-  StoreState,
 } from '../../rpc/generated/dingodb/common_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
+import { RegionState, RegionType } from '../../rpc/generated/dingodb/common_pb.d'
+import { enumValue } from '../../rpc/messages/enums'
+import { epochMessage, regionEntryMessage, wireRangeOf } from '../../rpc/messages/region'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
+import type { Peer } from '../../shared/model/peer'
+import type { RegionEntry } from '../../shared/model/region'
+import { peerOn } from '../../shared/model/region'
 import type { RegionReports } from '../liveness/region-reports'
 import type { MetaView } from '../meta/meta-table'
-import { stores } from '../meta/meta-table'
+import { isOnline, onlineLeader } from '../model/region-checks'
 import { followerStatus, withCurrentLocations } from '../model/stores'
+import { create } from '@bufbuild/protobuf'
 
 /** A follower is unavailable after this many unanswered election timeouts in a row, as in DingoDB. */
 const MAX_CONSECUTIVE_ERRORS = 10
@@ -27,51 +33,38 @@ export class RegionMessages {
   }
 
   /** @param withMetrics false for the map of all regions, as in DingoDB */
-  region(view: MetaView, region: RegionInternal, withMetrics: boolean): Region {
-    const regionId = Number(region.id)
-    const metrics = this.#reports.leaderMetrics(regionId)
-    const { definition } = region
+  region(view: MetaView, region: RegionEntry, withMetrics: boolean): RegionMessage {
+    const report = withMetrics ? this.#reports.leaderReport(region.id) : undefined
     return create(RegionSchema, {
-      id: region.id,
-      epoch: region.epoch,
-      regionType: region.regionType,
-      ...(definition !== undefined && {
-        definition: { ...definition, peers: withCurrentLocations(view, definition.peers) },
-      }),
-      state: region.state,
+      ...regionEntryMessage({ ...region, peers: withCurrentLocations(view, region.peers) }),
       status: this.status(view, region),
-      leaderStoreId: BigInt(this.#reports.leaderOf(regionId)),
-      ...(withMetrics && metrics !== undefined && { metrics }),
-      createTimestamp: region.createTimestamp,
-      deletedTimestamp: region.deletedTimestamp,
+      leaderStoreId: BigInt(this.#reports.leaderOf(region.id)),
+      ...(report !== undefined && { metrics: replicaReportMessage(report) }),
     })
   }
 
   /** The location and status of a region, for lookups of keys. */
-  located(view: MetaView, region: RegionInternal) {
-    const { range, epoch, peers = [] } = region.definition ?? {}
-    const current = withCurrentLocations(view, peers)
-    const leaderId = BigInt(this.#reports.leaderOf(Number(region.id)))
-    const leader = current.find(({ storeId }) => storeId === leaderId)?.serverLocation
-    const located = (role: PeerRole) =>
-      current.filter((peer) => peer.role === role).flatMap(({ serverLocation }) => serverLocation ?? [])
+  located(view: MetaView, region: RegionEntry) {
+    const peers = withCurrentLocations(view, region.peers)
+    const leader = peerOn({ peers }, this.#reports.leaderOf(region.id))
+    const located = (role: Peer['role']) =>
+      peers.filter((peer) => peer.role === role).map((peer) => peer.serverLocation)
     const { raftStatus, replicaStatus, heartbeatStatus, lastUpdateTimestamp } = this.status(view, region)
-    const { state, regionType, createTimestamp } = region
     return {
-      voters: located(PeerRole.VOTER),
-      learners: located(PeerRole.LEARNER),
+      range: wireRangeOf(region.range),
+      regionEpoch: epochMessage(region.epoch),
+      ...(leader !== undefined && { leader: leader.serverLocation }),
+      voters: located('voter'),
+      learners: located('learner'),
       status: {
-        state,
+        state: enumValue(RegionState, region.state),
         raftStatus,
         replicaStatus,
         heartbeatState: heartbeatStatus,
-        regionType,
-        createTimestamp,
+        regionType: enumValue(RegionType, region.type),
+        createTimestamp: BigInt(region.createdAtMs),
         lastUpdateTimestamp,
       },
-      ...(range !== undefined && { range }),
-      ...(leader !== undefined && { leader }),
-      ...(epoch !== undefined && { regionEpoch: epoch }),
     }
   }
 
@@ -79,39 +72,34 @@ export class RegionMessages {
    * The health of a region. DingoDB intends the same values but always reports HEALTHY, because it compares enum values. Without
    * a majority of its replicas, a region is unavailable, not degraded.
    */
-  status(view: MetaView, region: RegionInternal): RegionStatus {
-    const metrics = this.#reports.leaderMetrics(Number(region.id))
-    const peers = region.definition?.peers ?? []
-    const away = peers.filter((peer) => isAway(view, peer, metrics)).length
+  status(view: MetaView, region: RegionEntry): RegionStatus {
+    const report = this.#reports.leaderReport(region.id)
+    const { peers } = region
+    const away = peers.filter((peer) => isAway(view, peer, report)).length
     return create(RegionStatusSchema, {
-      raftStatus: raftStatusOf(metrics),
+      raftStatus: raftStatusOf(report),
       replicaStatus:
         away === 0
           ? ReplicaStatus.REPLICA_NORMAL
           : 2 * away < peers.length
             ? ReplicaStatus.REPLICA_DEGRAED
             : ReplicaStatus.REPLICA_UNAVAILABLE,
-      heartbeatStatus: this.#isLed(view, region)
-        ? RegionHeartbeatState.REGION_ONLINE
-        : RegionHeartbeatState.REGION_DOWN,
-      lastUpdateTimestamp: metrics?.lastUpdateMetricsTimestamp ?? 0n,
+      heartbeatStatus:
+        onlineLeader(view, this.#reports, region.id) !== 0
+          ? RegionHeartbeatState.REGION_ONLINE
+          : RegionHeartbeatState.REGION_DOWN,
+      lastUpdateTimestamp: BigInt(report?.figures?.collectedAtMs ?? 0),
     })
   }
-
-  #isLed(view: MetaView, region: RegionInternal): boolean {
-    const leaderId = this.#reports.leaderOf(Number(region.id))
-    return leaderId !== 0 && view.get(stores, leaderId)?.state === StoreState.STORE_NORMAL
-  }
 }
 
-function isAway(view: MetaView, peer: Peer, metrics: RegionMetrics | undefined): boolean {
-  const store = view.get(stores, Number(peer.storeId))
-  if (store?.state !== StoreState.STORE_NORMAL) return true
-  return (followerStatus(metrics, peer)?.consecutiveErrorTimes ?? 0) > MAX_CONSECUTIVE_ERRORS
+function isAway(view: MetaView, peer: Peer, report: ReplicaReport | undefined): boolean {
+  if (!isOnline(view, peer.storeId)) return true
+  return (followerStatus(report, peer)?.consecutiveErrorTimes ?? 0) > MAX_CONSECUTIVE_ERRORS
 }
 
-function raftStatusOf(metrics: RegionMetrics | undefined): RegionRaftStatus {
-  const status = metrics?.braftStatus
+function raftStatusOf(report: ReplicaReport | undefined): RegionRaftStatus {
+  const status = report?.raft
   if (status === undefined) return RegionRaftStatus.REGION_RAFT_NONE
   const followers = [...Object.values(status.stableFollowers), ...Object.values(status.unstableFollowers)]
   if (followers.some(({ consecutiveErrorTimes }) => consecutiveErrorTimes > MAX_CONSECUTIVE_ERRORS)) {

@@ -4,7 +4,8 @@ import { toNumber } from '../../rpc/int64'
 import type { ServiceHandlers } from '../../rpc/call'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { MetaService, TsoRequest } from '../../rpc/generated/dingodb/meta_pb'
-import { TsoOpType } from '../../rpc/generated/dingodb/meta_pb'
+import { TsoOpType, TsoResponseSchema } from '../../rpc/generated/dingodb/meta_pb'
+import { messageOf } from '../../rpc/messages/plain'
 import {
   createAutoIncrement,
   generateAutoIncrement,
@@ -13,7 +14,7 @@ import {
 } from '../model/auto-increment'
 import { autoIncrements } from '../meta/meta-table'
 import { unknownValue } from '../model/request-checks'
-import { requireTableId } from '../model/tables'
+import { requireTableId } from './common-ids'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
 
 /** Handlers of MetaService for timestamps and auto-increment columns. */
@@ -46,7 +47,7 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
 
     getAutoIncrements() {
       return service().control.read((state) => ({
-        tableIncrements: state.list(autoIncrements).map(({ id, value }) => ({ tableId: id, startId: value })),
+        tableIncrements: state.list(autoIncrements).map(({ id, value }) => ({ tableId: BigInt(id), startId: value })),
       }))
     },
 
@@ -80,12 +81,8 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
 
 async function generate({ oracle }: CoordinatorServiceContext, request: TsoRequest) {
   const count = toNumber(request.count, 'The number of timestamps')
-  const { physical, logical } = await oracle.generate(count)
-  return {
-    opType: request.opType,
-    startTimestamp: { physical: BigInt(physical), logical: BigInt(logical) },
-    count: BigInt(count),
-  }
+  const startTimestamp = await oracle.generate(count)
+  return messageOf(TsoResponseSchema, { opType: request.opType, startTimestamp, count })
 }
 
 async function tsoInfo({ oracle, leadership, context }: CoordinatorServiceContext) {
@@ -94,10 +91,6 @@ async function tsoInfo({ oracle, leadership, context }: CoordinatorServiceContex
   const nowMs = Math.floor(context.wallTimeMs()) - TIMESTAMP_EPOCH_MS
   // The oracle catches up with the clock only for a request. DingoDB's catches up continuously, and an oracle that lags counts as stalled.
   const next = reserved.physical < nowMs ? { physical: nowMs, logical: 0 } : reserved
-  return {
-    opType: TsoOpType.OP_QUERY_TSO_INFO,
-    startTimestamp: { physical: BigInt(next.physical), logical: BigInt(next.logical) },
-    savePhysical: BigInt(bound),
-    systemTime: BigInt(nowMs),
-  }
+  const opType = TsoOpType.OP_QUERY_TSO_INFO
+  return messageOf(TsoResponseSchema, { opType, startTimestamp: next, savePhysical: bound, systemTime: nowMs })
 }

@@ -4,6 +4,8 @@ import type { StoreMap } from '../../rpc/generated/dingodb/common_pb'
 import { StoreMapSchema } from '../../rpc/generated/dingodb/common_pb'
 import type { ClusterState, CoordinatorMemoryInfo } from '../../rpc/generated/dingodb/coordinator_pb'
 import { ClusterStateSchema, CoordinatorMemoryInfoSchema } from '../../rpc/generated/dingodb/coordinator_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import { storeMessage } from '../../rpc/messages/store'
 import type { Leadership } from '../control/leadership'
 import type { MetaControl } from '../control/meta-control'
 import type { TransactionSafePoint } from '../control/transaction-safe-point'
@@ -15,10 +17,10 @@ import type { RegionReports } from '../liveness/region-reports'
 import type { Liveness } from '../liveness/liveness'
 import type { MetaStateMachine } from '../meta/meta-state-machine'
 import type { MetaView } from '../meta/meta-table'
-import * as tables from '../meta/meta-table'
 import type { Scheduler } from '../scheduling/scheduler'
 import type { TimestampOracle } from '../control/timestamp-oracle'
 import type { RegionMessages } from './region-messages'
+import * as tables from '../meta/meta-table'
 
 /** Everything that the handlers use while the coordinator runs. */
 export interface CoordinatorServiceContext {
@@ -50,10 +52,9 @@ export type GetServiceContext = () => CoordinatorServiceContext
 export function storeMapOf(view: MetaView, liveness: Liveness<number>, epoch: bigint): StoreMap {
   return create(StoreMapSchema, {
     epoch,
-    stores: view.list(tables.stores).map((store) => {
-      const lastSeenMs = liveness.lastSeenMs(Number(store.id))
-      return lastSeenMs === undefined ? store : { ...store, lastSeenTimestamp: BigInt(lastSeenMs) }
-    }),
+    stores: view
+      .list(tables.stores)
+      .map((store) => storeMessage({ ...store, lastSeenAtMs: liveness.lastSeenMs(store.id) ?? 0 })),
   })
 }
 
@@ -72,23 +73,22 @@ export function clusterStateOf(view: MetaView): ClusterState {
 
 /** The number of rows of each table. Their sizes in bytes are not counted. */
 export function memoryInfoOf({ state, applied }: MetaStateMachine): CoordinatorMemoryInfo {
-  const count = (table: Parameters<typeof state.count>[0]) => BigInt(state.count(table))
-  return create(CoordinatorMemoryInfoSchema, {
-    appliedTerm: BigInt(applied.last.term),
-    appliedIndex: BigInt(applied.last.index),
-    idEpochMapCount: count(tables.idEpochs),
-    storeMapCount: count(tables.stores),
-    executorMapCount: count(tables.executors),
-    executorUserMapCount: count(tables.executorUsers),
-    schemaMapCount: count(tables.schemas),
-    regionMapCount: count(tables.regions),
-    tableMapCount: count(tables.tables),
-    jobMapCount: count(tables.jobs) + count(tables.archivedJobs),
-    deletedRegionMapCount: count(tables.deletedRegions),
-    deletedTableMapCount: count(tables.deletedTables),
-    tenantMapCount: count(tables.tenants),
-    kvIndexMapCount: count(tables.versionKvs),
-    kvLeaseMapCount: count(tables.leases),
-    autoIncrementMapCount: count(tables.autoIncrements),
+  return messageOf(CoordinatorMemoryInfoSchema, {
+    appliedTerm: applied.last.term,
+    appliedIndex: applied.last.index,
+    idEpochMapCount: state.count(tables.idEpochs),
+    storeMapCount: state.count(tables.stores),
+    executorMapCount: state.count(tables.executors),
+    executorUserMapCount: state.count(tables.executorUsers),
+    schemaMapCount: state.count(tables.schemas),
+    regionMapCount: state.count(tables.regions),
+    tableMapCount: state.count(tables.tables),
+    jobMapCount: state.count(tables.jobs) + state.count(tables.archivedJobs),
+    deletedRegionMapCount: state.count(tables.deletedRegions),
+    deletedTableMapCount: state.count(tables.deletedTables),
+    tenantMapCount: state.count(tables.tenants),
+    kvIndexMapCount: state.count(tables.versionKvs),
+    kvLeaseMapCount: state.count(tables.leases),
+    autoIncrementMapCount: state.count(tables.autoIncrements),
   })
 }

@@ -30,14 +30,15 @@ export function tenantHandlers(service: GetServiceContext): ServiceHandlers<type
       return control.run((draft) => {
         const { id, name, comment } = requireNamed(request.tenant)
         const updateTimestamp = BigInt(context.wallTimeMs())
-        draft.put(tenants, Number(id), { ...requireTenant(draft, id), name, comment, updateTimestamp })
+        const tenant = requireTenant(draft, id)
+        draft.put(tenants, tenants.keyOf(tenant), { ...tenant, name, comment, updateTimestamp })
         return {}
       })
     },
 
     dropTenant({ tenantId }) {
       return service().control.run((draft) => {
-        draft.delete(tenants, Number(requireTenant(draft, tenantId).id))
+        draft.delete(tenants, tenants.keyOf(requireTenant(draft, tenantId)))
         return {}
       })
     },

@@ -3,13 +3,14 @@ import { noBytes } from '../../shared/bytes'
 import type { ServiceHandlers } from '../../rpc/call'
 import { dingoError } from '../../rpc/dingo-error'
 import { KeyValueSchema } from '../../rpc/generated/dingodb/common_pb'
-import type { IdEpochInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { HelloRequest, Kv, OneTimeWatchRequest, VersionService } from '../../rpc/generated/dingodb/version_pb'
-import { EventFilterType } from '../../rpc/generated/dingodb/version_pb'
+import { EventFilterType, LeaseQueryResponseSchema } from '../../rpc/generated/dingodb/version_pb'
+import { messageOf } from '../../rpc/messages/plain'
 import type { ControlFunction } from '../control/meta-control'
 import type { MetaView } from '../meta/meta-table'
 import { leases } from '../meta/meta-table'
+import type { KeyLease } from '../meta/row-codecs'
 import { KeyWatch } from '../model/key-watch'
 import { grantLease, requireLease } from '../model/leases'
 import { deleteKvs, kvsInRange, kvsOfLease, putKv, revisionOf, revokeLease } from '../model/version-kvs'
@@ -96,15 +97,15 @@ export function versionHandlers(service: GetServiceContext): ServiceHandlers<typ
     leaseQuery(request) {
       const { control, leaseLiveness } = service()
       return control.read((state) => {
-        const { id, value } = requireLease(state, request.ID)
-        const remainingMs = Number(value) * 1_000 - leaseLiveness.silentMs(String(id))
-        return {
+        const { id, ttlSeconds } = requireLease(state, request.ID)
+        const remainingMs = ttlSeconds * 1_000 - leaseLiveness.silentMs(String(id))
+        return messageOf(LeaseQueryResponseSchema, {
           ...headerOf(state),
           ID: id,
-          TTL: BigInt(Math.max(0, Math.ceil(remainingMs / 1_000))),
-          grantedTTL: value,
+          TTL: Math.max(0, Math.ceil(remainingMs / 1_000)),
+          grantedTTL: ttlSeconds,
           keys: request.keys ? kvsOfLease(state, id).map(({ kv }) => kv?.key ?? noBytes) : [],
-        }
+        })
       })
     },
 
@@ -132,22 +133,19 @@ export function versionHandlers(service: GetServiceContext): ServiceHandlers<typ
 }
 
 /** Restarts the TTL of a lease. */
-async function keepLease(
-  { control, leaseLiveness }: CoordinatorServiceContext,
-  find: ControlFunction<IdEpochInternal>,
-) {
-  const restart = (id: bigint, ttl: bigint): void => {
-    leaseLiveness.seen(String(id), Number(ttl) * 1_000)
+async function keepLease({ control, leaseLiveness }: CoordinatorServiceContext, find: ControlFunction<KeyLease>) {
+  const restart = ({ id, ttlSeconds }: KeyLease): void => {
+    leaseLiveness.seen(String(id), ttlSeconds * 1_000)
   }
-  const answer = await control.run((draft) => {
-    const { id, value } = find(draft)
+  const { lease, header } = await control.run((draft) => {
+    const found = find(draft)
     // An expiry in the same increment must see it.
-    restart(id, value)
-    return { ...headerOf(draft), ID: id, TTL: value }
+    restart(found)
+    return { lease: found, ...headerOf(draft) }
   })
   // A new leader does not watch the leases yet when it plans its first increment.
-  restart(answer.ID, answer.TTL)
-  return answer
+  restart(lease)
+  return { header, ID: lease.id, TTL: BigInt(lease.ttlSeconds) }
 }
 
 const headerOf = (view: MetaView) => ({ header: { revision: revisionOf(view) } })

@@ -8,7 +8,7 @@ import type {
   RegionCommand,
 } from '../../shared/model/region-command'
 import { dingoError, toErrorMessage } from '../dingo-error'
-import { PeerSchema, RegionDefinitionSchema } from '../generated/dingodb/common_pb'
+import { PeerSchema } from '../generated/dingodb/common_pb'
 import type { RegionCmd } from '../generated/dingodb/coordinator_pb'
 import {
   MergeRequestSchema,
@@ -30,6 +30,7 @@ import {
   epochMessage,
   epochOf,
   keyRangeOf,
+  NO_DEFINITION,
   peerMessage,
   peerOf,
   regionOf,
@@ -62,7 +63,7 @@ function actionOf({ regionCmdType, Request: { case: given, value }, sandbox }: R
   switch (type) {
     case 'CMD_CREATE': {
       const definition = given === 'createRequest' ? value.regionDefinition : undefined
-      return { type, region: regionOf(definition ?? NO_DEFINITION), isJoining: sandbox?.isJoining === true }
+      return { type, region: definition ? regionOf(definition) : NO_DEFINITION, isJoining: sandbox?.isJoining === true }
     }
     case 'CMD_DELETE':
       return { type, incarnation: sandbox?.incarnation }
@@ -83,7 +84,7 @@ function actionOf({ regionCmdType, Request: { case: given, value }, sandbox }: R
     }
     case 'CMD_CHANGE_PEER': {
       const definition = given === 'changePeerRequest' ? value.regionDefinition : undefined
-      return { type, epoch, region: regionOf(definition ?? NO_DEFINITION) }
+      return { type, epoch, region: definition ? regionOf(definition) : NO_DEFINITION }
     }
     case 'CMD_TRANSFER_LEADER': {
       const request = given === 'transferLeaderRequest' ? value : undefined
@@ -91,7 +92,7 @@ function actionOf({ regionCmdType, Request: { case: given, value }, sandbox }: R
     }
     case 'CMD_UPDATE_DEFINITION': {
       const definition = given === 'updateDefinitionRequest' ? value.newRegionDefinition : undefined
-      return { type, region: regionOf(definition ?? NO_DEFINITION) }
+      return { type, region: definition ? regionOf(definition) : NO_DEFINITION }
     }
     case 'CMD_SWITCH_SPLIT':
       return { type, isSplitDisabled: given === 'switchSplitRequest' && value.disableSplit }
@@ -99,8 +100,6 @@ function actionOf({ regionCmdType, Request: { case: given, value }, sandbox }: R
       return { type }
   }
 }
-
-const NO_DEFINITION = create(RegionDefinitionSchema)
 
 function mergeSourceOf({ sourceEpoch, sourceRange, source }: Merge): MergeSource | undefined {
   if (source === undefined) return undefined

@@ -114,7 +114,8 @@ type EntryFields = Pick<
   'id' | 'epoch' | 'regionType' | 'definition' | 'state' | 'createTimestamp' | 'deletedTimestamp'
 >
 
-const NO_DEFINITION: Region = {
+/** Stands for a missing definition: it has no keys and no peers. */
+export const NO_DEFINITION: Region = {
   id: 0,
   name: '',
   epoch: { confVersion: 0, version: 0 },
@@ -148,12 +149,14 @@ export function regionEntryOf(message: EntryFields): RegionEntry {
   }
 }
 
+/** The reverse of {@link regionEntryOf}. */
 export function regionEntryMessage(entry: RegionEntry): EntryFields {
+  const isDefined = entry.peers.length > 0 || entry.range.end.length > 0
   return {
     id: BigInt(entry.id),
     epoch: BigInt(entry.changeCount),
     regionType: enumValue(RegionType, entry.type),
-    definition: definitionMessage(entry),
+    definition: isDefined ? definitionMessage(entry) : undefined,
     state: enumValue(RegionState, entry.state),
     createTimestamp: BigInt(entry.createdAtMs),
     deletedTimestamp: BigInt(entry.deletedAtMs),

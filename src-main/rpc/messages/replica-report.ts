@@ -25,6 +25,8 @@ export interface ReplicaReport {
   readonly isClosed: boolean
   /** Undefined unless the replica runs. Peers are named as in braft: `host:port:incarnation`. */
   readonly raft: Plain<BRaftStatus> | undefined
+  /** The version of the epoch in its Raft snapshot. Undefined if the snapshot suits every version, as this program's do. */
+  readonly snapshotVersion?: number | undefined
   /** Undefined until the store has measured the replica. */
   readonly figures: ReplicaFigures | undefined
 }
@@ -66,6 +68,8 @@ export function replicaReportOf(message: RegionMetrics): ReplicaReport {
     frozen: sandbox?.frozen && freezeOf(sandbox.frozen),
     isClosed: sandbox?.isClosed === true,
     raft: braftStatus && plainOf(braftStatus),
+    snapshotVersion:
+      message.snapshotEpochVersion === ANY_EPOCH_VERSION ? undefined : Number(message.snapshotEpochVersion),
     figures: figuresOf(message),
   }
 }
@@ -96,7 +100,7 @@ export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
     storeRegionState,
     leaderStoreId: report.leaderStoreId,
     braftStatus: report.raft,
-    snapshotEpochVersion: ANY_EPOCH_VERSION,
+    snapshotEpochVersion: report.snapshotVersion ?? ANY_EPOCH_VERSION,
     sandbox: { lastChangeJobId, frozen, isClosed, currentSize: figures?.currentBytes },
     rowCount: figures?.keyCount,
     regionSize: figures?.sizeBytes,

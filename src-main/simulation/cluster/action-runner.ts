@@ -326,7 +326,9 @@ export class ActionRunner {
       addresses,
     })
     // Some cannot be cancelled.
-    await Promise.allSettled(open.map(({ id }) => channel.call(CoordinatorService.method.cleanJobList, { jobId: id })))
+    await Promise.allSettled(
+      open.map(({ id }) => channel.call(CoordinatorService.method.cleanJobList, { jobId: BigInt(id) })),
+    )
   }
 
   /** @returns an error if there is no such node now */

@@ -192,8 +192,8 @@ export class ClusterWatch {
   }
 
   #hasSplit(regionId: number): boolean {
-    const version = this.metadata?.state.get(regions, regionId)?.definition?.epoch?.version
-    return version !== undefined && version > 1n
+    const version = this.metadata?.state.get(regions, regionId)?.epoch.version
+    return version !== undefined && version > 1
   }
 
   /**

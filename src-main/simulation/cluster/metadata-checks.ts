@@ -1,17 +1,19 @@
 import { epochText } from '../../shared/model/epoch'
+import type { Job } from '../../shared/model/job'
+import { memberIdOfPeer } from '../../shared/model/peer'
+import type { RegionEntry } from '../../shared/model/region'
+import { peerOn } from '../../shared/model/region'
 import { compareBytes } from '../../shared/bytes'
 import { groupBy } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
 import { nodeOfMember } from '../../shared/member-id'
 import { archivedJobs, counterOf, jobs, META_REGION_ID, regions, tables } from '../../coordinator/meta/meta-table'
-import type { RegionDefinition } from '../../rpc/generated/dingodb/common_pb'
-import { RegionState, StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
+import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { Job } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import type { Region } from '../../rpc/generated/dingodb/store_internal_pb'
+import { regionOf } from '../../rpc/messages/region'
 import type { StoreRegion } from '../../store/region/store-region'
-import { isPlaceholder, memberIdOfPeerMessage } from '../../store/region/store-region'
+import { isPlaceholder } from '../../store/region/store-region'
 import { StoreNode } from '../../store/store-node'
 import type { ClusterWatch } from './cluster-watch'
 import { text } from '../../shared/words/text'
@@ -65,7 +67,7 @@ export class MetadataChecks {
       const safePoint = counterOf(metadata.state, IdEpochType.ID_GC_SAFE_POINT)
       if (safePoint > this.#safePoint) this.#safePoint = safePoint
       this.#checkCoverage(metadata.state.list(regions))
-      for (const { definition } of metadata.state.list(regions)) this.#checkEpoch('coordinators', definition)
+      for (const region of metadata.state.list(regions)) this.#checkEpoch('coordinators', region)
     }
     this.#eventsLeft -= 1
     if (this.#eventsLeft > 0) return
@@ -73,13 +75,13 @@ export class MetadataChecks {
     for (const [nodeId, { role }] of this.#watch.nodes) {
       if (!(role instanceof StoreNode)) continue
       for (const region of role.regions.list()) {
-        const { definition, incarnation = 0, record } = region
+        const { incarnation = 0, record } = region
         if (this.#checkedRecords.has(record)) continue
         this.#checkedRecords.add(record)
         // A replica that has returned begins again.
         const place = `store ${String(nodeId)} incarnation ${String(incarnation)}`
-        const before = this.#epochs.get(epochName(place, definition.id))
-        this.#checkEpoch(place, definition, record.sandbox?.isJoining)
+        const before = this.#epochs.get(epochName(place, region.id))
+        this.#checkEpoch(place, region, record.sandbox?.isJoining)
         this.#checkContent(nodeId, region)
         if (before !== undefined && before.version < region.epoch.version)
           this.#watch.onRegionChange?.(region.id, nodeId)
@@ -100,23 +102,23 @@ export class MetadataChecks {
     if (state === undefined) return text('violations.noCoordinator')
     const [job] = state.list(jobs)
     if (job !== undefined) return text('violations.openJob', { job: describeJob(job) })
-    const expected = new Map(state.list(regions).map((region) => [Number(region.id), region]))
+    const expected = new Map(state.list(regions).map((region) => [region.id, region]))
     for (const [nodeId, { role }] of this.#watch.nodes) {
       if (!(role instanceof StoreNode)) continue
       const held = new Map(role.regions.list().map((region) => [region.id, region]))
       for (const [regionId, region] of expected) {
-        const belongs = region.definition?.peers.some((peer) => Number(peer.storeId) === nodeId) === true
+        const belongs = peerOn(region, nodeId) !== undefined
         const replica = held.get(regionId)
         const place = { region: regionId, node: nodeId }
         if (belongs !== (replica !== undefined))
           return text(belongs ? 'violations.missing' : 'violations.surplus', place)
         if (replica === undefined) continue
-        if (region.state !== RegionState.REGION_NORMAL) return text('violations.notNormal', { region: regionId })
+        if (region.state !== 'REGION_NORMAL') return text('violations.notNormal', { region: regionId })
         if (replica.peerState !== StoreRegionState.NORMAL)
           return text('violations.inState', { ...place, state: String(StoreRegionState[replica.peerState]) })
-        if (describe(replica.definition) !== describe(region.definition)) {
+        if (describe(regionOf(replica.definition)) !== describe(region)) {
           return text('violations.otherDefinition', {
-            ...{ ...place, definition: describe(replica.definition), known: describe(region.definition) },
+            ...{ ...place, definition: describe(regionOf(replica.definition)), known: describe(region) },
           })
         }
       }
@@ -127,8 +129,7 @@ export class MetadataChecks {
       role instanceof StoreNode ? [] : [nodeId],
     )
     const members = new Map([[META_REGION_ID, coordinators]])
-    for (const [regionId, { definition }] of expected)
-      members.set(regionId, definition?.peers.map(memberIdOfPeerMessage) ?? [])
+    for (const [regionId, { peers }] of expected) members.set(regionId, peers.map(memberIdOfPeer))
     return [...members].map(([regionId, nodeIds]) => this.#lagging(regionId, nodeIds)).find(Boolean)
   }
 
@@ -161,30 +162,26 @@ export class MetadataChecks {
   }
 
   /** The regions of each table cover the ranges of its partitions, without a gap or an overlap. */
-  #checkCoverage(all: readonly RegionInternal[]): void {
-    const byStart = all
-      .flatMap(({ id, definition }) =>
-        definition?.range === undefined ? [] : [{ id, tableId: definition.tableId, range: definition.range }],
-      )
-      .sort((left, right) => compareBytes(left.range.startKey, right.range.startKey))
+  #checkCoverage(all: readonly RegionEntry[]): void {
+    const byStart = all.toSorted((left, right) => compareBytes(left.range.start, right.range.start))
     for (const [place, { id, range }] of byStart.entries()) {
       const next = byStart[place + 1]
-      if (next === undefined || compareBytes(range.endKey, next.range.startKey) <= 0) continue
+      if (next === undefined || compareBytes(range.end, next.range.start) <= 0) continue
       this.#watch.report(
         'no-overlap',
         text('violations.overlap', {
           region: String(id),
           other: String(next.id),
-          key: bytesToHex(next.range.startKey),
+          key: bytesToHex(next.range.start),
         }),
       )
     }
     for (const { id, definition } of this.#watch.metadata?.state.list(tables) ?? []) {
-      for (const { range } of definition?.tablePartition?.partitions ?? []) {
+      for (const { range } of definition.tablePartition?.partitions ?? []) {
         if (range === undefined) continue
         let covered = range.startKey
         for (const region of byStart)
-          if (region.tableId === id && compareBytes(region.range.startKey, covered) === 0) covered = region.range.endKey
+          if (region.tableId === id && compareBytes(region.range.start, covered) === 0) covered = region.range.end
         if (compareBytes(covered, range.endKey) < 0)
           this.#watch.report('no-gap', text('violations.gap', { table: String(id), key: bytesToHex(covered) }))
       }
@@ -192,16 +189,14 @@ export class MetadataChecks {
   }
 
   /** @param isJoining the replica waits for a snapshot, whose members may be older than those that it has from the coordinators */
-  #checkEpoch(place: string, definition: RegionDefinition | undefined, isJoining = false): void {
-    if (definition?.epoch === undefined) return
-    const { confVersion, version } = definition.epoch
-    const epoch = { confVersion: isJoining ? 0 : Number(confVersion), version: Number(version) }
-    const name = epochName(place, definition.id)
+  #checkEpoch(place: string, region: Pick<RegionEntry, 'id' | 'epoch'>, isJoining = false): void {
+    const epoch = isJoining ? { ...region.epoch, confVersion: 0 } : region.epoch
+    const name = epochName(place, region.id)
     const before = this.#epochs.get(name)
     if (before !== undefined && (epoch.confVersion < before.confVersion || epoch.version < before.version)) {
       const epochs = { before: epochText(before), epoch: epochText(epoch) }
-      const sentence = text('violations.epochFell', { region: String(definition.id), ...epochs, place })
-      this.#watch.report('epoch-grows', sentence, 0, Number(definition.id))
+      const sentence = text('violations.epochFell', { region: String(region.id), ...epochs, place })
+      this.#watch.report('epoch-grows', sentence, 0, region.id)
     }
     this.#epochs.set(name, epoch)
   }
@@ -209,7 +204,7 @@ export class MetadataChecks {
   /** Without regions that wait for a snapshot or were merged. */
   #checkContent(nodeId: number, { id, range, record, definition, frozen }: StoreRegion): void {
     if (isPlaceholder(range) || record.sandbox?.isJoining === true) return
-    const content = `${describe(definition)}${frozen === undefined ? '' : ', frozen'}`
+    const content = `${describe(regionOf(definition))}${frozen === undefined ? '' : ', frozen'}`
     const { confVersion = 0n, version = 0n } = definition.epoch ?? {}
     const name = `${String(id)} ${String(confVersion)}/${String(version)}`
     const known = this.#contents.get(name) ?? content
@@ -220,18 +215,18 @@ export class MetadataChecks {
   }
 }
 
-function describeJob({ id, name, nextStep, tasks }: Job): string {
-  const errors = tasks.flatMap(({ storeOperations }) => storeOperations.flatMap((operation) => operation.errors))
-  const reason = errors.at(-1)?.errmsg ?? 'it waits'
-  return `${String(id)} ${name}, step ${String(nextStep)} of ${String(tasks.length)} (${reason})`
+function describeJob({ id, name, nextStep, steps }: Job): string {
+  const reason =
+    steps
+      .flat()
+      .flatMap(({ errors }) => errors)
+      .at(-1)?.message ?? 'it waits'
+  return `${String(id)} ${name}, step ${String(nextStep)} of ${String(steps.length)} (${reason})`
 }
 
-const epochName = (place: string, regionId: bigint): string => `${place} region ${String(regionId)}`
+const epochName = (place: string, regionId: number): string => `${place} region ${String(regionId)}`
 
-function describe(definition: RegionDefinition | undefined): string {
-  if (definition === undefined) return 'without a definition'
-  const { epoch, range, peers } = definition
-  const stores = peers.map((peer) => String(memberIdOfPeerMessage(peer))).sort()
-  const keys = [range?.startKey, range?.endKey].map((key) => (key === undefined ? '' : bytesToHex(key)))
-  return `${epochText(epoch)} from ${keys.join(' to ')} on ${stores.join(', ')}`
+function describe({ epoch, range, peers }: Pick<RegionEntry, 'epoch' | 'range' | 'peers'>): string {
+  const stores = peers.map((peer) => String(memberIdOfPeer(peer))).sort()
+  return `${epochText(epoch)} from ${bytesToHex(range.start)} to ${bytesToHex(range.end)} on ${stores.join(', ')}`
 }

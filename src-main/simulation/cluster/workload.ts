@@ -1,7 +1,7 @@
-import { keyRangeOf } from '../../rpc/messages/region'
-import type { RegionInternal } from '../../rpc/generated/dingodb/coordinator_internal_pb'
 import { compareBytes } from '../../shared/bytes'
 import { rangeContains } from '../../shared/model/key-range'
+import type { RegionEntry } from '../../shared/model/region'
+import { storeIdsOf } from '../../shared/model/region'
 import { SandboxError } from '../../shared/sandbox-error'
 import { visibleText } from '../../shared/visible-text'
 import { regions } from '../../coordinator/meta/meta-table'
@@ -41,9 +41,9 @@ export interface WorkloadOptions {
 const isSame = (left: Uint8Array, right: Uint8Array): boolean => compareBytes(left, right) === 0
 
 /** Regions of different partitions are never merged. */
-function areNeighbours({ definition: left }: RegionInternal, { definition: right }: RegionInternal): boolean {
-  if (left?.range === undefined || right?.range === undefined || left.partId !== right.partId) return false
-  return isSame(left.range.startKey, right.range.endKey) || isSame(left.range.endKey, right.range.startKey)
+function areNeighbours(left: RegionEntry, right: RegionEntry): boolean {
+  if (left.partitionId !== right.partitionId) return false
+  return isSame(left.range.start, right.range.end) || isSame(left.range.end, right.range.start)
 }
 
 const noTable = (name: string): SandboxError =>
@@ -291,7 +291,7 @@ export class Workload {
     for (const source of sources) {
       const neighbour = all.find((other) => areNeighbours(source, other))
       if (neighbour === undefined) continue
-      const ids = [Number(source.id), Number(neighbour.id)] as const
+      const ids = [source.id, neighbour.id] as const
       await this.#clients.next().client.regions.merge(...ids, { timeoutMs: OPERATION_MS })
       return
     }
@@ -299,16 +299,15 @@ export class Workload {
 
   async #move(path: string, storeId: number): Promise<void> {
     const region = this.#regionOf(path)
-    const [, ...others] = (region?.definition?.peers ?? []).map((peer) => Number(peer.storeId))
+    const [, ...others] = region === undefined ? [] : storeIdsOf(region)
     if (region === undefined || others.includes(storeId)) return
     const stores = [...others, storeId]
-    await this.#clients.next().client.regions.setStores(Number(region.id), stores, { timeoutMs: OPERATION_MS })
+    await this.#clients.next().client.regions.setStores(region.id, stores, { timeoutMs: OPERATION_MS })
   }
 
   /** The region that holds a key, according to the coordinators. */
   regionIdOf(path: string): number | undefined {
-    const region = this.#regionOf(path)
-    return region && Number(region.id)
+    return this.#regionOf(path)?.id
   }
 
   #transactionalKeys(paths: readonly string[]): readonly TransactionalKey[] | SandboxError {
@@ -328,13 +327,13 @@ export class Workload {
     return [name === last ? this.#tables.get(name) : undefined, [first, beyond]]
   }
 
-  #regionOf(path: string): RegionInternal | undefined {
+  #regionOf(path: string): RegionEntry | undefined {
     const [name, key] = splitPath(path)
     const encoded = this.#tables.get(name)?.encode(key)
     if (encoded === undefined) return undefined
     return this.#options
       .metadata()
       ?.list(regions)
-      .find(({ definition }) => definition?.range !== undefined && rangeContains(keyRangeOf(definition.range), encoded))
+      .find(({ range }) => rangeContains(range, encoded))
   }
 }

@@ -1,6 +1,6 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import type { RawEngine } from '../../raw-engines/raw-engine'
-import type { Location, Store, StoreMap } from '../../rpc/generated/dingodb/common_pb'
+import type { Store, StoreMap } from '../../rpc/generated/dingodb/common_pb'
 import type { ClusterState } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { RaftMeta } from '../../rpc/generated/dingodb/store_internal_pb'
 import { RaftMetaSchema } from '../../rpc/generated/dingodb/store_internal_pb'
@@ -125,5 +125,5 @@ export class StoreServerMeta {
 }
 
 /** Undefined without a host or port. */
-export const reachable = (location: Location | undefined): Location | undefined =>
+export const reachable = (location: NodeLocation | undefined): NodeLocation | undefined =>
   location !== undefined && location.host !== '' && location.port > 0 ? location : undefined

@@ -13,6 +13,9 @@ import type { CallContext } from '../../../src-main/rpc/call'
 import { RegionState, StoreSchema, StoreState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { RegionInternalSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_internal_pb'
 import { CoordinatorService } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { regionEntryOf } from '../../../src-main/rpc/messages/region'
+import { replicaReportOf } from '../../../src-main/rpc/messages/replica-report'
+import { storeOf } from '../../../src-main/rpc/messages/store'
 import { ServiceRegistry } from '../../../src-main/rpc/service-registry'
 import { definition, FIRST_REGION, location, report, STORE_IDS } from './server-of-regions'
 
@@ -29,14 +32,14 @@ export class CoordinatorHere {
     for (const storeId of STORE_IDS) {
       const serverLocation = location(storeId)
       const store = { id: BigInt(storeId), state: StoreState.STORE_NORMAL, serverLocation }
-      state.put(stores.prefix, storeId, create(StoreSchema, store))
-      const metrics = numbers.map((at) => report(at, storeId))
+      state.put(stores.prefix, storeId, storeOf(create(StoreSchema, store)))
+      const metrics = numbers.map((at) => replicaReportOf(report(at, storeId)))
       reports.report(storeId, metrics, false)
     }
     for (const at of numbers) {
       const id = FIRST_REGION + at
       const region = { id: BigInt(id), definition: definition(at), state: RegionState.REGION_NORMAL }
-      state.put(regions.prefix, id, create(RegionInternalSchema, region))
+      state.put(regions.prefix, id, regionEntryOf(create(RegionInternalSchema, region)))
     }
     const context = {
       clock,

@@ -6,27 +6,45 @@ import type { JobStatus } from '../../../src-main/coordinator/model/jobs'
 import { archiveJob } from '../../../src-main/coordinator/model/jobs'
 import { balanceLeaders, balanceRegions } from '../../../src-main/coordinator/scheduling/balance'
 import type { ClusterLoad, RegionLoad, StoreLoad } from '../../../src-main/coordinator/scheduling/decision'
+import { isOnStore } from '../../../src-main/coordinator/scheduling/decision'
 import { drain, repair } from '../../../src-main/coordinator/scheduling/replace-replicas'
 import { findOversized, mergeSmall } from '../../../src-main/coordinator/scheduling/split-and-merge'
 import { defaultLimits } from '../../../src-main/coordinator/scheduling/scheduling-settings'
+import { PeerSchema, RegionSchema } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { JobSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { DecisionSchema } from '../../../src-main/rpc/generated/sandbox/scheduling_pb'
+import { jobOf } from '../../../src-main/rpc/messages/job'
+import { plainOf } from '../../../src-main/rpc/messages/plain'
+import { peerOf, regionEntryOf } from '../../../src-main/rpc/messages/region'
+import type { RegionEntry } from '../../../src-main/shared/model/region'
+import { storeIdsOf } from '../../../src-main/shared/model/region'
 
-const region = (id: number, storeIds: readonly number[], changes: Partial<RegionLoad> = {}): RegionLoad => ({
-  id,
-  storeIds,
-  leaderId: storeIds[0] ?? 0,
-  obstacle: undefined,
-  isHealthy: true,
-  sinceMoveMs: Infinity,
-  sinceResizeMs: Infinity,
-  size: { bytes: 1_000, keys: 10 },
-  range: { start: Uint8Array.of(id), end: Uint8Array.of(id + 1) },
-  part: 'table 1',
-  wasSplit: true,
-  startsAtSplit: true,
-  ...changes,
-})
+/** Changes of a region's entry and of its load. */
+type Changes = Partial<RegionLoad & Pick<RegionEntry, 'range' | 'tableId' | 'peers'>>
+
+const peersOn = (storeIds: readonly number[]) =>
+  storeIds.map((storeId) => peerOf(create(PeerSchema, { storeId: BigInt(storeId) })))
+
+function region(id: number, storeIds: readonly number[], changes: Changes = {}): RegionLoad {
+  const {
+    range = { start: Uint8Array.of(id), end: Uint8Array.of(id + 1) },
+    tableId = 1,
+    peers = peersOn(storeIds),
+    ...rest
+  } = changes
+  return {
+    region: { ...regionEntryOf(create(RegionSchema)), id, range, tableId, peers },
+    leaderId: storeIds[0] ?? 0,
+    obstacle: undefined,
+    isHealthy: true,
+    sinceMoveMs: Infinity,
+    sinceResizeMs: Infinity,
+    size: { bytes: 1_000, keys: 10 },
+    wasSplit: true,
+    startsAtSplit: true,
+    ...rest,
+  }
+}
 
 /** With the counts that follow from the regions. */
 function load(
@@ -42,7 +60,7 @@ function load(
         isOnline: true,
         silentMs: 0,
         isLeaving: false,
-        replicas: regions.filter(({ storeIds }) => storeIds.includes(id)).length,
+        replicas: regions.filter((each) => isOnStore(each, id)).length,
         leaders: regions.filter(({ leaderId }) => leaderId === id).length,
         ...changes,
       }
@@ -136,9 +154,9 @@ describe('balance', () => {
       const isMove = change.kind === 'move'
       current = load(
         current.regions.map((each) => {
-          if (each.id !== regionId) return each
-          const storeIds = isMove ? each.storeIds.map((storeId) => (storeId === from ? to : storeId)) : each.storeIds
-          return { ...each, storeIds, leaderId: each.leaderId === from ? to : each.leaderId }
+          if (each.region.id !== regionId) return each
+          const storeIds = storeIdsOf(each.region).map((storeId) => (isMove && storeId === from ? to : storeId))
+          return region(regionId, storeIds, { leaderId: each.leaderId === from ? to : each.leaderId })
         }),
       )
     }
@@ -179,12 +197,12 @@ describe('split', () => {
 })
 
 describe('merge', () => {
-  it.each<readonly [string, Partial<RegionLoad>, boolean]>([
+  it.each<readonly [string, Changes, boolean]>([
     ['a small neighbour', {}, true],
     ['a neighbour that a user created', { wasSplit: false }, false],
     ['a neighbour that a user created, and that was split elsewhere', { startsAtSplit: false }, false],
-    ['a neighbour of another table', { part: 'table 2' }, false],
-    ['a neighbour on other stores', { storeIds: [1, 2, 4] }, false],
+    ['a neighbour of another table', { tableId: 2 }, false],
+    ['a neighbour on other stores', { peers: peersOn([1, 2, 4]) }, false],
     ['a neighbour that was just split', { sinceResizeMs: 59_999 }, false],
     ['a neighbour that is being changed', { obstacle: 'being-changed' }, false],
     ['a neighbour with many keys', { size: { bytes: 1_000, keys: 1_000 } }, false],
@@ -213,9 +231,9 @@ it.each<readonly [JobStatus, number]>([
   ['CANCELLED', 0],
 ])('after a job has ended as %s, keeps %i decisions', (status, kept) => {
   const draft = new MetaDraft(new MetaState())
-  const job = create(JobSchema, { id: 7n })
+  const job = jobOf(create(JobSchema, { id: 7n }))
   draft.put(jobs, 7, job)
-  draft.put(decisions, 7, create(DecisionSchema, { id: 7n }))
+  draft.put(decisions, 7, plainOf(create(DecisionSchema, { id: 7n })))
   archiveJob(draft, { wallTimeMs: () => 0 }, job, status)
   expect(draft.list(decisions)).toHaveLength(kept)
 })

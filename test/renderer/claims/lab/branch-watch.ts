@@ -80,9 +80,9 @@ export class BranchWatch extends RunWatch {
 
   #noteTables(): void {
     const metadata = this.#source?.replay.metadata
-    for (const { id, definition } of metadata?.list(regions) ?? []) {
-      const table = metadata?.list(tables).find((each) => each.id === definition?.tableId)
-      if (table?.definition !== undefined) this.#tables.set(Number(id), table.definition.name)
+    for (const { id, tableId } of metadata?.list(regions) ?? []) {
+      const table = metadata?.get(tables, tableId)
+      if (table !== undefined) this.#tables.set(id, table.name)
     }
   }
 }
