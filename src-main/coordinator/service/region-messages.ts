@@ -19,7 +19,6 @@ import type { RegionReports } from '../liveness/region-reports'
 import type { MetaView } from '../meta/meta-table'
 import { isOnline, onlineLeader } from '../model/region-checks'
 import { followerStatus, withCurrentLocations } from '../model/stores'
-import { create } from '@bufbuild/protobuf'
 
 /** A follower is unavailable after this many unanswered election timeouts in a row, as in DingoDB. */
 const MAX_CONSECUTIVE_ERRORS = 10
@@ -35,11 +34,13 @@ export class RegionMessages {
   /** @param withMetrics false for the map of all regions, as in DingoDB */
   region(view: MetaView, region: RegionEntry, withMetrics: boolean): RegionMessage {
     const report = withMetrics ? this.#reports.leaderReport(region.id) : undefined
-    return create(RegionSchema, {
-      ...regionEntryMessage({ ...region, peers: withCurrentLocations(view, region.peers) }),
+    const entry = regionEntryMessage({ ...region, peers: withCurrentLocations(view, region.peers) })
+    // Without `create`, which would walk all fields again for each region of the map.
+    return Object.assign(entry, {
+      $typeName: RegionSchema.typeName,
       status: this.status(view, region),
       leaderStoreId: BigInt(this.#reports.leaderOf(region.id)),
-      ...(report !== undefined && { metrics: replicaReportMessage(report) }),
+      metrics: report && replicaReportMessage(report),
     })
   }
 
@@ -76,7 +77,8 @@ export class RegionMessages {
     const report = this.#reports.leaderReport(region.id)
     const { peers } = region
     const away = peers.filter((peer) => isAway(view, peer, report)).length
-    return create(RegionStatusSchema, {
+    return {
+      $typeName: RegionStatusSchema.typeName,
       raftStatus: raftStatusOf(report),
       replicaStatus:
         away === 0
@@ -89,7 +91,7 @@ export class RegionMessages {
           ? RegionHeartbeatState.REGION_ONLINE
           : RegionHeartbeatState.REGION_DOWN,
       lastUpdateTimestamp: BigInt(report?.figures?.collectedAtMs ?? 0),
-    })
+    }
   }
 }
 

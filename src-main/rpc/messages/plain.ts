@@ -1,6 +1,6 @@
 // For messages that only carry figures, where a converter written by hand would repeat every field. Not for messages with
 // timestamps of versions, which need all 63 bits, and not for puts and gets: walking a message is slower than naming its fields.
-import type { DescField, DescMessage, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import type { DescField, DescMessage, MessageShape } from '@bufbuild/protobuf'
 import { create, ScalarType } from '@bufbuild/protobuf'
 import { toNumber } from '../int64'
 
@@ -40,8 +40,12 @@ function withNumbers(value: unknown, name: string): unknown {
   if (typeof value === 'bigint') return toNumber(value, `The field ${name}`)
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
   if (Array.isArray(value)) return value.map((item) => withNumbers(item, name))
-  const fields = Object.entries(value).filter(([key]) => key !== '$typeName' && key !== '$unknown')
-  return Object.fromEntries(fields.map(([key, field]) => [key, withNumbers(field, key)]))
+  // A loop, because heartbeats bring thousands of messages, and Object.fromEntries is several times slower.
+  const fields: Record<string, unknown> = {}
+  for (const key of Object.keys(value)) {
+    if (key !== '$typeName' && key !== '$unknown') fields[key] = withNumbers((value as typeof fields)[key], key)
+  }
+  return fields
 }
 
 /** The reverse of {@link plainOf}. In a 64-bit field, a fraction is rounded down. Fields that the schema lacks are ignored. */
@@ -50,7 +54,9 @@ export function messageOf<Schema extends DescMessage>(
   fields: PlainFields<MessageShape<Schema>>,
 ): MessageShape<Schema> {
   const given = fields as Readonly<Record<string, unknown>>
-  const converted: Record<string, unknown> = {}
+  // Passing the fields to `create` would walk them a second time.
+  const message = create(schema)
+  const converted = message as Record<string, unknown>
   for (const member of schema.members) {
     const value = given[member.localName]
     if (value === undefined) continue
@@ -62,7 +68,7 @@ export function messageOf<Schema extends DescMessage>(
     const field = member.fields.find(({ localName }) => localName === chosen.case)
     if (field !== undefined) converted[member.localName] = { case: chosen.case, value: itemValue(field, chosen.value) }
   }
-  return create(schema, converted as MessageInitShape<Schema>)
+  return message
 }
 
 function fieldValue(field: DescField, value: unknown): unknown {

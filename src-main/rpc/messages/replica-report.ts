@@ -4,6 +4,7 @@ import type { Region } from '../../shared/model/region'
 import type { Freeze, ReplicaStateName } from '../../shared/model/replica'
 import type { BRaftStatus, RegionMetrics } from '../generated/dingodb/common_pb'
 import { RegionMetricsSchema, StoreRegionState } from '../generated/dingodb/common_pb'
+import { toNumber } from '../int64'
 import { enumName, enumValue } from './enums'
 import { freezeOf } from './freeze'
 import type { Plain } from './plain'
@@ -60,9 +61,10 @@ const ANY_EPOCH_VERSION = 0x7fff_ffff_ffff_ffffn
 /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a number above 2^53 */
 export function replicaReportOf(message: RegionMetrics): ReplicaReport {
   const { regionDefinition, braftStatus, sandbox } = message
-  const ids = { regionId: message.id, leaderStoreId: message.leaderStoreId }
   return {
-    ...plainOf({ ...ids, lastChangeJobId: sandbox?.lastChangeJobId ?? 0n }),
+    regionId: toNumber(message.id, 'The id of a region'),
+    leaderStoreId: toNumber(message.leaderStoreId, 'The id of a store'),
+    lastChangeJobId: toNumber(sandbox?.lastChangeJobId ?? 0n, 'The id of a job'),
     state: enumName(StoreRegionState, message.storeRegionState),
     region: regionDefinition && regionOf(regionDefinition),
     frozen: sandbox?.frozen && freezeOf(sandbox.frozen),
