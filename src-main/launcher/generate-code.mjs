@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { protoCamelCase } from '@bufbuild/protobuf/reflect'
 import { CodeGeneratorRequestSchema, CodeGeneratorResponseSchema } from '@bufbuild/protobuf/wkt'
 import { projectDir, UserError } from './build.mjs'
 import { describeProtos } from './describe-protos.mjs'
@@ -33,6 +34,25 @@ export function generateCode(protoFolder, targetFolder) {
   for (const { name, content } of file) {
     const path = join(targetFolder, name)
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, content)
+    const proto = protoFile.find((each) => name === each.name.replace(/\.proto$/, '_pb.js'))
+    writeFileSync(path, proto === undefined ? content : withLazyDescriptors(content, proto))
   }
+}
+
+/**
+ * Replaces the call of `fileDesc` by one of rpc/lazy-descriptors.ts.
+ *
+ * @param {string} code
+ * @param {import('@bufbuild/protobuf/wkt').FileDescriptorProto} proto
+ */
+function withLazyDescriptors(code, proto) {
+  const json = JSON.stringify(proto, (key, value) => {
+    if (key === '$typeName') return undefined
+    const isField = value.$typeName === 'google.protobuf.FieldDescriptorProto'
+    return isField ? { ...value, jsonName: protoCamelCase(value.name) } : value
+  })
+  return code
+    .replace(' fileDesc,', '')
+    .replace(/^import /m, 'import { lazyFileDesc } from "../../lazy-descriptors";\nimport ')
+    .replace(/fileDesc\("[^"]*"/, `lazyFileDesc('${json}'`)
 }
