@@ -1,3 +1,5 @@
+import type { PlainFields } from '../rpc/messages/plain'
+import { messageOf } from '../rpc/messages/plain'
 import { retryPauseMs } from './retry-policy'
 import { rangeContains } from '../shared/model/key-range'
 import type { KeyRange } from '../shared/model/key-range'
@@ -12,7 +14,7 @@ import { RegionCaller } from './region-caller'
 import type { RegionRoute } from './region-route'
 import { RegionRouter } from './region-router'
 import { throttled } from './throttled-channels'
-import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
 import { compareBytes } from '../shared/bytes'
 import { storeKeyText } from '../shared/store-key'
 import { text } from '../shared/words/text'
@@ -89,32 +91,37 @@ export class ClientCore {
   async firstHeldKey(range: KeyRange, deadline: Deadline): Promise<Uint8Array | undefined> {
     const route = await this.#waitForRoute(range.start, deadline, () => this.#router.firstRouteIn(range, deadline))
     if (route === 'none') return undefined
-    if (rangeContains(route, range.start)) return range.start
-    return rangeContains(range, route.start) ? route.start : undefined
+    if (rangeContains(route.range, range.start)) return range.start
+    return rangeContains(range, route.range.start) ? route.range.start : undefined
   }
 
   /**
-   * Calls the leading coordinator, with retries until the deadline.
+   * Calls the leading coordinator, with retries until the deadline. The request has numbers for ids.
    *
    * @throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CANCELLED, RPC_FAILED, CLIENT_READ_ONLY, DINGODB_ERROR
    */
   ask<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
-    request: MessageInitShape<Input>,
+    request: PlainFields<MessageShape<Input>>,
     deadline: Deadline,
   ): Promise<MessageShape<Output>> {
-    return this.coordinators.call(method, request, deadline.callOptions())
+    return this.coordinators.call(method, messageOf(method.input, request), deadline.callOptions())
   }
 
   /** Like {@link ask}, for answers with all regions of the cluster or of a store. */
   askForMap<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
-    request: MessageInitShape<Input>,
+    request: PlainFields<MessageShape<Input>>,
     options: MapOptions,
   ): Promise<MessageShape<Output>> {
     const deadline = this.deadline(options, this.#mapTimeoutMs)
     const { onSlice, onLeftOut } = options
-    return this.coordinators.call(method, request, { ...deadline.callOptions(), isLarge: true, onSlice, onLeftOut })
+    return this.coordinators.call(method, messageOf(method.input, request), {
+      ...deadline.callOptions(),
+      isLarge: true,
+      onSlice,
+      onLeftOut,
+    })
   }
 
   /**
@@ -124,7 +131,7 @@ export class ClientCore {
    */
   change<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
-    request: MessageInitShape<Input>,
+    request: PlainFields<MessageShape<Input>>,
     deadline: Deadline,
   ): Promise<MessageShape<Output>> {
     return this.#change(method, request, deadline, true)
@@ -133,7 +140,7 @@ export class ClientCore {
   /** Like {@link change}, without repeating a call that may have taken effect. */
   changeOnce<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
-    request: MessageInitShape<Input>,
+    request: PlainFields<MessageShape<Input>>,
     deadline: Deadline,
   ): Promise<MessageShape<Output>> {
     return this.#change(method, request, deadline, false)
@@ -141,12 +148,15 @@ export class ClientCore {
 
   async #change<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
-    request: MessageInitShape<Input>,
+    request: PlainFields<MessageShape<Input>>,
     deadline: Deadline,
     idempotent: boolean,
   ): Promise<MessageShape<Output>> {
     try {
-      return await this.coordinators.call(method, request, { ...deadline.callOptions(), idempotent })
+      return await this.coordinators.call(method, messageOf(method.input, request), {
+        ...deadline.callOptions(),
+        idempotent,
+      })
     } catch (thrown) {
       const { code, details } = SandboxError.from(thrown)
       const isOpen = code === 'RPC_DEADLINE_EXCEEDED' || (code === 'RPC_UNAVAILABLE' && details.sent !== false)

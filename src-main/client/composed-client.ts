@@ -56,8 +56,8 @@ export class ComposedClient {
 }
 
 function checkKeys({ keys }: ComposedCall, route: RegionRoute): void {
-  const { regionId } = route
-  if (keys.every((key) => rangeContains(route, key))) return
+  const regionId = route.id
+  if (keys.every((key) => rangeContains(route.range, key))) return
   throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.severalRegions', { region: regionId }), {
     advice: text('advice.oneRegion'),
     details: { field: 'json', regionId },

@@ -10,10 +10,12 @@ import type { TsoResponse } from '../rpc/generated/dingodb/meta_pb'
 import { MetaService, TsoOpType } from '../rpc/generated/dingodb/meta_pb'
 import { create } from '@bufbuild/protobuf'
 import type { CallOptions } from '../rpc/rpc-channel'
+import type { PlainFields } from '../rpc/messages/plain'
+import { messageOf } from '../rpc/messages/plain'
 import type { ClientCore, MapOptions } from './client-core'
 import { findJob, readJobs } from './read-jobs'
 import type { OperationOptions } from './deadline'
-import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { SandboxError } from '../shared/sandbox-error'
 import { wireRangeOf } from '../rpc/messages/region'
@@ -39,7 +41,7 @@ import type {
 import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
 
 /** The protocol's value for all tenants. */
-const ALL_TENANTS = -1n
+const ALL_TENANTS = -1
 const MAX_FINISHED_JOBS = 1_000
 
 /** For answers that are collected from all nodes. */
@@ -109,7 +111,7 @@ export class InspectionClient {
   /** @param storeId default: all stores */
   async storeMetrics(storeId?: number, options: MapOptions = {}): Promise<StoreMetrics[]> {
     const method = CoordinatorService.method.getStoreMetrics
-    const request = { storeId: BigInt(storeId ?? 0) }
+    const request = { storeId }
     return (await this.#core.askForMap(method, request, options)).storeMetrics
   }
 
@@ -123,7 +125,7 @@ export class InspectionClient {
     const { finished = false, jobId } = options
     const deadline = this.#core.deadline(options)
     if (jobId === undefined) return readJobs(this.#core, finished ? MAX_FINISHED_JOBS : 0, deadline)
-    const job = await findJob(this.#core, BigInt(jobId), deadline)
+    const job = await findJob(this.#core, jobId, deadline)
     return job === undefined ? [] : [job]
   }
 
@@ -164,11 +166,11 @@ export class NodeInspection {
   }
 
   async regionInfo(regionIds: readonly number[], options: OperationOptions = {}): Promise<StoreRegion[]> {
-    return (await this.#call(NodeService.method.getRegionInfo, { regionIds: regionIds.map(BigInt) }, options)).regions
+    return (await this.#call(NodeService.method.getRegionInfo, { regionIds }, options)).regions
   }
 
   async raftStatus(regionIds: readonly number[], options: OperationOptions = {}): Promise<RaftStatusEntry[]> {
-    return (await this.#call(NodeService.method.getRaftStatus, { regionIds: regionIds.map(BigInt) }, options)).entries
+    return (await this.#call(NodeService.method.getRaftStatus, { regionIds }, options)).entries
   }
 
   /** @param regionIds default: all regions */
@@ -177,7 +179,7 @@ export class NodeInspection {
     regionIds: readonly number[] = [],
     options: OperationOptions = {},
   ): Promise<DebugResponse> {
-    return this.#call(DebugService.method.debug, { type, regionIds: regionIds.map(BigInt) }, options)
+    return this.#call(DebugService.method.debug, { type, regionIds }, options)
   }
 
   /** Includes deletions. */
@@ -188,10 +190,10 @@ export class NodeInspection {
   ): Promise<DumpRegionResponse> {
     const { range, offset, limit } = page
     const request = {
-      regionId: BigInt(regionId),
+      regionId,
       ...(range === undefined ? {} : { range: wireRangeOf(range) }),
-      offset: BigInt(offset),
-      limit: BigInt(limit),
+      offset,
+      limit,
     }
     return this.#call(DebugService.method.dumpRegion, request, options)
   }
@@ -250,7 +252,7 @@ export class NodeInspection {
 
   async #call<Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
-    request: MessageInitShape<Input>,
+    request: PlainFields<MessageShape<Input>>,
     options: NodeCallOptions,
   ): Promise<MessageShape<Output>> {
     const { channels, unknownInspections } = this.#core
@@ -260,7 +262,7 @@ export class NodeInspection {
     const refusal = isOurs ? unknownInspections.get(call) : undefined
     if (refusal !== undefined) throw refusal
     try {
-      return checked(await channels.to(this.address).unary(method, request, callOptions))
+      return checked(await channels.to(this.address).unary(method, messageOf(method.input, request), callOptions))
     } catch (thrown) {
       const error = SandboxError.from(thrown)
       if (isOurs && error.details['grpcCode'] === 'UNIMPLEMENTED') unknownInspections.set(call, error)

@@ -100,8 +100,8 @@ export class KvClient {
         method: DebugService.method.dumpRegion,
         key: checkKey(key),
         effect: 'read',
-        request: (_context, route) => ({
-          regionId: BigInt(route.regionId),
+        request: ({ regionId = 0n }) => ({
+          regionId,
           range: { startKey: key, endKey: keyAfter(key) },
           limit: BigInt(limit),
         }),
@@ -217,7 +217,7 @@ export class KvClient {
           key,
           effect: 'write',
           request: (context, route) => {
-            endKey = smallerKey(range.end, route.end)
+            endKey = smallerKey(range.end, route.range.end)
             return { context, range: { range: { startKey: key, endKey }, withStart: true, withEnd: false } }
           },
         },
@@ -283,7 +283,7 @@ export async function forEachRegion<Item>(
         let rest = pending
         const all = pending
         const take = (route: RegionRoute): Item[] => {
-          const taken = all.filter((item) => rangeContains(route, keyOf(item))).slice(0, most)
+          const taken = all.filter((item) => rangeContains(route.range, keyOf(item))).slice(0, most)
           const isTaken = new Set(taken)
           rest = all.filter((item) => !isTaken.has(item))
           return taken
@@ -304,7 +304,7 @@ async function groupByRegion<Item>(
 ): Promise<Item[][]> {
   const groups = new Map<number, Item[]>()
   for (const item of items) {
-    const { regionId } = await core.routeOf(keyOf(item), deadline)
+    const { id: regionId } = await core.routeOf(keyOf(item), deadline)
     const group = groups.get(regionId)
     if (group === undefined) groups.set(regionId, [item])
     else group.push(item)

@@ -33,7 +33,7 @@ export async function readJobs(core: ClientCore, finished: number, deadline: Dea
 }
 
 /** Finds a job, even one that has finished. */
-export async function findJob(core: ClientCore, jobId: bigint, deadline: Deadline): Promise<Job | undefined> {
+export async function findJob(core: ClientCore, jobId: number, deadline: Deadline): Promise<Job | undefined> {
   const request = { jobId, includeArchive: true, archiveLimit: 1 }
   const [job] = (await core.ask(CoordinatorService.method.getJobList, request, deadline)).jobList
   // DingoDB answers with an empty job for an unknown id.

@@ -1,3 +1,4 @@
+import { messageOf } from '../rpc/messages/plain'
 import type { RegionRoute } from './region-route'
 import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
 import { create } from '@bufbuild/protobuf'
@@ -18,7 +19,7 @@ import type { RpcChannels } from '../rpc/rpc-channel'
 import type { LeaderSearch, VoterGroup } from '../rpc/leader-search'
 import type { Deadline } from './deadline'
 import { lastError } from './deadline'
-import { addressOf } from './region-route'
+import { addressOf, requestContextOf } from './region-route'
 import type { RegionRouter } from './region-router'
 import { reactionTo, retryPauseMs } from './retry-policy'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
@@ -109,7 +110,7 @@ export class RegionCaller {
         await this.#findLeader(route, attempt)
         continue
       }
-      const request = call.request(contextOf(route), route)
+      const request = call.request(requestContextOf(route), route)
       if (observer !== undefined && stage !== undefined) {
         const sent = { method, stage, request: create(method.input, request) }
         const { failures, lastFailure } = attempt
@@ -144,17 +145,18 @@ export class RegionCaller {
   }
 
   #groupOf(route: RegionRoute): VoterGroup {
-    const { regionId, voters } = route
+    const { id, voters } = route
     const ask = async (voter: string, timeoutMs: number) => {
-      const request = { regionIds: [BigInt(regionId)] }
-      const response = await this.#channels.to(voter).unary(NodeService.method.getRaftStatus, request, { timeoutMs })
+      const method = NodeService.method.getRaftStatus
+      const request = messageOf(method.input, { regionIds: [id] })
+      const response = await this.#channels.to(voter).unary(method, request, { timeoutMs })
       // A region with one replica may have no Raft group.
       if (voters.length === 1) return voter
       const { entries } = checked(response)
       if (entries.some(({ raftStatus }) => raftStatus?.raftState === RaftNodeState.STATE_LEADER)) return voter
-      throw dingoError(Errno.ERAFT_NOTLEADER, text('requestErrors.noRegionLeader', { region: String(regionId) }))
+      throw dingoError(Errno.ERAFT_NOTLEADER, text('requestErrors.noRegionLeader', { region: String(id) }))
     }
-    return { id: regionId, voters, ask, onNoLeader: () => void this.#router.refresh(route) }
+    return { id, voters, ask, onNoLeader: () => void this.#router.refresh(route) }
   }
 
   /** Returns undefined if another attempt is needed. */
@@ -182,7 +184,7 @@ export class RegionCaller {
 
   /** @param named the leader that the failed address has named, if any */
   #replaceLeader(route: RegionRoute, failed: string, named: string | undefined): void {
-    this.#leaders.forget(route.regionId, failed)
+    this.#leaders.forget(route.id, failed)
     this.#router.cache.setLeader(route, named === failed ? undefined : named)
   }
 
@@ -227,11 +229,6 @@ export class RegionCaller {
     }
   }
 }
-
-const contextOf = ({ regionId, confVersion, version }: RegionRoute): MessageInitShape<typeof ContextSchema> => ({
-  regionId: BigInt(regionId),
-  regionEpoch: { confVersion, version },
-})
 
 /** The failures of one call so far. They decide whether it may be repeated, and which error it ends with. */
 class Attempts {

@@ -6,6 +6,7 @@ import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
 import { RegionCmdType } from '../rpc/generated/dingodb/coordinator_pb'
 import type { Error as ErrorMessage } from '../rpc/generated/dingodb/error_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { toNumber } from '../rpc/int64'
 import type { ClientCore } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { PollPace } from './deadline'
@@ -39,17 +40,18 @@ export async function awaitRegionChange(
   const deadline = core.deadline(options, WAIT_MS)
   const pace = new PollPace(deadline, text('requestErrors.waitingForChange', { region: regionId }))
   let job = await findRegionChange(core, regionId, deadline)
+  const jobId = toNumber(job.id, 'The id of a job')
   try {
     for (;;) {
       options.onProgress?.(job)
       if (job.finishTime !== '') break
       await pace.pause()
-      job = (await findJob(core, job.id, deadline)) ?? job
+      job = (await findJob(core, jobId, deadline)) ?? job
     }
   } catch (thrown) {
     const isCancelled = SandboxError.is(thrown, 'CANCELLED')
     if (!isCancelled && !SandboxError.is(thrown, 'CLIENT_TIMED_OUT')) throw thrown
-    const change = { region: regionId, job: Number(job.id) }
+    const change = { region: regionId, job: jobId }
     const stillChanging = isCancelled
       ? text('regionErrors.stillChanging', change)
       : text('regionErrors.stillChangingAfter', { ...change, time: deadline.timeoutMs })
@@ -59,7 +61,6 @@ export async function awaitRegionChange(
     })
   }
   if (job.status !== 'FAILED' && job.status !== 'CANCELLED') return
-  const jobId = Number(job.id)
   const id = job.status === 'FAILED' ? 'regionErrors.changeFailed' : 'regionErrors.changeCancelled'
   const notChanged = [text(id, { region: regionId, job: jobId }), ...reasonOf(job)]
   throw dingoError(lastErrorOf(job)?.errcode ?? Errno.EINTERNAL, notChanged, { details: { jobId } })

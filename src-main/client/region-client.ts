@@ -8,13 +8,15 @@ import { storeKeyText } from '../shared/store-key'
 import type { StorageEngineName } from '../shared/table-description'
 import { text } from '../shared/words/text'
 import { dingoError, errnoOf } from '../rpc/dingo-error'
-import type { Region } from '../rpc/generated/dingodb/common_pb'
+import type { Region } from '../shared/model/region'
+import type { Region as RegionMessage } from '../rpc/generated/dingodb/common_pb'
 import { RegionState, StoreInState, StoreType } from '../rpc/generated/dingodb/common_pb'
 import type { Job, ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { toNumber } from '../rpc/int64'
+import { messageOf } from '../rpc/messages/plain'
 import type { ClientCore, MapOptions } from './client-core'
 import { checkClientRange } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
@@ -24,10 +26,8 @@ import type { LeaderWait } from './region-creations'
 import { awaitLeaders, awaitStores } from './region-creations'
 import { storageEngineOf } from './table-description'
 
-export interface RegionDescription {
-  readonly name: string
-  /** Both keys start with the same namespace byte (`r`, `t`, `w` or `x`) and have at least 8 bytes. */
-  readonly range: KeyRange
+/** Both keys of its range start with the same namespace byte (`r`, `t`, `w` or `x`) and have at least 8 bytes. */
+export interface RegionToCreate extends Pick<Region, 'name' | 'range'> {
   /** Default: {@link RegionClient.defaultReplicas}. */
   readonly replicas?: number | undefined
   /** Default `raft`. */
@@ -38,14 +38,14 @@ export interface RegionDescription {
 export interface CreateRegionOptions extends OperationOptions {
   /** Waits for a leader. Default true. */
   readonly wait?: boolean | undefined
-  readonly onProgress?: ((region: Region) => void) | undefined
+  readonly onProgress?: ((region: RegionMessage) => void) | undefined
 }
 
 const CREATE_TIMEOUT_MS = 30_000
 /** DingoDB's default. */
 const USUAL_REPLICAS = 3
 /** The protocol's value for all tenants. */
-const ALL_TENANTS = -1n
+const ALL_TENANTS = -1
 
 /**
  * Every method throws SandboxError CLIENT_NOT_FOUND, CLIENT_CLOSED, CANCELLED, RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED,
@@ -59,7 +59,7 @@ export class RegionClient {
   }
 
   /** Without metrics, and without merged regions, which keep an empty range for a while. */
-  async list(options: MapOptions = {}): Promise<Region[]> {
+  async list(options: MapOptions = {}): Promise<RegionMessage[]> {
     const method = CoordinatorService.method.getRegionMap
     const request = { epoch: 0n, tenantId: ALL_TENANTS }
     const { regionmap } = await this.#core.askForMap(method, request, options)
@@ -68,7 +68,7 @@ export class RegionClient {
     })
   }
 
-  async get(regionId: number, options: OperationOptions = {}): Promise<Region> {
+  async get(regionId: number, options: OperationOptions = {}): Promise<RegionMessage> {
     return this.#query(regionId, this.#core.deadline(options))
   }
 
@@ -108,23 +108,22 @@ export class RegionClient {
    * @returns the region's id
    * @throws SandboxError DINGODB_ERROR with the stores' error if too many of them refuse the region
    */
-  async create(description: RegionDescription, options: CreateRegionOptions = {}): Promise<number> {
+  async create(description: RegionToCreate, options: CreateRegionOptions = {}): Promise<number> {
     checkClientRange(description.range)
     const deadline = this.#core.deadline(options, CREATE_TIMEOUT_MS)
     const { engine = 'raft' } = description
     const replicas = await replicasToCreate(this.#core, description, deadline)
     // With an id from the start, a retry cannot create a second region.
     const allocated = await this.#core.ask(CoordinatorService.method.createRegionId, { count: 1 }, deadline)
-    const regionId = allocated.regionIds[0] ?? 0n
-    const id = toNumber(regionId, 'The id of a region')
+    const id = toNumber(allocated.regionIds[0] ?? 0n, 'The id of a region')
     try {
       await this.#core.change(
         CoordinatorService.method.createRegion,
         {
-          regionId,
+          regionId: id,
           regionName: description.name,
           range: wireRangeOf(description.range),
-          replicaNum: BigInt(replicas),
+          replicaNum: replicas,
           storeEngine: storageEngineOf(engine),
         },
         deadline,
@@ -138,7 +137,7 @@ export class RegionClient {
   }
 
   /** @throws SandboxError CLIENT_TIMED_OUT, CANCELLED, CLIENT_NOT_FOUND */
-  async waitUntilReady(regionId: number, options: Omit<CreateRegionOptions, 'wait'> = {}): Promise<Region> {
+  async waitUntilReady(regionId: number, options: Omit<CreateRegionOptions, 'wait'> = {}): Promise<RegionMessage> {
     return this.#waitForLeader(regionId, options, this.#core.deadline(options, CREATE_TIMEOUT_MS))
   }
 
@@ -157,7 +156,7 @@ export class RegionClient {
         key: definition?.range?.startKey ?? noBytes,
         // A repeated call finds that the store leads already.
         effect: 'read',
-        request: () => ({ regionId: BigInt(regionId), peer: { storeId: BigInt(storeId) } }),
+        request: () => messageOf(DebugService.method.transferLeader.input, { regionId, peer: { storeId } }),
       },
       deadline,
     )
@@ -174,7 +173,7 @@ export class RegionClient {
     storeId: number,
     { force = false, ...options }: ChangeRegionOptions & { readonly force?: boolean | undefined } = {},
   ): Promise<void> {
-    const request = { regionId: BigInt(regionId), leaderStoreId: BigInt(storeId), isForce: force }
+    const request = { regionId, leaderStoreId: storeId, isForce: force }
     await this.#core.change(CoordinatorService.method.transferLeaderRegion, request, this.#core.deadline(options))
     await this.#waitForChange(regionId, options).catch((thrown: unknown) => {
       // Stores of this program use the same code for other reasons.
@@ -193,7 +192,7 @@ export class RegionClient {
    * @throws SandboxError DINGODB_ERROR EREGION_CMD_ONGOING_CONFLICT if it cannot be undone any more
    */
   async cancelJob(jobId: number, options: OperationOptions = {}): Promise<void> {
-    const request = { jobId: BigInt(jobId) }
+    const request = { jobId }
     await this.#core.change(CoordinatorService.method.cleanJobList, request, this.#core.deadline(options))
   }
 
@@ -210,7 +209,7 @@ export class RegionClient {
       const none = text('requestErrors.noRegionForKey', { key: storeKeyText(key) })
       throw new SandboxError('CLIENT_NO_REGION', none, { details: { key: bytesToHex(key) } })
     }
-    const regionId = Number(region.regionId)
+    const regionId = toNumber(region.regionId, 'The id of a region')
     if (compareBytes(region.range?.startKey ?? noBytes, key) === 0) {
       const begins = text('regionErrors.firstKey', { region: regionId, key: storeKeyText(key) })
       throw new SandboxError('INVALID_ARGUMENT', begins, {
@@ -219,7 +218,7 @@ export class RegionClient {
       })
     }
     // DingoDB chooses the id of the new region, and refuses requests with one.
-    const request = { splitRequest: { splitFromRegionId: region.regionId, splitWatershedKey: key } }
+    const request = { splitRequest: { splitFromRegionId: regionId, splitWatershedKey: key } }
     let refusal: unknown
     try {
       await this.#core.change(CoordinatorService.method.splitRegion, request, deadline)
@@ -254,7 +253,7 @@ export class RegionClient {
 
   /** Merges a region into its neighbour. @throws with `wait` as {@link awaitRegionChange} */
   async merge(sourceId: number, targetId: number, options: ChangeRegionOptions = {}): Promise<void> {
-    const mergeRequest = { sourceRegionId: BigInt(sourceId), targetRegionId: BigInt(targetId) }
+    const mergeRequest = { sourceRegionId: sourceId, targetRegionId: targetId }
     await this.#core.change(CoordinatorService.method.mergeRegion, { mergeRequest }, this.#core.deadline(options))
     await this.#waitForChange(sourceId, options)
   }
@@ -265,8 +264,8 @@ export class RegionClient {
    * @throws with `wait` as {@link awaitRegionChange}
    */
   async setStores(regionId: number, storeIds: readonly number[], options: ChangeRegionOptions = {}): Promise<void> {
-    const peers = storeIds.map((storeId) => ({ storeId: BigInt(storeId) }))
-    const request = { changePeerRequest: { regionDefinition: { id: BigInt(regionId), peers } } }
+    const peers = storeIds.map((storeId) => ({ storeId }))
+    const request = { changePeerRequest: { regionDefinition: { id: regionId, peers } } }
     await this.#core.change(CoordinatorService.method.changePeerRegion, request, this.#core.deadline(options))
     await this.#waitForChange(regionId, options)
   }
@@ -279,7 +278,7 @@ export class RegionClient {
   /** Resolves when the coordinators have accepted it; the stores delete the data later. */
   async drop(regionId: number, options: OperationOptions = {}): Promise<void> {
     const method = CoordinatorService.method.dropRegion
-    const request = { regionId: BigInt(regionId) }
+    const request = { regionId }
     const deadline = this.#core.deadline(options)
     await this.#query(regionId, deadline)
     try {
@@ -294,8 +293,12 @@ export class RegionClient {
     if (options.wait === true) await awaitRegionChange(this.#core, regionId, options)
   }
 
-  async #waitForLeader(regionId: number, { onProgress }: CreateRegionOptions, deadline: Deadline): Promise<Region> {
-    let region = undefined as Region | undefined
+  async #waitForLeader(
+    regionId: number,
+    { onProgress }: CreateRegionOptions,
+    deadline: Deadline,
+  ): Promise<RegionMessage> {
+    let region = undefined as RegionMessage | undefined
     await awaitLeaders(this.#core, deadline, {
       look: async () => {
         region = await this.#query(regionId, deadline)
@@ -304,10 +307,10 @@ export class RegionClient {
       },
       progress: () => text('regionErrors.withoutLeader', { region: regionId }),
     })
-    return region as Region
+    return region as RegionMessage
   }
 
-  async #query(regionId: number, deadline: Deadline): Promise<Region> {
+  async #query(regionId: number, deadline: Deadline): Promise<RegionMessage> {
     const region = await this.#find(regionId, deadline)
     if (region !== undefined) return region
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
@@ -315,9 +318,9 @@ export class RegionClient {
     })
   }
 
-  async #find(regionId: number, deadline: Deadline): Promise<Region | undefined> {
+  async #find(regionId: number, deadline: Deadline): Promise<RegionMessage | undefined> {
     try {
-      const request = { regionId: BigInt(regionId) }
+      const request = { regionId }
       const { region } = await this.#core.ask(CoordinatorService.method.queryRegion, request, deadline)
       // Some coordinators return an empty region for an unknown id.
       return region?.id === 0n ? undefined : region
@@ -329,7 +332,7 @@ export class RegionClient {
 }
 
 /** Whether a new region can be used. */
-export const hasLeader = ({ state, leaderStoreId }: Region): boolean =>
+export const hasLeader = ({ state, leaderStoreId }: RegionMessage): boolean =>
   state !== RegionState.REGION_NEW && leaderStoreId > 0n
 
 export async function defaultReplicas(
@@ -348,7 +351,7 @@ export async function defaultReplicas(
 
 export async function replicasToCreate(
   core: ClientCore,
-  { replicas, engine = 'raft' }: Pick<RegionDescription, 'replicas' | 'engine'>,
+  { replicas, engine = 'raft' }: Pick<RegionToCreate, 'replicas' | 'engine'>,
   deadline: Deadline,
   onWait?: () => void,
 ): Promise<number> {

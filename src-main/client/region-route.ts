@@ -1,5 +1,7 @@
 import { formatHostPort } from '../shared/host-port'
-import { keyRangeOf } from '../rpc/messages/region'
+import type { RegionEntry } from '../shared/model/region'
+import { enumName } from '../rpc/messages/enums'
+import { epochMessage, epochOf, keyRangeOf } from '../rpc/messages/region'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Location, Peer } from '../rpc/generated/dingodb/common_pb'
 import { PeerRole, RegionType } from '../rpc/generated/dingodb/common_pb'
@@ -7,13 +9,8 @@ import type { ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'
 import type { StoreRegionInfo } from '../rpc/generated/dingodb/error_pb'
 import { toNumber } from '../rpc/int64'
 
-export interface RegionRoute extends KeyRange {
-  readonly regionId: number
-  /** Decides which service its nodes have. */
-  readonly regionType: RegionType
-  /** Requests must carry the region's exact epoch. */
-  readonly confVersion: bigint
-  readonly version: bigint
+/** A region as ScanRegions and the errors of stores describe it, with the addresses at which a client calls it. */
+export interface RegionRoute extends Pick<RegionEntry, 'id' | 'type' | 'epoch' | 'range'> {
   /** `host:port`; undefined if unknown. */
   readonly leader: string | undefined
   /** `host:port`. Every voter can name the leader. */
@@ -47,11 +44,10 @@ export function routeOfScan(info: ScanRegionInfo): RegionRoute | undefined {
   const { range, regionEpoch } = info
   if (range === undefined || regionEpoch === undefined) return undefined
   return {
-    regionId: toNumber(info.regionId, 'The id of a region'),
-    regionType: info.status?.regionType ?? RegionType.STORE_REGION,
-    ...ownRange(keyRangeOf(range)),
-    confVersion: regionEpoch.confVersion,
-    version: regionEpoch.version,
+    id: toNumber(info.regionId, 'The id of a region'),
+    type: enumName(RegionType, info.status?.regionType ?? RegionType.STORE_REGION),
+    range: ownRange(keyRangeOf(range)),
+    epoch: epochOf(regionEpoch),
     leader: addressOf(info.leader),
     voters: addressesOf(info.voters),
   }
@@ -60,18 +56,23 @@ export function routeOfScan(info: ScanRegionInfo): RegionRoute | undefined {
 /** From an EREGION_VERSION error; undefined without a range or epoch. */
 export function routeOfHint(
   info: StoreRegionInfo,
-  { leader, regionType }: Pick<RegionRoute, 'leader' | 'regionType'>,
+  { leader, type }: Pick<RegionRoute, 'leader' | 'type'>,
 ): RegionRoute | undefined {
   const { currentRegionEpoch: epoch, currentRange: range } = info
   if (epoch === undefined || range === undefined) return undefined
   const voters = info.peers.filter((peer: Peer) => peer.role === PeerRole.VOTER)
   return {
-    regionId: toNumber(info.regionId, 'The id of a region'),
-    regionType,
-    ...ownRange(keyRangeOf(range)),
-    confVersion: epoch.confVersion,
-    version: epoch.version,
+    id: toNumber(info.regionId, 'The id of a region'),
+    type,
+    range: ownRange(keyRangeOf(range)),
+    epoch: epochOf(epoch),
     leader,
     voters: addressesOf(voters.map((peer) => peer.serverLocation)),
   }
 }
+
+/** What each request to a region carries, so that its store can refuse one that was meant for other keys. */
+export const requestContextOf = ({ id, epoch }: RegionRoute) => ({
+  regionId: BigInt(id),
+  regionEpoch: epochMessage(epoch),
+})

@@ -1,11 +1,13 @@
 import { MEBIBYTE } from '../shared/budget'
 import { rangeContains, rangesOverlap, isEmptyRange } from '../shared/model/key-range'
 import type { KeyRange } from '../shared/model/key-range'
+import type { Epoch } from '../shared/model/epoch'
 import { bytesToHex } from '../shared/hex'
 import { SandboxError } from '../shared/sandbox-error'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import type { StoreRegionInfo } from '../rpc/generated/dingodb/error_pb'
 import type { CoordinatorCallOptions, CoordinatorChannel } from '../rpc/coordinator-channel'
+import { messageOf } from '../rpc/messages/plain'
 import type { Deadline } from './deadline'
 import type { RegionRoute } from './region-route'
 import { routeOfHint, routeOfScan } from './region-route'
@@ -14,13 +16,13 @@ import { compareBytes } from '../shared/bytes'
 import { storeKeyText } from '../shared/store-key'
 import { text } from '../shared/words/text'
 
-const SCAN_LIMIT = 64n
+const SCAN_LIMIT = 64
 const LOOK_UP_TIMEOUT_MS = 1_000
 
 interface ScanRequest {
   readonly key: Uint8Array
   readonly rangeEnd?: Uint8Array
-  readonly limit?: bigint
+  readonly limit?: number
 }
 
 export class RegionRouter {
@@ -41,7 +43,7 @@ export class RegionRouter {
     if (cached !== undefined) return cached
     const { refused } = await this.#lookUp({ key }, deadline)
     const found = this.cache.find(key)
-    if (found !== undefined || refused.some((route) => rangeContains(route, key)) || this.cache.isVacated(key))
+    if (found !== undefined || refused.some((route) => rangeContains(route.range, key)) || this.cache.isVacated(key))
       return found
     throw noRegion(key)
   }
@@ -56,17 +58,17 @@ export class RegionRouter {
     if (found !== undefined || this.cache.isVacated(range.start)) return found
     // The cache may be newer than the answer.
     const routes = regionIds.map((regionId) => this.cache.byId(regionId)).filter((route) => route !== undefined)
-    const first = routes.find((route) => rangesOverlap(route, range))
+    const first = routes.find((route) => rangesOverlap(route.range, range))
     // The coordinators' region for the skipped keys is outdated, so their new one is still unknown.
-    const skipped = { start: range.start, end: first?.start ?? range.end }
-    return refused.some((route) => rangesOverlap(route, skipped)) ? undefined : (first ?? 'none')
+    const skipped = { start: range.start, end: first?.range.start ?? range.end }
+    return refused.some((route) => rangesOverlap(route.range, skipped)) ? undefined : (first ?? 'none')
   }
 
   /** Looks up a region without a leader again, because its replicas may have moved to other stores. Never rejects. */
   async refresh(route: RegionRoute): Promise<void> {
     try {
-      const routes = await this.#scan({ key: route.start }, { timeoutMs: LOOK_UP_TIMEOUT_MS })
-      if (this.cache.byId(route.regionId)?.leader !== undefined) return
+      const routes = await this.#scan({ key: route.range.start }, { timeoutMs: LOOK_UP_TIMEOUT_MS })
+      if (this.cache.byId(route.id)?.leader !== undefined) return
       if (routes.length === 0) this.cache.drop(route)
       // The coordinators may still name the old leader.
       for (const found of routes) this.cache.put({ ...found, leader: undefined })
@@ -78,7 +80,7 @@ export class RegionRouter {
   /** Returns false if the hint is unusable. */
   replace(route: RegionRoute, info: StoreRegionInfo | undefined): boolean {
     const current = info === undefined ? undefined : routeOfHint(info, route)
-    if (current === undefined || current.regionId !== route.regionId) return false
+    if (current === undefined || current.id !== route.id) return false
     return this.cache.put(current)
   }
 
@@ -89,13 +91,14 @@ export class RegionRouter {
   ): Promise<{ readonly refused: readonly RegionRoute[]; readonly regionIds: readonly number[] }> {
     const routes = await this.#scan(request, deadline.callOptions())
     const refused = routes.filter((route) => !this.cache.put(route))
-    return { refused, regionIds: routes.map(({ regionId }) => regionId) }
+    return { refused, regionIds: routes.map(({ id }) => id) }
   }
 
   async #scan(request: ScanRequest, options: CoordinatorCallOptions): Promise<RegionRoute[]> {
-    const { regions } = await this.#coordinators.call(CoordinatorService.method.scanRegions, request, options)
+    const method = CoordinatorService.method.scanRegions
+    const { regions } = await this.#coordinators.call(method, messageOf(method.input, request), options)
     return regions
-      .slice(0, Number(SCAN_LIMIT))
+      .slice(0, SCAN_LIMIT)
       .map(routeOfScan)
       .filter((route) => route !== undefined)
   }
@@ -116,7 +119,7 @@ const MAX_CACHE_BYTES = 128 * MEBIBYTE
 /** Of the objects of a route, without keys and addresses. */
 const ROUTE_BYTES = 400
 
-const bytesOf = ({ start, end, voters }: RegionRoute): number =>
+const bytesOf = ({ range: { start, end }, voters }: RegionRoute): number =>
   voters.reduce((sum, { length }) => sum + length, ROUTE_BYTES + start.length + end.length)
 
 /** The known regions, which never overlap. If there are too many, the oldest are dropped. */
@@ -133,7 +136,7 @@ export class RegionCache {
 
   find(key: Uint8Array): RegionRoute | undefined {
     const route = this.#routes[this.#firstAfter(key) - 1]
-    return route !== undefined && rangeContains(route, key) ? route : undefined
+    return route !== undefined && rangeContains(route.range, key) ? route : undefined
   }
 
   byId(regionId: number): RegionRoute | undefined {
@@ -147,50 +150,50 @@ export class RegionCache {
    * @returns false if it was ignored
    */
   put(route: RegionRoute): boolean {
-    const known = this.#byId.get(route.regionId)
-    if (isEmptyRange(route) || (known !== undefined && isOlder(route, known))) return false
+    const known = this.#byId.get(route.id)
+    if (isEmptyRange(route.range) || (known !== undefined && isOlder(route.epoch, known.epoch))) return false
     this.#vacateDifference(known, route)
     if (known !== undefined) this.#remove(known)
-    const first = this.#firstOverlapping(route)
+    const first = this.#firstOverlapping(route.range)
     let end = first
     for (
       let other = this.#routes[end];
-      other !== undefined && rangesOverlap(other, route);
+      other !== undefined && rangesOverlap(other.range, route.range);
       other = this.#routes[++end]
     ) {
-      this.#byId.delete(other.regionId)
+      this.#byId.delete(other.id)
       this.#bytes -= bytesOf(other)
     }
     this.#routes.splice(first, end - first, route)
-    this.#byId.set(route.regionId, route)
+    this.#byId.set(route.id, route)
     this.#bytes += bytesOf(route)
     for (const oldest of this.#byId.values()) {
       if (this.#bytes <= MAX_CACHE_BYTES) break
       this.#remove(oldest)
     }
-    this.#vacated = this.#vacated.flatMap((range) => without(range, route))
+    this.#vacated = this.#vacated.flatMap((range) => without(range, route.range))
     return true
   }
 
   /** Does nothing if the cache has a newer version. */
   setLeader(route: RegionRoute, leader: string | undefined): void {
-    const known = this.#byId.get(route.regionId)
-    if (known === undefined || known.leader === leader || known.version !== route.version) return
+    const known = this.#byId.get(route.id)
+    if (known === undefined || known.leader === leader || known.epoch.version !== route.epoch.version) return
     const changed = { ...known, leader }
     this.#routes[this.#routes.indexOf(known)] = changed
-    this.#byId.set(changed.regionId, changed)
+    this.#byId.set(changed.id, changed)
   }
 
   /** Does nothing if the cache has a newer version. */
   drop(route: RegionRoute): void {
-    const known = this.#byId.get(route.regionId)
-    if (known !== undefined && known.version === route.version) this.#remove(known)
+    const known = this.#byId.get(route.id)
+    if (known !== undefined && known.epoch.version === route.epoch.version) this.#remove(known)
   }
 
   /** Removes a region whose keys a split or merge has moved. */
   vacate(route: RegionRoute): void {
     this.drop(route)
-    this.#addVacated(route)
+    this.#addVacated(route.range)
   }
 
   /** Whether a split or merge moved the key to a region that is still unknown. */
@@ -206,7 +209,7 @@ export class RegionCache {
   }
 
   #vacateDifference(before: RegionRoute | undefined, after: RegionRoute): void {
-    if (before !== undefined) for (const range of without(before, after)) this.#addVacated(range)
+    if (before !== undefined) for (const range of without(before.range, after.range)) this.#addVacated(range)
   }
 
   #addVacated(range: KeyRange): void {
@@ -215,25 +218,25 @@ export class RegionCache {
   }
 
   #remove(route: RegionRoute): void {
-    this.#byId.delete(route.regionId)
+    this.#byId.delete(route.id)
     this.#bytes -= bytesOf(route)
     const position = this.#routes.indexOf(route)
     if (position >= 0) this.#routes.splice(position, 1)
   }
 
   #firstAfter(key: Uint8Array): number {
-    return lowerBound(this.#routes, ({ start }) => compareBytes(start, key) <= 0)
+    return lowerBound(this.#routes, ({ range }) => compareBytes(range.start, key) <= 0)
   }
 
   #firstOverlapping(range: KeyRange): number {
     const behind = this.#firstAfter(range.start)
     const before = this.#routes[behind - 1]
-    return before !== undefined && rangesOverlap(before, range) ? behind - 1 : behind
+    return before !== undefined && rangesOverlap(before.range, range) ? behind - 1 : behind
   }
 }
 
-const isOlder = (route: RegionRoute, than: RegionRoute): boolean =>
-  route.version < than.version || (route.version === than.version && route.confVersion < than.confVersion)
+const isOlder = (epoch: Epoch, than: Epoch): boolean =>
+  epoch.version < than.version || (epoch.version === than.version && epoch.confVersion < than.confVersion)
 
 function without(range: KeyRange, taken: KeyRange): KeyRange[] {
   if (!rangesOverlap(range, taken)) return [range]

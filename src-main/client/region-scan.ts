@@ -5,6 +5,7 @@ import type { KeyValue } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'
 import { errnoOf } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { requestContextOf } from './region-route'
 import type { ClientCore } from './client-core'
 import { reactionTo } from './retry-policy'
 import { StoreService } from '../rpc/generated/dingodb/store_pb'
@@ -159,12 +160,12 @@ async function openVersion2(
     deadline,
   )
   const channel = core.channels.to(address)
-  const context = contextOf(route)
+  const context = requestContextOf(route)
   let open = response.kvs.length > 0
   return {
     address,
     route,
-    endKey: smallerKey(range.end, route.end),
+    endKey: smallerKey(range.end, route.range.end),
     firstPage: open ? response.kvs : undefined,
     async nextPage(pageDeadline) {
       if (!open) return undefined
@@ -209,12 +210,12 @@ async function openVersion1(
   )
   const { scanId } = response
   const channel = core.channels.to(address)
-  const context = contextOf(route)
+  const context = requestContextOf(route)
   let released = false
   return {
     address,
     route,
-    endKey: smallerKey(range.end, route.end),
+    endKey: smallerKey(range.end, route.range.end),
     firstPage: response.kvs,
     async nextPage(pageDeadline) {
       const request = { context, scanId, maxFetchCnt }
@@ -232,13 +233,8 @@ async function openVersion1(
 const pageSizeOf = ({ pageSize, limit }: ScanOptions): bigint =>
   BigInt(Math.max(1, Math.min(pageSize ?? MAX_PAGE_SIZE, MAX_PAGE_SIZE, limit ?? Infinity)))
 
-const contextOf = ({ regionId, confVersion, version }: RegionRoute) => ({
-  regionId: BigInt(regionId),
-  regionEpoch: { confVersion, version },
-})
-
 const rangeIn = (range: KeyRange, route: RegionRoute) => ({
-  range: { startKey: range.start, endKey: smallerKey(range.end, route.end) },
+  range: { startKey: range.start, endKey: smallerKey(range.end, route.range.end) },
   withStart: true,
   withEnd: false,
 })

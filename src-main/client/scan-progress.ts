@@ -17,7 +17,7 @@ const MOST_KEY_BYTES = 64 * 1024
 export interface ScannedPage {
   /** The announced address of the store. */
   readonly address: string
-  readonly route: Pick<RegionRoute, 'regionId'>
+  readonly route: Pick<RegionRoute, 'id'>
   /** The keys that were asked for. */
   readonly range: KeyRange
   readonly items: ReadonlyArray<{ readonly key: Uint8Array }>
@@ -91,7 +91,7 @@ const defective = (
     Errno.EINTERNAL,
     [
       text(`requestErrors.${problem}`, { key: storeKeyText(range.start) }),
-      text('requestErrors.defectiveStore', { address, region: route.regionId }),
+      text('requestErrors.defectiveStore', { address, region: route.id }),
     ],
-    { details: { address, regionId: route.regionId } },
+    { details: { address, regionId: route.id } },
   )

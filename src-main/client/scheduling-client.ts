@@ -4,6 +4,7 @@ import { StoreInState } from '../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import type { Decision, GetSchedulingResponse } from '../rpc/generated/sandbox/scheduling_pb'
 import { SchedulingService } from '../rpc/generated/sandbox/scheduling_pb'
+import { storeOf } from '../rpc/messages/store'
 import type { ClientCore } from './client-core'
 import type { OperationOptions } from './deadline'
 
@@ -22,7 +23,7 @@ export class SchedulingClient {
    * @throws SandboxError RPC_FAILED for a cluster of DingoDB
    */
   read(options: OperationOptions & { readonly regionId?: number } = {}): Promise<GetSchedulingResponse> {
-    const request = { regionId: BigInt(options.regionId ?? 0) }
+    const request = { regionId: options.regionId }
     return this.#core.ask(SchedulingService.method.getScheduling, request, this.#core.deadline(options))
   }
 
@@ -70,10 +71,10 @@ export class SchedulingClient {
   async setLeaving(storeId: number, isLeaving: boolean, options: OperationOptions = {}): Promise<void> {
     const deadline = this.#core.deadline(options)
     const { storemap } = await this.#core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
-    const store = storemap?.stores.find(({ id }) => id === BigInt(storeId))
+    const store = storemap?.stores.map(storeOf).find(({ id }) => id === storeId)
     if (store === undefined) throw new SandboxError('NODE_NOT_FOUND', text('regionErrors.noStore', { store: storeId }))
     const storeInState = isLeaving ? StoreInState.STORE_OUT : StoreInState.STORE_IN
-    const request = { storeId: store.id, keyring: store.keyring, storeInState }
+    const request = { storeId, keyring: store.keyring, storeInState }
     await this.#core.change(CoordinatorService.method.updateStore, request, deadline)
   }
 }

@@ -70,13 +70,15 @@ export class TableClient {
     const deadline = this.#core.deadline({ budget, ...options })
     const slots = new Slots(SCHEMAS_AT_ONCE)
     const schemas =
-      options.schema === undefined ? await this.#schemas(deadline) : [await this.#schema(options.schema, deadline)]
+      options.schema === undefined
+        ? (await this.#schemas(deadline)).map(namedSchemaOf)
+        : [await this.#schema(options.schema, deadline)]
     const method = MetaService.method.getTablesBySchema
     const lists = await Promise.all(
       schemas
-        .filter((schema) => idOf(schema) !== (ReservedSchemaIds.ROOT_SCHEMA as number))
+        .filter((schema) => schema.id !== (ReservedSchemaIds.ROOT_SCHEMA as number))
         .map(async (schema) => {
-          const request = { schemaId: schemaIdOf(idOf(schema)) }
+          const request = { schemaId: schemaIdOf(schema.id) }
           const { tableDefinitionWithIds } = await slots.run(() => {
             budget.check()
             return this.#core.ask(method, request, deadline)
@@ -93,7 +95,7 @@ export class TableClient {
 
   /** With a single call, because the schema DINGO has a fixed id. Undefined if it has no table with this name. */
   async findInDefaultSchema(name: string, options: OperationOptions = {}): Promise<Table | undefined> {
-    const schema = { id: { entityId: BigInt(ReservedSchemaIds.DINGO_SCHEMA) }, name: DEFAULT_SCHEMA }
+    const schema = { id: ReservedSchemaIds.DINGO_SCHEMA, name: DEFAULT_SCHEMA }
     return this.#find(name, schema, this.#core.deadline(options))
   }
 
@@ -109,7 +111,7 @@ export class TableClient {
     const partitionCount = partitionCountOf(description)
     const deadline = this.#core.deadline(options, CREATE_TIMEOUT_MS + partitionCount * CREATE_TIMEOUT_PER_PARTITION_MS)
     const schema = await this.#schema(description.schema ?? DEFAULT_SCHEMA, deadline)
-    const schemaId = schemaIdOf(idOf(schema))
+    const schemaId = schemaIdOf(schema.id)
     const { ids } = await this.#core.ask(
       MetaService.method.generateTableIds,
       { schemaId, count: { hasTable: true, tablePartCount: partitionCount } },
@@ -118,7 +120,7 @@ export class TableClient {
     const tableId = toNumber(ids[0]?.tableId?.entityId ?? 0n, 'The id of a table')
     const partitionIds = (ids[0]?.partIds ?? []).map((id) => toNumber(id.entityId, 'The id of a partition'))
     const replicas = await replicasToCreate(this.#core, description, deadline)
-    const request = createTablesRequest(description, { schemaId: idOf(schema), tableId, partitionIds }, replicas)
+    const request = createTablesRequest(description, { schemaId: schema.id, tableId, partitionIds }, replicas)
     try {
       await this.#core.change(MetaService.method.createTables, request, deadline)
     } catch (thrown) {
@@ -150,7 +152,7 @@ export class TableClient {
       // The first attempt may have dropped it.
       if (errnoOf(thrown) === Errno.ETABLE_NOT_FOUND) return
       if (errnoOf(thrown) !== Errno.EILLEGAL_PARAMTETERS) throw thrown
-      const schema = { id: { entityId: BigInt(table.schemaId) }, name: table.schema }
+      const schema = { id: table.schemaId, name: table.schema }
       if ((await this.#find(table.name, schema, deadline))?.tableId !== table.tableId) return
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.notDropped', { table: table.name }), {
         advice: text('advice.deleteRows'),
@@ -206,7 +208,7 @@ export class TableClient {
     return (await this.#core.ask(MetaService.method.getSchemas, request, deadline)).schemas
   }
 
-  async #schema(name: string, deadline: Deadline): Promise<Schema> {
+  async #schema(name: string, deadline: Deadline): Promise<NamedSchema> {
     const request = { schemaName: name }
     const schema = await absentAs(Errno.ESCHEMA_NOT_FOUND, async () => {
       return (await this.#core.ask(MetaService.method.getSchemaByName, request, deadline)).schema
@@ -216,7 +218,7 @@ export class TableClient {
         details: { schema: name },
       })
     }
-    return schema
+    return namedSchemaOf(schema)
   }
 
   async #named(name: string, schemaName: string | undefined, deadline: Deadline): Promise<Table> {
@@ -227,7 +229,7 @@ export class TableClient {
   }
 
   async #find(name: string, schema: NamedSchema, deadline: Deadline): Promise<Table | undefined> {
-    const request = { schemaId: schemaIdOf(idOf(schema)), tableName: name }
+    const request = { schemaId: schemaIdOf(schema.id), tableName: name }
     return absentAs(Errno.ETABLE_NOT_FOUND, async () => {
       const answer = await this.#core.ask(MetaService.method.getTableByName, request, deadline)
       const found = answer.tableDefinitionWithId
@@ -255,18 +257,21 @@ function asTable(
   return {
     tableId: toNumber(tableId.entityId, 'The id of a table'),
     name: definition.name,
-    schemaId: idOf(schema),
+    schemaId: schema.id,
     schema: schema.name,
     definition,
   }
 }
 
 interface NamedSchema {
-  readonly id?: { readonly entityId: bigint } | undefined
+  readonly id: number
   readonly name: string
 }
 
-const idOf = (schema: Pick<NamedSchema, 'id'>): number => toNumber(schema.id?.entityId ?? 0n, 'The id of a schema')
+const namedSchemaOf = ({ id, name }: Schema): NamedSchema => ({
+  id: toNumber(id?.entityId ?? 0n, 'The id of a schema'),
+  name,
+})
 const schemaIdOf = (schemaId: number) => commonId(EntityType.SCHEMA, ReservedSchemaIds.ROOT_SCHEMA, schemaId)
 const tableIdOf = (schemaId: number, tableId: number) => commonId(EntityType.TABLE, schemaId, tableId)
 

@@ -9,17 +9,18 @@ import { describedRows } from '../shared/table-rows'
 import { StorageEngine } from '../rpc/generated/dingodb/common_pb'
 import type {
   CreateTablesRequestSchema,
-  DingoCommonIdSchema,
+  DingoCommonId,
   TableDefinition,
   TableDefinitionSchema,
 } from '../rpc/generated/dingodb/meta_pb'
-import { EntityType, PartitionStrategy, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
+import { DingoCommonIdSchema, EntityType, PartitionStrategy, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
 import { isEmptyRange, prefixRange, rangesOverlap } from '../shared/model/key-range'
 import type { KeyRange } from '../shared/model/key-range'
 import { compareBytes, endOfPrefix, noBytes, concatBytes } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { murmurHash } from '../env/murmur-hash'
+import { messageOf } from '../rpc/messages/plain'
 import { HashRing } from './hash-ring'
 
 /** The table property with the start keys of the partitions. The protocol has no field for them. */
@@ -155,13 +156,8 @@ export function layoutOf(definition: TableDefinition): PartitionLayout {
   return { strategy: 'range', boundaries }
 }
 
-export function commonId(
-  entityType: EntityType,
-  parentEntityId: number,
-  entityId: number,
-): MessageInitShape<typeof DingoCommonIdSchema> {
-  return { entityType, parentEntityId: BigInt(parentEntityId), entityId: BigInt(entityId) }
-}
+export const commonId = (entityType: EntityType, parentEntityId: number, entityId: number): DingoCommonId =>
+  messageOf(DingoCommonIdSchema, { entityType, parentEntityId, entityId })
 
 /** The first byte of a key: `r` for the SQL layer, `w` for programs that use the store directly. */
 export type KeyNamespace = 'r' | 'w' | 'x'

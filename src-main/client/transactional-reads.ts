@@ -12,7 +12,6 @@ import type {
   WriteInfo,
 } from '../rpc/generated/dingodb/store_pb'
 import { IsolationLevel, StoreService } from '../rpc/generated/dingodb/store_pb'
-import { RegionType } from '../rpc/generated/dingodb/common_pb'
 import { VersionService } from '../rpc/generated/dingodb/version_pb'
 import { dingoError } from '../rpc/dingo-error'
 import { wireRangeOf } from '../rpc/messages/region'
@@ -231,7 +230,7 @@ export class TransactionalReads {
             key: firstKey,
             effect: 'read',
             request: (context, route) => {
-              end = smallerKey(range.end, route.end)
+              end = smallerKey(range.end, route.range.end)
               return request(context, { start: firstKey, end }, Math.min(pageSize, left))
             },
           },
@@ -268,9 +267,9 @@ interface PagedMethod<Request extends Message, Response extends PageResponse, It
 }
 
 /** Index and document nodes serve the same methods in their own services. */
-export function serviceOf({ regionType }: RegionRoute) {
-  if (regionType === RegionType.INDEX_REGION) return IndexService.method
-  return regionType === RegionType.DOCUMENT_REGION ? DocumentService.method : StoreService.method
+export function serviceOf({ type }: RegionRoute) {
+  if (type === 'INDEX_REGION') return IndexService.method
+  return type === 'DOCUMENT_REGION' ? DocumentService.method : StoreService.method
 }
 
 function checkUnlocked(result: TxnResultInfo | undefined): void {

@@ -31,7 +31,8 @@ interface Route {
   readonly asked: string
   readonly leader?: string
   readonly foundBy: 'cache' | 'coordinators'
-  readonly version: string
+  /** A string in older traces. */
+  readonly version: number | string
 }
 
 /**

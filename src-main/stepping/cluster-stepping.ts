@@ -151,7 +151,7 @@ export class ClusterStepping {
       reportRoute()
     })
     await runComposed(this.client, composed, trace, (route) => {
-      regionId = route.regionId
+      regionId = route.id
       this.#places.learn(route)
       reportRoute()
     })

@@ -35,9 +35,12 @@ export async function runComposed(
       if (routed.stage === 'client.commitSecondaries') await answered
       const { method, request, route, address, foundBy } = routed
       onRouted(route)
+      // Saved traces have these fields, and shared/request-calls.ts reads them.
+      const { id: regionId, range, epoch, leader, voters } = route
+      const shown = { regionId, ...range, ...epoch, leader, voters, asked: address, foundBy }
       const describe = () => ({
         before: [bytesDatum('request', method.input.typeName, toBinary(method.input, request))],
-        after: [jsonDatum('route', 'route', { ...route, asked: address, foundBy })],
+        after: [jsonDatum('route', 'route', shown)],
         cause: routedCause(routed),
       })
       await stage(trace, routed.stage, describe, () => undefined)
@@ -60,7 +63,7 @@ export async function runComposed(
 }
 
 function routedCause({ route, address, foundBy, attempt, lastFailure }: RoutedCall): Text {
-  const place = { region: route.regionId, epoch: epochText(route), address }
+  const place = { region: route.id, epoch: epochText(route.epoch), address }
   return attempt > 1
     ? text('causes.client.routed.again', { ...place, attempt, reason: SandboxError.from(lastFailure).words })
     : text(`causes.client.routed.${foundBy}`, place)

@@ -3,13 +3,14 @@ import { addressOf } from '../client/cluster-client'
 import type { RegionRoute } from '../client/region-route'
 import type { Clock } from '../env'
 import { PeerRole } from '../rpc/generated/dingodb/common_pb'
+import { epochOf } from '../rpc/messages/region'
 
 /** The replicas of a region. */
 export interface RegionPlace {
   readonly leaderId: number | undefined
   readonly voterIds: readonly number[]
   /** Part of the region's epoch. It grows when the voters change. */
-  readonly confVersion: bigint
+  readonly confVersion: number
 }
 
 /** The oldest are dropped first. */
@@ -40,7 +41,7 @@ export class RegionLocations {
   }
 
   /** Learns from a client's route, which may be outdated. */
-  learn({ regionId, leader, voters, confVersion }: RegionRoute): void {
+  learn({ id: regionId, leader, voters, epoch: { confVersion } }: RegionRoute): void {
     const leaderId = leader === undefined ? undefined : this.#nodeAt(leader)
     this.#keep(regionId, { leaderId, voterIds: this.#nodesAt(voters), confVersion })
     if (this.#lookedUpAtMs.get(regionId) !== Infinity) void this.#lookUp(regionId)
@@ -56,7 +57,7 @@ export class RegionLocations {
       const leaderId = [this.#places.get(regionId)?.leaderId, Number(leaderStoreId)].find((id) =>
         voterIds.includes(id ?? 0),
       )
-      this.#keep(regionId, { leaderId, voterIds, confVersion: definition?.epoch?.confVersion ?? 0n })
+      this.#keep(regionId, { leaderId, voterIds, confVersion: epochOf(definition?.epoch).confVersion })
     } catch {
       // A later call tries again.
     } finally {

@@ -1,17 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { RegionType } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { rangeContains } from '../../src-main/shared/model/key-range'
 import { RegionCache } from '../../src-main/client/region-router'
 import type { RegionRoute } from '../../src-main/client/region-route'
 
-const route = (regionId: number, start: number, end: number, version: number): RegionRoute => ({
-  regionId,
-  start: Uint8Array.of(start),
-  end: Uint8Array.of(end),
-  confVersion: 1n,
-  version: BigInt(version),
-  regionType: RegionType.STORE_REGION,
+const route = (id: number, start: number, end: number, version: number): RegionRoute => ({
+  id,
+  type: 'STORE_REGION',
+  epoch: { confVersion: 1, version },
+  range: { start: Uint8Array.of(start), end: Uint8Array.of(end) },
   leader: undefined,
   voters: [],
 })
@@ -27,15 +24,15 @@ describe('the region cache', () => {
         let model: RegionRoute[] = []
         for (const [regionId, start, end, version] of steps) {
           const next = route(regionId, start, end, version)
-          const known = model.find((each) => each.regionId === regionId)
-          const isTaken = start < end && (known === undefined || known.version <= next.version)
+          const known = model.find((each) => each.id === regionId)
+          const isTaken = start < end && (known === undefined || known.epoch.version <= next.epoch.version)
           expect(cache.put(next)).toBe(isTaken)
           if (isTaken) {
             const overlapsNext = (each: RegionRoute) =>
-              KEYS.some((key) => rangeContains(each, key) && rangeContains(next, key))
-            model = [...model.filter((each) => each.regionId !== regionId && !overlapsNext(each)), next]
+              KEYS.some((key) => rangeContains(each.range, key) && rangeContains(next.range, key))
+            model = [...model.filter((each) => each.id !== regionId && !overlapsNext(each)), next]
           }
-          for (const key of KEYS) expect(cache.find(key)).toBe(model.find((each) => rangeContains(each, key)))
+          for (const key of KEYS) expect(cache.find(key)).toBe(model.find((each) => rangeContains(each.range, key)))
           expect(cache.size).toBe(model.length)
         }
       }),
@@ -60,6 +57,6 @@ describe('the region cache', () => {
     cache.put(route(1, 10, 20, 2))
     cache.drop(old)
     cache.setLeader(old, 'gone:1')
-    expect(cache.byId(1)).toMatchObject({ version: 2n, leader: undefined })
+    expect(cache.byId(1)).toMatchObject({ epoch: { version: 2 }, leader: undefined })
   })
 })

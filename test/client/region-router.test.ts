@@ -20,7 +20,7 @@ it('skips no keys that a split has moved before the coordinators know of it', as
   const router = new RegionRouter({ call } as unknown as CoordinatorChannel)
   const wanted = keyRangeOf(range(1, 30))
   const whole = await router.firstRouteIn(wanted, deadline)
-  expect(whole).toMatchObject({ regionId: 1, version: 1n })
+  expect(whole).toMatchObject({ id: 1, epoch: { version: 1 } })
   if (whole === undefined || whole === 'none') return
 
   const info = { regionId: 1n, currentRegionEpoch: epoch(2n), currentRange: range(20, 30) }
@@ -31,7 +31,7 @@ it('skips no keys that a split has moved before the coordinators know of it', as
     { regionId: 2n, range: range(10, 20), regionEpoch: epoch(1n) },
     { regionId: 1n, range: range(20, 30), regionEpoch: epoch(2n) },
   ]
-  expect(await router.firstRouteIn(wanted, deadline)).toMatchObject({ regionId: 2 })
+  expect(await router.firstRouteIn(wanted, deadline)).toMatchObject({ id: 2 })
 })
 
 it('finds the new stores of a region without a leader', async () => {

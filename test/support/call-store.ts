@@ -1,6 +1,6 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape } from '@bufbuild/protobuf'
 import { checked } from '../../src-main/client/region-caller'
-import { routeOfScan } from '../../src-main/client/region-route'
+import { requestContextOf, routeOfScan } from '../../src-main/client/region-route'
 import { Op, StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
 import { keyAfter } from '../../src-main/shared/bytes'
 import type { TestCluster } from './test-cluster'
@@ -13,9 +13,9 @@ export async function callStore<Input extends DescMessage, Output extends DescMe
   request: object,
 ): Promise<void> {
   const [region] = await cluster.run(cluster.client.regions.scan({ start: row, end: keyAfter(row) }))
-  const { regionId = 0, confVersion = 0n, version = 0n, leader = '' } = (region && routeOfScan(region)) ?? {}
-  const context = { regionId: BigInt(regionId), regionEpoch: { confVersion, version } }
-  const channel = cluster.simulated.createChannels().to(leader)
+  const route = region && routeOfScan(region)
+  const context = route && requestContextOf(route)
+  const channel = cluster.simulated.createChannels().to(route?.leader ?? '')
   checked(await cluster.run(channel.unary(method, { ...request, context } as object as MessageInitShape<Input>)))
 }
 

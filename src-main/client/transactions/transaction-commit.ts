@@ -99,7 +99,7 @@ export class TransactionCommit {
   async #prewriteAll(deadline: Deadline): Promise<void> {
     const { writes } = this.#parts
     const first = await this.#core.routeOf(this.#primaryKey, deadline)
-    const isFirst = ({ key }: Mutation) => rangeContains(first, key)
+    const isFirst = ({ key }: Mutation) => rangeContains(first.range, key)
     const prewrite = (some: readonly Mutation[]) =>
       forEachRegion(
         this.#core,

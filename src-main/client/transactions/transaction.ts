@@ -321,7 +321,7 @@ export class Transaction {
         txnScan,
         first,
         (context, route) => {
-          end = smallerKey(range.end, route.end)
+          end = smallerKey(range.end, route.range.end)
           const part = { range: wireRangeOf({ start: first, end }), withStart: true, withEnd: false }
           return { context: isolated(context, this.#resolved), range: part, startTs: this.startTs, limit: PAGE_ROWS }
         },
