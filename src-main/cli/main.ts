@@ -17,6 +17,8 @@ function tryToPrint(text: string): boolean {
 async function main(args: readonly string[]): Promise<void> {
   const text = helpOrVersion(args)
   if (text !== undefined && tryToPrint(text)) return
+  const { useCodeCache } = await import('./code-cache')
+  useCodeCache(__dirname)
   const { runInProcess } = await import('./run-in-process')
   process.exitCode = await runInProcess(args)
 }

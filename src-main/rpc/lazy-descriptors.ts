@@ -21,12 +21,14 @@ const types = new Map<string, DescMessage | DescEnum>()
  */
 export function lazyFileDesc(json: string, imports: readonly DescFile[] = []): DescFile {
   const proto = JSON.parse(json) as FileDescriptorProto
-  const file = describeFile({ ...proto, messageType: proto.messageType.map(withoutFields) }, imports)
+  // The library would walk through all files that these import, once for each way to them.
+  const direct = imports.map((imported) => ({ ...imported, dependencies: [] }))
+  const file = describeFile({ ...proto, messageType: proto.messageType.map(withoutFields) }, direct)
   for (const type of nestedTypes(file)) {
     if (type.kind === 'message' || type.kind === 'enum') types.set(type.typeName, type)
   }
   deferFields(file.messages, proto.messageType)
-  return Object.assign(file, { proto })
+  return Object.assign(file, { proto, dependencies: imports })
 }
 
 function describeFile(proto: FileDescriptorProto, imports: readonly DescFile[]): DescFile {

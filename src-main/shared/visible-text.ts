@@ -27,31 +27,37 @@ const MEANINGFUL = [
 /** Control characters, bidi overrides, other invisible characters, and unusual spaces. */
 const HIDDEN = String.raw`\p{Cc}\p{Cn}\p{Co}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\uFFF9-\uFFFB\u00A0\u1680\u2000-\u200A\u202F\u205F\u2800`
 
-const hidden = new RegExp(`[${HIDDEN}]`, 'u')
+/** Unicode properties make a pattern slow to compile, and most commands need none of these. */
+function lazyPattern(source: string, flags: string): () => RegExp {
+  let pattern: RegExp | undefined
+  return () => (pattern ??= new RegExp(source, flags))
+}
+
+const hidden = lazyPattern(`[${HIDDEN}]`, 'u')
 const looksEscaped = /\\[\\nrtux]/
-const parts = new RegExp(String.raw`(${MEANINGFUL})|[\\${HIDDEN}]`, 'gu')
+const parts = lazyPattern(String.raw`(${MEANINGFUL})|[\\${HIDDEN}]`, 'gu')
 const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\\': '\\\\' }
 
 /** The text on one line, with escapes for invisible and misleading characters. Unambiguous. */
 export function visibleText(text: string): string {
   // A path like C:\data stays as it is.
-  if (!hidden.test(text) && !looksEscaped.test(text)) return text
-  return text.replace(parts, (part: string, meaningful: string | undefined) => meaningful ?? escaped(part))
+  if (!hidden().test(text) && !looksEscaped.test(text)) return text
+  return text.replace(parts(), (part: string, meaningful: string | undefined) => meaningful ?? escaped(part))
 }
 
 /** Control characters other than line breaks and tabs, bidi controls, and invisible characters. */
 const MISLEADING = String.raw`(?![\uFE00-\uFE0F\n\t]|\r\n)[\p{Cc}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\uFFF9-\uFFFB]`
-const misleading = new RegExp(MISLEADING, 'u')
-const misleadingParts = new RegExp(`(${MEANINGFUL})|${MISLEADING}`, 'gu')
+const misleading = lazyPattern(MISLEADING, 'u')
+const misleadingParts = lazyPattern(`(${MEANINGFUL})|${MISLEADING}`, 'gu')
 
 /**
  * The text without characters that would control a terminal or reorder a line: they become escapes such as `\u001b`.
  * JSON keeps its meaning, because it has the same escapes. For everything that is shown and may contain names of others.
  */
 export function printableText(text: string): string {
-  if (!misleading.test(text)) return text
+  if (!misleading().test(text)) return text
   return text.replace(
-    misleadingParts,
+    misleadingParts(),
     (part: string, meaningful: string | undefined) => meaningful ?? jsonEscaped(part),
   )
 }

@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import type { Transaction } from '../client/transactions/transaction'
-import { parseRequest } from '../client/composed-client'
+import { parseRequest } from '../client/composed-call'
 import type { Mutation } from '../rpc/generated/dingodb/store_pb'
 import {
   Op,

@@ -1,4 +1,4 @@
-import { parseComposedCall } from '../client/composed-client'
+import { parseComposedCall } from '../client/composed-call'
 import { noBytes } from '../shared/bytes'
 import type { ComposedRequest } from '../tracing/tracing-views'
 import type { ComposedOperation } from './composed-operation'

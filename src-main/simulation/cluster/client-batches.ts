@@ -1,6 +1,7 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
 import { create } from '@bufbuild/protobuf'
-import type { ComposedCall, ComposedClient } from '../../client/composed-client'
+import type { ComposedCall } from '../../client/composed-call'
+import type { ComposedClient } from '../../client/composed-client'
 import { StoreService } from '../../rpc/generated/dingodb/store_pb'
 import { noBytes } from '../../shared/bytes'
 import type { KeyValueInput, KeyValueOutput } from '../linearizability/models/key-value'
