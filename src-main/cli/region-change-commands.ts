@@ -4,7 +4,7 @@ import { english } from '../shared/words/text'
 import { bytesJson } from '../shared/row-files/row-json'
 import type { Region } from '../shared/model/region'
 import { storeIdsOf } from '../shared/model/region'
-import { StoreType } from '../rpc/generated/dingodb/common_pb'
+import { storeOf } from '../rpc/messages/store'
 import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
 import { jobOf } from '../rpc/messages/job'
 import { lenient } from '../rpc/messages/lenient'
@@ -211,7 +211,7 @@ const capitalized = (name: string): string => name.replace(/^store (?=\d)/, 'Sto
 
 async function storesOfCluster(client: ClusterClient, signal: AbortSignal): Promise<readonly number[]> {
   const { stores = [] } = (await client.inspection.storeMap({ signal })) ?? {}
-  return stores.filter(({ storeType }) => storeType === StoreType.NODE_TYPE_STORE).map(({ id }) => Number(id))
+  return stores.map(storeOf).flatMap(({ id, type }) => (type === 'NODE_TYPE_STORE' ? [id] : []))
 }
 
 async function neighbourOf(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<number> {

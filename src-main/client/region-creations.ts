@@ -12,8 +12,8 @@ import type { ClientCore } from './client-core'
 import { DEFAULT_TIMEOUT_MS } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { PollPace } from './deadline'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
-import { StoreInState, StoreState, StoreType } from '../rpc/generated/dingodb/common_pb'
+import type { Store } from '../shared/model/store'
+import { storeOf } from '../rpc/messages/store'
 
 interface CreationRefusal {
   readonly regionId: number
@@ -232,7 +232,7 @@ export async function awaitStores(
   try {
     for (;;) {
       const { storemap } = await core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
-      const stores = (storemap?.stores ?? []).filter(({ storeType }) => storeType === StoreType.NODE_TYPE_STORE)
+      const stores = (storemap?.stores ?? []).map(storeOf).filter(({ type }) => type === 'NODE_TYPE_STORE')
       if (isOver || stores.filter(takesReplicas).length >= count || !mayMoreRegister(stores)) return
       if (!isWaiting) onWait?.()
       isWaiting = true
@@ -243,12 +243,11 @@ export async function awaitStores(
   }
 }
 
-const takesReplicas = ({ state, inState }: Store): boolean =>
-  state === StoreState.STORE_NORMAL && inState === StoreInState.STORE_IN
+const takesReplicas = ({ state, inState }: Store): boolean => state === 'STORE_NORMAL' && inState === 'STORE_IN'
 
 /** All timestamps are from the coordinators' clock. */
 function mayMoreRegister(stores: readonly Store[]): boolean {
-  const newestMs = Math.max(...stores.map(({ createTimestamp }) => Number(createTimestamp)))
-  const lastSeenMs = Math.max(...stores.map(({ lastSeenTimestamp }) => Number(lastSeenTimestamp)))
+  const newestMs = Math.max(...stores.map(({ createdAtMs }) => createdAtMs))
+  const lastSeenMs = Math.max(...stores.map(({ lastSeenAtMs }) => lastSeenAtMs))
   return stores.length === 0 || (newestMs > 0 && lastSeenMs - newestMs < SETTLED_AFTER_MS)
 }
