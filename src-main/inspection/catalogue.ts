@@ -6,10 +6,11 @@ import { TimeZone } from '../shared/rows/time-zone'
 import { isTransactionalKey, partitionIdOf } from '../shared/store-key'
 import { text } from '../shared/words/text'
 import type { Region } from '../shared/model/region'
+import type { KeyRange } from '../shared/model/key-range'
 import type { Schema } from '../rpc/generated/dingodb/meta_pb'
-import { SchemaSchema, TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
+import { TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
 import { messageOf } from '../rpc/messages/plain'
-import { wireRangeOf } from '../rpc/messages/region'
+import { keyRangeOf, wireRangeOf } from '../rpc/messages/region'
 import type { Table } from '../client/table-client'
 import { isKeyValueTable, rowColumnsOf } from '../client/table-description'
 import type { TableNames, TableSource } from './key-view'
@@ -19,13 +20,28 @@ export interface CatalogueTable extends Table {
   readonly source: TableSource
   /** Undefined for a key-value table, and if the columns are unknown. */
   readonly rows: RowFormat | undefined
+  /** In the order of the definition. */
+  readonly partitions: readonly TablePartition[]
   /** The indexes of the SQL layer are tables of their own. */
   readonly indexes: readonly CatalogueTable[]
 }
 
+export interface TablePartition {
+  /** 0 if the definition has none. */
+  readonly partitionId: number
+  readonly range: KeyRange
+}
+
+export interface ListedSchema {
+  readonly schemaId: number
+  readonly name: string
+}
+
+export const listedSchemaOf = ({ id, name }: Schema): ListedSchema => ({ schemaId: Number(id?.entityId ?? 0n), name })
+
 /** All tables of a cluster. */
 export interface Catalogue extends TableNames {
-  readonly schemas: readonly Schema[]
+  readonly schemas: readonly ListedSchema[]
   /** Without indexes. */
   readonly tables: readonly CatalogueTable[]
   /** Also finds indexes. */
@@ -45,7 +61,7 @@ export interface ListedTable extends Table {
 }
 
 export interface TableList {
-  readonly schemas: readonly Schema[]
+  readonly schemas: readonly ListedSchema[]
   readonly tables: readonly ListedTable[]
 }
 
@@ -59,7 +75,11 @@ export function catalogueOf(
   const withRows = (table: Table, source: TableSource, indexes: readonly CatalogueTable[]): CatalogueTable => {
     const isUnknown = source === 'regions' || isKeyValueTable(table.definition)
     const rows = isUnknown ? undefined : rowFormatOf(rowColumnsOf(table.definition), zone)
-    return { ...table, source, rows, indexes }
+    const partitions = (table.definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
+      partitionId: Number(id?.entityId ?? 0n),
+      range: keyRangeOf(range),
+    }))
+    return { ...table, source, rows, partitions, indexes }
   }
   const tables = lists.flatMap((list) =>
     list.tables.map((table) => {
@@ -71,9 +91,7 @@ export function catalogueOf(
   const byPartition = new Map<number, CatalogueTable>()
   for (const table of tables.flatMap((each) => [each, ...each.indexes])) {
     byTableId.set(table.tableId, table)
-    for (const { id } of table.definition.tablePartition?.partitions ?? []) {
-      if (id !== undefined) byPartition.set(Number(id.entityId), table)
-    }
+    for (const { partitionId } of table.partitions) if (partitionId !== 0) byPartition.set(partitionId, table)
   }
   return {
     schemas: lists.flatMap(({ schemas }) => schemas),
@@ -102,7 +120,7 @@ const REGION_NAME = /^[TI]_\d+_(.+)_part_\d+(?:\[\d+\])?$/
  */
 export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: number) => boolean): TableList {
   const unlisted = regions.filter(({ tableId }) => !isListed(tableId))
-  const schemas = new Map<number, Schema>()
+  const schemas = new Map<number, ListedSchema>()
   const listed = new Map<number, Table & { readonly parentId: number }>()
   for (const [ownId, own] of groupBy(unlisted, ownTableIdOf)) {
     const [{ name: regionName, schemaId, tableId } = { name: '', schemaId: 0, tableId: 0 }] = own
@@ -114,7 +132,7 @@ export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: 
     }))
     const definition = messageOf(TableDefinitionSchema, { name, tablePartition: { partitions } })
     const schema = String(schemaId)
-    schemas.set(schemaId, messageOf(SchemaSchema, { id: { entityId: schemaId }, name: schema }))
+    schemas.set(schemaId, { schemaId, name: schema })
     listed.set(ownId, { tableId: ownId, name, schemaId, schema, definition, parentId: tableId })
   }
   const all = [...listed.values()]

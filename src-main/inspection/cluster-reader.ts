@@ -8,7 +8,7 @@ import { inSlices } from '../env/in-slices'
 import type { ClusterClient } from '../client/cluster-client'
 import type { Table } from '../client/table-client'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
-import { catalogueOf, tablesOfRegions } from './catalogue'
+import { catalogueOf, listedSchemaOf, tablesOfRegions } from './catalogue'
 import { findLeaders } from './find-leaders'
 import type { StoreReport } from './report-reducer'
 import { readStores } from './read-stores'
@@ -275,7 +275,7 @@ export class ClusterReader {
       this.#readSqlTables(client, listing),
     ])
     const own: TableList = {
-      schemas,
+      schemas: schemas.map(listedSchemaOf),
       tables: tables.map((table) => ({ ...table, source: 'coordinator', indexes: [] })),
     }
     const hasSqlTables = sql.list.tables.length > 0

@@ -7,7 +7,6 @@ import type { MappedRegion } from '../shared/model/mapped-region'
 import type { RegionDifference } from '../shared/region-differences'
 import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
-import { keyRangeOf } from '../rpc/messages/region'
 import type { Catalogue } from './catalogue'
 import { difference, isIncomplete, keysText } from './compare-replicas'
 import { sortInSlices } from './sort-in-slices'
@@ -56,9 +55,8 @@ function partitionsOf(names: Catalogue): Map<number, Partition> {
   for (const table of names.tables.flatMap((each) => [each, ...each.indexes])) {
     // Partitions of unreadable tables are only known from their regions. Views have no rows.
     if (table.source === 'regions' || table.definition.tableType.endsWith('VIEW')) continue
-    for (const { id, range } of table.definition.tablePartition?.partitions ?? []) {
-      if (id === undefined || range === undefined) continue
-      partitions.set(Number(id.entityId), { ...keyRangeOf(range), tableName: `${table.schema}.${table.name}` })
+    for (const { partitionId, range } of table.partitions) {
+      if (partitionId !== 0) partitions.set(partitionId, { ...range, tableName: `${table.schema}.${table.name}` })
     }
   }
   return partitions

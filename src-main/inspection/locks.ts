@@ -3,7 +3,7 @@ import type { LockInfo } from '../rpc/generated/dingodb/store_pb'
 import { Op } from '../rpc/generated/dingodb/store_pb'
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { compareBytes, keyAfter, noBytes } from '../shared/bytes'
-import { groupBy, lowerBound } from '../shared/collections'
+import { firstIf, groupBy, lowerBound } from '../shared/collections'
 import { bytesToHex } from '../shared/hex'
 import type { KeyRange } from '../shared/model/key-range'
 import type { MappedRegion } from '../shared/model/mapped-region'
@@ -163,7 +163,7 @@ export async function readBlockingTransaction(
   const isOther = (other: LockInfo) => other.lockTs === lock.lockTs && compareBytes(other.key, key) !== 0
   const isSameTable = ({ entry }: MappedRegion) => entry.tableId === region.entry.tableId
   // Begin with the regions of the same table, because not all regions of a large cluster are read.
-  const nearFirst = [...reader.regions.filter(isSameTable), ...reader.regions.filter((each) => !isSameTable(each))]
+  const nearFirst = [...reader.regions].sort(firstIf(isSameTable))
   const { found, hasMore, failures } = await findLocks(reader, nearFirst, MOST_OF_TRANSACTION, isOther)
   const [holder] = await readHolders(client, reader, [{ lock, region }, ...found], undefined, names)
   if (holder === undefined) throw new Error('A lock has a holder.')
@@ -278,7 +278,7 @@ function stateOf(
 ): Pick<LockHolder, 'state' | 'expiresAtMs'> {
   if (SandboxError.is(primary)) return { state: 'unknown', expiresAtMs: undefined }
   if (primary?.lockTs !== startTs) return { state: 'ended', expiresAtMs: undefined }
-  const state = nowMs === undefined ? 'unknown' : Number(primary.lockTtl) < nowMs ? 'expired' : 'running'
+  const state = nowMs === undefined ? 'unknown' : primary.lockTtl < nowMs ? 'expired' : 'running'
   return { state, expiresAtMs: expiryOf(primary) }
 }
 

@@ -84,6 +84,3 @@ export function messageJson<Schema extends DescMessage>(schema: Schema, message:
     typeof value === 'object' && value !== null && 'entity_type' in value ? { ...emptyId, ...value } : value
   return JSON.stringify(json, (_, value: unknown) => withIds(value), 2)
 }
-
-export const numberOf = (value: bigint | undefined): number | undefined =>
-  value === undefined ? undefined : Number(value)

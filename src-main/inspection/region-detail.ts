@@ -164,7 +164,7 @@ async function inspectReplica(
   const replica = info && replicaAnswerOf(info, undefined, storeIdOf)
   // The Raft node is more recent than the record.
   const leaderStoreId = raft?.leaderStoreId ?? replica?.recordedLeaderId
-  const votedFor = Number(valueOf(state)?.votedFor ?? 0)
+  const votedFor = valueOf(state)?.votedFor ?? 0
   const { key, record: bytes } = valueOf(record) ?? {}
   return {
     view: {

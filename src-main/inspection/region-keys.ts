@@ -28,9 +28,8 @@ export function regionKeys({ partitionId, range }: Region, table: CatalogueTable
   return { from: from || whole.from, to: to || whole.to }
 }
 
-function partitionKeys({ definition, rows }: CatalogueTable): ReadonlyMap<number, RegionKeys> {
+function partitionKeys({ definition, rows, partitions }: CatalogueTable): ReadonlyMap<number, RegionKeys> {
   const layout = layoutOf(definition)
-  const partitions = definition.tablePartition?.partitions ?? []
   const keysOf = (index: number): RegionKeys => {
     switch (layout.strategy) {
       case 'single':
@@ -45,5 +44,5 @@ function partitionKeys({ definition, rows }: CatalogueTable): ReadonlyMap<number
         return undefined
     }
   }
-  return new Map(partitions.map(({ id }, index) => [Number(id?.entityId ?? 0n), keysOf(index)]))
+  return new Map(partitions.map(({ partitionId }, index) => [partitionId, keysOf(index)]))
 }

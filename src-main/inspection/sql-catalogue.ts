@@ -1,12 +1,10 @@
-import { create } from '@bufbuild/protobuf'
 import { decodeMessage } from '../rpc/decode-message'
 import { Budget, MEBIBYTE } from '../shared/budget'
 import type { KeyValue } from '../shared/bytes'
 import { groupBy } from '../shared/collections'
 import { bytesToHex } from '../shared/hex'
 import type { KeyRange } from '../shared/model/key-range'
-import type { Schema } from '../rpc/generated/dingodb/meta_pb'
-import { SchemaSchema, TableDefinitionWithIdSchema } from '../rpc/generated/dingodb/meta_pb'
+import { TableDefinitionWithIdSchema } from '../rpc/generated/dingodb/meta_pb'
 import type { Table } from '../client/table-client'
 import type { ListedTable, TableList } from './catalogue'
 import { decodeCatalogueKey, DEFINITIONS, SCHEMA_VERSIONS } from './sql-catalogue-keys'
@@ -127,9 +125,10 @@ export function decodeSqlCatalogue(pairs: readonly KeyValue[]): SqlCatalogue {
   }
   return {
     tenants: [...tenants].map(([tenantId, name]) => ({ tenantId, name })),
-    schemas: [...new Set([...schemas.keys(), ...tables.map(({ schemaId }) => schemaId)])].map((schemaId): Schema =>
-      create(SchemaSchema, { id: { entityId: BigInt(schemaId) }, name: schemaName(schemaId) }),
-    ),
+    schemas: [...new Set([...schemas.keys(), ...tables.map(({ schemaId }) => schemaId)])].map((schemaId) => ({
+      schemaId,
+      name: schemaName(schemaId),
+    })),
     tables: tables.map((table): ListedTable => {
       const schema = schemaName(table.schemaId)
       const own = indexesOf.get(table.tableId) ?? []

@@ -27,6 +27,7 @@ import { codecForNewRows, createTablesRequest, rowColumnsOf, storageEngineName }
 import type { TableKeys } from '../client/table-description'
 import { partitionRange } from '../client/table-description'
 import type { Catalogue, CatalogueTable } from './catalogue'
+import { listedSchemaOf } from './catalogue'
 import type { TableNames, TableSource } from './key-view'
 import { boundaryText, keyViewOf, NO_TABLES } from './key-view'
 import { messageJson } from './plain-message'
@@ -74,7 +75,7 @@ export function tableTree({ schemas, tables }: Catalogue): SchemaNode[] {
   const tablesBySchema = groupBy(tables, ({ schema }) => schema)
   // The coordinators and the SQL layer have schemas of the same names.
   return [...groupBy(schemas, ({ name }) => name)]
-    .map(([name, [schema]]) => ({ schemaId: Number(schema?.id?.entityId ?? 0n), name }))
+    .map(([name, [schema]]) => ({ schemaId: schema?.schemaId ?? 0, name }))
     .filter(({ schemaId }) => schemaId !== (ReservedSchemaIds.ROOT_SCHEMA as number))
     .sort((left, right) => left.schemaId - right.schemaId)
     .map((schema) => ({
@@ -130,19 +131,17 @@ export async function readTableDetail(
   const running = runningStoreIds(stores)
   regions.sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   const keys = client.tables.keys(table)
-  const { tablePartition } = table.definition
   return {
     takenAtMs: clock.wallTimeMs(),
     table: tableNode(table),
     schemaId: table.schemaId,
     columns: rowColumnsOf(table.definition),
     strategy: keys.layout.strategy,
-    partitions: (tablePartition?.partitions ?? []).flatMap(({ id, range }, index) => {
-      const partitionId = Number(id?.entityId ?? 0n)
+    partitions: table.partitions.flatMap(({ partitionId, range }, index) => {
       const own = regions.filter(({ entry }) => entry.partitionId === partitionId)
       const userRange = userRangeOf(keys, index, table.rows)
       // A split partition has several regions, a new one none.
-      if (own.length === 0) return [partitionView(partitionId, undefined, keyRangeOf(range), userRange, names, running)]
+      if (own.length === 0) return [partitionView(partitionId, undefined, range, userRange, names, running)]
       return own.map((region) => partitionView(partitionId, region, region.entry.range, userRange, names, running))
     }),
     ...sizeOf(regions),
@@ -289,7 +288,7 @@ export async function previewTable(client: ClusterClient, description: TableDesc
   const stores = allStores.filter(
     ({ state, inState, type }) => type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && inState === 'STORE_IN',
   ).length
-  const schemaId = Number(schemas.find((each) => each.name === schema)?.id?.entityId ?? 0n)
+  const schemaId = schemas.map(listedSchemaOf).find((each) => each.name === schema)?.schemaId ?? 0
   const replicas = description.replicas ?? usualReplicas
 
   const ownProblems = checkTable(description)

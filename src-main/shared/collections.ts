@@ -35,3 +35,9 @@ export function lowerBound<Item>(
 /** In any order. Neither list may contain an item twice. */
 export const haveSameItems = <Item>(left: readonly Item[], right: readonly Item[]): boolean =>
   left.length === right.length && left.every((item) => right.includes(item))
+
+/** Returns a comparison for `sort` that puts the items that pass a test before the others. */
+export const firstIf =
+  <Item>(comesFirst: (item: Item) => boolean) =>
+  (left: Item, right: Item): number =>
+    Number(comesFirst(right)) - Number(comesFirst(left))

@@ -6,6 +6,7 @@ import { text } from '../../src-main/shared/words/text'
 import { byProblem } from '../../src-main/shared/words/problems'
 import type { RegionConcern } from '../../src-main/shared/region-choices'
 import { regionConcerns } from '../../src-main/shared/region-choices'
+import { firstIf } from '../../src-main/shared/collections'
 import { formatCount, formatDateTime, formatList, formatTime } from '../ui/format'
 import { useComparisonStore } from './comparison-store'
 import { useNodeProblems } from './node-problems'
@@ -169,9 +170,8 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
           ]
     // A full disk has done no harm yet, or there is a problem that says so.
     const placeOf = ({ kind = 'store-not-reached' }: ClusterProblem) => kind
-    return all.sort(
-      (left, right) =>
-        Number(left.tone === 'note') - Number(right.tone === 'note') || byProblem(placeOf(left), placeOf(right)),
-    )
+    return all
+      .sort((left, right) => byProblem(placeOf(left), placeOf(right)))
+      .sort(firstIf(({ tone }) => tone !== 'note'))
   })
 }

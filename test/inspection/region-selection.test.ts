@@ -79,7 +79,9 @@ function mapsOf(count: number, sketch: (index: number) => Sketch, away: readonly
   ])
   const table = (tableId: number) => {
     const name = tableNames.get(tableId)
-    return name === undefined ? undefined : ({ tableId, name, definition: create(TableDefinitionSchema) } as never)
+    return name === undefined
+      ? undefined
+      : ({ tableId, name, partitions: [], definition: create(TableDefinitionSchema) } as never)
   }
   const names = { ...catalogueOf([], 'UTC', { unreadableEntries: 0, sqlError: undefined }), table }
   return {

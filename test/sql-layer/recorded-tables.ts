@@ -175,7 +175,7 @@ function differenceInEntry({ tables, schemas, tenants }: SqlCatalogue, line: rea
   const what = {
     table: `table ${String(table?.schema)}.${String(table?.name)}`,
     index: `index ${String(index?.name)}`,
-    schema: `schema ${String(schemas.find((schema) => Number(schema.id?.entityId) === id)?.name)}`,
+    schema: `schema ${String(schemas.find((schema) => schema.schemaId === id)?.name)}`,
     tenant: tenants.some(({ tenantId }) => tenantId === id) ? 'tenant' : 'no tenant',
   }[entry.field === undefined ? '' : (/; (\w+)[^;]*$/.exec(meaning)?.[1] ?? '')]
   const found = `region ${key[PREFIX_BYTES - 1] === 0 ? 'meta' : 'ddl'}; ${where}; ${what ?? ''}`

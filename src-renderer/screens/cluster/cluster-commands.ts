@@ -7,6 +7,7 @@ import { useLiveStore } from '../../services/live-store'
 import { useNodeControlStore } from '../../services/node-control-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
+import { idInAddress } from '../../services/address-number'
 import { allNodes } from './cluster-picture'
 import { useClusterPicture } from './use-cluster-picture'
 import { useInspection } from './use-inspection'
@@ -27,7 +28,7 @@ export function useClusterCommands(): void {
   const node = computed(() => allNodes(picture.value).find(({ nodeId }) => nodeId === inspectedNodeId.value))
   /** The inspected region, or else the one that Regions or Live shows. */
   const chosenRegionId = computed(
-    () => inspectedRegionId.value ?? (route.name === 'region' ? Number(route.params['regionId']) : live.regionId),
+    () => inspectedRegionId.value ?? (route.name === 'region' ? idInAddress(route.params['regionId']) : live.regionId),
   )
   const leaderOfRegion = computed(
     () => overview.overview?.tiles.find(({ regionId }) => regionId === chosenRegionId.value)?.leaderStoreId,

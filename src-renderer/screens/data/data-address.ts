@@ -3,6 +3,7 @@ import { useRoute, useRouter } from 'vue-router'
 import type { RouteLocationRaw } from 'vue-router'
 import { bytesToHex, hexToBytes } from '../../../src-main/shared/hex'
 import { screenInViewKey } from '../../services/screen-in-view'
+import { idInAddress } from '../../services/address-number'
 
 /** `all`: the keys of all tables, and those outside of tables. `new`: the form for a new table. */
 export type TableChoice = number | 'all' | 'new'
@@ -29,7 +30,7 @@ export function useDataAddress() {
   const key = computed(() => (typeof route.query['key'] === 'string' ? hexToBytes(route.query['key']) : undefined))
   const keyHex = computed(() => key.value && bytesToHex(key.value))
   /** The region to which the list scrolls. */
-  const regionId = computed(() => Number(route.query['region'] ?? 0) || undefined)
+  const regionId = computed(() => idInAddress(route.query['region']))
 
   /** A write may end after the user has left for another screen, which must stay open. */
   async function go(how: 'push' | 'replace', to: RouteLocationRaw): Promise<void> {

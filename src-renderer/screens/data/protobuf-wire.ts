@@ -116,7 +116,7 @@ class WireReader {
     level: number,
   ): WireField | undefined {
     const length = this.#varint()
-    if (length === undefined || length > BigInt(this.#end - this.#offset)) return undefined
+    if (length === undefined || length > this.#end - this.#offset) return undefined
     const from = this.#offset
     this.#offset += Number(length)
     const content = this.#bytes.subarray(from, this.#offset)

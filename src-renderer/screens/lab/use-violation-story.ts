@@ -123,7 +123,7 @@ export function useViolationStory() {
     const found = parametersOf(violation, 'violations.leadsWithout')
     // An error of the Raft core, in the words of etcd.
     const wanted = found?.['index'] ?? /tocommit\((\d+)/.exec(message)?.[1]
-    const knownTerm = found?.['term']
+    const knownTerm = found?.['term'] === undefined ? undefined : Number(found['term'])
     if (wanted === undefined) return undefined
     const index = Number(wanted)
     const has = ({ entries }: RecordedReplica, term: number) =>
@@ -132,9 +132,9 @@ export function useViolationStory() {
     const isCommit = ({ role, committedIndex }: RecordedReplica) => role === 'leader' && committedIndex >= index
     const [committed] = [...byStore.values()]
       .flat()
-      .filter((moment) => isCommit(moment) && (knownTerm === undefined || has(moment, Number(knownTerm))))
+      .filter((moment) => isCommit(moment) && (knownTerm === undefined || has(moment, knownTerm)))
       .sort((one, other) => one.at - other.at)
-    const term = Number(knownTerm ?? committed?.entries.find((each) => each.index === index)?.term)
+    const term = knownTerm ?? committed?.entries.find((each) => each.index === index)?.term ?? NaN
     const entry = nameOfEntry(findEntry(byStore, index, term))
     const steps: StoryStep[] = []
     if (committed !== undefined) {

@@ -4,6 +4,7 @@ import { useRoute } from 'vue-router'
 import type { RegionTile } from '../../../src-main/inspection/region-row'
 import { useLessonStore } from '../../services/lesson-store'
 import { useOverviewStore } from '../../services/overview-store'
+import { idInAddress } from '../../services/address-number'
 import { useRegionNames } from '../regions/use-region-names'
 
 /** Live begins with a region of this table. */
@@ -40,7 +41,7 @@ export function useLiveRegion(preferred: () => number | undefined): LiveRegion {
   const tiles = computed(() => overview.overview?.tiles ?? [])
   const tileOf = (id: number | undefined) => tiles.value.find((each) => each.regionId === id)
   // Other screens have this parameter, too.
-  const asked = computed(() => (route.name === 'live' && Number(route.query['region'])) || undefined)
+  const asked = computed(() => (route.name === 'live' ? idInAddress(route.query['region']) : undefined))
   // Stays when the lesson or request is over, so that the picture does not change.
   const wanted = ref<number>()
   watch(

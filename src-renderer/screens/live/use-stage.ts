@@ -142,7 +142,7 @@ export function useStage(
       const isGranted =
         round?.candidate.storeId === replica.storeId &&
         round.isPreVote === isPreVote &&
-        round.term === replica.term + Number(isPreVote)
+        round.term === (isPreVote ? replica.term + 1 : replica.term)
           ? round.ballots.get(storeId)?.isGranted
           : replica.votes.find((each) => each.storeId === storeId)?.granted
       return isGranted === undefined ? 'open' : isGranted ? 'yes' : 'no'

@@ -22,7 +22,7 @@ function endSelection(): void {
   anchorMs = undefined
 }
 function onInput(event: Event): void {
-  const place = Number((event.target as HTMLInputElement).value)
+  const place = (event.target as HTMLInputElement).valueAsNumber
   const atMs = samples.value[place]?.atMs
   cursorAtMs.value = place === samples.value.length - 1 ? undefined : atMs
   if (anchorMs === undefined || atMs === undefined) return

@@ -8,6 +8,7 @@ import { useOverviewStore } from '../../services/overview-store'
 import { rawJson } from '../../services/raw-json'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useSessionStore } from '../../services/session-store'
+import { idInAddress } from '../../services/address-number'
 import ActionButton from '../../ui/ActionButton.vue'
 import { copyText } from '../../ui/copy-text'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
@@ -48,18 +49,18 @@ const overview = useOverviewStore()
 const { tables, titleOf } = useRegionNames()
 const isNarrow = useMediaQuery('(max-width: 1099px)')
 
-const idInAddress = computed(() => Number(route.params['regionId'] ?? 0) || undefined)
+const askedId = computed(() => idInAddress(route.params['regionId']))
 const lastId = ref<number>()
-watch(idInAddress, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
-const isComparison = computed(() => idInAddress.value === undefined && route.query['view'] === 'compare')
-const isScheduling = computed(() => idInAddress.value === undefined && route.query['view'] === 'scheduling')
+watch(askedId, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
+const isComparison = computed(() => askedId.value === undefined && route.query['view'] === 'compare')
+const isScheduling = computed(() => askedId.value === undefined && route.query['view'] === 'scheduling')
 const isTable = computed(() => {
-  if (idInAddress.value !== undefined || isComparison.value || isScheduling.value) return false
+  if (askedId.value !== undefined || isComparison.value || isScheduling.value) return false
   return route.query['view'] === 'table' || (overview.overview?.regionCount ?? 0) > MAX_LISTED_REGIONS
 })
 const firstId = computed(() => tables.value[0]?.regions[0]?.regionId)
 const isOfAll = computed(() => isTable.value || isComparison.value || isScheduling.value)
-const regionId = computed(() => (isOfAll.value ? undefined : (idInAddress.value ?? lastId.value ?? firstId.value)))
+const regionId = computed(() => (isOfAll.value ? undefined : (askedId.value ?? lastId.value ?? firstId.value)))
 // After a split, another region may come first.
 watch(regionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
 
@@ -74,8 +75,8 @@ const view = computed(
 const isOnlyView = computed(() => region.hidesLogs.value && route.query['view'] === undefined)
 
 const selected = computed<SelectedEntry | undefined>(() => {
-  const [storeId, index] = [Number(route.query['store']), Number(route.query['entry'])]
-  if (storeId > 0 && index > 0) return { storeId, index }
+  const [storeId, index] = [idInAddress(route.query['store']), idInAddress(route.query['entry'])]
+  if (storeId !== undefined && index !== undefined) return { storeId, index }
   const { replicas, leader, replacedOf } = region.comparison.value
   for (const replica of replicas) {
     const [replaced] = replacedOf(replica)

@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionTile } from '../../../src-main/inspection/region-row'
 import type { RegionKeys } from '../../../src-main/inspection/region-keys'
-import { groupBy } from '../../../src-main/shared/collections'
+import { firstIf, groupBy } from '../../../src-main/shared/collections'
 import { useOverviewStore } from '../../services/overview-store'
 import { useRegionKeysText } from '../../services/region-keys-text'
 
@@ -27,10 +27,8 @@ export function useRegionNames() {
         name: tableId === undefined ? t('regions.withoutTable') : (regions[0]?.tableName ?? String(tableId)),
         regions: byKey(regions),
       }))
-      .sort(
-        (one, other) =>
-          Number(one.tableId === undefined) - Number(other.tableId === undefined) || (one.name < other.name ? -1 : 1),
-      ),
+      .sort((one, other) => (one.name < other.name ? -1 : 1))
+      .sort(firstIf(({ tableId }) => tableId !== undefined)),
   )
 
   /** `before g`, and in sentences `keys before g`. */

@@ -10,6 +10,7 @@ import type { TextValue } from '../../../src-main/shared/words/text'
 import type { NumberedCall } from '../../services/engine-calls-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useWorkbenchStore } from '../../services/workbench-store'
+import { numberInAddress } from '../../services/address-number'
 import ActionButton from '../../ui/ActionButton.vue'
 import ClusterIcon from '../../ui/ClusterIcon.vue'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
@@ -222,7 +223,7 @@ provideCommands(
         <CallsView
           v-if="isShowingCalls"
           v-model:chosen="call"
-          :node-id="Number(route.query['node'])"
+          :node-id="numberInAddress(route.query['node'])"
           :trace-id="isShowingCalls && typeof route.query['trace'] === 'string' ? route.query['trace'] : undefined"
           @open="isDrawerOpen = true"
           @all="show({ trace: undefined })"

@@ -1,6 +1,7 @@
 import { computed, watch } from 'vue'
 import { useRoute } from 'vue-router'
 import { useWorkbenchStore } from '../../services/workbench-store'
+import { numberInAddress } from '../../services/address-number'
 import { caseSteps, firstDifferentStep } from './case-steps'
 
 /** The run, the finding and the step that the URL names. Replays the operations of the finding, to show each step. */
@@ -18,7 +19,9 @@ export function useChosenFinding() {
       runs.value[0],
   )
   const findings = computed(() => run.value?.result?.findings ?? [])
-  const at = computed(() => Math.max(0, Math.min(findings.value.length - 1, Number(route.query['bug'] ?? 1) - 1 || 0)))
+  const at = computed(() =>
+    Math.max(0, Math.min(findings.value.length - 1, (numberInAddress(route.query['bug']) ?? 1) - 1)),
+  )
   const finding = computed(() => findings.value[at.value])
   const steps = computed(() =>
     finding.value?.operations === undefined
@@ -26,7 +29,7 @@ export function useChosenFinding() {
       : caseSteps(finding.value, workbench.steps?.length ? workbench.steps : undefined),
   )
   const step = computed(() => {
-    const wanted = Number(route.query['step'])
+    const wanted = numberInAddress(route.query['step']) ?? 0
     if (wanted >= 1 && wanted <= steps.value.length) return wanted - 1
     const first = firstDifferentStep(steps.value)
     return first < 0 ? steps.value.length - 1 : first

@@ -7,6 +7,7 @@ import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
 import { useStoreFaults } from '../../services/store-faults'
 import type { MenuItem } from '../../ui/menu-item'
+import { firstIf } from '../../../src-main/shared/collections'
 import { allowsAction } from '../inspector/node-commands'
 import type { PickItem } from './pick'
 
@@ -33,22 +34,20 @@ export function useNodeItems() {
   return computed<readonly NodeItem[]>(() => {
     const { nodes, capabilities } = session.view ?? {}
     if (nodes === undefined || capabilities?.control !== true) return []
-    const actions = nodes
-      .toSorted((one, other) => Number(one.role !== 'store') - Number(other.role !== 'store'))
-      .flatMap(({ nodeId, role, state }) =>
-        nodeActions
-          .filter((action) => allowsAction(state, action) && (capabilities.pause || !/pause|resume/.test(action)))
-          .map((action) => ({
-            id: `${action}-${String(nodeId)}`,
-            label:
-              action === 'kill' && role === 'store'
-                ? faults.kill(nodeId).label
-                : t(`inspector.nodeAction.${action}`, { node: nodeLabel(nodeId, overview.overview) ?? nodeId }),
-            detail: t(`search.kind.${role}`),
-            isHarmful: interrupts.has(action),
-            act: () => control.onNode(action, nodeId),
-          })),
-      )
+    const actions = nodes.toSorted(firstIf(({ role }) => role === 'store')).flatMap(({ nodeId, role, state }) =>
+      nodeActions
+        .filter((action) => allowsAction(state, action) && (capabilities.pause || !/pause|resume/.test(action)))
+        .map((action) => ({
+          id: `${action}-${String(nodeId)}`,
+          label:
+            action === 'kill' && role === 'store'
+              ? faults.kill(nodeId).label
+              : t(`inspector.nodeAction.${action}`, { node: nodeLabel(nodeId, overview.overview) ?? nodeId }),
+          detail: t(`search.kind.${role}`),
+          isHarmful: interrupts.has(action),
+          act: () => control.onNode(action, nodeId),
+        })),
+    )
     const repair = { id: 'repair', label: t('live.tool.repairAll'), act: faults.repair }
     return [
       ...actions,

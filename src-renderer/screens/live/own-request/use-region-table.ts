@@ -4,6 +4,7 @@ import type { RegionTile } from '../../../../src-main/inspection/region-row'
 import { rangeContains } from '../../../../src-main/shared/model/key-range'
 import type { RowColumn } from '../../../../src-main/shared/rows/row-columns'
 import { isTransactionalKey } from '../../../../src-main/shared/store-key'
+import { firstIf } from '../../../../src-main/shared/collections'
 import { useApiClient } from '../../../services/api-client'
 import { LatestRequest } from '../../../services/latest-request'
 
@@ -35,7 +36,7 @@ export function useRegionTable(tile: () => RegionTile | undefined, isOpen: () =>
     ])
     const regions = segments
       .filter((each) => each.tableId === tableId)
-      .sort((one, other) => Number(other.regionId === regionId) - Number(one.regionId === regionId))
+      .sort(firstIf((each) => each.regionId === regionId))
     const columns = detail?.table.rowFormat === 'columns' ? detail.columns : undefined
     return { tableId, columns, regions, isTransactional: isTransactionalKey(regions[0]?.startKey.bytes) }
   }

@@ -196,7 +196,7 @@ watch(
       :min="all.first"
       :max="lastStart"
       :value="view.first"
-      @input="moveTo(Number(($event.target as HTMLInputElement).value))"
+      @input="moveTo(($event.target as HTMLInputElement).valueAsNumber)"
     />
   </div>
 </template>

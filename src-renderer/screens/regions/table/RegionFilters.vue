@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { RegionConcern } from '../../../../src-main/shared/region-choices'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useTablesStore } from '../../../services/tables-store'
+import { numberInAddress } from '../../../services/address-number'
 import SegmentedControl from '../../../ui/SegmentedControl.vue'
 import SelectField from '../../../ui/SelectField.vue'
 import TextField from '../../../ui/TextField.vue'
@@ -41,8 +42,6 @@ function unknownChoice(id: number | undefined, known: ReadonlyMap<number, unknow
   return id === undefined || known.has(id) ? [] : [{ value: String(id), label: String(id) }]
 }
 
-const identifier = (value: string | undefined) => (value ? Number(value) : undefined)
-
 defineExpose({ focus: () => textField.value?.focus() })
 </script>
 
@@ -64,14 +63,14 @@ defineExpose({ focus: () => textField.value?.focus() })
         :label="t('regions.filters.table')"
         :options="tableOptions"
         :model-value="String(choices.tableId ?? '')"
-        @update:model-value="emit('change', { tableId: identifier($event) })"
+        @update:model-value="emit('change', { tableId: numberInAddress($event) })"
       />
       <SelectField
         class="choice"
         :label="t('regions.filters.store')"
         :options="storeOptions"
         :model-value="String(choices.storeId ?? '')"
-        @update:model-value="emit('change', { storeId: identifier($event) })"
+        @update:model-value="emit('change', { storeId: numberInAddress($event) })"
       />
     </div>
     <div class="line row wrap">

@@ -1,6 +1,7 @@
 import type { LocationQuery, LocationQueryRaw } from 'vue-router'
 import { regionConcerns, regionGroupings, regionSortFields } from '../../../../src-main/shared/region-choices'
 import type { RegionCriteria } from '../../../services/region-rows-store'
+import { numberInAddress } from '../../../services/address-number'
 
 export const columnSets = ['basics', 'raft', 'metrics', 'all'] as const
 export type ColumnSet = (typeof columnSets)[number]
@@ -16,8 +17,8 @@ export function readChoices(query: LocationQuery): RegionChoices {
   return {
     text: text(query['text']).slice(0, 1024),
     concerns: regionConcerns.filter((concern) => words.includes(concern)),
-    tableId: identifier(query['table']),
-    storeId: identifier(query['store']),
+    tableId: numberInAddress(query['table']),
+    storeId: numberInAddress(query['store']),
     sortBy: oneOf(regionSortFields, query['sort'], 'regionId'),
     descending: query['order'] === 'down',
     groupBy: oneOf(regionGroupings, query['group'], 'none'),
@@ -52,10 +53,6 @@ export function isFiltered(choices: RegionChoices): boolean {
 
 function text(value: LocationQuery[string] | undefined): string {
   return typeof value === 'string' ? value : ''
-}
-
-function identifier(value: LocationQuery[string] | undefined): number | undefined {
-  return /^\d{1,15}$/.test(text(value)) ? Number(value) : undefined
 }
 
 function oneOf<Choice extends string>(
