@@ -3,6 +3,9 @@ import { endOfTurn } from './end-of-turn'
 
 /** 1,000 regions take about 10 ms. */
 const SLICE = 1_000
+/** Either takes a few ms. */
+const SORTED_AT_ONCE = 4_000
+const MERGED_AT_ONCE = 16_000
 
 /**
  * Yields between slices, so that a long loop does not block API calls and heartbeats.
@@ -19,4 +22,28 @@ export async function inSlices<Item>(
     if (start > 0) await endOfTurn(clock)
     for (const item of items.slice(start, start + slice)) each(item)
   }
+}
+
+/** Returns a sorted copy, like `toSorted`. A merge sort that yields between its steps. */
+export async function sortInSlices<Item>(
+  items: readonly Item[],
+  clock: Pick<Clock, 'atEndOfTurn'>,
+  compare: (left: Item, right: Item) => number,
+): Promise<readonly Item[]> {
+  if (items.length <= SORTED_AT_ONCE) return [...items].sort(compare)
+  const middle = Math.floor(items.length / 2)
+  const left = await sortInSlices(items.slice(0, middle), clock, compare)
+  await endOfTurn(clock)
+  const right = await sortInSlices(items.slice(middle), clock, compare)
+  await endOfTurn(clock)
+  const merged: Item[] = []
+  let [fromLeft, fromRight] = [0, 0]
+  const takeSmallest = () => {
+    const isLeftNext =
+      fromRight === right.length ||
+      (fromLeft < left.length && compare(left[fromLeft] as Item, right[fromRight] as Item) <= 0)
+    merged.push((isLeftNext ? left[fromLeft++] : right[fromRight++]) as Item)
+  }
+  await inSlices(items, clock, takeSmallest, MERGED_AT_ONCE)
+  return merged
 }

@@ -4,7 +4,6 @@ import { text } from '../shared/words/text'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { Store } from '../shared/model/store'
 import type { Clock } from '../env'
-import { inSlices } from '../env/in-slices'
 import type { ClusterClient } from '../client/cluster-client'
 import type { Table } from '../client/table-client'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
@@ -242,10 +241,10 @@ export class ClusterReader {
     const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
     const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
     let current = names
-    const missing = await this.#missingTables(names, regions)
+    const missing = missingTables(names, regions)
     if ([...missing].some((tableId) => !this.#unlisted.has(tableId))) {
       current = await this.catalogue(UNKNOWN_TABLES_TTL_MS)
-      this.#unlisted = await this.#missingTables(current, regions)
+      this.#unlisted = missingTables(current, regions)
     }
     return { takenAtMs: this.nowMs, coordinators, stores, regions, reports, names: current, regionsLeftOut }
   }
@@ -256,14 +255,6 @@ export class ClusterReader {
     const value = coordinatorListOf(await client.inspection.coordinatorMap({ timeoutMs: this.#timeoutMs }))
     this.#coordinators = { client, atMs, value }
     return value
-  }
-
-  async #missingTables(names: Catalogue, regions: readonly MappedRegion[]): Promise<ReadonlySet<number>> {
-    const missing = new Set<number>()
-    await inSlices(regions, this.clock, ({ entry: { tableId } }) => {
-      if (tableId > 0 && names.table(tableId) === undefined) missing.add(tableId)
-    })
-    return missing
   }
 
   async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
@@ -350,11 +341,11 @@ export class ClusterReader {
   ): Promise<Reports> {
     let leaders = 0
     const leaderOf = new Map<number, number | undefined>()
-    await inSlices(regions, this.clock, ({ entry: { id }, status: { lastLeaderId } }) => {
-      leaderOf.set(id, lastLeaderId)
-      leaders = (Math.imul(leaders, 31) + id) | 0
-      leaders = (Math.imul(leaders, 31) + (lastLeaderId ?? 0)) | 0
-    })
+    for (const { entry, status } of regions) {
+      leaderOf.set(entry.id, status.lastLeaderId)
+      leaders = (Math.imul(leaders, 31) + entry.id) | 0
+      leaders = (Math.imul(leaders, 31) + (status.lastLeaderId ?? 0)) | 0
+    }
     const known = this.#reports
     if (known?.leaders === leaders && this.#isFresh(known, client, REPORTS_TTL_MS)) return known.value
     const atMs = this.clock.monotonicMs()
@@ -382,6 +373,12 @@ export class ClusterReader {
     this.#reports = { client, atMs, value, leaders }
     return value
   }
+}
+
+/** The ids of the tables that regions belong to, and that the catalogue lacks. */
+function missingTables(names: Catalogue, regions: readonly MappedRegion[]): ReadonlySet<number> {
+  const tableIds = new Set(regions.map(({ entry }) => entry.tableId))
+  return new Set([...tableIds].filter((tableId) => tableId > 0 && names.table(tableId) === undefined))
 }
 
 interface SqlTables {

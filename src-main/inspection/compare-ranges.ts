@@ -6,10 +6,9 @@ import type { Region } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { RegionDifference } from '../shared/region-differences'
 import type { Clock } from '../env'
-import { inSlices } from '../env/in-slices'
+import { sortInSlices, inSlices } from '../env/in-slices'
 import type { Catalogue } from './catalogue'
 import { difference, isIncomplete, keysText } from './compare-replicas'
-import { sortInSlices } from './sort-in-slices'
 
 interface Partition extends KeyRange {
   /** Undefined if no list has it. */

@@ -15,7 +15,6 @@ import { regionTile } from './region-row'
 
 /** More would take long to send to a page. */
 const MOST_SEGMENTS = 500
-const SEGMENTS_AT_ONCE = 100
 
 /** Which regions a page needs. Only matters in a cluster with more than 500. */
 export interface KeyLineChoice {
@@ -73,12 +72,9 @@ export async function keyLine(
   for (const id of uncounted) keyCounts.delete(id)
   first = Math.max(0, Math.min(first, regions.length - MOST_SEGMENTS))
   const segments: KeySegment[] = []
-  await inSlices(
-    regions.slice(first, first + MOST_SEGMENTS),
-    clock,
-    (region) => segments.push(segmentOf(region, maps.names, segments.at(-1)?.endKey)),
-    SEGMENTS_AT_ONCE,
-  )
+  for (const region of regions.slice(first, first + MOST_SEGMENTS)) {
+    segments.push(segmentOf(region, maps.names, segments.at(-1)?.endKey))
+  }
   return {
     takenAtMs: maps.takenAtMs,
     tableId,

@@ -2,7 +2,7 @@ import type { Clock } from '../../env'
 import { compareBytes } from '../../shared/bytes'
 import { lowerBound } from '../../shared/collections'
 import type { MappedRegion } from '../../shared/model/mapped-region'
-import { sortInSlices } from '../sort-in-slices'
+import { sortInSlices } from '../../env/in-slices'
 
 /** Enough for five million boundaries, and short enough not to look like the key of a table. */
 const DIGITS = 7

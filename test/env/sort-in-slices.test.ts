@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { sortInSlices } from '../../src-main/inspection/sort-in-slices'
+import { sortInSlices } from '../../src-main/env/in-slices'
 
 const clock = { atEndOfTurn: queueMicrotask }
 
