@@ -183,10 +183,10 @@ branch late from @0/5200ms
 
   it('writes a text that can be read again after any branch, with the actions that a broken rule has prevented', async () => {
     const run = await openRun(await readExample('1-power-cut'))
-    const early = run.act({ branch: 'main', event: 115 }, ['kill store-3'])
+    const early = run.act({ branch: 'main', event: 125 }, ['kill store-3'])
     await recorded(run)
     const again = await openRun(run.text)
-    expect(again.view.branches.find(({ name }) => name === early)?.fromEvent).toBe(115)
+    expect(again.view.branches.find(({ name }) => name === early)?.fromEvent).toBe(125)
     expect(again.text).toBe(run.text)
     expect(parseRun(run.text).actions.at(-1)?.action).toEqual({ form: 'get KEY', values: ['people/ada'] })
   })
