@@ -6,7 +6,6 @@ import { timestampAt } from '../../shared/timestamp'
 import { bytesToHex } from '../../shared/hex'
 import { peerOn } from '../../shared/model/region'
 import { dingoError, toErrorMessage } from '../../rpc/dingo-error'
-import { toNumber } from '../../rpc/int64'
 import type { ServiceHandlers } from '../../rpc/call'
 import {
   CoordinatorMapSchema,
@@ -38,6 +37,7 @@ import { cleanStoreOperations } from '../model/plan-drop'
 import { requireKnown } from '../model/request-checks'
 import { requireStore } from '../model/stores'
 import { isSchedulingSetting } from '../scheduling/scheduling-settings'
+import { requestFields } from './request-fields'
 import type { GetServiceContext } from './service-context'
 import { clusterStateOf, memoryInfoOf, storeMapOf } from './service-context'
 
@@ -129,7 +129,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
 
     async deleteStore(request) {
       const { control, context, liveness, reports } = service()
-      const storeId = toNumber(request.storeId, 'The store id')
+      const { storeId } = requestFields(request)
       await control.run((draft) => {
         const store = requireStoreWithKeyring(draft, storeId, request.keyring)
         const isUsed =
@@ -148,7 +148,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
     },
 
     updateStore(request) {
-      const storeId = toNumber(request.storeId, 'The store id')
+      const { storeId } = requestFields(request)
       requireKnown(StoreInState, request.storeInState, 'state of a store in the cluster')
       const inState = enumName(StoreInState, request.storeInState)
       return service().control.run((draft) => {
@@ -161,8 +161,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
 
     async getStoreMetrics(request) {
       const { control, reports, clock } = service()
-      const storeId = toNumber(request.storeId, 'The store id')
-      const regionId = toNumber(request.regionId, 'The region id')
+      const { storeId, regionId } = requestFields(request)
       if (regionId > 0 && storeId === 0) {
         throw dingoError(
           Errno.EILLEGAL_PARAMTETERS,
@@ -187,7 +186,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
 
     getStoreOwnMetrics(request) {
       const { control, reports } = service()
-      const wanted = request.storeIds.map((id) => toNumber(id, 'The store id'))
+      const { storeIds: wanted } = requestFields(request)
       return control.read((state) => {
         for (const storeId of wanted) requireStore(state, storeId)
         const storeIds = wanted.length === 0 ? state.list(stores).map(({ id }) => id) : wanted

@@ -20,6 +20,7 @@ import { advanceJobs } from '../model/job-progress'
 import { activeOperations, reopenedJob, updateJob } from '../model/jobs'
 import { cleanStoreOperations } from '../model/plan-drop'
 import { settleDrops } from '../model/replica-deletions'
+import { requestFields } from './request-fields'
 import type { GetServiceContext } from './service-context'
 
 /** Archived jobs per call if the request names no number. */
@@ -29,8 +30,7 @@ const ARCHIVE_PAGE = 1000
 export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
   return {
     getJobList(request) {
-      const jobId = toNumber(request.jobId, 'The job id')
-      const archiveStartId = Number(request.archiveStartId)
+      const { jobId, archiveStartId } = requestFields(request)
       return service().control.read((state) => {
         const open = state.list(jobs)
         const archived =
@@ -45,7 +45,7 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
 
     cleanJobList(request) {
       const { control, context } = service()
-      const jobId = toNumber(request.jobId, 'The job id')
+      const { jobId } = requestFields(request)
       return control.run((draft) => {
         if (jobId === 0) {
           for (const job of draft.list(jobs))
@@ -58,13 +58,13 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
     },
 
     getStoreOperation(request) {
-      const storeId = toNumber(request.storeId, 'The store id')
+      const { storeId } = requestFields(request)
       return service().control.read((state) => ({ storeOperations: operationsByStore(state, storeId) }))
     },
 
     cleanStoreOperation(request) {
       const { control, context } = service()
-      const storeId = toNumber(request.storeId, 'The store id')
+      const { storeId } = requestFields(request)
       return control.run((draft) => {
         cleanStoreOperations(draft, context, storeId)
         return {}
@@ -72,8 +72,9 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
     },
 
     getRegionCmd(request) {
-      const storeId = toNumber(request.storeId, 'The store id')
+      // The bounds stay bigints: a client may ask for all commands up to 2^63-1.
       const { startRegionCmdId, endRegionCmdId } = request
+      const storeId = toNumber(request.storeId, 'The store id')
       return service().control.read((state) => {
         const regionCmds = [...state.list(archivedJobs), ...state.list(jobs)]
           .flatMap(commandsOf)
@@ -88,8 +89,7 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
 
     updateRegionCmdStatus(request) {
       const { control, context } = service()
-      const jobId = toNumber(request.jobId, 'The job id')
-      const commandId = toNumber(request.regionCmdId, 'The id of a region command')
+      const { jobId, regionCmdId: commandId } = requestFields(request)
       const status = enumName(RegionCmdStatus, request.status)
       const error = request.error && commandErrorOf(request.error)
       return control.run((draft) => {

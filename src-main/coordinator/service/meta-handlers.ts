@@ -12,7 +12,7 @@ import type {
   TableDefinitionWithIdSchema,
 } from '../../rpc/generated/dingodb/meta_pb'
 import { EntityType, MetaService, ReservedSchemaIds, TableMetricsSchema } from '../../rpc/generated/dingodb/meta_pb'
-import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { messageOf } from '../../rpc/messages/plain'
 import type { TableEntry } from '../../rpc/messages/table'
 import { tableDefinitionMessage } from '../../rpc/messages/table'
 import type { ControlContext } from '../coordinator-node-options'
@@ -29,7 +29,7 @@ import {
   requireTableSchema,
 } from '../model/schemas'
 import { createTable, dropTable, nextTableId, regionsOfTable, requireTable, tablesOf } from '../model/tables'
-import { commonIdMessage, requireSchemaId, requireTableId } from './common-ids'
+import { commonIdMessage, requestFields, requireSchemaId, requireTableId } from './request-fields'
 import type { GetServiceContext } from './service-context'
 import { memoryInfoOf } from './service-context'
 
@@ -61,13 +61,11 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     },
 
     createSchema(request) {
-      const { parentId, ...wanted } = plainOf({
-        parentId: request.parentSchemaId?.entityId ?? 0n,
-        id: request.schemaId,
-        name: request.schemaName,
-        tenantId: request.tenantId,
-      })
-      return service().control.run((draft) => ({ schema: schemaMessage(draft, createSchema(draft, parentId, wanted)) }))
+      const { parentSchemaId, schemaId: id, schemaName: name, tenantId } = requestFields(request)
+      const parentId = parentSchemaId?.entityId ?? ReservedSchemaIds.ROOT_SCHEMA
+      return service().control.run((draft) => ({
+        schema: schemaMessage(draft, createSchema(draft, parentId, { id, name, tenantId })),
+      }))
     },
 
     dropSchema(request) {
@@ -154,7 +152,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     },
 
     createTableIds(request) {
-      const count = toNumber(request.count, 'The count')
+      const { count } = requestFields(request)
       return service().control.run((draft) => {
         const schema = requireTableSchema(draft, requireSchemaId(request.schemaId))
         requireCount(count, 'ids')
@@ -219,7 +217,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     },
 
     getDeletedTable(request) {
-      const wanted = toNumber(request.tableId?.entityId ?? 0n, 'The table id')
+      const wanted = requestFields(request).tableId?.entityId ?? 0
       return service().control.read((state) => ({
         tableDefinitionWithIds: state
           .list(deletedTables)

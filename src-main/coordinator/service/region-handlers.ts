@@ -1,10 +1,10 @@
 import { noBytes } from '../../shared/bytes'
 import type { RegionEntry } from '../../shared/model/region'
+import { storeIdsOf } from '../../shared/model/region'
 import type { Store } from '../../shared/model/store'
 import type { Region as RegionMessage, RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
 import { inSlices } from '../../env/in-slices'
 import { dingoError } from '../../rpc/dingo-error'
-import { toNumber } from '../../rpc/int64'
 import { peerOperation } from '../../shared/stages'
 import { text } from '../../shared/words/text'
 import type { ServiceHandlers } from '../../rpc/call'
@@ -14,8 +14,7 @@ import type { CreateRegionRequest } from '../../rpc/generated/dingodb/coordinato
 import { CoordinatorService, IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { enumName } from '../../rpc/messages/enums'
-import { plainOf } from '../../rpc/messages/plain'
-import { keyRangeOf } from '../../rpc/messages/region'
+import { keyRangeOf, NO_DEFINITION, regionOf } from '../../rpc/messages/region'
 import { replicaReportMessage } from '../../rpc/messages/replica-report'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
@@ -38,6 +37,7 @@ import { planSplit } from '../model/plan-split'
 import { LeaderOrder, selectStores } from '../model/stores'
 import { nextTableId } from '../model/tables'
 import { planTransfer } from '../model/plan-transfer'
+import { requestFields } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
 import { toBinary } from '@bufbuild/protobuf'
 
@@ -54,7 +54,7 @@ const STORE_TYPE_OF: Readonly<Record<RegionType, Store['type']>> = {
 export function regionHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
   return {
     getRegionMap(request) {
-      const wanted = toNumber(request.tenantId, 'The tenant id')
+      const { tenantId: wanted } = requestFields(request)
       return regionMap(service(), regions, ({ tenantId }) => wanted === ALL_TENANTS || tenantId === wanted)
     },
 
@@ -68,7 +68,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     queryRegion(request) {
       const { control, messages } = service()
-      const regionId = toNumber(request.regionId, 'The region id')
+      const { regionId } = requestFields(request)
       return control.read((state) => ({
         region: messages.region(state, requireRegion(state, regionId), true),
       }))
@@ -100,7 +100,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     async dropRegion(request, call) {
       const { context, tracer } = service()
-      const regionId = toNumber(request.regionId, 'The region id')
+      const { regionId } = requestFields(request)
       const asked = { operation: 'DropRegion', method: CoordinatorService.method.dropRegion, request, call } as const
       await tracer.run(asked, (draft) => {
         const region = requireRegion(draft, regionId)
@@ -112,7 +112,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     dropRegionPermanently(request) {
       const { control, context } = service()
-      const regionId = toNumber(request.regionId, 'The region id')
+      const { regionId } = requestFields(request)
       return control.run((draft) => {
         const deleted = draft.get(deletedRegions, regionId)
         if (deleted === undefined) dropRegions(draft, context, [requireRegion(draft, regionId)])
@@ -129,7 +129,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     createIds(request) {
-      const count = requireCount(toNumber(request.count, 'The count'), 'ids')
+      const count = requireCount(requestFields(request).count, 'ids')
       return service().control.run((draft) => ({
         ids: Array.from({ length: count }, () => BigInt(nextIdOf(draft, request.idEpochType))),
       }))
@@ -137,7 +137,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     getRegionMetrics(request) {
       const { control, reports } = service()
-      const regionId = toNumber(request.regionId, 'The region id')
+      const { regionId } = requestFields(request)
       return control.read((state) => {
         if (regionId !== 0) requireRegion(state, regionId)
         const wanted = regionId === 0 ? state.list(regions).map(({ id }) => id) : [regionId]
@@ -147,7 +147,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     getOrphanRegion(request) {
       const { control, reports } = service()
-      const storeId = toNumber(request.storeId, 'The store id')
+      const { storeId } = requestFields(request)
       return control.read(() => {
         // By store id, as in DingoDB: one orphan per store is reported.
         const orphanRegions: Record<string, RegionMetrics> = {}
@@ -162,9 +162,12 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     async splitRegion(request, call) {
       const { tracer, context } = service()
-      const { splitFromRegionId = 0n, splitToRegionId = 0n, splitWatershedKey = noBytes } = request.splitRequest ?? {}
-      const regionId = toNumber(splitFromRegionId, 'The region id')
-      const childId = toNumber(splitToRegionId, 'The id of the new region')
+      const { splitRequest } = requestFields(request)
+      const {
+        splitFromRegionId: regionId = 0,
+        splitToRegionId: childId = 0,
+        splitWatershedKey = noBytes,
+      } = splitRequest ?? {}
       const { splitRegion: method } = CoordinatorService.method
       await tracer.run({ operation: 'SplitRegion', regionId, method, request, call }, (draft) =>
         planSplit(draft, context, regionId, splitWatershedKey, childId),
@@ -174,9 +177,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     async mergeRegion(request, call) {
       const { tracer, context } = service()
-      const { mergeRequest } = request
-      const sourceId = toNumber(mergeRequest?.sourceRegionId ?? 0n, 'The id of the source region')
-      const targetId = toNumber(mergeRequest?.targetRegionId ?? 0n, 'The id of the target region')
+      const { sourceRegionId: sourceId = 0, targetRegionId: targetId = 0 } = requestFields(request).mergeRequest ?? {}
       const { mergeRegion: method } = CoordinatorService.method
       await tracer.run({ operation: 'MergeRegion', regionId: sourceId, method, request, call }, (draft) =>
         planMerge(draft, context, sourceId, targetId),
@@ -186,9 +187,10 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     async changePeerRegion(request, call) {
       const { control, tracer, context } = service()
-      const { id = 0n, peers = [] } = request.changePeerRequest?.regionDefinition ?? {}
-      const regionId = toNumber(id, 'The region id')
-      const storeIds = peers.map(({ storeId }) => toNumber(storeId, 'The store id'))
+      const definition = request.changePeerRequest?.regionDefinition
+      const wanted = definition === undefined ? NO_DEFINITION : regionOf(definition)
+      const regionId = wanted.id
+      const storeIds = storeIdsOf(wanted)
       const { changePeerRegion: method } = CoordinatorService.method
       const present = control.state.get(regions, regionId)?.peers ?? []
       const operation = peerOperation(present.length, storeIds.length)
@@ -200,11 +202,10 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
 
     async transferLeaderRegion(request, call) {
       const { tracer, context } = service()
-      const regionId = toNumber(request.regionId, 'The region id')
-      const storeId = toNumber(request.leaderStoreId, 'The leader store id')
+      const { regionId, leaderStoreId: storeId, isForce } = requestFields(request)
       const { transferLeaderRegion: method } = CoordinatorService.method
       await tracer.run({ operation: 'TransferLeaderRegion', regionId, method, request, call }, (draft) =>
-        planTransfer(draft, context, regionId, storeId, request.isForce),
+        planTransfer(draft, context, regionId, storeId, isForce),
       )
       return {}
     },
@@ -234,18 +235,18 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
     const message = 'A region cannot be created for a split. Call SplitRegion, which creates the new region itself.'
     throw dingoError(Errno.ENOT_SUPPORT, message)
   }
-  const wantedId = toNumber(request.regionId, 'The region id')
+  // The parameter of an index is passed on unread.
+  const { indexParameter, ...others } = request
+  const fields = requestFields(others)
   const range = requireFreeRange(draft, request.range && keyRangeOf(request.range))
   requireWritable(draft)
   requireRoomForRegions(draft, context, 1)
-  const id = takeRegionId(draft, wantedId)
-  const { regionType, rawEngine, storeEngine, resourceTag, regionName, indexParameter } = request
-  const { schemaId, tableId, indexId, partId: partitionId, tenantId } = request
-  const storeIds = plainOf(request.storeIds)
+  const id = takeRegionId(draft, fields.regionId)
+  const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName } = fields
   requireKnown(RegionType, regionType, 'type of a region')
   requireKnown(RawEngine, rawEngine, 'raw engine')
   requireServedEngine(storeEngine)
-  const replicas = storeIds.length > 0 ? storeIds.length : toNumber(request.replicaNum, 'The number of replicas')
+  const replicas = storeIds.length > 0 ? storeIds.length : fields.replicaNum
   const count = replicaCount(storeEngine, replicas)
   const peers = selectStores(draft, context, { count, storeType: STORE_TYPE_OF[regionType], resourceTag, storeIds })
   planRegion(draft, context, {
@@ -256,7 +257,11 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
     peers: new LeaderOrder(draft, peers).next(),
     rawEngine: enumName(RawEngine, rawEngine),
     storeEngine: enumName(StorageEngine, storeEngine),
-    ...plainOf({ schemaId, tableId, indexId, partitionId, tenantId }),
+    schemaId: fields.schemaId,
+    tableId: fields.tableId,
+    indexId: fields.indexId,
+    partitionId: fields.partId,
+    tenantId: fields.tenantId,
     indexParameter: indexParameter && toBinary(IndexParameterSchema, indexParameter),
   })
   return id

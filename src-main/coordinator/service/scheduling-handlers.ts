@@ -5,13 +5,13 @@ import { BalanceLeaderResponseSchema, BalanceRegionResponseSchema } from '../../
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { SchedulingService } from '../../rpc/generated/sandbox/scheduling_pb'
 import { DecisionSchema, GetSchedulingResponseSchema } from '../../rpc/generated/sandbox/scheduling_pb'
-import { toNumber } from '../../rpc/int64'
 import { messageOf } from '../../rpc/messages/plain'
 import type { SchedulerName } from '../../shared/scheduling'
 import { schedulerNames } from '../../shared/scheduling'
 import { decisions } from '../meta/meta-table'
 import type { DecisionRecord } from '../meta/row-codecs'
 import { recordedLoad } from '../scheduling/scheduler'
+import { requestFields } from './request-fields'
 import type { GetServiceContext } from './service-context'
 
 /** Shows what the schedulers do, and why. */
@@ -19,7 +19,7 @@ export function schedulingHandlers(service: GetServiceContext): ServiceHandlers<
   return {
     getScheduling(request) {
       const { control, scheduler } = service()
-      const regionId = toNumber(request.regionId, 'The region id')
+      const { regionId } = requestFields(request)
       return control.read((state) =>
         messageOf(GetSchedulingResponseSchema, {
           settings: scheduler.settings.list(),

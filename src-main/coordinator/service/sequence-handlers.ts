@@ -14,7 +14,7 @@ import {
 } from '../model/auto-increment'
 import { autoIncrements } from '../meta/meta-table'
 import { unknownValue } from '../model/request-checks'
-import { requireTableId } from './common-ids'
+import { requireTableId } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
 
 /** Handlers of MetaService for timestamps and auto-increment columns. */

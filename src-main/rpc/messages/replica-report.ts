@@ -3,13 +3,14 @@ import type { DingoName } from '../../shared/model/dingo-name'
 import type { Region } from '../../shared/model/region'
 import type { Freeze, ReplicaStateName } from '../../shared/model/replica'
 import type { BRaftStatus, RegionMetrics } from '../generated/dingodb/common_pb'
-import { RegionMetricsSchema, StoreRegionState } from '../generated/dingodb/common_pb'
+import { RaftPeerStatusSchema, RegionMetricsSchema, StoreRegionState } from '../generated/dingodb/common_pb'
 import { toNumber } from '../int64'
 import { enumName, enumValue } from './enums'
-import { freezeOf } from './freeze'
+import { freezeMessage, freezeOf } from './freeze'
 import type { Plain } from './plain'
 import { messageOf, plainOf } from './plain'
 import { definitionMessage, regionOf } from './region'
+import { create } from '@bufbuild/protobuf'
 
 /** One replica in the heartbeat of its store (`RegionMetrics` in DingoDB's common.proto). */
 export interface ReplicaReport {
@@ -94,24 +95,60 @@ function figuresOf(message: RegionMetrics): ReplicaFigures | undefined {
 
 /** The reverse of {@link replicaReportOf}. Of a removed replica, the message has only the id and the state. */
 export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
-  const { regionId: id, region, lastChangeJobId, frozen, isClosed, figures } = report
-  const storeRegionState = enumValue(StoreRegionState, report.state)
-  if (region === undefined) return messageOf(RegionMetricsSchema, { id, storeRegionState })
-  const message = messageOf(RegionMetricsSchema, {
-    id,
-    storeRegionState,
-    leaderStoreId: report.leaderStoreId,
-    braftStatus: report.raft,
-    snapshotEpochVersion: report.snapshotVersion ?? ANY_EPOCH_VERSION,
-    sandbox: { lastChangeJobId, frozen, isClosed, currentSize: figures?.currentBytes },
-    rowCount: figures?.keyCount,
-    regionSize: figures?.sizeBytes,
-    minKey: figures?.minKey ?? noBytes,
-    maxKey: figures?.maxKey ?? noBytes,
-    lastUpdateMetricsLogIndex: figures?.appliedIndex,
-    lastUpdateMetricsVersion: figures?.epochVersion,
-    lastUpdateMetricsTimestamp: figures?.collectedAtMs,
-  })
+  const { region, frozen, raft, snapshotVersion, figures } = report
+  const message = create(RegionMetricsSchema)
+  message.id = BigInt(report.regionId)
+  message.storeRegionState = enumValue(StoreRegionState, report.state)
+  if (region === undefined) return message
+  // Without `messageOf`, which would double the time of an answer with ten thousand reports.
+  message.leaderStoreId = BigInt(report.leaderStoreId)
   message.regionDefinition = definitionMessage(region)
+  message.braftStatus = raft && braftStatusMessage(raft)
+  message.snapshotEpochVersion = snapshotVersion === undefined ? ANY_EPOCH_VERSION : BigInt(snapshotVersion)
+  message.sandbox = {
+    $typeName: 'dingodb.sandbox.replica.ReplicaReport',
+    lastChangeJobId: BigInt(report.lastChangeJobId),
+    frozen: frozen && freezeMessage(frozen),
+    isClosed: report.isClosed,
+    currentSize: figures && whole(figures.currentBytes),
+  }
+  if (figures === undefined) return message
+  message.rowCount = whole(figures.keyCount)
+  message.regionSize = whole(figures.sizeBytes)
+  message.minKey = figures.minKey ?? noBytes
+  message.maxKey = figures.maxKey ?? noBytes
+  message.lastUpdateMetricsLogIndex = BigInt(figures.appliedIndex)
+  message.lastUpdateMetricsVersion = BigInt(figures.epochVersion)
+  message.lastUpdateMetricsTimestamp = whole(figures.collectedAtMs)
   return message
+}
+
+/** Estimates and times may have fractions. */
+const whole = (value: number): bigint => BigInt(Math.floor(value))
+
+function braftStatusMessage(status: Plain<BRaftStatus>): BRaftStatus {
+  return {
+    $typeName: 'dingodb.pb.common.BRaftStatus',
+    raftState: status.raftState,
+    peerId: status.peerId,
+    leaderPeerId: status.leaderPeerId,
+    readonly: status.readonly,
+    term: BigInt(status.term),
+    committedIndex: BigInt(status.committedIndex),
+    knownAppliedIndex: BigInt(status.knownAppliedIndex),
+    pendingIndex: BigInt(status.pendingIndex),
+    pendingQueueSize: BigInt(status.pendingQueueSize),
+    applyingIndex: BigInt(status.applyingIndex),
+    firstIndex: BigInt(status.firstIndex),
+    lastIndex: BigInt(status.lastIndex),
+    diskIndex: BigInt(status.diskIndex),
+    stableFollowers: followerMessages(status.stableFollowers),
+    unstableFollowers: followerMessages(status.unstableFollowers),
+  }
+}
+
+function followerMessages(followers: Plain<BRaftStatus>['stableFollowers']): BRaftStatus['stableFollowers'] {
+  const messages: BRaftStatus['stableFollowers'] = {}
+  for (const [name, status] of Object.entries(followers)) messages[name] = messageOf(RaftPeerStatusSchema, status)
+  return messages
 }

@@ -4,7 +4,17 @@ import type { DingoCommonId } from '../../rpc/generated/dingodb/meta_pb'
 import { DingoCommonIdSchema } from '../../rpc/generated/dingodb/meta_pb'
 import type { EntityType } from '../../rpc/generated/dingodb/meta_pb.d'
 import { toNumber } from '../../rpc/int64'
-import { messageOf } from '../../rpc/messages/plain'
+import type { Plain } from '../../rpc/messages/plain'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+
+/**
+ * The fields of a request with numbers instead of bigints. Leaves out `request_info`, whose id may use all 63 bits.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a value above 2^53
+ */
+export function requestFields<Request extends object>(request: Request): Omit<Plain<Request>, 'requestInfo'> {
+  return plainOf<Request>({ ...request, requestInfo: undefined })
+}
 
 /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the request names no schema */
 export function requireSchemaId(id: DingoCommonId | undefined): number {
