@@ -10,7 +10,7 @@ import { RegionState } from '../rpc/generated/dingodb/common_pb'
 import { enumName } from '../rpc/messages/enums'
 import { epochOf, keyRangeOf } from '../rpc/messages/region'
 import { lenient } from '../rpc/messages/lenient'
-import type { Table } from '../client/cluster-client'
+import type { DefinedTable } from '../client/cluster-client'
 import { addressOf, storageEngineName } from '../client/cluster-client'
 import { bytesOf, hexOption } from './byte-arguments'
 import type { TableNames } from '../inspection/key-view'
@@ -232,7 +232,7 @@ function expectNoneTwice(option: string, names: readonly string[]): void {
   if (twice !== undefined) throw refused(`${option} names the column "${twice}" twice`)
 }
 
-function tableJson(table: Table, regions?: readonly RangeDistribution[]) {
+function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) {
   const { definition } = table
   return {
     id: String(table.tableId),
@@ -275,7 +275,7 @@ interface ShownIndex {
 }
 
 function tableText(
-  table: Table,
+  table: DefinedTable,
   regions: readonly RangeDistribution[],
   names: TableNames,
   indexes: readonly ShownIndex[],

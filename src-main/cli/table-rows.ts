@@ -9,7 +9,7 @@ import type { RowFormat } from '../shared/rows/row-columns'
 import { isShown, isSortedAsText } from '../shared/rows/row-columns'
 import type { CatalogueTable } from '../inspection/catalogue'
 import { rowView } from '../inspection/row-view'
-import type { Table } from '../client/cluster-client'
+import type { DefinedTable } from '../client/cluster-client'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../client/table-description'
 import { readable } from './byte-arguments'
 import { fullName } from './find-table'
@@ -39,7 +39,7 @@ export const keysFrom = ({ definition }: CatalogueTable, rows: RowFormat, value:
   encodeKeyPrefix(rows, [value], codecForNewRows(definition))
 
 /** Undefined if the keys are in the order of their values. */
-export const textOrderNote = (table: Table, rows: RowFormat | undefined): string | undefined =>
+export const textOrderNote = (table: DefinedTable, rows: RowFormat | undefined): string | undefined =>
   isSortedAsText(rows, codecForNewRows(table.definition))
     ? `DingoDB sorts the keys of ${fullName(table)} as text, so 10.00 comes before 5.00.`
     : undefined

@@ -18,7 +18,7 @@ export type { OperationOptions } from './deadline'
 export type { NodeInspection } from './inspection-client'
 export { addressOf } from './region-route'
 export type { ScanOptions } from './region-scan'
-export type { RegionProgress, Table } from './table-client'
+export type { DefinedTable, RegionProgress } from './table-client'
 export { storageEngineName } from './table-description'
 export { TableKeys } from './table-description'
 

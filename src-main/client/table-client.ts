@@ -17,7 +17,7 @@ import { addressOf } from './region-route'
 import { commonId, createTablesRequest, layoutOf, PARTITION_PREFIX_LENGTH, TableKeys } from './table-description'
 
 /** A table with its whole definition, as the coordinators keep it. */
-export interface Table {
+export interface DefinedTable {
   readonly tableId: number
   readonly name: string
   readonly schemaId: number
@@ -65,7 +65,7 @@ export class TableClient {
     return this.#schemas(this.#core.deadline(options))
   }
 
-  async list(options: OperationOptions & { readonly schema?: string | undefined } = {}): Promise<Table[]> {
+  async list(options: OperationOptions & { readonly schema?: string | undefined } = {}): Promise<DefinedTable[]> {
     const budget = new Budget('tables')
     const deadline = this.#core.deadline({ budget, ...options })
     const slots = new Slots(SCHEMAS_AT_ONCE)
@@ -89,12 +89,15 @@ export class TableClient {
     return lists.flat().filter((table) => table !== undefined)
   }
 
-  async get(name: string, options: OperationOptions & { readonly schema?: string | undefined } = {}): Promise<Table> {
+  async get(
+    name: string,
+    options: OperationOptions & { readonly schema?: string | undefined } = {},
+  ): Promise<DefinedTable> {
     return this.#named(name, options.schema, this.#core.deadline(options))
   }
 
   /** With a single call, because the schema DINGO has a fixed id. Undefined if it has no table with this name. */
-  async findInDefaultSchema(name: string, options: OperationOptions = {}): Promise<Table | undefined> {
+  async findInDefaultSchema(name: string, options: OperationOptions = {}): Promise<DefinedTable | undefined> {
     const schema = { id: ReservedSchemaIds.DINGO_SCHEMA, name: DEFAULT_SCHEMA }
     return this.#find(name, schema, this.#core.deadline(options))
   }
@@ -105,7 +108,7 @@ export class TableClient {
    * @throws SandboxError INVALID_ARGUMENT for an invalid description; DINGODB_ERROR: ETABLE_EXISTS, or the stores'
    * error if too many of them refuse a region
    */
-  async create(description: TableDescription, options: CreateTableOptions = {}): Promise<Table> {
+  async create(description: TableDescription, options: CreateTableOptions = {}): Promise<DefinedTable> {
     const problems = checkTable(description).filter(({ code }) => !LEFT_TO_THE_CLUSTER.has(code))
     if (problems.length > 0) throw invalidTable(description.name, problems)
     const partitionCount = partitionCountOf(description)
@@ -140,7 +143,7 @@ export class TableClient {
    * @param which a name; or a table, so that a newer one with the same name is kept
    */
   async drop(
-    which: string | Table,
+    which: string | DefinedTable,
     options: OperationOptions & { readonly schema?: string | undefined } = {},
   ): Promise<void> {
     const deadline = this.#core.deadline(options)
@@ -162,11 +165,11 @@ export class TableClient {
     }
   }
 
-  async regions(table: Table, options: OperationOptions = {}): Promise<RangeDistribution[]> {
+  async regions(table: DefinedTable, options: OperationOptions = {}): Promise<RangeDistribution[]> {
     return this.#regions(table, this.#core.deadline(options))
   }
 
-  keys(table: Table): TableKeys {
+  keys(table: DefinedTable): TableKeys {
     const partitions = table.definition.tablePartition?.partitions ?? []
     const prefixes = partitions.flatMap(({ range }) =>
       range === undefined ? [] : [range.startKey.subarray(0, PARTITION_PREFIX_LENGTH)],
@@ -178,7 +181,7 @@ export class TableClient {
   }
 
   async #waitForRegions(
-    table: Table,
+    table: DefinedTable,
     total: number,
     { onProgress }: CreateTableOptions,
     deadline: Deadline,
@@ -197,7 +200,7 @@ export class TableClient {
     })
   }
 
-  async #regions(table: Table, deadline: Deadline): Promise<RangeDistribution[]> {
+  async #regions(table: DefinedTable, deadline: Deadline): Promise<RangeDistribution[]> {
     const request = { tableId: tableIdOf(table.schemaId, table.tableId) }
     const { tableRange } = await this.#core.ask(MetaService.method.getTableRange, request, deadline)
     return tableRange?.rangeDistribution ?? []
@@ -221,14 +224,14 @@ export class TableClient {
     return namedSchemaOf(schema)
   }
 
-  async #named(name: string, schemaName: string | undefined, deadline: Deadline): Promise<Table> {
+  async #named(name: string, schemaName: string | undefined, deadline: Deadline): Promise<DefinedTable> {
     const schema = await this.#schema(schemaName ?? DEFAULT_SCHEMA, deadline)
     const table = await this.#find(name, schema, deadline)
     if (table === undefined) throw noTable(name, schema.name)
     return table
   }
 
-  async #find(name: string, schema: NamedSchema, deadline: Deadline): Promise<Table | undefined> {
+  async #find(name: string, schema: NamedSchema, deadline: Deadline): Promise<DefinedTable | undefined> {
     const request = { schemaId: schemaIdOf(schema.id), tableName: name }
     return absentAs(Errno.ETABLE_NOT_FOUND, async () => {
       const answer = await this.#core.ask(MetaService.method.getTableByName, request, deadline)
@@ -251,7 +254,7 @@ function asTable(
   schema: NamedSchema,
   tableId: { readonly entityId: bigint } | undefined,
   definition: TableDefinition | undefined,
-): Table | undefined {
+): DefinedTable | undefined {
   // Some coordinators return an empty table for an unknown name.
   if (tableId === undefined || tableId.entityId === 0n || definition === undefined) return undefined
   return {

@@ -11,12 +11,12 @@ import type { Schema } from '../rpc/generated/dingodb/meta_pb'
 import { TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
 import { messageOf } from '../rpc/messages/plain'
 import { keyRangeOf, wireRangeOf } from '../rpc/messages/region'
-import type { Table } from '../client/table-client'
+import type { DefinedTable } from '../client/table-client'
 import { isKeyValueTable, rowColumnsOf } from '../client/table-description'
 import type { TableNames, TableSource } from './key-view'
 import { ownTableIdOf } from './region-map'
 
-export interface CatalogueTable extends Table {
+export interface CatalogueTable extends DefinedTable {
   readonly source: TableSource
   /** Undefined for a key-value table, and if the columns are unknown. */
   readonly rows: RowFormat | undefined
@@ -55,9 +55,9 @@ export interface Catalogue extends TableNames {
 }
 
 /** A table as a source lists it. */
-export interface ListedTable extends Table {
+export interface ListedTable extends DefinedTable {
   readonly source: TableSource
-  readonly indexes: readonly Table[]
+  readonly indexes: readonly DefinedTable[]
 }
 
 export interface TableList {
@@ -72,7 +72,7 @@ export function catalogueOf(
   problems: Pick<Catalogue, 'unreadableEntries' | 'sqlError'>,
 ): Catalogue {
   const zone = timeZoneOf(timeZone)
-  const withRows = (table: Table, source: TableSource, indexes: readonly CatalogueTable[]): CatalogueTable => {
+  const withRows = (table: DefinedTable, source: TableSource, indexes: readonly CatalogueTable[]): CatalogueTable => {
     const isUnknown = source === 'regions' || isKeyValueTable(table.definition)
     const rows = isUnknown ? undefined : rowFormatOf(rowColumnsOf(table.definition), zone)
     const partitions = (table.definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
@@ -121,7 +121,7 @@ const REGION_NAME = /^[TI]_\d+_(.+)_part_\d+(?:\[\d+\])?$/
 export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: number) => boolean): TableList {
   const unlisted = regions.filter(({ tableId }) => !isListed(tableId))
   const schemas = new Map<number, ListedSchema>()
-  const listed = new Map<number, Table & { readonly parentId: number }>()
+  const listed = new Map<number, DefinedTable & { readonly parentId: number }>()
   for (const [ownId, own] of groupBy(unlisted, ownTableIdOf)) {
     const [{ name: regionName, schemaId, tableId } = { name: '', schemaId: 0, tableId: 0 }] = own
     const [, name] = REGION_NAME.exec(regionName) ?? []

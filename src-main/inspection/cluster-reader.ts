@@ -5,7 +5,7 @@ import type { MappedRegion } from '../shared/model/mapped-region'
 import type { Store } from '../shared/model/store'
 import type { Clock } from '../env'
 import type { ClusterClient } from '../client/cluster-client'
-import type { Table } from '../client/table-client'
+import type { DefinedTable } from '../client/table-client'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
 import { catalogueOf, listedSchemaOf, tablesOfRegions } from './catalogue'
 import { findLeaders } from './find-leaders'
@@ -278,7 +278,7 @@ export class ClusterReader {
   }
 
   /** If they cannot be read, returns the last ones, or those that the regions name. */
-  async #readSqlTables(client: ClusterClient, listing: Promise<readonly Table[]>): Promise<SqlTables> {
+  async #readSqlTables(client: ClusterClient, listing: Promise<readonly DefinedTable[]>): Promise<SqlTables> {
     const transactions = transactionsOf(client)
     if (transactions === undefined) return NO_SQL_TABLES
     const last = this.#sqlTables?.client === client ? this.#sqlTables : undefined
@@ -389,7 +389,11 @@ interface SqlTables {
 
 const NO_SQL_TABLES: SqlTables = { known: undefined, list: { schemas: [], tables: [] }, error: undefined }
 
-async function tablesByRegion(client: ClusterClient, listed: readonly Table[], timeoutMs: number): Promise<TableList> {
+async function tablesByRegion(
+  client: ClusterClient,
+  listed: readonly DefinedTable[],
+  timeoutMs: number,
+): Promise<TableList> {
   const tableIds = new Set(listed.map(({ tableId }) => tableId))
   // The caller reports that tables may be missing.
   const regions = await readRegionMap(client, { timeoutMs, onLeftOut: () => undefined })

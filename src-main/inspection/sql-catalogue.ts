@@ -5,7 +5,7 @@ import { groupBy } from '../shared/collections'
 import { bytesToHex } from '../shared/hex'
 import type { KeyRange } from '../shared/model/key-range'
 import { TableDefinitionWithIdSchema } from '../rpc/generated/dingodb/meta_pb'
-import type { Table } from '../client/table-client'
+import type { DefinedTable } from '../client/table-client'
 import type { ListedTable, TableList } from './catalogue'
 import { decodeCatalogueKey, DEFINITIONS, SCHEMA_VERSIONS } from './sql-catalogue-keys'
 import type { TransactionalScans } from './scan-pairs'
@@ -82,8 +82,8 @@ const texts = new TextDecoder()
 export function decodeSqlCatalogue(pairs: readonly KeyValue[]): SqlCatalogue {
   const tenants = new Map<number, string>()
   const schemas = new Map<number, { readonly tenantId: number; readonly name: string }>()
-  const tables: Array<Omit<Table, 'schema'>> = []
-  const indexes: Array<Omit<Table, 'schema' | 'schemaId'> & { readonly parentId: number }> = []
+  const tables: Array<Omit<DefinedTable, 'schema'>> = []
+  const indexes: Array<Omit<DefinedTable, 'schema' | 'schemaId'> & { readonly parentId: number }> = []
   let unreadableEntries = 0
   const budget = new Budget('tables')
   for (const { key, value } of pairs) {

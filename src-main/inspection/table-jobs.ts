@@ -10,7 +10,7 @@ import type { ClusterClient } from '../client/cluster-client'
 import { Deadline } from '../client/deadline'
 import { PollPace } from '../client/deadline'
 import { PASSING_ERRORS } from '../client/region-creations'
-import type { Table } from '../client/table-client'
+import type { DefinedTable } from '../client/table-client'
 import type { ClusterReader } from './cluster-reader'
 import type { TableJob } from './tables'
 import { readRegionsById, readTableRegions } from './tables'
@@ -229,7 +229,7 @@ const isBeingDeleted = ({ entry: { state } }: MappedRegion): boolean =>
 export async function runDrop(
   progress: JobProgress,
   writer: ClusterClient,
-  table: Table,
+  table: DefinedTable,
   regionIds: readonly number[],
   reader: ClusterReader,
 ): Promise<void> {

@@ -22,7 +22,7 @@ import { keyRangeOf } from '../rpc/messages/region'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { CreateTablesRequestSchema, ReservedSchemaIds, TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
-import type { Table } from '../client/table-client'
+import type { DefinedTable } from '../client/table-client'
 import { codecForNewRows, createTablesRequest, rowColumnsOf, storageEngineName } from '../client/table-description'
 import type { TableKeys } from '../client/table-description'
 import { partitionRange } from '../client/table-description'
@@ -220,7 +220,7 @@ const PARALLEL_READS = 8
 /** Reads the regions of a table, in any order; empty if the table was dropped. @throws the errors of the client */
 export async function readTableRegions(
   client: ClusterClient,
-  table: Table & { readonly source?: TableSource },
+  table: DefinedTable & { readonly source?: TableSource },
   options: OperationOptions = {},
 ): Promise<MappedRegion[]> {
   if ((table.source ?? 'coordinator') !== 'coordinator') return readRegionsByRange(client, table, options)
@@ -237,7 +237,7 @@ export async function readTableRegions(
 /** The coordinators do not know the tables of the SQL layer. */
 async function readRegionsByRange(
   client: ClusterClient,
-  table: Table,
+  table: DefinedTable,
   options: OperationOptions,
 ): Promise<MappedRegion[]> {
   const ranges = (table.definition.tablePartition?.partitions ?? []).flatMap(({ range }) => range ?? [])

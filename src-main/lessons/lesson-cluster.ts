@@ -1,4 +1,4 @@
-import type { ClusterClient, Table } from '../client/cluster-client'
+import type { ClusterClient, DefinedTable } from '../client/cluster-client'
 import type { ClusterControl } from '../cluster/cluster-control'
 import type { Clock } from '../env'
 import { StoreState } from '../rpc/generated/dingodb/common_pb'
@@ -39,7 +39,7 @@ const LONGEST_LESSON_MS = 30 * 60_000
 export class LessonCluster {
   readonly #parts: LessonClusterParts
   readonly #signal: AbortSignal
-  #table: Table | undefined
+  #table: DefinedTable | undefined
   #regionId: number | undefined
   /** Those with a replica, in the order of {@link storeRoles}. */
   #stores: readonly number[] = []

@@ -1,7 +1,7 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Table } from '../../src-main/client/table-client'
+import type { DefinedTable } from '../../src-main/client/table-client'
 import { rowColumnsOf } from '../../src-main/client/table-description'
 import type { SqlCatalogue } from '../../src-main/inspection/sql-catalogue'
 import { decodeSqlCatalogue } from '../../src-main/inspection/sql-catalogue'
@@ -138,7 +138,7 @@ function differenceInTable({ tables }: SqlCatalogue, expected: RecordedTable): s
   if (found === undefined) return `the catalogue has no table ${expected.tableId}`
   const partitions = ({ partitions: all }: RecordedPartitioning) =>
     all.map(({ id, startKey, endKey }) => [id, startKey, endKey])
-  const ofDefinition = ({ name: ownName, definition }: Table) => ({
+  const ofDefinition = ({ name: ownName, definition }: DefinedTable) => ({
     name: ownName,
     columns: rowColumnsOf(definition),
     partitions: definition.tablePartition?.partitions.map(({ id, range }) => [

@@ -1,4 +1,4 @@
-import type { Table, TableKeys } from '../../client/cluster-client'
+import type { DefinedTable, TableKeys } from '../../client/cluster-client'
 import type { KeyRange } from '../../shared/model/key-range'
 
 const encoder = new TextEncoder()
@@ -7,14 +7,14 @@ const decoder = new TextDecoder()
 /** A table of the clients, and its keys that were read or written. */
 export class UsedTable {
   readonly name: string
-  readonly table: Table
+  readonly table: DefinedTable
   /** Or will be soon. Scans then find nothing. */
   isDropped = false
   readonly #keys: TableKeys
   /** In the cluster, by the key of the clients. */
   readonly #used = new Map<string, Uint8Array>()
 
-  constructor(name: string, table: Table, keys: TableKeys) {
+  constructor(name: string, table: DefinedTable, keys: TableKeys) {
     this.name = name
     this.table = table
     this.#keys = keys

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Table } from '../../../src-main/client/cluster-client'
+import type { DefinedTable } from '../../../src-main/client/cluster-client'
 import { addressOf } from '../../../src-main/client/cluster-client'
 import { counted } from '../../../src-main/shared/counted'
 import { bytesToHex } from '../../../src-main/shared/hex'
@@ -24,7 +24,7 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
   const rows = `${TABLE_PREFIX}${run}`
   const accounts = `${rows}_TXN`
 
-  const tableOf = (cluster: CheckedCluster, name = rows): Promise<Table> =>
+  const tableOf = (cluster: CheckedCluster, name = rows): Promise<DefinedTable> =>
     cluster.client.tables.get(name, { signal: cluster.signal })
   const regionsOf = async (cluster: CheckedCluster) =>
     cluster.client.tables.regions(await tableOf(cluster), { signal: cluster.signal })

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
 import { TableKeys } from '../../../src-main/client/cluster-client'
-import type { Table } from '../../../src-main/client/cluster-client'
+import type { DefinedTable } from '../../../src-main/client/cluster-client'
 import { UsedTable } from '../../../src-main/simulation/cluster/used-table'
 import { WrittenVersions } from '../../../src-main/simulation/cluster/written-versions'
 
-const table = new UsedTable('t', {} as Table, new TableKeys('t', [Uint8Array.of(1)], { strategy: 'single' }))
+const table = new UsedTable('t', {} as DefinedTable, new TableKeys('t', [Uint8Array.of(1)], { strategy: 'single' }))
 const version = { timestamp: 5n, value: 'v', atMs: 30 }
 
 it.each([
