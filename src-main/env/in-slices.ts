@@ -31,7 +31,8 @@ export async function sortInSlices<Item>(
   compare: (left: Item, right: Item) => number,
 ): Promise<readonly Item[]> {
   if (items.length <= SORTED_AT_ONCE) return [...items].sort(compare)
-  const middle = Math.floor(items.length / 2)
+  // At the end of a slice, so that all slices but the last are full.
+  const middle = SORTED_AT_ONCE * Math.ceil(items.length / 2 / SORTED_AT_ONCE)
   const left = await sortInSlices(items.slice(0, middle), clock, compare)
   await endOfTurn(clock)
   const right = await sortInSlices(items.slice(middle), clock, compare)
