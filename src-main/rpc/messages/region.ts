@@ -138,15 +138,16 @@ export const NO_DEFINITION: Region = {
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id above 2^53
  */
 export function regionEntryOf(message: EntryFields): RegionEntry {
-  return {
-    ...(message.definition === undefined ? NO_DEFINITION : regionOf(message.definition)),
+  const region = message.definition === undefined ? { ...NO_DEFINITION } : regionOf(message.definition)
+  // In Node 20, adding fields after a spread takes several times as long as all the rest.
+  return Object.assign(region, {
     id: toNumber(message.id, 'The id of a region'),
     type: enumName(RegionType, message.regionType),
     state: enumName(RegionState, message.state),
     changeCount: Number(message.epoch),
     createdAtMs: Number(message.createTimestamp),
     deletedAtMs: Number(message.deletedTimestamp),
-  }
+  })
 }
 
 /** The reverse of {@link regionEntryOf}. */
