@@ -1,7 +1,9 @@
 import type { ClusterClient, DefinedTable } from '../client/cluster-client'
 import type { ClusterControl } from '../cluster/cluster-control'
 import type { Clock } from '../env'
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
+import { regionEntryOf } from '../rpc/messages/region'
+import { storeOf } from '../rpc/messages/store'
+import { storeIdsOf } from '../shared/model/region'
 import { LESSON_TABLE } from '../shared/lesson-table'
 import { storeNumber } from '../shared/node-number'
 import { isTransactionalKey } from '../shared/store-key'
@@ -86,8 +88,8 @@ export class LessonCluster {
     await stopSchedulersUntil(client, clock.wallTimeMs() + LONGEST_LESSON_MS)
     // After a long silence, a store takes no replica until the coordinators hear from it again.
     await this.until('notCaughtUp', COPIES_WITHIN_MS, async () => {
-      const known = (await client.inspection.storeMap())?.stores ?? []
-      const online = new Set(known.flatMap(({ id, state }) => (state === StoreState.STORE_NORMAL ? Number(id) : [])))
+      const known = ((await client.inspection.storeMap())?.stores ?? []).map(storeOf)
+      const online = new Set(known.flatMap(({ id, state }) => (state === 'STORE_NORMAL' ? id : [])))
       return running().every(({ nodeId }) => online.has(nodeId))
     })
     const replicas = Math.min(running().length, MOST_REPLICAS)
@@ -100,8 +102,7 @@ export class LessonCluster {
     this.#table = table
     const [region] = await client.tables.regions(table)
     this.#regionId = Number(region?.id?.entityId ?? 0)
-    const { definition } = await client.regions.get(this.#regionId)
-    this.#stores = (definition?.peers ?? []).map(({ storeId }) => Number(storeId)).sort((one, other) => one - other)
+    this.#stores = storeIdsOf(regionEntryOf(await client.regions.get(this.#regionId))).sort((one, other) => one - other)
     this.#free = running().find(({ nodeId }) => !this.#stores.includes(nodeId))?.nodeId
     await this.waitLeader()
     this.engineStoreId = this.nodeOf('leader')

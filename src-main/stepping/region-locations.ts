@@ -2,8 +2,7 @@ import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { RegionRoute } from '../client/region-route'
 import type { Clock } from '../env'
-import { PeerRole } from '../rpc/generated/dingodb/common_pb'
-import { epochOf } from '../rpc/messages/region'
+import { regionEntryOf } from '../rpc/messages/region'
 
 /** The replicas of a region. */
 export interface RegionPlace {
@@ -50,14 +49,15 @@ export class RegionLocations {
   async #lookUp(regionId: number): Promise<void> {
     keepNewest(this.#lookedUpAtMs, regionId, Infinity)
     try {
-      const { definition, leaderStoreId } = await this.#client.regions.get(regionId)
-      const voters = (definition?.peers ?? []).filter(({ role }) => role === PeerRole.VOTER)
+      const answer = await this.#client.regions.get(regionId)
+      const { peers, epoch } = regionEntryOf(answer)
+      const voters = peers.filter(({ role }) => role === 'voter')
       const voterIds = this.#nodesAt(voters.map((peer) => addressOf(peer.serverLocation)))
       // The client asks the leader that it knows.
-      const leaderId = [this.#places.get(regionId)?.leaderId, Number(leaderStoreId)].find((id) =>
+      const leaderId = [this.#places.get(regionId)?.leaderId, Number(answer.leaderStoreId)].find((id) =>
         voterIds.includes(id ?? 0),
       )
-      this.#keep(regionId, { leaderId, voterIds, confVersion: epochOf(definition?.epoch).confVersion })
+      this.#keep(regionId, { leaderId, voterIds, confVersion: epoch.confVersion })
     } catch {
       // A later call tries again.
     } finally {

@@ -1,12 +1,12 @@
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
+import type { Store } from '../../shared/model/store'
 
 /** Stores with the time of their creation: `1001@1718000000000`. Ids and addresses alone are the same in many setups. */
 export type Fingerprint = readonly string[]
 
-export const fingerprintOf = (stores: ReadonlyArray<Pick<Store, 'id' | 'createTimestamp'>>): Fingerprint =>
+export const fingerprintOf = (stores: ReadonlyArray<Pick<Store, 'id' | 'createdAtMs'>>): Fingerprint =>
   stores
-    .filter(({ createTimestamp }) => createTimestamp > 0n)
-    .map(({ id, createTimestamp }) => `${String(id)}@${String(createTimestamp)}`)
+    .filter(({ createdAtMs }) => createdAtMs > 0)
+    .map(({ id, createdAtMs }) => `${String(id)}@${String(createdAtMs)}`)
 
 /** Whether changes may be sent there: unlike {@link mayBeSame}, refuses a cluster that has lost all its stores. */
 export const isSame = (known: Fingerprint, found: Fingerprint): boolean =>

@@ -1,5 +1,5 @@
 import type { Clock } from '../../env'
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
+import type { Store } from '../../shared/model/store'
 import { Slots } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { Fingerprint } from './cluster-fingerprint'

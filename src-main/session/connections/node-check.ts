@@ -2,10 +2,8 @@ import { formatLocation } from '../../client/region-route'
 import { isSameStore } from '../../inspection/store-identity'
 import type { AddressRule } from '../../rpc/address-map'
 import { canBeMapped, hostForRule, isLocal } from '../../rpc/address-map'
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
+import type { Store } from '../../shared/model/store'
 import { NodeService } from '../../rpc/generated/dingodb/node_pb'
-import { lenient } from '../../rpc/messages/lenient'
-import { storeOf } from '../../rpc/messages/store'
 import { leadsToSelf, parseHostPort } from '../../shared/host-port'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { ClusterRoute } from './cluster-route'
@@ -18,7 +16,7 @@ const TIMEOUT_MS = 3_000
 export async function checkNode(route: ClusterRoute, contact: Contact, store: Store): Promise<NodeProblem | undefined> {
   const announced = formatLocation(store.serverLocation)
   const problem = (reason: NodeProblem['reason']): NodeProblem => ({
-    nodeId: Number(store.id),
+    nodeId: store.id,
     announced,
     reason,
     suggestion: suggestionFor(announced, contact, route),
@@ -28,7 +26,7 @@ export async function checkNode(route: ClusterRoute, contact: Contact, store: St
   try {
     const channel = route.readingChannels().to(announced)
     const { nodeInfo } = await channel.unary(NodeService.method.getNodeInfo, {}, { timeoutMs: TIMEOUT_MS })
-    return isSameStore(lenient(storeOf)(store), nodeInfo) ? undefined : problem('other-node')
+    return isSameStore(store, nodeInfo) ? undefined : problem('other-node')
   } catch (thrown) {
     const error = SandboxError.from(thrown)
     if (error.details['failure'] === 'local-address') return problem('local-address')

@@ -22,7 +22,7 @@ export async function readNodeRequests(
   storeId: number | undefined,
 ): Promise<readonly NodeRequests[]> {
   const stores = (await requireStores(client)).map(({ id, serverLocation }) => {
-    return { nodeId: Number(id), role: 'store' as const, address: formatLocation(serverLocation) }
+    return { nodeId: id, role: 'store' as const, address: formatLocation(serverLocation) }
   })
   const { coordinatorLocations } = await client.inspection.coordinatorMap()
   const coordinators = coordinatorLocations.map((location) => {

@@ -1,6 +1,8 @@
 import type { ClusterClient } from '../../client/cluster-client'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
+import type { Store } from '../../shared/model/store'
+import { lenient } from '../../rpc/messages/lenient'
+import { storeOf } from '../../rpc/messages/store'
 import { throwIfError } from '../../rpc/response-error'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -45,7 +47,7 @@ export const coordinatorsOf = (settings: ConnectionSettings, answering: string):
 /** @throws the errors of the client, and RPC_FAILED for an empty answer */
 export async function requireStores({ inspection }: Pick<ClusterClient, 'inspection'>): Promise<readonly Store[]> {
   const storeMap = await inspection.storeMap()
-  if (storeMap !== undefined) return storeMap.stores
+  if (storeMap !== undefined) return storeMap.stores.map(lenient(storeOf))
   throw emptyAnswer()
 }
 

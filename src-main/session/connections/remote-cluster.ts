@@ -3,15 +3,13 @@ import { anotherNode, isSameStore } from '../../inspection/store-identity'
 import { formatLocation } from '../../client/region-route'
 import { methodName, nodeUnavailable } from '../../rpc/call-errors'
 import type { PageFailure, WebPage } from '../../env'
-import type { Store } from '../../rpc/generated/dingodb/common_pb'
+import type { Store } from '../../shared/model/store'
 import { ClusterRole } from '../../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { NodeService } from '../../rpc/generated/dingodb/node_pb'
 import { needsSecret } from '../../rpc/node-access'
 import { mayWrite } from '../../rpc/request-guard'
 import type { RpcChannels } from '../../rpc/rpc-channel'
-import { lenient } from '../../rpc/messages/lenient'
-import { storeOf } from '../../rpc/messages/store'
 import { backOffMs } from '../../shared/back-off'
 import { Emitter } from '../../shared/emitter'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -273,9 +271,7 @@ export class RemoteCluster implements ShownCluster {
       throw error
     }
     const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === announced)
-    if (
-      store === undefined ? nodeInfo?.role !== ClusterRole.COORDINATOR : !isSameStore(lenient(storeOf)(store), nodeInfo)
-    ) {
+    if (store === undefined ? nodeInfo?.role !== ClusterRole.COORDINATOR : !isSameStore(store, nodeInfo)) {
       throw anotherNode(announced)
     }
   }

@@ -6,6 +6,7 @@ import type { NodeId } from '../../raft/core/model/node-id'
 import { MetaService, TsoOpType } from '../../rpc/generated/dingodb/meta_pb'
 import type { ContextSchema } from '../../rpc/generated/dingodb/store_pb'
 import { StoreService } from '../../rpc/generated/dingodb/store_pb'
+import { epochMessage } from '../../rpc/messages/region'
 import { errnoOf } from '../../rpc/dingo-error'
 import { throwIfError } from '../../rpc/response-error'
 import type { FallibleResponse } from '../../rpc/response-error'
@@ -194,5 +195,5 @@ export class EagerClient {
 
 const contextOf = ({ id, epoch }: Leader['region']): MessageInitShape<typeof ContextSchema> => ({
   regionId: BigInt(id),
-  regionEpoch: { confVersion: BigInt(epoch.confVersion), version: BigInt(epoch.version) },
+  regionEpoch: epochMessage(epoch),
 })

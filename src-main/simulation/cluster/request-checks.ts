@@ -2,6 +2,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ContextSchema } from '../../rpc/generated/dingodb/store_pb'
 import { IsolationLevel, Op, StoreService } from '../../rpc/generated/dingodb/store_pb'
+import { epochMessage } from '../../rpc/messages/region'
 import type { RpcChannel } from '../../rpc/rpc-channel'
 import { isTransactional } from '../../engine/transactions/transaction-records'
 import type { FallibleResponse } from '../../rpc/response-error'
@@ -26,11 +27,10 @@ export async function checkRequests(watch: ClusterWatch, cluster: SimulatedClust
       const channel = channels.to(serverAddress)
       for (const { id, range, epoch, leaderStoreId } of role.regions.list()) {
         if (leaderStoreId !== nodeId) continue
-        const [confVersion, version] = [BigInt(epoch.confVersion), BigInt(epoch.version)]
-        const context = { regionId: BigInt(id), regionEpoch: { confVersion, version } }
+        const context = { regionId: BigInt(id), regionEpoch: epochMessage(epoch) }
         const otherEpochs = {
-          'an old epoch': { confVersion, version: version - 1n },
-          'a future epoch': { confVersion, version: version + 1n },
+          'an old epoch': epochMessage({ ...epoch, version: epoch.version - 1 }),
+          'a future epoch': epochMessage({ ...epoch, version: epoch.version + 1 }),
         }
         const expect = (what: string, errno: Errno, { error }: FallibleResponse): void => {
           if (error?.errcode === errno) return
@@ -48,7 +48,10 @@ export async function checkRequests(watch: ClusterWatch, cluster: SimulatedClust
           expect(`write with ${what} of`, Errno.EREGION_VERSION, await write(outdated, range.start))
         }
         // The client need not know the members. The end of the range is exclusive.
-        const withOtherMembers = { ...context, regionEpoch: { confVersion: confVersion + 1n, version } }
+        const withOtherMembers = {
+          ...context,
+          regionEpoch: epochMessage({ ...epoch, confVersion: epoch.confVersion + 1 }),
+        }
         expect('read of a key after', Errno.EKEY_OUT_OF_RANGE, await read(withOtherMembers, range.end))
         expect('write of a key after', Errno.EKEY_OUT_OF_RANGE, await write(withOtherMembers, range.end))
       }
