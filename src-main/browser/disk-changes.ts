@@ -6,7 +6,7 @@ import type { DiskChange, DiskChangeSchema } from '../rpc/generated/sandbox/disk
 /** Changes of a disk as a journal stores them. */
 type Change = MessageInitShape<typeof DiskChangeSchema>
 
-/** Of a file, in one change. */
+/** The most bytes of a file that one change holds. */
 const PART_BYTES = 64 * 1024
 
 /** Describes changes for one journal, which has its own numbers of files and directories. */

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import type { Plugin } from 'vite'
 
-/** With gzip. The aim is 1 MB. */
+/** The limit of the first download, after gzip. The aim is 1 MB. */
 const MOST_BYTES = 1_200_000
 /** All that they import is loaded with them, also the file of the worker. */
 const starts = ['index.html', 'index', 'open-page', 'LearnScreen']

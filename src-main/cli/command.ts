@@ -68,7 +68,7 @@ export interface CommandWorld extends EngineRunner {
   readonly signal: AbortSignal
 }
 
-/** Its name and summary are in command-list.ts. */
+/** The code of a command. Its name and summary are in command-list.ts. */
 export interface Command {
   /** More text for `COMMAND --help`. */
   readonly details?: string

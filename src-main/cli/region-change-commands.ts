@@ -198,7 +198,7 @@ function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep)
   }
 }
 
-/** With the name that the user typed. */
+/** A store, with the name by which the user has called it. */
 interface NamedStore {
   readonly id: number
   readonly name: string

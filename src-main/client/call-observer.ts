@@ -11,7 +11,7 @@ export interface RoutedCall {
   /** `host:port`. */
   readonly address: string
   readonly foundBy: 'cache' | 'coordinators'
-  /** Starts at 1. */
+  /** The number of the attempt, from 1. */
   readonly attempt: number
   readonly lastFailure: unknown
 }

@@ -24,7 +24,7 @@ export const DEFAULT_TIMEOUT_MS = 10_000
 const MAP_TIMEOUT_MS = 30_000
 
 export interface MapOptions extends OperationOptions, Pick<CallOptions, 'onLeftOut'> {
-  /** See CallOptions. */
+  /** Passed on as `CallOptions.onSlice`. */
   readonly onSlice?: CallOptions['onSlice']
 }
 

@@ -11,9 +11,9 @@ export interface OperationOptions {
   /** Cancels the operation: CANCELLED. */
   readonly signal?: AbortSignal | undefined
   readonly traceId?: string | undefined
-  /** Implies its trace id. */
+  /** Is informed of each call. Its trace id applies unless `traceId` is set. */
   readonly observer?: CallObserver | undefined
-  /** See CallOptions. */
+  /** Whether the user has asked for this operation, which allows expensive calls. */
   readonly isRequested?: boolean | undefined
   /** For all answers together, also those of other operations: CLIENT_TOO_LARGE. Only for reads. */
   readonly budget?: Budget | undefined

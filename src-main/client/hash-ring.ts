@@ -9,7 +9,7 @@ const HASHED_PREFIX = Uint8Array.of('r'.charCodeAt(0), 0, 0, 0, 0, 0, 0, 0, 0)
 
 /** Distributes the rows of the SQL layer's hash partitions (dingo, ConsistentHashing.java). */
 export class HashRing {
-  /** Ascending. */
+  /** The points of the ring, in ascending order. */
   readonly #points: ReadonlyArray<{ readonly at: bigint; readonly partition: number }>
 
   constructor(partitionIds: readonly number[]) {

@@ -182,7 +182,7 @@ export class NodeInspection {
     return this.#call(DebugService.method.debug, { type, regionIds }, options)
   }
 
-  /** Includes deletions. */
+  /** Reads a page of a region's stored versions, including deletions. */
   async dumpRegion(
     regionId: number,
     page: { readonly range?: KeyRange | undefined; readonly offset: number; readonly limit: number },

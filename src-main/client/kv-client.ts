@@ -234,7 +234,7 @@ export class KvClient {
     return scanRegions(this.#core, range, options)
   }
 
-  /** Reads all keys. */
+  /** Counts the keys of a range by reading them all. */
   async count(range: KeyRange, options: KvReadOptions = {}): Promise<number> {
     let count = 0
     const pairs = this.scan(range, { ...options, keysOnly: true })

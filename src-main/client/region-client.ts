@@ -42,7 +42,7 @@ export interface CreateRegionOptions extends OperationOptions {
 }
 
 const CREATE_TIMEOUT_MS = 30_000
-/** DingoDB's default. */
+/** DingoDB's default number of replicas. */
 const USUAL_REPLICAS = 3
 /** The protocol's value for all tenants. */
 const ALL_TENANTS = -1

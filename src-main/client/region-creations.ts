@@ -71,7 +71,7 @@ class CreationWatch {
   }
 }
 
-/** Final ones first. */
+/** Finds the stores' refusals to create these regions, the final refusals first. */
 async function findRefusals(
   core: ClientCore,
   regionIds: ReadonlySet<number>,

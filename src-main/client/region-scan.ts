@@ -110,7 +110,7 @@ export interface RegionCursor {
   release(): Promise<void>
 }
 
-/** The stores' own limit. */
+/** Stores return no more pairs than this in one page. */
 const MAX_PAGE_SIZE = 1_000
 /** Callers need not wait for it: stores close unused scans. */
 const RELEASE_OPTIONS = { timeoutMs: 1_000 }

@@ -248,7 +248,7 @@ export class TableKeys {
   }
 
   /**
-   * One range per partition.
+   * The ranges that hold the keys from `start` to `end`, one for each partition.
    *
    * @param end excluded; undefined for the end of the table
    */

@@ -8,7 +8,7 @@ import { errorIn } from './region-caller'
 
 /** DingoDB shares its workers among all clients: a node that inspection keeps busy slows down its users. */
 const CALLS_PER_NODE = 2
-/** After EREQUEST_FULL. */
+/** The pause after a node has answered EREQUEST_FULL. */
 const BUSY_PAUSE_MS = 1_000
 
 /** Sends at most two calls at a time to each node, and waits when a node has too many requests. */

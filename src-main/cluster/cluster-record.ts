@@ -18,7 +18,7 @@ export interface ClusterRecord {
   readonly topology: ClusterTopology
   /** Commands that created the cluster with this number of stores still open it. */
   readonly initialStores: number
-  /** Their ids are never used again. */
+  /** The stores that were removed. Their ids are never used again. */
   readonly removedStores: readonly number[]
   readonly engine: RawEngineSpec
   /** Of the last start. Not reused: a folder from another machine must not open this one to others. */

@@ -63,7 +63,7 @@ export function realClusterParts({
   }
 }
 
-/** With real disks, networks and processes. @throws as {@link ClusterHost.open} */
+/** Opens a cluster with real disks, networks and processes. @throws as {@link ClusterHost.open} */
 export const openRealCluster = (options: ClusterOptions): Promise<ClusterHost> =>
   ClusterHost.open(options, realClusterParts(options))
 

@@ -49,7 +49,7 @@ const MAX_REOPEN_PAUSE_MS = 30_000
 /** A coordinator: a member of the Raft group that stores the cluster's metadata. */
 export class CoordinatorNode {
   readonly options: CoordinatorNodeOptions
-  /** Only of the leader. */
+  /** The stores' reports about their regions. Only the leading coordinator has them. */
   readonly reports = new RegionReports((storeId) => this.#duties?.liveness.isSilent(storeId) === true)
   readonly #settings: CoordinatorSettings
   readonly #leadership: Leadership
@@ -69,7 +69,7 @@ export class CoordinatorNode {
   #mustRejoin = false
   /** Joins the group in the background, after data loss or a shortage. Never rejects. */
   #joining: Promise<void> = Promise.resolve()
-  /** Shortages in a row. */
+  /** How often in a row the node has run short of resources. */
   #shortages = 0
   /** When the Raft node was opened, on the monotonic clock; Infinity if it has failed since. */
   #openedAtMs = Infinity

@@ -17,7 +17,7 @@ export interface EngineContext {
   readonly epoch: Epoch
   /** Default: the engine's setting. */
   readonly readMode?: ReadMode | undefined
-  /** Proposed writes continue. */
+  /** Cancels the request. A write that is already proposed continues. */
   readonly signal?: { readonly aborted: boolean } | undefined
   /** Undefined if not traced. */
   readonly trace?: RequestTrace | undefined

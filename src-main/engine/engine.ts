@@ -23,9 +23,9 @@ export interface EngineSupport {
 export type EngineKind = 'raft-kv' | 'rocks' | 'memory'
 
 export interface PeerChangeOptions {
-  /** Recorded with each step. */
+  /** The id of the coordinators' job, which is recorded with each step. */
   readonly jobId: number
-  /** Asked before each step. */
+  /** Asked before each step; false ends the change. */
   readonly mayContinue: () => boolean
   readonly trace?: RequestTrace | undefined
 }
@@ -147,7 +147,7 @@ export interface Engine {
   /** @throws SandboxError DINGODB_ERROR ERAFT_TRANSFER_LEADER, ERAFT_NOTLEADER, ERAFT_NOT_FOUND */
   transferLeader(regionId: number, targetStoreId: number, trace?: RequestTrace): Promise<void>
   /**
-   * Also cuts the log.
+   * Saves a snapshot of a region, and cuts its log.
    *
    * @returns the last index in the snapshot
    * @throws SandboxError DINGODB_ERROR ERAFT_NOT_NEED_SNAPSHOT, ERAFT_SAVE_SNAPSHOT, ERAFT_NOT_FOUND

@@ -6,7 +6,7 @@ import { RaftNodeState } from '../rpc/generated/dingodb/common_pb'
 
 type RaftLocationOf = (nodeId: number) => { readonly host: string; readonly port: number } | undefined
 
-/** In braft's notation. */
+/** The id that means "no peer" in braft's notation. */
 const noPeer = '0.0.0.0:0:0'
 
 /** Host, Raft port and incarnation, as in braft. */

@@ -9,7 +9,7 @@ import type { RawWriteOperation, RawWriteBatch } from '../raw-engines/raw-write-
 import { text } from '../shared/words/text'
 import type { Text } from '../shared/words/text'
 
-/** Per column family. */
+/** A stage shows at most this many operations of each column family. */
 const MAX_OPERATIONS = 32
 
 /** Writes a batch as a stage of each traced change in it, with a part for each column family. */

@@ -15,7 +15,7 @@ interface ChangeOfJob {
 export interface SplitChange extends ChangeOfJob {
   readonly kind: 'split'
   readonly childId: number
-  /** Not encoded. */
+  /** The key at which the region is split, as clients write it. */
   readonly key: Uint8Array
 }
 

@@ -51,7 +51,7 @@ export interface DeleteRangeDatum {
 export interface DeleteVersionsDatum {
   readonly kind: 'delete-versions'
   readonly safePoint: bigint
-  /** With timestamps. */
+  /** The encoded keys of the versions, including their timestamps. */
   readonly keys: readonly Uint8Array[]
 }
 
@@ -59,7 +59,7 @@ export interface DeleteVersionsDatum {
 export interface DeleteVersionRangesDatum {
   readonly kind: 'delete-version-ranges'
   readonly safePoint: bigint
-  /** With timestamps. */
+  /** Ranges of encoded keys, including their timestamps. */
   readonly ranges: readonly KeyRange[]
 }
 

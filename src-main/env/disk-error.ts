@@ -6,7 +6,7 @@ import type { OpenOptions } from './disk'
 
 export type DiskErrorCode = Extract<ErrorCode, `DISK_${string}`>
 
-/** As named in faults, traces and errors. */
+/** The operations of a disk, as faults, traces and errors name them. */
 export type DiskOperation =
   | 'open'
   | 'create'

@@ -42,11 +42,11 @@ export const listedSchemaOf = ({ id, name }: Schema): ListedSchema => ({ schemaI
 /** All tables of a cluster. */
 export interface Catalogue extends TableNames {
   readonly schemas: readonly ListedSchema[]
-  /** Without indexes. */
+  /** All tables, without their indexes. */
   readonly tables: readonly CatalogueTable[]
-  /** Also finds indexes. */
+  /** Finds a table or an index by its id. */
   table(tableId: number): CatalogueTable | undefined
-  /** Also finds indexes. */
+  /** Finds the table or index to which a partition belongs. */
   tableOfPartition(partitionId: number): CatalogueTable | undefined
   /** Entries of the SQL layer's list that could not be read. */
   readonly unreadableEntries: number

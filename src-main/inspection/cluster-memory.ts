@@ -15,7 +15,7 @@ export interface LastAnswer {
   readonly atMs: number
   /** How many regions it led then. */
   readonly leaderCount: number
-  /** The first five of them. */
+  /** The first five of the regions that the store led. */
   readonly led: ReadonlyArray<{ readonly regionId: number; readonly tableName: string | undefined }>
   /** Whether its heartbeats have continued since: then it runs, and only this machine has lost it. */
   readonly hasHeartbeats: boolean

@@ -108,7 +108,7 @@ export class ClusterReader {
     { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number } | undefined
   #lastMaps: Cached<ClusterMaps> | undefined
   #coordinators: Cached<CoordinatorList> | undefined
-  /** `leaders` is a hash. */
+  /** The cached reports of the stores. `leaders` is a hash of who led the regions then. */
   #reports: (Cached<Reports> & { readonly leaders: number }) | undefined
   #isReadingReports = false
 
@@ -152,7 +152,7 @@ export class ClusterReader {
     return cached.value
   }
 
-  /** Without the cache. @throws SandboxError CLIENT_NOT_FOUND */
+  /** Reads a table from the cluster, bypassing the cache. @throws SandboxError CLIENT_NOT_FOUND */
   async freshTable(tableId: number): Promise<CatalogueTable> {
     const table = (await this.catalogue(0)).table(tableId)
     if (table !== undefined) return table

@@ -5,7 +5,7 @@ import type { ClusterReader } from './cluster-reader'
 import type { BlockingTransaction } from './locks'
 import { readBlockingTransaction } from './locks'
 
-/** For the user's confirmation. */
+/** The effect of ending a transaction, which the user is asked to confirm. */
 export interface EndPlan {
   /** Identifies the transaction. */
   readonly startTs: bigint

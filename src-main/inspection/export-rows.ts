@@ -17,7 +17,7 @@ const PAGE_SIZE = 1_000
 /** A part of a file with all rows of a table. */
 export interface RowFilePart {
   readonly text: string
-  /** In this part. */
+  /** The number of rows in this part of the file. */
   readonly rows: number
   /** Pairs that are not rows. */
   readonly skipped: number

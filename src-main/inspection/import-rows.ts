@@ -14,7 +14,7 @@ import { pairOfRow } from './row-files'
 import { keyWithValue } from './scan-pairs'
 
 export interface RefusedRow {
-  /** Of the file, from 1. */
+  /** The line of the file, from 1. */
   readonly line: number
   readonly error: SandboxError
 }

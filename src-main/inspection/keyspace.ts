@@ -272,7 +272,11 @@ export class ClusterKeyspaceViews {
     return keyViewOf(key, await this.#reader.catalogue())
   }
 
-  /** Measures only the write. @throws SandboxError INVALID_ARGUMENT for a key of the SQL layer */
+  /**
+   * Runs a write and measures its duration, without the time to resolve the key.
+   *
+   * @throws SandboxError INVALID_ARGUMENT for a key of the SQL layer
+   */
   async #write<Result>(input: KeyInput, write: (client: ClusterClient, key: Uint8Array) => Promise<Result>) {
     const client = this.#client()
     const key = await keyOfInput(input, this.#reader)
@@ -288,7 +292,7 @@ export class ClusterKeyspaceViews {
 export interface WantedExpiry {
   /** From the moment of the write; null: never. */
   readonly timeToLiveMs?: number | null | undefined
-  /** Instead: wall time in ms. */
+  /** An alternative to the time to live: the wall time at which the key expires. */
   readonly expiresAtMs?: number | undefined
 }
 

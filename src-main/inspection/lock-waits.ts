@@ -25,7 +25,7 @@ export interface LockWaiter {
 }
 
 /**
- * Never rejects.
+ * Asks the stores which transactions wait for locks. Never rejects.
  *
  * @param regions with transactions
  * @param budget the stores that answer after it is used up are left out

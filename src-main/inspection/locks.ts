@@ -57,7 +57,7 @@ export interface LockHolder {
   readonly blockedReaderAtMs: number | undefined
   /** The transactions that wait for this one. Undefined if the stores do not know them: those of DingoDB do not. */
   readonly waiters: readonly LockWaiter[] | undefined
-  /** By key. */
+  /** Its locked rows, in key order. */
   readonly rows: readonly LockedRow[]
 }
 

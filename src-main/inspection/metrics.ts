@@ -26,7 +26,7 @@ export interface StoreSample {
     readonly committedPerSecond: number | undefined
     readonly regionCount: number
     readonly leaderCount: number
-    /** Between last and applied index. */
+    /** The most entries that a replica has in its log, but has not applied. */
     readonly largestLag: number | undefined
   }
   readonly engine: {

@@ -6,7 +6,7 @@ import type { LockHolder } from './locks'
 import { findLocks, LockReader, readHolders } from './locks'
 import { SAFE_POINT_INTERVAL_MS, SAFE_POINT_STUCK_MS, unanswered } from './read-conditions'
 
-/** Longer than transactions should take. */
+/** A lock counts as old after this time, which is longer than a transaction should take. */
 const OLD_AFTER_MS = 10 * 60_000
 const MOST_LOCKS = 1_000
 

@@ -38,7 +38,7 @@ export const VALUE_PREVIEW_BYTES = 4096
 const LONGEST_CELL = 1024
 /** For keys, cells and shortened values: a screen must not freeze. */
 const PAGE_BYTES = 1024 * 1024
-/** For whole values. */
+/** A page ends when this many bytes were read. It counts whole values, not their previews. */
 const READ_BYTES = 16 * 1024 * 1024
 const LOCKS_TIMEOUT_MS = 3_000
 

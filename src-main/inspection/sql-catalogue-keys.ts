@@ -33,7 +33,7 @@ export interface SqlCatalogueKey {
   readonly field: Uint8Array | undefined
 }
 
-/** Undefined for other keys. */
+/** Undefined for a key that does not belong to the SQL layer's catalogue. */
 export function decodeCatalogueKey(key: Uint8Array): SqlCatalogueKey | undefined {
   if (key[NAME_AT - 1] !== META_MARK) return undefined
   const typeAt = NAME_AT + encodedLengthAt(key, NAME_AT)

@@ -25,7 +25,7 @@ const WAIT_AT_MOST_MS = 7 * 24 * 3_600_000
 
 /** The constant part of a job. */
 interface JobDescription extends Pick<TableJob, 'kind' | 'schema' | 'table' | 'tableId' | 'total'> {
-  /** May have closed since. */
+  /** The client with which the job began. It may have closed since. */
   readonly client: ClusterClient
 }
 

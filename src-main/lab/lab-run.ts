@@ -96,7 +96,7 @@ export class LabRun {
     }
   }
 
-  /** With its branches and all trace hashes. */
+  /** The run as a file's text, with its branches and all trace hashes. */
   get text(): string {
     const [main, ...others] = this.#branches
     if (main === undefined) return ''

@@ -115,7 +115,7 @@ export interface BranchRecording {
   readonly timesMs: Float64Array
   readonly clusters: readonly RecordedCluster[]
   readonly regions: readonly RecordedRegion[]
-  /** Their simulated addresses `host:port`, for clients. */
+  /** The simulated `host:port` of each coordinator, for clients. */
   readonly coordinators: readonly string[]
   /** Wall time at the start of the cluster. */
   readonly epochMs: number

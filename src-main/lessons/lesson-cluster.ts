@@ -148,7 +148,7 @@ export class LessonCluster {
     return (this.#program ??= this.#parts.openProgram())
   }
 
-  /** Its transactions neither end nor continue. */
+  /** Stops the lesson's other program, whose transactions then neither end nor continue. */
   async stopProgram(): Promise<void> {
     await this.#program?.close()
     this.#program = undefined

@@ -136,7 +136,7 @@ export class LessonRun implements LessonPlace {
     await tracing.continueAll()
   }
 
-  /** Also restores the breakpoints of the user. */
+  /** Ends the lesson, and restores the user's breakpoints. */
   async end(): Promise<void> {
     await this.resume().finally(() => this.#restoreUserBreakpoints())
   }

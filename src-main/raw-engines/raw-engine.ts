@@ -161,7 +161,7 @@ export interface RawEngine extends RawReader {
   /** Sizes and counts, for display and scheduling. */
   properties(): Promise<RawEngineProperties>
   /**
-   * For display.
+   * Describes the engine's memtables, levels and files, for display.
    *
    * @throws SandboxError ENGINE_NOT_SUPPORTED
    */

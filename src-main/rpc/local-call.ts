@@ -115,7 +115,7 @@ export class LocalCall implements CallContext {
     })
   }
 
-  /** Its channels or the node were closed. */
+  /** Ends the call, because its channels or the node were closed. */
   breakOff(reason: string): void {
     this.#settle(nodeUnavailable(this.#options.address, this.#method, true, reason))
     this.#abortHandler()

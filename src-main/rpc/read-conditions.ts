@@ -11,7 +11,7 @@ export interface GuardContext {
   readonly isRequested?: boolean | undefined
   /** The newest timestamp that the coordinators reported. Default: none. */
   readonly currentTimestamp?: bigint | undefined
-  /** Of the called node. Default: unknown. */
+  /** The role of the called node. Default: unknown. */
   readonly nodeRole?: ClusterRole | undefined
 }
 

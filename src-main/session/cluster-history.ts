@@ -77,7 +77,7 @@ export class ClusterHistory {
   }
 
   /**
-   * Oldest first.
+   * The events that match a filter, oldest first.
    *
    * @param filter.regionId leaves out other regions, but not the events of nodes and links, which may be their cause
    */

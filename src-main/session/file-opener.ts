@@ -18,7 +18,7 @@ import type { Workbench } from './workbench/workbench'
 export interface OpenedItem {
   /** Increases with each item that is opened. */
   readonly itemId: number
-  /** Of the file; empty for a link. */
+  /** The name of the file; empty for a link. */
   readonly name: string
   /** Within the page; undefined after an error. */
   readonly address: string | undefined

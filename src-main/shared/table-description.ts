@@ -52,7 +52,7 @@ export interface TableProblem {
   readonly path: string
   /** Its text is in `newTable.problem`. */
   readonly code: Exclude<keyof Messages['newTable']['problem'], 'boundaryImpossible'>
-  /** Of the text: `{ stores: 3 }`. */
+  /** The parameters of the text, such as `{ stores: 3 }`. */
   readonly parameters: Readonly<Record<string, string | number>>
 }
 

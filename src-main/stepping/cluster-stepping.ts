@@ -33,7 +33,7 @@ export interface ClusterSteppingOptions {
   readonly coordinators: readonly string[]
   /** Called for each client, which closes them. */
   readonly createChannels: () => RpcChannels
-  /** With the name of its table. */
+  /** Returns a key as users read it, with the name of its table. */
   readonly describeKey: (key: Uint8Array) => Promise<string>
 }
 

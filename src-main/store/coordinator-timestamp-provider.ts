@@ -14,7 +14,7 @@ import { markCovered } from '../shared/coverage-points'
 const MAX_AGE_MS = 5_000
 /** Longest wait of a caller. */
 const TIMEOUT_MS = 3_000
-/** After a failed request. */
+/** The pause after a request for timestamps has failed. */
 const RETRY_PAUSE_MS = 100
 
 interface Batch {

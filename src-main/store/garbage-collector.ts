@@ -29,7 +29,7 @@ export interface GarbageFigures {
   /** 0 until the coordinators were asked. */
   readonly safePoint: bigint
   readonly versions: number
-  /** Estimated. */
+  /** The estimated size of the removed versions. */
   readonly bytes: number
 }
 

@@ -52,7 +52,7 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly probe?: TraceProbe | undefined
   /** A part of the node has failed until a restart. The error's details name the region. */
   readonly onFailure: (error: SandboxError) => void
-  /** The node continues. */
+  /** Reports a problem that does not stop the node. */
   readonly onWarning: (error: SandboxError) => void
 }
 

@@ -85,7 +85,7 @@ export class ServiceGuard {
     return this.#state
   }
 
-  /** `silent` is final. */
+  /** Changes the state, unless it is `silent`, which is final. */
   set(state: ServiceState): void {
     if (this.#state !== 'silent') this.#state = state
   }

@@ -23,7 +23,7 @@ export interface DraftColumn {
 
 export interface DraftBoundary {
   readonly rowId: number
-  /** Of the first key column, as text. */
+  /** A value of the first key column, as text. */
   value: string
 }
 

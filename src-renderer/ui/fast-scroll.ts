@@ -18,7 +18,7 @@ export function useFastScroll(heightPx: MaybeRefOrGetter<number>, isScrolling: M
   let hasJumped = false
 
   /**
-   * For each scroll event.
+   * Call it for each scroll event.
    * @param topPx the scroll position
    */
   function scrolled({ timeStamp }: Pick<Event, 'timeStamp'>, topPx: number): void {

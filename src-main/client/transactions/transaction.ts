@@ -55,9 +55,9 @@ export class Transaction {
   readonly #resolver: LockResolver
   readonly #options: TransactionOptions
   readonly #startedMs: number
-  /** By key. */
+  /** The buffered writes, by key in hex. */
   readonly #writes = new Map<string, Mutation>()
-  /** By key. */
+  /** The locks that it holds, by key in hex. */
   readonly #locked = new Map<string, PessimisticLock>()
   readonly #resolved = new Set<bigint>()
   /** With the state at its beginning, not the newest one. */

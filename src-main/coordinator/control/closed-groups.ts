@@ -7,7 +7,7 @@ import type { JobRunnerOptions } from './job-runner'
 
 const INTERVAL_MS = 5_000
 const CALL_TIMEOUT_MS = 1_000
-/** Per interval. */
+/** The most regions that are woken in one interval. */
 const MOST_REGIONS = 16
 
 /** Wakes closed replicas if another one of their region lacks entries: without a leader, it would never get them. */

@@ -87,7 +87,7 @@ export class LeaderDuties {
     if (ledTerm !== 0) void this.#begin(ledTerm)
   }
 
-  /** Stops for good. */
+  /** Stops all duties, even if this coordinator leads again. */
   end(): void {
     this.#hasEnded = true
     this.#rest()

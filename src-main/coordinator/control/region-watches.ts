@@ -20,7 +20,7 @@ const MAX_SILENCE_MS = 300_000
 
 interface RegionWatch {
   readonly types: ReadonlySet<MetaEventType>
-  /** Since the last request. */
+  /** The events since the watcher last asked. */
   events: MetaEvent[]
   askedMs: number
 }

@@ -9,7 +9,7 @@ import { requireCount } from './request-checks'
 
 const MAX_VALUE = (1n << 63n) - 1n
 
-/** The next value. @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_NOT_FOUND */
+/** The next auto-increment value of a table. @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_NOT_FOUND */
 export function requireAutoIncrement(view: MetaView, tableId: number): bigint {
   const row = view.get(autoIncrements, tableId)
   if (row !== undefined) return row.value

@@ -71,7 +71,7 @@ class KnownChanges {
   readonly busy: ReadonlySet<number>
   readonly sinceMoveMs: ReadonlyMap<number, number>
   readonly sinceResizeMs: ReadonlyMap<number, number>
-  /** Split by a scheduler. */
+  /** The regions that a scheduler has split. */
   readonly split: ReadonlySet<number>
   readonly splitKeys: ReadonlySet<string>
 

@@ -5,7 +5,7 @@ import { peerOn } from '../../shared/model/region'
 export interface StoreLoad {
   readonly id: number
   readonly isOnline: boolean
-  /** Since its last heartbeat. */
+  /** The time since its last heartbeat. */
   readonly silentMs: number
   /** Leaving the cluster: its replicas move away. */
   readonly isLeaving: boolean
@@ -33,7 +33,7 @@ export type Obstacle =
 /** What the schedulers know about a region beyond its entry. */
 export interface RegionLoad {
   readonly region: RegionEntry
-  /** 0 if unknown. */
+  /** The store that leads the region; 0 if it is unknown. */
   readonly leaderId: number
   /** The first obstacle to any change. */
   readonly obstacle: Obstacle | undefined
@@ -62,7 +62,7 @@ export type Change =
   | { readonly kind: 'move' | 'transfer'; readonly regionId: number; readonly from: number; readonly to: number }
 
 export type Reason =
-  /** For changes. */
+  /** This and the next ones are reasons for a change. */
   | 'store-lost'
   | 'store-leaving'
   | 'too-large'
@@ -70,7 +70,7 @@ export type Reason =
   | 'neighbours-small'
   | 'unequal-leaders'
   | 'unequal-regions'
-  /** For no change. */
+  /** This and the remaining ones are reasons why nothing changes. */
   | 'nothing-to-do'
   | 'no-region-ready'
   /** Another move or transfer is running. */

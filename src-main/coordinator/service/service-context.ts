@@ -45,7 +45,11 @@ export interface CoordinatorServiceContext {
   readonly oracle: TimestampOracle
 }
 
-/** Returns the context. @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER before start and after stop */
+/**
+ * Handlers call it for each request, to get the current context.
+ *
+ * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER before start and after stop
+ */
 export type GetServiceContext = () => CoordinatorServiceContext
 
 /** All stores, with the times of their last heartbeats. */

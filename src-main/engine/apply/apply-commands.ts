@@ -29,7 +29,7 @@ export type ApplyResult =
   | {
       readonly kind: 'applied'
       readonly ts: bigint
-      /** See WriteResult. */
+      /** Becomes `WriteResult.keyStates`. */
       readonly keyStates: readonly boolean[]
       /** Undefined if not measured. */
       readonly moments?: Readonly<ApplyMoments> | undefined
@@ -45,7 +45,7 @@ export interface AppliedCommands {
   readonly batch: RawWriteBatch
   /** One per command, in order. */
   readonly results: readonly ApplyResult[]
-  /** After the commands. */
+  /** The bounds after all commands are applied. */
   readonly bounds: VersionBounds
 }
 

@@ -38,7 +38,7 @@ export const EMPTY_RECORD: RaftRecord = {
   safePoint: 0n,
 }
 
-/** META_RAFT_<id>. */
+/** The key of a replica's Raft record: `META_RAFT_<id>`. */
 export function recordKey(regionId: number): Uint8Array {
   return new TextEncoder().encode(`META_RAFT_${String(regionId)}`)
 }

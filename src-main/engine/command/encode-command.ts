@@ -22,7 +22,7 @@ const COLUMN_FAMILY = new TextEncoder().encode('default')
 
 // Fields of the body of a request.
 const COLUMN_FAMILY_FIELD = 1
-/** Entries, ranges or keys. */
+/** The number of the field that holds a request's entries, ranges or keys. */
 const CONTENT_FIELD = 2
 const KEY_FIELD = 1
 const VALUE_FIELD = 2

@@ -28,7 +28,7 @@ export async function measureRange(
   let readBytes = 0
   let least: Uint8Array | undefined
   let greatest: Uint8Array | undefined
-  /** After the counted keys. */
+  /** The first key after those that were counted. */
   let next: Uint8Array | undefined
   try {
     while (next === undefined) {

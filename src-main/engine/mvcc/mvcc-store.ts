@@ -9,7 +9,7 @@ import { markCovered } from '../../shared/coverage-points'
 
 /** Keeps the thread pool busy without opening thousands of cursors. */
 const WALKS_AT_ONCE = 32
-/** Writes compact smaller amounts anyway. */
+/** Smaller ranges are left to the compactions that writes cause anyway. */
 const WORTH_COMPACTING_BYTES = 8 * 1024 * 1024
 
 /** Versioned keys in a raw engine. All writes to regions must go through this class, because it caches timestamps. */
@@ -136,7 +136,7 @@ class GatheredGets {
   }
 }
 
-/** Includes tombstones. */
+/** Finds the newest version of a key, even if it is a tombstone. */
 function newestVersion(
   reader: RawReader,
   key: Uint8Array,

@@ -24,7 +24,7 @@ export interface CollectedReplica {
 
 export interface RemovedVersions {
   readonly versions: number
-  /** Estimated. */
+  /** The estimated size of the removed versions. */
   readonly bytes: number
 }
 
@@ -42,7 +42,7 @@ export interface Collector {
 
 interface LastWalk {
   readonly safePoint: bigint
-  /** When the iteration began. */
+  /** The replica's newest applied timestamp when the iteration began. */
   readonly maxAppliedTs: bigint
   /** The lowest safe point that allows another removal; undefined if none does. */
   readonly removableAt: bigint | undefined
@@ -207,7 +207,7 @@ function removableRun({ base, covered }: KeyVersions, hasEnded: boolean): Versio
 const max = (left: bigint, right: bigint): bigint => (left > right ? left : right)
 const min = (left: bigint, right: bigint): bigint => (left < right ? left : right)
 
-/** Ignores undefined. */
+/** The smaller of two timestamps, ignoring one that is undefined. */
 function least(left: bigint | undefined, right: bigint | undefined): bigint | undefined {
   if (left === undefined || right === undefined) return left ?? right
   return left < right ? left : right

@@ -3,7 +3,7 @@ import { keyAfter } from '../../shared/bytes'
 import { isSameKey, versionKeyAt, versionTimestamp } from './version-codec'
 import type { RawReader } from '../../raw-engines/raw-engine'
 
-/** Per slice. */
+/** The most versions that one slice reads. */
 const SLICE_VERSIONS = 1024
 const SLICE_BYTES = 1024 * 1024
 /** After this many versions above the safe point, seeks to those below it. */
@@ -99,7 +99,7 @@ export class VersionWalk {
     return { count, range: { start, end: this.#start ?? this.#end }, keys }
   }
 
-  /** Advances `#start`. */
+  /** Reads the versions of one slice into `keys`, and moves `#start` past them. */
   async #readSlice(start: Uint8Array, keys: KeyVersions[]): Promise<number> {
     const range = { start, end: this.#end }
     const versions = this.#reader.iterate({ range, keysOnly: true, limit: SLICE_VERSIONS })

@@ -21,7 +21,7 @@ interface ClosedReplica {
   readonly record: RaftRecord
   readonly stored: StoredReplica
   opening?: Promise<void>
-  /** For messages. */
+  /** Set while the replica waits for its turn to be opened, because a message has come for it. */
   turn?: Promise<void>
   collector?: Collector
 }

@@ -32,7 +32,7 @@ interface AskedMutation {
   readonly wasLocked: boolean
   /** Of that lock, if the client knows it. */
   readonly expectedForUpdateTs: bigint | undefined
-  /** For the new lock. */
+  /** The client's data that is stored with the new lock. */
   readonly extraData: Uint8Array | undefined
 }
 

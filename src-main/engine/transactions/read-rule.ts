@@ -22,7 +22,7 @@ export function isBlockedBy(lock: LockInfo, { startTs, isolation, resolvedLocks 
   return lock.lockTs < startTs && lock.minCommitTs <= startTs
 }
 
-/** Commits above it are invisible. */
+/** The newest commit timestamp that a read sees. */
 export const newestVisibleTs = ({ startTs, isolation }: TransactionalRead): bigint =>
   isolation === 'snapshot' ? startTs : MAX_TS
 

@@ -8,7 +8,7 @@ import type { RequestOf, TransactionAnswers, TransactionKind, TransactionRequest
 
 export interface TransactionHost {
   readonly timestamps: Pick<TimestampProvider, 'fresh'>
-  /** In which this replica leads. @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER */
+  /** Resolves to the term in which this replica leads. @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER */
   readonly term: () => Promise<number>
   /** Resolves when it is applied here. */
   readonly propose: (context: EngineContext, command: Uint8Array) => Promise<TransactionAnswer>

@@ -16,7 +16,7 @@ const RECORDS_PER_REQUEST = 1_000
 
 export interface CollectedTransactions {
   readonly rawEngine: RawEngine
-  /** With encoded bounds. */
+  /** The region's range, with its keys in the MVCC encoding. */
   readonly range: () => KeyRange
   readonly appliedIndex: () => number
   readonly transactions: Pick<RegionTransactions, 'run'>

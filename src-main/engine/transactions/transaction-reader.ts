@@ -26,7 +26,7 @@ export type RowOrLock =
 
 export interface ScannedRows {
   readonly rows: readonly KeyValue[]
-  /** Prevents reading further rows. */
+  /** The lock at which the scan has stopped, if there is one. */
   readonly lock: LockInfo | undefined
   /** Whether there may be more keys after `endKey`. */
   readonly hasMore: boolean

@@ -6,7 +6,7 @@ import { assert } from '../../shared/assert'
 /** RFC 1928: version 5, one method, no authentication. */
 const GREETING = Buffer.from([5, 1, 0])
 const VERSION_AND_METHOD_BYTES = 2
-/** With an IPv4 address, as `ssh` answers. */
+/** The length of a reply with an IPv4 address, which is what `ssh` sends. */
 const REPLY_BYTES = 10
 const MOST_NAME_BYTES = 255
 

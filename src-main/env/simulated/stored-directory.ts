@@ -93,7 +93,7 @@ export class NameJournal {
     for (const directory of touched) directory.entries = new Map(directory.durableEntries)
   }
 
-  /** With the earlier ones they depend on. */
+  /** Keeps the chosen operations, and the earlier ones that they depend on. */
   #keep(chosen: (operation: NameOperation, index: number) => boolean): void {
     const restedOn = new Map<StoredDirectory, Set<string>>()
     const durable = new Set<NameOperation>()

@@ -20,7 +20,7 @@ export class ChangeFinder {
   #regions: readonly MappedRegion[] = []
   /** Names by id. */
   #tables: ReadonlyMap<number, string> | undefined
-  /** By store. */
+  /** The last known peak memory of each store. */
   #peakMemoryBytes = new Map<number, number | undefined>()
   /** By region: the store that got a replica last. A move adds a replica, and removes another one later. */
   readonly #added = new Map<number, { readonly storeId: number; readonly atMs: number }>()

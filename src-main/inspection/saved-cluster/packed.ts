@@ -10,7 +10,7 @@ import { damagedSavedFile } from './saved-file'
 
 type TurnClock = Pick<Clock, 'atEndOfTurn'>
 
-/** Compresses a message. */
+/** Encodes a message, and compresses it with gzip. */
 export async function pack(schema: DescMessage, message: Message, clock: TurnClock): Promise<Uint8Array> {
   return compress(await encodeInSlices(schema, message, clock), 'gzip')
 }

@@ -57,9 +57,9 @@ export interface SavedFile {
 export interface MissingParts {
   /** They say nothing about their replicas. */
   readonly storeIds: readonly number[]
-  /** Regions whose rows were wanted. */
+  /** The regions whose rows were wanted, but could not be read. */
   readonly regionIds: readonly number[]
-  /** Tables of the SQL layer. */
+  /** Whether the tables of the SQL layer are missing. */
   readonly sqlTables: boolean
 }
 

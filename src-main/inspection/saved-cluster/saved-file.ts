@@ -7,7 +7,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 
-/** Such files end with it. */
+/** The extension of the files of saved clusters. */
 export const SAVED_CLUSTER_SUFFIX = '.dingo-cluster'
 /** Of a whole file. Readers keep it in memory. */
 export const MOST_FILE_BYTES = 512 * 1024 * 1024

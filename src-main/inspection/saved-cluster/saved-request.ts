@@ -13,7 +13,7 @@ export interface SavedRequest {
   readonly node: string
   /** Such as `dingodb.pb.node.NodeService/GetRegionInfo`. */
   readonly method: string
-  /** Without its selectors. */
+  /** The encoded request, without the field that selects regions or jobs. */
   readonly request: Uint8Array
   /** Of regions or jobs; empty for all. */
   readonly ids: readonly bigint[]

@@ -28,7 +28,7 @@ export interface StoreLogOptions {
   readonly directory: string
   /** Default 32 MiB. */
   readonly segmentBytes?: number | undefined
-  /** Of each region. Default 4 MiB. */
+  /** The size of each region's cache of entries. Default 4 MiB. */
   readonly cacheBytes?: number | undefined
   /** See SpaceAhead. Default 1 MiB; 0 for none. */
   readonly spaceAheadBytes?: number | undefined

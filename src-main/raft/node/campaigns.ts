@@ -2,7 +2,7 @@
 const MOST_AT_ONCE = 16
 /** Members that have no quorum at the moment must not keep others from their elections. */
 const MOST_WITHOUT_ANSWER = 8
-/** Others answer within a tick. */
+/** An election counts as unanswered after this many ticks. Other nodes normally answer within one. */
 const MOST_TICKS = 2
 
 export interface CampaigningMember {

@@ -9,7 +9,7 @@ export interface VoterStatus {
   readonly id: NodeId
   readonly term: number
   readonly isLeader: boolean
-  /** Committed or not. */
+  /** The last entry of its log, whether it is committed or not. */
   readonly lastIndex: number
   readonly committedIndex: number
 }
@@ -17,7 +17,7 @@ export interface VoterStatus {
 /** The group of a voter that lost its disk and does not take part. */
 export interface GroupOfOthers {
   readonly name: TextValue
-  /** Including the lost voter. */
+  /** The number of voters, including the one that lost its data. */
   readonly voterCount: number
   statuses(): Promise<readonly VoterStatus[]>
   transferLeadership(to: NodeId): Promise<void>

@@ -111,7 +111,7 @@ export class ReadBarriers {
   #inRound: readonly Answer[] | undefined
   /** To ignore responses to earlier rounds. */
   #round = 0
-  /** By ascending index. */
+  /** The confirmed reads, in ascending order of their indexes. */
   #confirmed: ConfirmedReads[] = []
 
   get wantsRound(): boolean {

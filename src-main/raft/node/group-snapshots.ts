@@ -162,7 +162,7 @@ export class GroupSnapshots {
     this.#lastIndex = Math.max(this.#lastIndex, index)
   }
 
-  /** Only leaders send snapshots. */
+  /** Stops sending snapshots, which only a leader does. */
   leadershipLost(): void {
     this.#sender.stop()
   }

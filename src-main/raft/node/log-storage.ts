@@ -82,7 +82,7 @@ export class CatchUpReader {
   readonly #log: RaftLogStore
   readonly #onFailure: (error: unknown) => void
   #chunks: Array<readonly Entry[]> = []
-  /** By first index. */
+  /** The first index of each chunk that is being read. */
   readonly #reading = new Set<number>()
   /** Changes with each `forget()`, to discard reads in flight. */
   #generation = 0

@@ -61,7 +61,7 @@ export class Outbox {
     transport.send(nodeOfMember(to), message)
   }
 
-  /** Only leaders send commit indexes. */
+  /** Drops the pending notices of commit indexes, which only a leader sends. */
   leadershipLost(): void {
     this.#notices.clear()
   }
@@ -98,7 +98,7 @@ export class CommitNotices {
   readonly #clock: Pick<Clock, 'setTimer'>
   readonly #send: (message: Message) => void
   readonly #delayed = new Map<NodeId, Message>()
-  /** By follower, in any message. */
+  /** The highest commit index that each follower was sent, in any message. */
   readonly #sentCommit = new Map<NodeId, number>()
   #timer: Timer | undefined
 

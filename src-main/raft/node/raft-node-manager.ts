@@ -52,11 +52,11 @@ export interface RaftNodeManagerOptions {
   readonly startsWithAll?: boolean
   readonly probe?: TraceProbe
   readonly instrument?: InstrumentGroup | undefined
-  /** Simulations have small logs. */
+  /** Overrides the sizes of the log. Simulations use small ones. */
   readonly log?: Pick<StoreLogOptions, 'segmentBytes' | 'cacheBytes'> | undefined
   /** The node stays listed, in STATE_ERROR, until it is removed. */
   readonly onFailure: (regionId: number, error: SandboxError) => void
-  /** The node continues. */
+  /** Reports a problem that does not stop the node. */
   readonly onWarning: (regionId: number, error: SandboxError) => void
 }
 
@@ -109,7 +109,7 @@ export class RaftNodeManager {
   readonly #removals = new Emitter<number>(this.#listenerFailed)
   /** Fires with a region that no longer has a node here and whose files are deleted. */
   readonly onRemoved = this.#removals.event
-  /** Set by their owner. */
+  /** The replicas that are stored but not open. The code that keeps them sets this field. */
   closed: ClosedNodes | undefined
   /** Undefined until a region needs it. */
   #log: Promise<StoreLog> | undefined

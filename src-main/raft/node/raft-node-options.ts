@@ -40,16 +40,16 @@ export interface RaftSettings {
   readonly maxBatchEntries: number
   /** A single command may be larger. */
   readonly maxBatchBytes: number
-  /** Further commands are refused. */
+  /** The most bytes of commands that may wait. Further commands are refused. */
   readonly maxWaitingBytes: number
   readonly maxMessageBytes: number
   /** Entries that the state machine is applying. */
   readonly maxApplyingBytes: number
   /** Further proposals are refused until some are applied. */
   readonly maxUncommittedBytes: number
-  /** Per follower. */
+  /** The most unanswered messages to one follower. */
   readonly maxInflightMessages: number
-  /** Per follower. */
+  /** The most unacknowledged bytes to one follower. */
   readonly maxInflightBytes: number
   /** Applied entries between two cuts of the log; Infinity for never. */
   readonly snapshotLogGap: number
@@ -57,7 +57,7 @@ export interface RaftSettings {
   readonly snapshotLogBytes: number
   /** Entries kept for slow followers when the log is cut. */
   readonly keepLogEntries: number
-  /** Per message. */
+  /** The bytes of a snapshot that one message carries. */
   readonly snapshotChunkBytes: number
   /** Most bytes in flight to one member. */
   readonly snapshotWindowBytes: number

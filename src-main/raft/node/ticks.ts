@@ -22,7 +22,7 @@ export class Ticker {
   readonly #heartbeatTicks: number
   readonly #groups: TickerGroups
   #tickNumber = 0
-  /** By the monotonic clock. */
+  /** The monotonic time of the next tick. */
   #dueMs: number
   #wakeUpTick = 0
   #timer: Timer | undefined

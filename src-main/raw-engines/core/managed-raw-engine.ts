@@ -220,7 +220,7 @@ async function* pagesOf(iterator: RawIterator): AsyncGenerator<readonly KeyValue
   }
 }
 
-/** Of any family, including the system family. */
+/** Reads a whole range of any column family, even of the system family. */
 async function readAll<T>(driver: RawDriver<T>, columnFamily: string, { start, end }: KeyBounds): Promise<KeyValue[]> {
   const options = { reverse: false, limit: Infinity, keysOnly: false, skipLargeValues: false, snapshot: undefined }
   const cursor = driver.openCursor({ columnFamily, start, end, ...options })

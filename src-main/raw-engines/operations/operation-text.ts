@@ -115,7 +115,7 @@ const isEntry = (each: Uint8Array | KeyValue | undefined): each is KeyValue => e
 const value = (bytes: Uint8Array | undefined): string => (bytes === undefined ? 'nothing' : bytesLiteral(bytes))
 
 /**
- * Executes nothing.
+ * Parses a list of operations, without executing any.
  *
  * @throws SandboxError RUN_FILE_INVALID with the line in its details
  */

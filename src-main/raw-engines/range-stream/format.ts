@@ -47,7 +47,7 @@ export async function* encodeRangeStream(
   yield encodeFooter({ entries, bytes })
 }
 
-/** Also the record of an unfinished ingest. */
+/** Encodes the header of a stream. The same bytes record an unfinished ingest. */
 export function encodeHeaderPayload({ range, columnFamilies }: RangeStreamHeader): Uint8Array {
   const { start, end } = range
   return Buffer.concat([

@@ -84,7 +84,7 @@ export class GrpcChannels implements RpcChannels {
 
 class GrpcChannel implements ConnectionUser {
   readonly address: string
-  /** With the proxy, if there is one. */
+  /** The address, and the proxy on the way to it if there is one. */
   readonly #way: string
   readonly #clock: Clock
   readonly #forget: () => void

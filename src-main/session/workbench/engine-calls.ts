@@ -11,7 +11,7 @@ import { FollowedStreams } from '../followed-streams'
 import { NodeWatch } from '../node-watch'
 import type { Session } from '../session'
 
-/** Of one event: users cannot read more. */
+/** The most calls in one event, because users cannot read more. */
 const MOST_CALLS = 200
 
 /** The last calls of a node's storage engine. */

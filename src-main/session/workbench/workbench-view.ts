@@ -13,7 +13,7 @@ export interface EngineChoice {
   readonly kind: 'built-in' | 'example' | 'own'
   /** The path or command; in a browser tab, only the name of the file; undefined for a built-in engine. */
   readonly location: string | undefined
-  /** Its location is a text file. */
+  /** Whether the engine is a module, so that its location is a text file. */
   readonly isModule: boolean
 }
 

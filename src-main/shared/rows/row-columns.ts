@@ -9,7 +9,7 @@ export interface RowColumn {
   readonly elementType: string | undefined
   /** Of DECIMAL: all digits. Undefined if the table does not say. */
   readonly precision: number | undefined
-  /** Of DECIMAL: digits after the point. */
+  /** The number of digits after the point of a DECIMAL. */
   readonly scale: number | undefined
   readonly nullable: boolean
   /** From 0; undefined if it is not part of the key. */

@@ -17,7 +17,7 @@ export interface GroupChecker {
   readonly name: string
   /** `node.log` is new; everything else is from the previous run. */
   readonly nodeRecovers?: (node: NodeRecord) => void
-  /** With all votes and acknowledged entries. */
+  /** Called when a node loses its disk, and with it all its votes and acknowledged entries. */
   readonly diskLost?: (node: NodeRecord) => void
   readonly logAppends?: (node: NodeRecord, update: LogUpdate) => void
   readonly logAppended?: (node: NodeRecord, update: LogUpdate) => void

@@ -40,7 +40,7 @@ export const focuses = Object.keys(focusOf) as readonly Focus[]
 
 const USUAL_CHANCE = 0.9
 const OTHER_CHANCE = 0.3
-/** Of the time between two usual faults. */
+/** The faults of the focus come at this share of their usual interval. */
 const USUAL_INTERVAL = 0.5
 
 /** How likely and frequent the parts of a run are. */

@@ -10,7 +10,7 @@ const shapes = Object.keys(transactionShapes) as readonly TransactionShape[]
 const MAX_PAUSE_MS = 12_000
 /** A transaction with two lists needs about this many, with its commit. */
 const MOST_CALLS = 12
-/** As long as most commits take. */
+/** The number of repeated reads, which together last as long as most commits. */
 const READS = '5'
 /** Long enough that a transaction stores the value apart from its write record. */
 const LONG_ROW_BYTES = 300

@@ -19,7 +19,7 @@ export class CommandJournal {
   }
 
   /**
-   * Call it first.
+   * Reads the journal from disk. Call it before the other methods.
    *
    * @returns the unfinished commands by id
    * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
@@ -42,7 +42,7 @@ export class CommandJournal {
   }
 
   /**
-   * Durable when it resolves.
+   * Records commands that were accepted. They are durable when it resolves.
    *
    * @throws SandboxError ENGINE_*
    */

@@ -58,7 +58,7 @@ interface PendingCommand {
   readonly command: RegionCommand
   /** Resolves when the command is durable, or with the error. */
   readonly saved: Promise<SandboxError | undefined>
-  /** Not written yet. */
+  /** The events of the command that have not been written to its record yet. */
   readonly events: RegionChangeEvent[]
   /** Undefined if the command is not traced. */
   readonly trace: RequestTrace | undefined
@@ -346,7 +346,7 @@ export class RegionController {
     throw new SandboxError('CANCELLED', 'The store is stopping. The region command continues after the next start.')
   }
 
-  /** {@link #record} writes the event. */
+  /** Notes an event of a command, which {@link #record} writes later. */
   #note({ events }: PendingCommand, event: string): void {
     events.push({ atMs: this.#context.env.clock.wallTimeMs(), event })
   }

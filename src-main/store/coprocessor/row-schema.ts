@@ -24,7 +24,7 @@ const columnTypes: Readonly<Record<Schema_Type, ColumnType>> = {
 export interface RowSchema {
   /** Id of the partition or table, which keys contain. */
   readonly commonId: bigint
-  /** By column. */
+  /** The type of each column. */
   readonly types: readonly Schema_Type[]
   readonly format: RowFormat
 }

@@ -32,7 +32,7 @@ export interface StoreHeartbeatOptions {
 export class StoreHeartbeat {
   readonly #options: StoreHeartbeatOptions
   readonly #stopping = new AbortController()
-  /** Not reported yet. */
+  /** The regions whose changes have not been reported yet. */
   readonly #changed = new Set<number>()
   /** The rest of a full report that is spread over several heartbeats. */
   #round: readonly number[] = []

@@ -71,7 +71,7 @@ export class StoreReporter {
     }
   }
 
-  /** From the last heartbeat. */
+  /** The figures of the store's machine, as measured for the last heartbeat. */
   storeOwnMetrics(): MessageInitShape<typeof StoreOwnMetricsSchema> {
     const { meta } = this.#context
     return {

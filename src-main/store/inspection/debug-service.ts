@@ -104,7 +104,7 @@ function debugAnswers(
   context: InspectionContext,
 ): Readonly<Partial<Record<DebugType, (request: DebugRequest) => Answer | Promise<Answer>>>> {
   const { storage, server, report, meta, controller, timestamps, garbage } = context
-  /** All if none is requested. @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
+  /** The regions that a request names, or all if it names none. @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
   const regionsOf = ({ regionIds }: DebugRequest) => selectRegions(context.regions, regionIds)
   const isAsked = ({ regionIds }: DebugRequest, regionId: bigint) =>
     regionIds.length === 0 || regionIds.includes(regionId)

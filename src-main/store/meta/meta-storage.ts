@@ -5,12 +5,12 @@ import { prefixRange } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 
-/** For a store's own records. */
+/** The column family with a store's own records. */
 export const metaColumnFamily = 'meta'
 
 /** Followed by decimal ids separated by underscores (DingoDB, meta/transform_kv_able.h). */
 const prefixes = {
-  /** store_internal.Region. */
+  /** Holds a store_internal.Region. */
   region: 'META_REGION_',
   /** store_internal.RaftMeta, written by the engine. */
   raft: 'META_RAFT_',
@@ -35,7 +35,7 @@ export const lostRegionsKey = encoder.encode('META_LOST')
 export const storeMetaKey = (kind: RecordKind, ...ids: readonly number[]): Uint8Array =>
   encoder.encode(prefixes[kind] + ids.join('_'))
 
-/** For display. */
+/** The key of a record as a text for users. */
 export const metaKeyText = (key: Uint8Array): string => decoder.decode(key)
 
 /** @throws SandboxError STORE_RECORD_DAMAGED */
@@ -58,7 +58,7 @@ export class MetaStorage {
   }
 
   /**
-   * Atomic.
+   * Writes records atomically, and deletes those without a value.
    *
    * @param records without a value to delete them
    * @throws SandboxError ENGINE_*
@@ -95,7 +95,7 @@ export class MetaStorage {
   }
 
   /**
-   * By key.
+   * Reads all records of a kind, in key order.
    *
    * @throws SandboxError ENGINE_*
    */
@@ -129,7 +129,7 @@ export function decodeRecord<Message>({ key, value }: KeyValue, decode: (bytes: 
 /** Decides which finished records to drop, oldest first. */
 export class BoundedHistory<Key> {
   readonly #limits: { readonly perRegion: number; readonly total: number }
-  /** With their regions, oldest first. */
+  /** The region of each record, oldest record first. */
   readonly #all = new Map<Key, number>()
   readonly #byRegion = new Map<number, Set<Key>>()
 

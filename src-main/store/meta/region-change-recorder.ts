@@ -44,7 +44,7 @@ export class RegionChangeRecorder {
   }
 
   /**
-   * Call it first.
+   * Reads the records from disk. Call it before the other methods.
    *
    * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
    */

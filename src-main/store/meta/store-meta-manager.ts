@@ -30,7 +30,7 @@ export class StoreMetaManager implements StoreRegions {
   }
 
   /**
-   * Call it first.
+   * Reads the metadata from disk. Call it before the other methods.
    *
    * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
    */

@@ -64,7 +64,7 @@ export class StoreRegionMeta implements StoreRegions, RegionRecords {
   }
 
   /**
-   * Call it first.
+   * Reads the replicas from disk. Call it before the other methods.
    *
    * @throws SandboxError STORE_RECORD_DAMAGED, naming the key; ENGINE_*
    */
@@ -277,7 +277,7 @@ export class StoreRegionMeta implements StoreRegions, RegionRecords {
   }
 
   /**
-   * In memory only.
+   * Notes the leader of a region, in memory only.
    *
    * @param leaderStoreId 0 if unknown
    */
@@ -287,7 +287,7 @@ export class StoreRegionMeta implements StoreRegions, RegionRecords {
   }
 
   /**
-   * Remembers the deletion.
+   * Removes the record of a replica, and remembers that it was deleted.
    *
    * @throws SandboxError DINGODB_ERROR EREGION_STATE if the region may still be served, EREGION_NOT_FOUND; ENGINE_*
    */

@@ -28,7 +28,7 @@ export class TakenRanges {
     return found
   }
 
-  /** The range must be free. */
+  /** Marks a range as belonging to a region. It must not overlap a taken one. */
   add(regionId: number, range: KeyRange): void {
     if (isEmptyRange(range)) return
     const [other] = this.within(range)

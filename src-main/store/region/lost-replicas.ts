@@ -22,7 +22,7 @@ import { droppedStates } from './data-elsewhere'
 import { foundingPeers } from './store-region'
 import { markCovered } from '../../shared/coverage-points'
 
-/** Doubles with each failure. */
+/** The pause before the first retry. It doubles with each failure. */
 const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
 const MAX_AT_A_TIME = 16
@@ -50,7 +50,7 @@ export class LostReplicas {
   readonly #stores: RpcChannels
   readonly #controller: RegionController
   readonly #closing = new AbortController()
-  /** Already reported. */
+  /** The regions that have already been reported as unrecoverable. */
   readonly #unrecoverable = new Set<number>()
   /** For regions that are not started yet. The terms remain valid while the replica does not take part. */
   readonly #terms = new Map<number, number>()
@@ -69,7 +69,11 @@ export class LostReplicas {
     setMaxListeners(0, this.#closing.signal)
   }
 
-  /** Call it first. @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_* */
+  /**
+   * Reads which replicas were recorded as lost. Call it before the other methods.
+   *
+   * @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_*
+   */
   async load(): Promise<void> {
     const { regions, storage } = this.#context.meta
     const value = await storage.read(lostRegionsKey)
@@ -155,7 +159,11 @@ export class LostReplicas {
     return this.#context.meta.storage.write([{ key: lostRegionsKey, value }])
   }
 
-  /** Until it succeeds. Never rejects. @returns undefined if the store stops first */
+  /**
+   * Repeats work until it succeeds. Resolves to undefined if the store closes first, and never rejects.
+   *
+   * @returns undefined if the store stops first
+   */
   async #retry<Result>(maxPauseMs: number, work: () => Promise<Result>): Promise<Result | undefined> {
     const { env, onWarning } = this.#context
     const { signal } = this.#closing

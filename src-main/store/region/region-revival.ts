@@ -12,12 +12,12 @@ import type { StoreRegion } from './store-region'
 import { foundingPeers, runningStates } from './store-region'
 
 const MAX_STARTING = 16
-/** Doubles with each failure. */
+/** The pause before the first restart. It doubles with each failure. */
 const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
 
 interface RestartState {
-  /** In a row. */
+  /** The number of failures in a row. */
   failures: number
   timer: Timer | undefined
   /** Last successful restart, on the monotonic clock. */

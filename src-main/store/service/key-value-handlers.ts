@@ -94,7 +94,7 @@ export function writeHandlers(context: StoreServiceContext) {
     return result
   }
 
-  /** In DingoDB's order. @returns when the entries expire */
+  /** Checks a request that writes pairs, in the same order as DingoDB does. @returns when the entries expire */
   function checkSet(
     { region, signal }: RegionRequestContext,
     request: SetRequest,

@@ -34,7 +34,7 @@ export const defaultServiceSettings: Readonly<ServiceSettings> = {
   maxWriteBytes: 64 * 1024 * 1024,
 }
 
-/** Appended to each key. */
+/** The length of the timestamp that is appended to each stored key. */
 const TIMESTAMP_BYTES = 8
 /** Expiry time and flag, appended to each value. */
 const VALUE_SUFFIX_BYTES = 16
@@ -50,7 +50,7 @@ export const MAX_VALUE_BYTES = rawEngineLimits.maxValueBytes - VALUE_SUFFIX_BYTE
 
 /** A check of requests, as shown in traces. */
 export interface RequestCheck {
-  /** The function that implements it. */
+  /** The name of the function that makes the check. */
   readonly name: string
   readonly refusals: readonly Errno[]
   readonly question: string

@@ -4,7 +4,7 @@ import type { Clock } from '../../env/clock'
 import { TurnThrottle } from '../../env/turn-throttle'
 import { text } from '../../shared/words/text'
 
-/** Each has its own limit. */
+/** Reads and writes each have their own limit of requests in flight. */
 export type RequestKind = 'read' | 'write'
 
 interface RegionLoad {

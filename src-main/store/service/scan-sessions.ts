@@ -11,9 +11,9 @@ import type { StoreRegion } from '../region/store-region'
 /** As in DingoDB, except for `maxSessions`. */
 const defaultLimits = {
   maxRowsPerFetch: 1000,
-  /** Approximate. */
+  /** A fetch ends at about this size. */
   maxBytesPerFetch: 4 * 1024 * 1024,
-  /** Each scan keeps a snapshot. */
+  /** Limited, because each scan keeps a snapshot open. */
   maxSessions: 1000,
 }
 export type ScanLimits = Readonly<typeof defaultLimits>
@@ -53,7 +53,7 @@ export class ScanSessions {
     this.limits = { ...defaultLimits, ...options.limits }
   }
 
-  /** Including finished scans. */
+  /** The number of open sessions, including those whose scan has finished. */
   get count(): number {
     return this.#sessions.size
   }

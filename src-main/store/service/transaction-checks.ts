@@ -15,7 +15,7 @@ import { checkRequestKey, describeBytes } from './request-checks'
 export const MAX_KEYS = 4_096
 /** Rows or locks of a response. */
 export const MAX_ROWS = 40_960
-/** Of a response, approximately. */
+/** The approximate limit of a response. */
 export const MAX_RESPONSE_BYTES = 60 * 1024 * 1024
 const MAX_EXTRA_DATA_BYTES = 8_192
 

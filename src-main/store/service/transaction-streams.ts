@@ -38,7 +38,7 @@ export interface StreamPage {
 export class TransactionStreams {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #random: Random
-  /** By id. */
+  /** How to read the next page of each stream, by its id. */
   readonly #pages = new Map<string, NextPage>()
 
   constructor({ clock, random }: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly random: Random }) {

@@ -184,7 +184,7 @@ export function summaryOf(trace: Trace, isHeld: boolean): TraceSummary {
 }
 
 /**
- * Overlapping pauses count once.
+ * The time for which a trace was paused. Overlapping pauses count once.
  *
  * @param endedAtMs when the client had its response; later pauses do not count
  */

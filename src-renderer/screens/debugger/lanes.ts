@@ -9,7 +9,7 @@ export interface TraceLane {
   readonly kind: 'client' | 'store' | 'coordinator'
   /** `S1`, `C2`; empty for the client, whose name is translated. */
   readonly label: string
-  /** Of a store; determines its colour. */
+  /** The number of a store, which determines its colour. */
   readonly ordinal: number | undefined
   readonly isLeader: boolean
 }

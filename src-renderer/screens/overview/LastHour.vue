@@ -23,7 +23,7 @@ const { width } = useElementSize(host)
 
 const JUST_BEFORE_MS = 5 * 60_000
 const QUARTERS = 4
-/** With labels. The list has all events. */
+/** The most lines of failures that get a label. The list has all events. */
 const FAILURE_LINES = 6
 const CHANGE_LINES = 4
 const LINE_PX = 18

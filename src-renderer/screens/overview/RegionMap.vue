@@ -24,7 +24,7 @@ type MapState = (typeof mapStates)[number]
 /** Of the pitch; the rest separates the squares. */
 const SQUARE = 0.82
 const SMALL_SQUARE = 0.36
-/** Of the names of tables; wide letters. */
+/** The width of a character in the names of tables, assuming wide letters. */
 const CHARACTER_PX = 8.5
 const LINE_PX = 16
 const MOST_LINES = 3

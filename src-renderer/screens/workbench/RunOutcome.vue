@@ -20,7 +20,7 @@ defineProps<{
   /** The name of the engine. */
   name: string
   run: RunView
-  /** Of all tests, when they have passed. */
+  /** The totals of all tests, once they have passed. */
   total: Total | undefined
 }>()
 

@@ -206,7 +206,7 @@ export async function writeSnapshot(
 
 class ChunkWriter {
   readonly #file: DiskFile
-  /** Written at once and reused. */
+  /** Holds one chunk with its header. It is written in one call, and then reused. */
   readonly #buffer = new Uint8Array(CHUNK_HEADER_BYTES + CHUNK_BYTES)
   #filled = 0
   position: number

@@ -23,7 +23,7 @@ interface Arrival {
   readonly verifier: SnapshotVerifier
 }
 
-/** More than any sender's window. */
+/** The most chunks that wait to be written, which is more than any sender's window. */
 const MAX_WAITING = 256
 const RESUME_READ_BYTES = 256 * 1024
 
@@ -47,7 +47,7 @@ export class SnapshotReceiver {
     this.#running ??= this.#run()
   }
 
-  /** Received chunks stay on disk. */
+  /** Stops receiving. The chunks that have arrived stay on disk. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#waiting = []

@@ -33,7 +33,7 @@ interface Sending {
   /** -1 until the receiver reports its position. */
   next: number
   silentTicks: number
-  /** Since the last progress. */
+  /** How often chunks were sent again since the last progress. */
   resends: number
   /**
    * Whether the last chunk arrived before the receiver was asked again. Otherwise only one chunk is sent at a time: on a
@@ -46,7 +46,7 @@ interface Sending {
 
 /** Heartbeat intervals after which a silent receiver is asked again. */
 const RESEND_HEARTBEATS = 2
-/** Without progress. */
+/** A transfer is given up after this many resends without progress. */
 const MAX_RESENDS = 10
 /** After more setbacks, check the local file for damage. */
 const MAX_SETBACKS = 3
@@ -56,7 +56,7 @@ export class SnapshotSender {
   readonly #store: SnapshotStore
   readonly #settings: RaftSettings
   readonly #host: SnapshotSenderHost
-  /** By node. */
+  /** The running transfer to each node. */
   readonly #sendings = new Map<NodeId, Sending>()
 
   constructor(store: SnapshotStore, settings: RaftSettings, host: SnapshotSenderHost) {

@@ -31,7 +31,7 @@ export class SnapshotStore {
   #hasArriving = false
   #damage: SandboxError | undefined
   #isDirectoryDurable = false
-  /** Changes wait for each other. */
+  /** The last change that was begun. The next one waits for it. */
   #lastChange: Promise<unknown> = Promise.resolve()
   #changesInFlight = 0
 

@@ -1,6 +1,6 @@
 import { unknownOutput } from '../model'
 
-/** Also true for an unknown answer. */
+/** Whether the model's answer explains the recorded one. It always explains an unknown answer. */
 export function explains<Answer extends string | number | boolean | null>(
   recorded: Answer | typeof unknownOutput,
   right: Answer,

@@ -66,7 +66,7 @@ const amount = computed(() => {
 
 const tablesWords = computed(() => wordsOf('tables-unreadable'))
 
-/** Those that occur, and the chosen one. */
+/** The kinds of differences that occur, and the chosen one even if it does not. */
 const kindOptions = computed(() => {
   const found = new Set(comparison.value?.differences.map((each) => each.kind))
   return [
@@ -141,7 +141,7 @@ function select(row: RegionDifference): void {
   void router.replace({ query: { ...route.query, inspect } })
 }
 
-/** With the replicas beside each other. */
+/** Opens a region, with its replicas beside each other. */
 function open(row: RegionDifference): void {
   const regionId = listedRegion(row)
   if (regionId !== undefined) void router.push({ path: `/regions/${regionId}`, query: { view: 'fields' } })
