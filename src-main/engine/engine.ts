@@ -2,7 +2,8 @@ import type { OnNodeStep } from '../raft/node/raft-node-manager'
 import type { RaftNodeStatus } from '../raft/node/raft-node-status'
 import type { RequestTrace } from '../tracing/trace-probe'
 import type { EngineContext } from './engine-context'
-import type { EngineRegion, EngineRegionPeers } from './engine-region'
+import type { Members } from '../shared/model/peer'
+import type { Replica } from '../shared/model/replica'
 import type { EngineReader } from './engine-reader'
 import type { Collector } from './mvcc/region-collector'
 import type { RegionChange } from './region-change'
@@ -54,7 +55,7 @@ export interface Engine {
    * @param onStep called before `raft.initPeer` and `raftManager.add`
    * @throws SandboxError DINGODB_ERROR EREGION_EXIST, ERAFT_INIT
    */
-  addRegion(region: EngineRegion, peers: EngineRegionPeers | undefined, onStep?: OnNodeStep): Promise<void>
+  addRegion(region: Replica, peers: Members | undefined, onStep?: OnNodeStep): Promise<void>
   /**
    * Leaves stored replicas closed if they have nothing to do, which saves time and memory in stores with thousands.
    * Another member or {@link wake} opens them.
@@ -62,7 +63,7 @@ export interface Engine {
    * @returns their regions. The others need {@link addRegion}
    * @throws SandboxError ENGINE_*, RAFT_LOG_*, DISK_*
    */
-  leaveClosed(regions: readonly EngineRegion[]): Promise<ReadonlySet<number>>
+  leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>>
   isClosed(regionId: number): boolean
   /**
    * Opens a closed replica, and resolves when its group has a leader, or cannot elect one soon. Undefined if the replica
@@ -86,7 +87,7 @@ export interface Engine {
    * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
    */
   removeUnused(regionIds: ReadonlySet<number>): Promise<void>
-  deleteData(region: EngineRegion): Promise<void>
+  deleteData(region: Replica): Promise<void>
 
   /** @throws SandboxError DINGODB_ERROR ERAFT_NOT_FOUND */
   writesOf(regionId: number): RegionWrites
@@ -137,7 +138,7 @@ export interface Engine {
    * go; ERAFT_NOT_FOUND, EREGION_PEER_CHANGEING (another change is running, or this one was interrupted); ENOT_SUPPORT
    * without Raft
    */
-  changePeers(regionId: number, peers: EngineRegionPeers, options: PeerChangeOptions): Promise<void>
+  changePeers(regionId: number, peers: Members, options: PeerChangeOptions): Promise<void>
 
   /** Removes old versions; undefined unless this store leads the region, or will do so because its replica is closed. */
   collector(regionId: number): Collector | undefined

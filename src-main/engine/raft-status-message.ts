@@ -1,8 +1,9 @@
-import type { MessageInitShape } from '@bufbuild/protobuf'
 import { incarnationOf, nodeOfMember } from '../shared/member-id'
 import type { RaftNodeStatus, RaftPeerStatus } from '../raft/node/raft-node-status'
-import type { BRaftStatusSchema, RaftPeerStatusSchema } from '../rpc/generated/dingodb/common_pb'
-import { RaftNodeState } from '../rpc/generated/dingodb/common_pb'
+import type { Plain } from '../rpc/messages/plain'
+import { messageOf } from '../rpc/messages/plain'
+import type { BRaftStatus } from '../rpc/generated/dingodb/common_pb'
+import { BRaftStatusSchema, RaftNodeState } from '../rpc/generated/dingodb/common_pb'
 
 type RaftLocationOf = (nodeId: number) => { readonly host: string; readonly port: number } | undefined
 
@@ -17,49 +18,39 @@ function raftPeerName(memberId: number, locationOf: RaftLocationOf): string {
     : `${location.host}:${String(location.port)}:${String(incarnationOf(memberId))}`
 }
 
-/** Converts a replica's status to protobuf. Followers with an unknown address appear under their id. */
-export function raftStatusMessage(
-  status: RaftNodeStatus,
-  locationOf: RaftLocationOf,
-): MessageInitShape<typeof BRaftStatusSchema> {
+export const raftStatusMessage = (status: RaftNodeStatus, locationOf: RaftLocationOf): BRaftStatus =>
+  messageOf(BRaftStatusSchema, reportedRaftStatus(status, locationOf))
+
+/** A replica's status as others get it: with addresses as the names of peers, or ids where they are unknown. */
+export function reportedRaftStatus(status: RaftNodeStatus, locationOf: RaftLocationOf): Plain<BRaftStatus> {
   return {
     raftState: RaftNodeState[status.raftState],
     peerId: raftPeerName(status.peerId, locationOf),
     leaderPeerId: raftPeerName(status.leaderPeerId, locationOf),
     readonly: status.readonly,
-    term: BigInt(status.term),
-    committedIndex: BigInt(status.committedIndex),
-    knownAppliedIndex: BigInt(status.knownAppliedIndex),
-    pendingIndex: BigInt(status.pendingIndex),
-    pendingQueueSize: BigInt(status.pendingQueueSize),
-    applyingIndex: BigInt(status.applyingIndex),
-    firstIndex: BigInt(status.firstIndex),
-    lastIndex: BigInt(status.lastIndex),
-    diskIndex: BigInt(status.diskIndex),
+    term: status.term,
+    committedIndex: status.committedIndex,
+    knownAppliedIndex: status.knownAppliedIndex,
+    pendingIndex: status.pendingIndex,
+    pendingQueueSize: status.pendingQueueSize,
+    applyingIndex: status.applyingIndex,
+    firstIndex: status.firstIndex,
+    lastIndex: status.lastIndex,
+    diskIndex: status.diskIndex,
     stableFollowers: followers(status.stableFollowers, locationOf),
     unstableFollowers: followers(status.unstableFollowers, locationOf),
   }
 }
 
-type PeerStatusMessage = MessageInitShape<typeof RaftPeerStatusSchema>
-
 function followers(
   statuses: ReadonlyMap<number, RaftPeerStatus>,
   locationOf: RaftLocationOf,
-): Record<string, PeerStatusMessage> {
-  const messages: Record<string, PeerStatusMessage> = {}
+): Record<string, RaftPeerStatus> {
+  const named: Record<string, RaftPeerStatus> = {}
   for (const [nodeId, status] of statuses) {
     // Followers with unknown addresses need distinct names.
     const name = locationOf(nodeOfMember(nodeId)) === undefined ? String(nodeId) : raftPeerName(nodeId, locationOf)
-    messages[name] = {
-      valid: status.valid,
-      installingSnapshot: status.installingSnapshot,
-      nextIndex: BigInt(status.nextIndex),
-      lastRpcSendTimestamp: BigInt(Math.floor(status.lastRpcSendTimestamp)),
-      flyingAppendEntriesSize: BigInt(status.flyingAppendEntriesSize),
-      readonlyIndex: BigInt(status.readonlyIndex),
-      consecutiveErrorTimes: status.consecutiveErrorTimes,
-    }
+    named[name] = status
   }
-  return messages
+  return named
 }

@@ -1,10 +1,6 @@
-import { noBytes } from '../shared/bytes'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Freeze } from '../shared/model/replica'
 import type { Epoch } from '../shared/model/epoch'
-
-/** Has no keys. DingoDB's ranges of such regions also end before they start. */
-export const PLACEHOLDER: KeyRange = { start: new Uint8Array(9).fill(0xff), end: noBytes }
 
 interface ChangeOfJob {
   /** Later jobs have greater ids. */

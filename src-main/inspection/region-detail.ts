@@ -6,10 +6,11 @@ import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { Region } from '../shared/model/region'
 import type { Peer } from '../shared/model/peer'
-import { RegionState, StoreRegionState } from '../rpc/generated/dingodb/common_pb'
+import { RegionState } from '../rpc/generated/dingodb/common_pb'
 import { DebugType } from '../rpc/generated/dingodb/debug_pb'
 import { RegionSchema } from '../rpc/generated/dingodb/store_internal_pb'
-import { peerStateMoves, regionStateMoves } from '../rpc/region-moves'
+import { regionStateMoves } from '../rpc/region-moves'
+import { replicaStateMoves } from '../shared/model/replica'
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
 import type { KeyView, TableNames } from './key-view'
@@ -230,7 +231,7 @@ const stateMachine = (names: object, moves: ReadonlyArray<readonly [number, read
 
 const regionStates = stateMachine(RegionState, [...regionStateMoves])
 
-const peerStates = stateMachine(
-  StoreRegionState,
-  Object.entries(peerStateMoves).map(([state, next]) => [Number(state), next] as const),
-)
+const peerStates: StateMachineView = {
+  states: Object.keys(replicaStateMoves),
+  moves: Object.entries(replicaStateMoves).flatMap(([from, next]) => next.map((to) => ({ from, to }))),
+}

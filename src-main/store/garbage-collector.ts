@@ -4,7 +4,8 @@ import type { Timer } from '../env'
 import type { GetGCSafePointResponse } from '../rpc/generated/dingodb/coordinator_pb'
 import { isTransactional } from '../engine/transactions/transaction-records'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
-import type { StoreRegion } from './region/store-region'
+import { appliesCommands } from '../shared/model/replica'
+import type { Replica } from '../shared/model/replica'
 import { storageContext } from './storage'
 import type { StoreContext } from './store-node-options'
 
@@ -83,7 +84,7 @@ export class GarbageCollector {
     if (asked === undefined) return
     const safePoint = smaller(asked.safePoint, newest)
     const ofTransactions = smaller(asked.resolveLockSafePoint, safePoint)
-    const safePointOf = ({ range }: StoreRegion) => (isTransactional(range) ? ofTransactions : safePoint)
+    const safePointOf = ({ range }: Replica) => (isTransactional(range) ? ofTransactions : safePoint)
     this.#figures = { ...this.#figures, safePoint }
     for (const region of this.#regionsToCollect(safePointOf)) {
       if (this.#stopping.signal.aborted) return
@@ -91,12 +92,12 @@ export class GarbageCollector {
     }
   }
 
-  #regionsToCollect(safePointOf: (region: StoreRegion) => bigint): readonly StoreRegion[] {
+  #regionsToCollect(safePointOf: (region: Replica) => bigint): readonly Replica[] {
     const { meta, storage } = this.#context
     return meta.list().filter((region) => {
       const removableAt = storage.collectorOf(region)?.removableAt
       const safePoint = safePointOf(region)
-      return region.state.mayApply && removableAt !== undefined && safePoint > 0n && removableAt <= safePoint
+      return appliesCommands(region) && removableAt !== undefined && safePoint > 0n && removableAt <= safePoint
     })
   }
 
@@ -113,7 +114,7 @@ export class GarbageCollector {
     }
   }
 
-  async #collect(region: StoreRegion, safePoint: bigint): Promise<void> {
+  async #collect(region: Replica, safePoint: bigint): Promise<void> {
     const { env, storage, onWarning } = this.#context
     const { clock } = env
     const startedAtMs = clock.wallTimeMs()

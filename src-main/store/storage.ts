@@ -9,39 +9,31 @@ import { stage, stageOfAnswer } from '../tracing/stage'
 import { jsonDatum } from '../tracing/stage-data'
 import type { RaftNodeStatus } from '../raft/node/raft-node-status'
 import { dingoError } from '../rpc/dingo-error'
-import type { RegionDefinition } from '../rpc/generated/dingodb/common_pb'
-import { StorageEngine } from '../rpc/generated/dingodb/common_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
-import type { StoreRegion } from './region/store-region'
+import type { Region } from '../shared/model/region'
+import type { Replica } from '../shared/model/replica'
 import { text } from '../shared/words/text'
 
-/** By StorageEngine of common.proto. */
-const engineKinds: Readonly<Record<StorageEngine, EngineKind>> = {
-  [StorageEngine.STORE_ENG_RAFT_STORE]: 'raft-kv',
-  [StorageEngine.STORE_ENG_MONO_STORE]: 'rocks',
-  [StorageEngine.STORE_ENG_MEMORY]: 'memory',
+const engineKinds: Readonly<Partial<Record<Region['storeEngine'], EngineKind>>> = {
+  STORE_ENG_RAFT_STORE: 'raft-kv',
+  STORE_ENG_MONO_STORE: 'rocks',
+  STORE_ENG_MEMORY: 'memory',
 }
 
-const nameOf = (engine: number): string =>
-  (StorageEngine as Readonly<Record<number, string | undefined>>)[engine] ?? String(engine)
-
-export interface RegionOfEngine {
-  readonly id: number
-  readonly definition: Pick<RegionDefinition, 'storeEngine'>
-}
+type RegionOfEngine = Pick<Region, 'id' | 'storeEngine'>
 
 export interface StorageContext extends EngineContext {
-  readonly region: StoreRegion
+  readonly region: Replica
 }
 
 /** @param readMode undefined for the engine's setting */
-export function storageContext(region: StoreRegion, readMode?: ReadMode): StorageContext {
+export function storageContext(region: Replica, readMode?: ReadMode): StorageContext {
   return { region, regionId: region.id, epoch: region.epoch, readMode }
 }
 
 /** Passes requests to the engine of their region. Calls throw the engine's errors and EENGINE_NOT_FOUND. */
 export class Storage {
-  readonly #engines = new Map<EngineKind, Engine>()
+  readonly #engines = new Map<EngineKind | undefined, Engine>()
   readonly #changed = new Set<number>()
 
   /** @param engines at most one of each kind, all on one raw engine */
@@ -53,9 +45,9 @@ export class Storage {
   engineOf(region: RegionOfEngine): Engine {
     const engine = this.#findEngine(region)
     if (engine !== undefined) return engine
-    const name = nameOf(region.definition.storeEngine)
+    const name = region.storeEngine
     const served = Object.entries(engineKinds).filter(([, kind]) => this.#engines.has(kind))
-    const names = served.map(([number]) => nameOf(Number(number))).join(' and ')
+    const names = served.map(([storeEngine]) => storeEngine).join(' and ')
     const message = `Region ${String(region.id)} needs the storage engine ${name}, but this store only has ${names}. Create the region with one of these.`
     throw dingoError(Errno.EENGINE_NOT_FOUND, message, { details: { regionId: region.id, storeEngine: name } })
   }
@@ -71,7 +63,7 @@ export class Storage {
   }
 
   /** See `Engine.leaveClosed`. */
-  async leaveClosed(regions: readonly StoreRegion[]): Promise<ReadonlySet<number>> {
+  async leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>> {
     const closed = [...this.#engines.values()].map((engine) =>
       engine.leaveClosed(regions.filter((region) => this.#findEngine(region) === engine)),
     )
@@ -128,7 +120,7 @@ export class Storage {
       'storage.kvPut',
       () => ({
         before: [requestDatum(datum)],
-        cause: text('causes.storage.write', { engine: engineKinds[region.definition.storeEngine] }),
+        cause: text('causes.storage.write', { engine: engineKinds[region.storeEngine] ?? region.storeEngine }),
       }),
       () => this.engineOf(region).writesOf(region.id),
       () => ({ after: [jsonDatum('write data', 'write-data', { datums })] }),
@@ -165,7 +157,7 @@ export class Storage {
       'storage.kvGet',
       () => ({
         before: [],
-        cause: text('causes.storage.read', { engine: engineKinds[region.definition.storeEngine] }),
+        cause: text('causes.storage.read', { engine: engineKinds[region.storeEngine] ?? region.storeEngine }),
       }),
       () => this.engineOf(region),
     )
@@ -178,8 +170,8 @@ export class Storage {
     return reader
   }
 
-  #findEngine({ definition }: RegionOfEngine): Engine | undefined {
-    return this.#engines.get(engineKinds[definition.storeEngine])
+  #findEngine({ storeEngine }: RegionOfEngine): Engine | undefined {
+    return this.#engines.get(engineKinds[storeEngine])
   }
 }
 

@@ -1,8 +1,8 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { Engine, TimestampProvider } from '../engine/engine'
-import type { EngineListener } from '../engine/engine-region'
+import type { EngineListener } from '../engine/engine-listener'
 import type { RawEngine } from '../raw-engines/raw-engine'
-import type { RegionRecords } from '../engine/region-update'
+import type { ReplicaRecords } from '../engine/replica-records'
 
 import type { Env } from '../env'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
@@ -11,7 +11,7 @@ import type { RpcChannels } from '../rpc/rpc-channel'
 import type { SandboxError } from '../shared/sandbox-error'
 import type { TraceProbe } from '../tracing/trace-probe'
 import type { StoreIdentity, StoreMetaManager } from './meta/store-meta-manager'
-import type { StoreRegion } from './region/store-region'
+import type { Replica } from '../shared/model/replica'
 import type { Storage } from './storage'
 
 /** Metrics of the machine and the process; unknown ones are missing. */
@@ -22,7 +22,7 @@ export type CoordinatorCalls = Pick<CoordinatorChannel, 'call'> & Partial<Pick<C
 
 interface EngineDependencies {
   readonly rawEngine: RawEngine
-  readonly records: RegionRecords
+  readonly records: ReplicaRecords
   readonly listener: EngineListener
   readonly timestamps: TimestampProvider
 }
@@ -70,5 +70,5 @@ export interface StoreContext extends Pick<
    *
    * @param isPreferred false if other stores are asked at the same time. Default true
    */
-  readonly wake: (region: StoreRegion, isPreferred?: boolean) => Promise<void> | undefined
+  readonly wake: (region: Replica, isPreferred?: boolean) => Promise<void> | undefined
 }

@@ -1,7 +1,7 @@
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
-import type { EngineListener } from '../engine/engine-region'
+import type { EngineListener } from '../engine/engine-listener'
 import { noProbe } from '../tracing/trace-probe'
 import { RegionController } from './controller/region-controller'
 import { CoordinatorTimestampProvider } from './coordinator-timestamp-provider'
@@ -19,7 +19,8 @@ import { ForgottenRegions } from './region/forgotten-regions'
 import { LostReplicas } from './region/lost-replicas'
 import { reportRegionEvents } from './region/report-region-events'
 import { RegionRevival } from './region/region-revival'
-import type { StoreRegion, StoreRegions } from './region/store-region'
+import type { StoreReplicas } from './meta/store-region-meta'
+import type { Replica } from '../shared/model/replica'
 import { LockWaits } from './service/lock-waits'
 import { defaultServiceSettings } from './service/request-checks'
 import { ReadThrottle, RequestsInFlight } from './service/requests-in-flight'
@@ -77,7 +78,7 @@ export class StoreNode {
     const listener = reportRegionEvents(this.meta, { report, onChanged, onFailed })
     const records = this.meta.regions
     this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
-    const wake = (region: StoreRegion, isPreferred = true) =>
+    const wake = (region: Replica, isPreferred = true) =>
       this.storage.wake(region, () => {
         this.#elections.begin(region.id, { isPreferred, isOneOfAll: !isPreferred })
       })
@@ -119,7 +120,7 @@ export class StoreNode {
     this.#lost = stores && new LostReplicas(context, stores, this.controller)
   }
 
-  get regions(): StoreRegions {
+  get regions(): StoreReplicas {
     return this.meta.regions
   }
 
@@ -230,14 +231,14 @@ export class StoreNode {
   }
 
   /** Regions led by this store first: clients need to know the leaders. */
-  #regionsToReport(): readonly StoreRegion[] {
+  #regionsToReport(): readonly Replica[] {
     const leads = ({ leaderStoreId }: { readonly leaderStoreId: number }) => leaderStoreId === this.options.storeId
     const all = this.meta.list()
     return [...all.filter(leads), ...all.filter((region) => !leads(region))]
   }
 
   /** Closed replicas change only when they are measured. */
-  #changingRegions(): readonly StoreRegion[] {
+  #changingRegions(): readonly Replica[] {
     const measuredSinceMs = this.#lastRoundMs
     this.#lastRoundMs = this.options.env.clock.wallTimeMs()
     return this.#regionsToReport().filter(

@@ -7,7 +7,7 @@ import { isOfSqlCatalogue } from '../../src-main/shared/store-key'
 import { plainRangeOf } from '../../src-main/store/service/request-checks'
 import type { StoreUnderTest } from '../store/service/support/store-under-test'
 import { REGION_ID, STORE_ID, storeUnderTest } from '../store/service/support/store-under-test'
-import { TestRegion } from '../store/service/support/test-region'
+import { testRegion } from '../store/service/support/test-region'
 import { putCommitted } from '../support/fake-dingodb/recorded-data'
 import type { RecordedPair } from './known-values'
 import { bytesFromBase64, KnownValues, RecordedVersions } from './known-values'
@@ -34,7 +34,7 @@ export async function replayStoreCalls(
   report: Report,
 ): Promise<void> {
   const store = await storeUnderTest({ keys: ['t', 'u'] })
-  const rawRegion = store.regions.add(new TestRegion(RAW_REGION_ID, 'r', 's'))
+  const rawRegion = store.regions.add(testRegion(RAW_REGION_ID, 'r', 's'))
   await store.engine.addRegion(rawRegion, { voters: [STORE_ID], learners: [] })
   const ofStores = calls.filter(({ method }) => method.parent === StoreService)
   const replay = new StoreReplay(store, ofStores, versions)

@@ -1,7 +1,9 @@
 import type { EngineContext } from '../../src-main/engine/engine-context'
 import type { Engine, EngineSupport, RegionWrites } from '../../src-main/engine/engine'
 import type { EngineReader } from '../../src-main/engine/engine-reader'
-import type { EngineListener, EngineRegion, EngineRegionPeers } from '../../src-main/engine/engine-region'
+import type { Members } from '../../src-main/shared/model/peer'
+import type { Replica } from '../../src-main/shared/model/replica'
+import type { EngineListener } from '../../src-main/engine/engine-listener'
 import type { TransactionAnswers, TransactionKind } from '../../src-main/engine/transactions/transaction-request'
 import type { RaftNodeStatus } from '../../src-main/raft/node/raft-node-status'
 import { dingoError } from '../../src-main/rpc/dingo-error'
@@ -26,8 +28,8 @@ export interface FakeEngineOptions {
 }
 
 interface FakeReplica {
-  readonly region: EngineRegion
-  readonly peers: EngineRegionPeers | undefined
+  readonly region: Replica
+  readonly peers: Members | undefined
   leader: number
 }
 
@@ -61,7 +63,7 @@ export class FakeEngine implements Engine {
     return undefined
   }
 
-  async addRegion(region: EngineRegion, peers: EngineRegionPeers | undefined): Promise<void> {
+  async addRegion(region: Replica, peers: Members | undefined): Promise<void> {
     await this.#enter('addRegion', region.id)
     if (this.replicas.has(region.id) && !this.failed.delete(region.id))
       throw dingoError(Errno.EREGION_EXIST, `Region ${String(region.id)} is up already.`)
@@ -80,7 +82,7 @@ export class FakeEngine implements Engine {
     return Promise.resolve()
   }
 
-  async deleteData(region: EngineRegion): Promise<void> {
+  async deleteData(region: Replica): Promise<void> {
     await this.#enter('deleteData', region.id)
     this.files.data.delete(region.id)
   }

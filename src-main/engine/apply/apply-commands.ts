@@ -6,7 +6,6 @@ import type { RaftCommand } from '../command/decode-command'
 import type { LoggedTransaction } from '../command/transaction-command'
 import type { Epoch } from '../../shared/model/epoch'
 import { transactionTooOld } from '../engine-errors'
-import type { EngineRegion } from '../engine-region'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import type { TransactionAnswer } from '../transactions/decide-transaction'
@@ -14,7 +13,8 @@ import { decideTransaction, wantedKeys } from '../transactions/decide-transactio
 import { KeyStates } from '../transactions/key-states'
 import { applyRequest, keysRead } from './apply-request'
 import { PendingChanges } from './pending-changes'
-import type { VersionBounds } from '../../shared/model/replica'
+import type { Replica, VersionBounds } from '../../shared/model/replica'
+import { appliesCommands } from '../../shared/model/replica'
 import { text } from '../../shared/words/text'
 import { markCovered } from '../../shared/coverage-points'
 
@@ -60,7 +60,7 @@ export interface AppliedCommands {
  */
 export async function applyCommands(
   commands: ReadonlyArray<RaftCommand | undefined>,
-  region: EngineRegion,
+  region: Replica,
   store: MvccStore,
   bounds: VersionBounds,
   moments?: ApplyMoments,
@@ -92,7 +92,7 @@ function applyTransaction(
   { request, leaderTs, leaderTerm }: LoggedTransaction,
   keys: KeyStates,
   changes: PendingChanges,
-  { id: regionId }: EngineRegion,
+  { id: regionId }: Replica,
   term: number | undefined,
 ): ApplyResult {
   // Between the two terms, another leader may have answered reads above the timestamp.
@@ -142,25 +142,25 @@ function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>): readonly 
 }
 
 /** The region may have been frozen, split or merged since the request was checked. */
-export function regionRefusalOf(epoch: Epoch, region: EngineRegion): SandboxError | undefined {
+export function regionRefusalOf(epoch: Epoch, region: Replica): SandboxError | undefined {
   // Some stores have merged it already, but all must decide the same.
-  if (region.frozen !== undefined || region.state.name === 'TOMBSTONE') {
+  if (region.frozen !== undefined || region.state === 'TOMBSTONE') {
     return dingoError(Errno.EREGION_MERGEING, text('storeErrors.merging', { region: region.id }), {
       advice: text('advice.soon'),
       details: { regionId: region.id },
     })
   }
-  if (!region.state.mayApply) {
+  if (!appliesCommands(region)) {
     return dingoError(
       Errno.EREGION_UNAVAILABLE,
-      text('storeErrors.state', { region: region.id, state: region.state.name }),
+      text('storeErrors.state', { region: region.id, state: region.state }),
       { advice: text('advice.lookUp'), details: { regionId: region.id } },
     )
   }
   return epoch.version === region.epoch.version ? undefined : wrongEpoch(epoch, region)
 }
 
-export function wrongEpoch(epoch: Epoch, { id, epoch: { confVersion, version } }: EngineRegion): SandboxError {
+export function wrongEpoch(epoch: Epoch, { id, epoch: { confVersion, version } }: Replica): SandboxError {
   const given = epochText(epoch)
   const current = epochText({ confVersion, version })
   return dingoError(Errno.EREGION_VERSION, text('storeErrors.otherEpoch', { region: id, epoch: current, given }), {

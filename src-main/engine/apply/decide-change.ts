@@ -5,20 +5,20 @@ import type { SandboxError } from '../../shared/sandbox-error'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { Epoch } from '../../shared/model/epoch'
-import type { EngineRegion, EngineRegionPeers } from '../engine-region'
-import { PLACEHOLDER } from '../region-change'
+import type { Members } from '../../shared/model/peer'
+import { PLACEHOLDER } from '../../shared/model/key-range'
 import type { MergeChange, RegionChange, RegionEvent, SplitChange } from '../region-change'
-import type { RegionRecords, RegionUpdate } from '../region-update'
+import type { ReplicaRecords, ReplicaChange } from '../replica-records'
 import { regionRefusalOf, wrongEpoch } from './apply-commands'
-import type { VersionBounds } from '../../shared/model/replica'
+import type { Replica, VersionBounds } from '../../shared/model/replica'
 import { shortHex } from '../../shared/hex'
 import { text } from '../../shared/words/text'
 import { markCovered } from '../../shared/coverage-points'
 
 export interface DecidedChange {
-  readonly updates: readonly RegionUpdate[]
+  readonly changes: readonly ReplicaChange[]
   readonly event: RegionEvent
-  /** Of the region, after the change. */
+  /** The region's bounds after the change. */
   readonly bounds: VersionBounds
   /** A region that begins with these bounds, and without an applied entry. */
   readonly childId?: number
@@ -27,20 +27,20 @@ export interface DecidedChange {
 }
 
 interface ChangeContext {
-  readonly region: EngineRegion
-  readonly records: RegionRecords
+  readonly region: Replica
+  readonly records: ReplicaRecords
   readonly bounds: VersionBounds
-  readonly members: EngineRegionPeers
-  /** Of the log entry. */
+  readonly members: Members
+  /** The index of the log entry. */
   readonly index: number
 }
 
 /**
- * Decides what a log entry changes. The decision depends only on the entry and the region's own state, so that it is the
- * same on every replica.
+ * Decides what the log entry of a split or merge changes. Each of them raises the `version` of the region's epoch. The decision
+ * depends only on the entry and the region's own state, so that it is the same on every replica.
  *
  * @param epoch for which the change was planned
- * @returns or the error that refuses it everywhere
+ * @returns the changes, or the error that refuses it everywhere
  */
 export function decideChange(change: RegionChange, epoch: Epoch, context: ChangeContext): DecidedChange | SandboxError {
   const { region, bounds, index } = context
@@ -50,20 +50,37 @@ export function decideChange(change: RegionChange, epoch: Epoch, context: Change
   const refusal = isOwnFreeze ? undefined : regionRefusalOf(epoch, region)
   if (refusal !== undefined) return refusal
   if (!isOwnFreeze && epoch.confVersion !== region.epoch.confVersion) return wrongEpoch(epoch, region)
-  const next = { confVersion: region.epoch.confVersion, version: region.epoch.version + 1 }
+  // Clients may know the keys of a merged source by its version, so the new one must be greater than that, too.
+  const newest = Math.max(region.epoch.version, change.kind === 'merge' ? change.sourceEpoch.version : 0)
+  const next: Epoch = { confVersion: region.epoch.confVersion, version: newest + 1 }
+  const raised = { id: regionId, epoch: next, lastChangeJobId: jobId }
   const event: RegionEvent = { kind: 'changed', regionId }
   switch (change.kind) {
     case 'split':
       return decideSplit(change, next, context)
     case 'freeze': {
       const frozen = { ...onlyVersionBounds(bounds), logIndex: index }
-      return { updates: [{ regionId, jobId, epoch: next, state: 'frozen', frozen }], event, bounds }
+      return { changes: [{ ...raised, state: 'MERGING', frozen }], event, bounds }
     }
     case 'unfreeze':
-      return { updates: [{ regionId, jobId, epoch: next, state: 'normal' }], event, bounds }
+      return { changes: [{ ...raised, state: 'NORMAL' }], event, bounds }
     case 'merge':
-      return decideMerge(change, context)
+      return decideMerge(change, next, context)
   }
+}
+
+/**
+ * Decides what the log entry of a membership change changes. It raises the `confVersion` of the region's epoch.
+ *
+ * @param jobId 0 if the group made the change by itself
+ */
+export function decidePeerChange(
+  { id, epoch, lastChangeJobId }: Replica,
+  members: Members,
+  jobId: number,
+): ReplicaChange {
+  const next: Epoch = { confVersion: epoch.confVersion + 1, version: epoch.version }
+  return { id, members, epoch: next, lastChangeJobId: Math.max(lastChangeJobId, jobId) }
 }
 
 function decideSplit(
@@ -77,31 +94,32 @@ function decideSplit(
     return dingoError(Errno.EKEY_INVALID, refused, { details: { regionId } })
   }
   const childRange = { start: range.start, end: key }
-  const parent: RegionUpdate = { regionId, jobId, epoch, range: { start: key, end: range.end } }
+  const parent: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: { start: key, end: range.end } }
   const isHere = records.isUnknown(childId)
   const event: RegionEvent = { kind: 'split', regionId, childId, isHere }
   // The child was deleted here, or already waits for a snapshot from its group.
   if (!isHere) {
     markCovered('a replica splits after its new region was deleted or got a snapshot')
-    return { updates: [parent], event, bounds, deletedRange: childRange }
+    return { changes: [parent], event, bounds, deletedRange: childRange }
   }
-  const child: RegionUpdate = {
-    regionId: childId,
+  const child: ReplicaChange = {
+    id: childId,
     parentId: regionId,
-    jobId,
+    lastChangeJobId: jobId,
     epoch: { confVersion: 1, version: epoch.version },
     range: childRange,
     members,
-    state: 'normal',
+    state: 'NORMAL',
   }
-  return { updates: [parent, child], event, bounds, childId }
+  return { changes: [parent, child], event, bounds, childId }
 }
 
 function decideMerge(
-  { jobId, sourceId, sourceRange, sourceEpoch, source }: MergeChange,
+  { jobId, sourceId, sourceRange, source }: MergeChange,
+  epoch: Epoch,
   { region, records, bounds }: ChangeContext,
 ): DecidedChange | SandboxError {
-  const { id: regionId, range, epoch } = region
+  const { id: regionId, range } = region
   const isBefore = compareBytes(sourceRange.end, range.start) === 0
   if (!isBefore && compareBytes(range.end, sourceRange.start) !== 0) {
     const regions = { source: sourceId, target: regionId }
@@ -116,20 +134,19 @@ function decideMerge(
     regionId,
     sourceId,
   })
-  const version = Math.max(epoch.version, sourceEpoch.version) + 1
-  const target: RegionUpdate = { regionId, jobId, epoch: { confVersion: epoch.confVersion, version }, range: union }
+  const target: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: union }
   return {
-    updates: [target, mergedUpdate(sourceId, jobId)],
+    changes: [target, mergedAway(sourceId, jobId)],
     event: { kind: 'merged', regionId, sourceIds: [sourceId] },
     bounds: greaterBounds(bounds, source),
   }
 }
 
 /** For a region whose keys another one has taken. */
-export const mergedUpdate = (regionId: number, jobId: number): RegionUpdate => ({
-  regionId,
-  jobId,
-  state: 'merged',
+export const mergedAway = (id: number, jobId: number): ReplicaChange => ({
+  id,
+  lastChangeJobId: jobId,
+  state: 'TOMBSTONE',
   range: PLACEHOLDER,
 })
 

@@ -4,8 +4,7 @@ import { RaftMetaSchema } from '../../rpc/generated/sandbox/storage_pb'
 import { confStateSize, writeConfState } from '../../shared/encode-conf-state'
 import { rangeCovers, rangesOverlap } from '../../shared/model/key-range'
 import { bytesFieldSize, numberFieldSize, ProtobufWriter, tagSize, varint64Size } from '../../shared/protobuf-writer'
-import type { EngineRegion } from '../engine-region'
-import type { VersionBounds } from '../../shared/model/replica'
+import type { Replica, VersionBounds } from '../../shared/model/replica'
 import { encodeRange } from '../mvcc/version-codec'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import type { RawEngine, RawReader } from '../../raw-engines/raw-engine'
@@ -114,7 +113,7 @@ export function dataFamilies({ columnFamilies }: RawEngine): readonly string[] {
 }
 
 /** In one batch. Includes the rest of an interrupted snapshot. */
-export async function deleteRegionData(store: MvccStore, region: EngineRegion): Promise<void> {
+export async function deleteRegionData(store: MvccStore, region: Replica): Promise<void> {
   const { rawEngine } = store
   await store.replace(() => discardIncompleteIngests(rawEngine, region))
   const range = encodeRange(region.range)
@@ -124,7 +123,7 @@ export async function deleteRegionData(store: MvccStore, region: EngineRegion): 
 }
 
 /** Deletes the data of interrupted ingests into the region's range. */
-export async function discardIncompleteIngests(rawEngine: RawEngine, region: EngineRegion): Promise<void> {
+export async function discardIncompleteIngests(rawEngine: RawEngine, region: Replica): Promise<void> {
   const range = encodeRange(region.range)
   for (const ingest of await rawEngine.incompleteIngests()) {
     if (rangeCovers(range, ingest.range)) await rawEngine.discardIncompleteIngest(ingest)
@@ -132,7 +131,7 @@ export async function discardIncompleteIngests(rawEngine: RawEngine, region: Eng
 }
 
 /** Whether an interrupted ingest has left a part of the region's range incomplete. */
-export async function hasIncompleteIngest(rawEngine: RawEngine, region: EngineRegion): Promise<boolean> {
+export async function hasIncompleteIngest(rawEngine: RawEngine, region: Replica): Promise<boolean> {
   const range = encodeRange(region.range)
   return (await rawEngine.incompleteIngests()).some((ingest) => rangesOverlap(range, ingest.range))
 }

@@ -6,6 +6,7 @@ import type { KeyValue } from '../../shared/bytes'
 import type { KeyRange } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
+import type { RequestHeader } from '../../rpc/generated/dingodb/raft_pb'
 import { CmdType } from '../../rpc/generated/dingodb/raft_pb'
 import { RegionChangeCommandSchema } from '../../rpc/generated/sandbox/region_change_pb'
 import type { Epoch } from '../../shared/model/epoch'
@@ -80,13 +81,18 @@ export function decodeCommand(bytes: Uint8Array): RaftCommand {
 function changeCommand(bytes: Uint8Array): RaftCommand {
   const { header } = fromBinary(RegionChangeCommandSchema, bytes)
   const change = decodeRegionChange(bytes)
-  return { regionId: Number(header?.regionId ?? 0n), epoch: epochOf(header?.epoch), requests: [], change }
+  return { ...targetOf(header), requests: [], change }
 }
 
 function transactionCommand(bytes: Uint8Array): RaftCommand {
   const { header, ...transaction } = decodeTransaction(bytes)
-  return { regionId: Number(header?.regionId ?? 0n), epoch: epochOf(header?.epoch), requests: [], transaction }
+  return { ...targetOf(header), requests: [], transaction }
 }
+
+const targetOf = (header: RequestHeader | undefined): Pick<RaftCommand, 'regionId' | 'epoch'> => ({
+  regionId: Number(header?.regionId ?? 0n),
+  epoch: epochOf(header?.epoch),
+})
 
 type OtherCommand = 'change' | 'transaction'
 

@@ -1,14 +1,14 @@
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
 import { CmdType } from '../../rpc/generated/dingodb/raft_pb'
 import type { RegionChangeRequest } from '../../rpc/generated/sandbox/region_change_pb'
 import { RegionChangeCommandSchema } from '../../rpc/generated/sandbox/region_change_pb'
-import { epochMessage, epochOf, wireRangeOf, keyRangeOf } from '../../rpc/messages/region'
-import { noBytes } from '../../shared/bytes'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { wireRangeOf, keyRangeOf } from '../../rpc/messages/region'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Epoch } from '../../shared/model/epoch'
 import type { RegionChange } from '../region-change'
-import { freezeMessage, freezeOf } from '../../rpc/messages/freeze'
+import { freezeOf } from '../../rpc/messages/freeze'
 
 /** In log entries with these types, {@link RegionChange} is the whole command. */
 export const regionChangeTypes: ReadonlySet<CmdType> = new Set([
@@ -20,23 +20,23 @@ export const regionChangeTypes: ReadonlySet<CmdType> = new Set([
 
 /** @param epoch the change has no effect at another one */
 export function encodeRegionChange(regionId: number, epoch: Epoch, change: RegionChange): Uint8Array {
-  const command = create(RegionChangeCommandSchema, {
-    header: { regionId: BigInt(regionId), epoch: epochMessage(epoch) },
+  const command = messageOf(RegionChangeCommandSchema, {
+    header: { regionId, epoch },
     request: requestOf(regionId, epoch, change),
   })
   return toBinary(RegionChangeCommandSchema, command)
 }
 
 function requestOf(regionId: number, epoch: Epoch, change: RegionChange) {
-  const jobId = BigInt(change.jobId)
+  const { jobId } = change
   switch (change.kind) {
     case 'split': {
-      const regions = { fromRegionId: BigInt(regionId), toRegionId: BigInt(change.childId) }
-      const value = { jobId, ...regions, splitKey: change.key, epoch: epochMessage(epoch) }
+      const regions = { fromRegionId: regionId, toRegionId: change.childId }
+      const value = { jobId, ...regions, splitKey: change.key, epoch }
       return { cmdType: CmdType.SPLIT, change: { case: 'split', value } } as const
     }
     case 'freeze': {
-      const value = { jobId, targetRegionId: BigInt(change.targetId) }
+      const value = { jobId, targetRegionId: change.targetId }
       return { cmdType: CmdType.PREPARE_MERGE, change: { case: 'prepareMerge', value } } as const
     }
     case 'unfreeze':
@@ -44,12 +44,12 @@ function requestOf(regionId: number, epoch: Epoch, change: RegionChange) {
     case 'merge': {
       const value = {
         jobId,
-        sourceRegionId: BigInt(change.sourceId),
-        sourceRegionEpoch: epochMessage(change.sourceEpoch),
+        sourceRegionId: change.sourceId,
+        sourceRegionEpoch: change.sourceEpoch,
         sourceRegionRange: wireRangeOf(change.sourceRange),
-        prepareMergeLogId: BigInt(change.source.logIndex),
+        prepareMergeLogId: change.source.logIndex,
       }
-      const source = freezeMessage(change.source)
+      const source = change.source
       return { cmdType: CmdType.COMMIT_MERGE, change: { case: 'commitMerge', value }, source } as const
     }
   }
@@ -63,24 +63,25 @@ export function decodeRegionChange(bytes: Uint8Array): RegionChange {
   throw new SandboxError('RAFT_STATE_MACHINE_FAILED', text('dataErrors.entryNewer', { what: 'RegionChange' }))
 }
 
-function changeOf({ change, source }: RegionChangeRequest): RegionChange | undefined {
-  const jobId = Number(change.value?.jobId ?? 0n)
+function changeOf({ change: message, source }: RegionChangeRequest): RegionChange | undefined {
+  const change = plainOf(message)
+  const jobId = change.value?.jobId ?? 0
   switch (change.case) {
     case 'split':
-      return { kind: 'split', jobId, childId: Number(change.value.toRegionId), key: change.value.splitKey }
+      return { kind: 'split', jobId, childId: change.value.toRegionId, key: change.value.splitKey }
     case 'prepareMerge':
-      return { kind: 'freeze', jobId, targetId: Number(change.value.targetRegionId) }
+      return { kind: 'freeze', jobId, targetId: change.value.targetRegionId }
     case 'rollbackMerge':
       return { kind: 'unfreeze', jobId }
     case 'commitMerge': {
       const { sourceRegionId, sourceRegionEpoch, sourceRegionRange } = change.value
-      if (source === undefined) return undefined
+      if (source === undefined || sourceRegionEpoch === undefined) return undefined
       return {
         kind: 'merge',
         jobId,
-        sourceId: Number(sourceRegionId),
-        sourceEpoch: epochOf(sourceRegionEpoch),
-        sourceRange: keyRangeOf(sourceRegionRange ?? { startKey: noBytes, endKey: noBytes }),
+        sourceId: sourceRegionId,
+        sourceEpoch: sourceRegionEpoch,
+        sourceRange: keyRangeOf(sourceRegionRange),
         source: freezeOf(source),
       }
     }

@@ -6,7 +6,8 @@ import { markCovered } from '../../shared/coverage-points'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { RaftRecord } from '../apply/raft-record'
 import { readRecords } from '../apply/raft-record'
-import type { EngineRegion } from '../engine-region'
+import { membersOf } from '../../shared/model/peer'
+import type { Replica } from '../../shared/model/replica'
 import type { Collector } from '../mvcc/region-collector'
 import { createCollector } from './create-collector'
 import { peersOf, samePeers } from './peers'
@@ -16,7 +17,7 @@ import type { RegionReplica } from './region-replica'
 const MAX_OPENING = 16
 
 interface ClosedReplica {
-  readonly region: EngineRegion
+  readonly region: Replica
   /** Its last applied entry is also the last one of its log. */
   readonly record: RaftRecord
   readonly stored: StoredReplica
@@ -29,19 +30,19 @@ interface ClosedReplica {
 /** Replicas that have not been needed since the store started. Only their records are in memory, see docs/raft-node.md. */
 export class ClosedReplicas implements ClosedNodes {
   readonly #raftManager: RaftNodeManager
-  readonly #open: (region: EngineRegion) => Promise<void>
+  readonly #open: (region: Replica) => Promise<void>
   readonly #replicas = new Map<number, ClosedReplica>()
   readonly #slots = new Slots(MAX_OPENING)
 
   /** @param open must not reject */
-  constructor(raftManager: RaftNodeManager, open: (region: EngineRegion) => Promise<void>) {
+  constructor(raftManager: RaftNodeManager, open: (region: Replica) => Promise<void>) {
     this.#raftManager = raftManager
     this.#open = open
     raftManager.closed = this
   }
 
   /** Adds those that have nothing to do. @returns their regions @throws SandboxError ENGINE_*, RAFT_LOG_*, DISK_* */
-  async add(regions: readonly EngineRegion[], rawEngine: RawEngine): Promise<ReadonlySet<number>> {
+  async add(regions: readonly Replica[], rawEngine: RawEngine): Promise<ReadonlySet<number>> {
     // An interrupted restore of a snapshot must continue.
     if (regions.length === 0 || (await rawEngine.incompleteIngests()).length > 0) return new Set()
     const logged = new Map((await this.#raftManager.storedReplicas()).map((stored) => [stored.regionId, stored]))
@@ -136,7 +137,7 @@ export class ClosedReplicas implements ClosedNodes {
   }
 
   /** Whether the replica votes, has applied all entries, and no change of the region waits for its group. */
-  #isIdle(region: EngineRegion, { applied }: RaftRecord, { positions }: StoredReplica): boolean {
+  #isIdle(region: Replica, { applied }: RaftRecord, { positions }: StoredReplica): boolean {
     const { last, confState } = applied
     // After a lost disk, it first needs an entry of a later leader.
     const mayVote = last.term >= (region.lostBeforeTerm ?? 0)
@@ -144,11 +145,11 @@ export class ClosedReplicas implements ClosedNodes {
     const isApplied = positions.lastIndex === last.index && positions.term(last.index) === last.term
     const isJoint = confState.votersOutgoing.length > 0 || confState.learnersNext.length > 0
     const isVoter = confState.voters.includes(this.#memberIn(region))
-    const isRecorded = region.members === undefined || samePeers(region.members, peersOf(confState))
+    const isRecorded = samePeers(membersOf(region), peersOf(confState))
     return isApplied && !isJoint && isVoter && isRecorded
   }
 
-  #memberIn({ incarnation = 0 }: EngineRegion): number {
+  #memberIn({ incarnation }: Replica): number {
     return memberIdOf(this.#raftManager.nodeId, incarnation)
   }
 }

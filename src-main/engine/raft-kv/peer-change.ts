@@ -7,7 +7,7 @@ import { noBytes } from '../../shared/bytes'
 import type { SandboxError } from '../../shared/sandbox-error'
 import type { PeerChangeOptions } from '../engine'
 import { notLeader } from '../engine-errors'
-import type { EngineRegionPeers } from '../engine-region'
+import type { Members } from '../../shared/model/peer'
 import { jsonDatum } from '../../tracing/stage-data'
 import type { StageName } from '../../shared/stages'
 import { stageOfEntry } from '../../tracing/stage'
@@ -48,13 +48,13 @@ interface ChangingReplica {
 export class PeerChange {
   readonly #replica: ChangingReplica
   readonly #clock: Clock
-  readonly #target: EngineRegionPeers
+  readonly #target: Members
   readonly #options: PeerChangeOptions
   #catchingUp: OpenStage | undefined
   /** Voters that did not take over the leadership, such as one that has lost its disk. The leader still takes them for complete. */
   readonly #unwilling = new Set<NodeId>()
 
-  constructor(replica: ChangingReplica, clock: Clock, target: EngineRegionPeers, options: PeerChangeOptions) {
+  constructor(replica: ChangingReplica, clock: Clock, target: Members, options: PeerChangeOptions) {
     this.#replica = replica
     this.#clock = clock
     this.#target = target

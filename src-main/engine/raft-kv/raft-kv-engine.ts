@@ -11,7 +11,8 @@ import type { Engine, EngineSupport, PeerChangeOptions, RegionWrites } from '../
 import type { EngineContext, ReadMode } from '../engine-context'
 import { engineClosed, notLeader, regionExists, replicaNotFound } from '../engine-errors'
 import type { EngineReader } from '../engine-reader'
-import type { EngineRegion, EngineRegionPeers } from '../engine-region'
+import type { Members } from '../../shared/model/peer'
+import type { Replica } from '../../shared/model/replica'
 import type { RegionChange } from '../region-change'
 import type { Collector } from '../mvcc/region-collector'
 import { MvccReader } from '../mvcc/mvcc-reader'
@@ -53,7 +54,7 @@ export class RaftKvEngine implements Engine {
     this.#closed = new ClosedReplicas(options.raftManager, (region) => this.#openClosed(region))
   }
 
-  leaveClosed(regions: readonly EngineRegion[]): Promise<ReadonlySet<number>> {
+  leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>> {
     return this.#closed.add(regions, this.#options.rawEngine)
   }
 
@@ -80,7 +81,7 @@ export class RaftKvEngine implements Engine {
   }
 
   /** The listener learns of a failure. */
-  async #openClosed(region: EngineRegion): Promise<void> {
+  async #openClosed(region: Replica): Promise<void> {
     try {
       await this.#start(region, undefined)
     } catch (thrown) {
@@ -88,14 +89,14 @@ export class RaftKvEngine implements Engine {
     }
   }
 
-  async addRegion(region: EngineRegion, peers: EngineRegionPeers | undefined, onStep?: OnNodeStep): Promise<void> {
+  async addRegion(region: Replica, peers: Members | undefined, onStep?: OnNodeStep): Promise<void> {
     const before = this.#replicas.get(region.id)
     if (this.isClosed(region.id) || (before !== undefined && before.failure === undefined))
       throw regionExists(region.id)
     await this.#start(region, peers, onStep)
   }
 
-  async #start(region: EngineRegion, peers: EngineRegionPeers | undefined, onStep?: OnNodeStep): Promise<void> {
+  async #start(region: Replica, peers: Members | undefined, onStep?: OnNodeStep): Promise<void> {
     await this.#exclusively(region.id, async () => {
       // Until the new replica runs, requests get the error of the failed one.
       await this.#replicas.get(region.id)?.end({ deleteFiles: false })
@@ -124,7 +125,7 @@ export class RaftKvEngine implements Engine {
     return this.#options.raftManager.removeUnused(regionIds)
   }
 
-  async deleteData(region: EngineRegion): Promise<void> {
+  async deleteData(region: Replica): Promise<void> {
     if (this.#replicas.has(region.id) || this.isClosed(region.id)) throw regionExists(region.id)
     await this.#exclusively(region.id, () => deleteRegionData(this.#store, region))
   }
@@ -197,7 +198,7 @@ export class RaftKvEngine implements Engine {
     await this.#requireReplica(context.regionId).changeRegion(context, change)
   }
 
-  async changePeers(regionId: number, peers: EngineRegionPeers, options: PeerChangeOptions): Promise<void> {
+  async changePeers(regionId: number, peers: Members, options: PeerChangeOptions): Promise<void> {
     await this.#requireReplica(regionId).changePeers(peers, options)
   }
 
@@ -246,11 +247,7 @@ export class RaftKvEngine implements Engine {
     return this.#closing
   }
 
-  async #open(
-    region: EngineRegion,
-    peers: EngineRegionPeers | undefined,
-    onStep: OnNodeStep | undefined,
-  ): Promise<RegionReplica> {
+  async #open(region: Replica, peers: Members | undefined, onStep: OnNodeStep | undefined): Promise<RegionReplica> {
     try {
       return await RegionReplica.open({ ...this.#options, region, peers, onStep, store: this.#store })
     } catch (thrown) {

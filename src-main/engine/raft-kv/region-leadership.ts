@@ -3,7 +3,7 @@ import type { Entry } from '../../raft/core/model/entry'
 import type { SoftState } from '../../raft/core/ready'
 import { nodeOfMember } from '../../shared/member-id'
 import { Emitter, rethrow } from '../../shared/emitter'
-import type { EngineListener } from '../engine-region'
+import type { EngineListener } from '../engine-listener'
 
 export type LeadershipWait = 'ready' | 'not-leader' | 'timeout'
 

@@ -8,9 +8,11 @@ import type { ApplyResult } from '../apply/apply-commands'
 import { encodeRegionChange } from '../command/region-change-codec'
 import { givenUp, notLeader, replicaEnded } from '../engine-errors'
 import type { EngineContext, ReadMode } from '../engine-context'
-import type { EngineListener, EngineRegion, EngineRegionPeers } from '../engine-region'
+import type { Members } from '../../shared/model/peer'
+import type { Replica } from '../../shared/model/replica'
+import type { EngineListener } from '../engine-listener'
 import type { RegionChange } from '../region-change'
-import type { RegionRecords } from '../region-update'
+import type { ReplicaRecords } from '../replica-records'
 import type { Collector } from '../mvcc/region-collector'
 import type { KeyRange } from '../../shared/model/key-range'
 import { isSameRange } from '../../shared/model/key-range'
@@ -28,6 +30,7 @@ import { changeRefused, toTransactionAnswer, toWriteResult } from './proposal-ou
 import { RegionLeadership } from './region-leadership'
 import { RegionStateMachine } from './region-state-machine'
 import { WriteQueue } from './write-queue'
+import { membersOf } from '../../shared/model/peer'
 
 const DEFAULT_LEADER_WAIT_MS = 3000
 
@@ -37,7 +40,7 @@ export interface RaftKvEngineOptions {
   /** Needs the column family `meta` and those of DingoDB's families that store data. */
   readonly rawEngine: RawEngine
   readonly raftManager: RaftNodeManager
-  readonly records: RegionRecords
+  readonly records: ReplicaRecords
   readonly timestamps: TimestampProvider
   /** Default `read-index`. Lease reads work only if this is `lease`; otherwise they use ReadIndex. */
   readonly readMode?: ReadMode
@@ -48,9 +51,9 @@ export interface RaftKvEngineOptions {
 }
 
 export interface RegionReplicaOptions extends RaftKvEngineOptions {
-  readonly region: EngineRegion
+  readonly region: Replica
   /** Founding peers; undefined when joining an existing group. */
-  readonly peers: EngineRegionPeers | undefined
+  readonly peers: Members | undefined
   readonly onStep: OnNodeStep | undefined
   readonly store: MvccStore
 }
@@ -65,7 +68,7 @@ export class RegionReplica {
   readonly machine: RegionStateMachine
   readonly #raftManager: RaftNodeManager
   readonly #failure: ReplicaFailure
-  readonly #region: EngineRegion
+  readonly #region: Replica
   readonly #rawEngine: RawEngine
   readonly #clock: Clock
   #isChanging = false
@@ -218,7 +221,7 @@ export class RegionReplica {
   }
 
   /** @throws SandboxError the errors of `Engine.changePeers` */
-  async changePeers(peers: EngineRegionPeers, options: PeerChangeOptions): Promise<void> {
+  async changePeers(peers: Members, options: PeerChangeOptions): Promise<void> {
     await this.#alone(async () => {
       this.#changeTrace = options.trace
       await new PeerChange(this, this.#clock, peers, options).run().finally(() => (this.#changeTrace = undefined))
@@ -252,12 +255,11 @@ export class RegionReplica {
 
   /** Whether the region's record has exactly the group's members. */
   get hasRecordedMembers(): boolean {
-    const { members } = this.#region
-    return members === undefined || samePeers(members, peersOf(this.node.confState))
+    return samePeers(membersOf(this.#region), peersOf(this.node.confState))
   }
 
   get lastChangeJobId(): number {
-    return this.#region.lastChangeJobId ?? 0
+    return this.#region.lastChangeJobId
   }
 
   get failure(): SandboxError | undefined {

@@ -1,7 +1,4 @@
-import { assert } from '../../shared/assert'
 import { SandboxError } from '../../shared/sandbox-error'
-import { largerKey, smallerKey } from '../../shared/bytes'
-import { isEmptyRange } from '../../shared/model/key-range'
 import type { KeyRange } from '../../shared/model/key-range'
 import type { Clock } from '../../env'
 import type { TraceProbe } from '../../tracing/trace-probe'
@@ -14,16 +11,16 @@ import type { Entry, EntryId } from '../../raft/core/model/entry'
 import type { AppliedState, ApplyBatch, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
 import { applyCommands } from '../apply/apply-commands'
 import type { ApplyMoments, ApplyResult } from '../apply/apply-commands'
-import { decideChange, mergedUpdate } from '../apply/decide-change'
+import { decideChange, decidePeerChange } from '../apply/decide-change'
 import type { DecidedChange } from '../apply/decide-change'
 import { decodeCommand } from '../command/decode-command'
 import type { RaftCommand } from '../command/decode-command'
-import type { EngineListener, EngineRegion } from '../engine-region'
+import type { EngineListener } from '../engine-listener'
 import { encodeRange } from '../mvcc/version-codec'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { stageOfRawWrite } from '../raw-write-stages'
-import { regionData, stageOfChange, updatesData } from '../trace-region-change'
+import { causeOfChange, changesData, regionData, stageOfChange } from '../trace-region-change'
 import {
   dataFamilies,
   discardIncompleteIngests,
@@ -35,21 +32,21 @@ import {
   recordKey,
 } from '../apply/raft-record'
 import type { RaftRecord } from '../apply/raft-record'
-import type { VersionBounds } from '../../shared/model/replica'
-import type { RegionChange, RegionEvent } from '../region-change'
-import type { RegionRecords, RegionUpdate } from '../region-update'
+import type { Replica, VersionBounds } from '../../shared/model/replica'
+import type { RegionChange } from '../region-change'
+import type { ReplicaRecords, ReplicaChange } from '../replica-records'
 import { text } from '../../shared/words/text'
-import type { Text } from '../../shared/words/text'
+import { decideRestore, reserveForSnapshot } from './decide-restore'
+import { membersOf } from '../../shared/model/peer'
 import { jobOfPeerChange, peersAfterChange, peersOf, samePeers } from './peers'
 import { damagedSnapshotStream, encodeSnapshot, exportedRange, readPreamble } from './snapshot-stream'
-import type { SnapshotPreamble } from './snapshot-stream'
 import { markCovered } from '../../shared/coverage-points'
 
 export interface StateMachineOptions {
-  /** A live view, read whenever entries are applied. */
-  readonly region: EngineRegion
+  /** The store changes it in place, so it is read whenever entries are applied. */
+  readonly region: Replica
   readonly store: MvccStore
-  readonly records: RegionRecords
+  readonly records: ReplicaRecords
   readonly listener?: Pick<EngineListener, 'regionsChanged'> | undefined
   readonly probe?: TraceProbe | undefined
   /** Measures {@link ApplyMoments}. */
@@ -61,9 +58,9 @@ export interface StateMachineOptions {
  * that an entry changes are written in one batch, so they agree after a crash.
  */
 export class RegionStateMachine implements StateMachine<ApplyResult> {
-  readonly #region: EngineRegion
+  readonly #region: Replica
   readonly #store: MvccStore
-  readonly #records: RegionRecords
+  readonly #records: ReplicaRecords
   readonly #listener: Pick<EngineListener, 'regionsChanged'>
   readonly #probe: TraceProbe
   readonly #clock: Pick<Clock, 'monotonicMs'> | undefined
@@ -167,30 +164,27 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     const record = { applied: { last: { index: last.index, term: last.term }, confState }, ...bounds }
     // A membership change is alone in its batch. With a job, it counts even if the members stay: earlier jobs end with it.
     const jobId = jobOfPeerChange(changeContext)
-    const recorded = this.#region.members ?? peersOf(this.#record.applied.confState)
-    const changesPeers = jobId > 0 || !samePeers(recorded, peersOf(confState))
-    if (last.type !== 'EntryNormal' && changesPeers) await this.#changePeers(last, jobId, batch, record)
+    const changesPeers =
+      last.type !== 'EntryNormal' && (jobId > 0 || !samePeers(membersOf(this.#region), peersOf(confState)))
+    if (changesPeers) await this.#changePeers(last, jobId, batch, record)
     else await this.#write(entries, batch, record, moments)
     return results
   }
 
   async #changePeers(entry: Entry, jobId: number, batch: RawWriteBatch, record: RaftRecord): Promise<void> {
     const { confState } = record.applied
-    const { id: regionId, epoch, lastChangeJobId = 0 } = this.#region
     const [trace] = this.#tracesOf([entry])
     const describe = () => ({
       before: [jsonDatum('members', 'meta', this.#record.applied.confState)],
       after: [jsonDatum('members', 'meta', confState)],
       cause: text('causes.region.peersChanged'),
     })
-    const update = await stage(trace, 'region.peersChanged', describe, (): RegionUpdate => ({
-      regionId,
-      members: peersAfterChange(this.#record.applied.confState, confState),
-      epoch: { confVersion: epoch.confVersion + 1, version: epoch.version },
-      jobId: Math.max(lastChangeJobId, jobId),
-    }))
-    await this.#writeUpdates([update], batch, record, [entry])
-    this.#listener.regionsChanged?.({ kind: 'changed', regionId }, trace)
+    const members = peersAfterChange(this.#record.applied.confState, confState)
+    const change = await stage(trace, 'region.peersChanged', describe, () =>
+      decidePeerChange(this.#region, members, jobId),
+    )
+    await this.#writeChanges([change], batch, record, [entry])
+    this.#listener.regionsChanged?.({ kind: 'changed', regionId: change.id }, trace)
   }
 
   async #applyChange(entry: Entry, command: RaftCommand, confState: ConfState): Promise<readonly ApplyResult[]> {
@@ -206,13 +200,13 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
       markCovered('a region has changed before a split or merge reaches it')
       return [decided === undefined ? { kind: 'nothing' } : { kind: 'refused', error: decided }]
     }
-    const { updates, bounds, childId, deletedRange, event } = decided
+    const { changes, bounds, childId, deletedRange, event } = decided
     if (childId !== undefined) {
       const child = { ...this.#record, applied: EMPTY_RECORD.applied }
       batch.put(recordKey(childId), encodeRaftRecord(childId, child), META_FAMILY)
     }
     if (deletedRange !== undefined) this.#deleteData(batch, deletedRange)
-    await this.#writeUpdates(updates, batch, { ...bounds, applied }, [entry])
+    await this.#writeChanges(changes, batch, { ...bounds, applied }, [entry])
     this.#safePoint = bounds.safePoint
     this.#changedAt = index
     this.#listener.regionsChanged?.(event, this.#tracesOf([entry])[0])
@@ -225,16 +219,17 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     change: RegionChange,
     decide: () => DecidedChange | SandboxError,
   ): DecidedChange | SandboxError | Promise<DecidedChange | SandboxError> {
-    const describe = () => ({ before: [regionData(this.#region)], cause: causeOf(change) })
+    const describe = () => ({ before: [regionData(this.#region)], cause: causeOfChange(change) })
     return stage(this.#tracesOf([entry])[0], stageOfChange[change.kind], describe, decide, (decided) =>
-      SandboxError.is(decided) ? { error: decided } : { after: updatesData(decided.updates) },
+      SandboxError.is(decided) ? { error: decided } : { after: changesData(decided.changes) },
     )
   }
 
   createSnapshot(): Promise<StateMachineSnapshot> {
     const { applied, ...bounds } = this.#record
     const { rawEngine } = this.#store
-    const { id: regionId, range, epoch, members, lastChangeJobId = 0, frozen } = this.#region
+    const { id: regionId, range, epoch, lastChangeJobId, frozen } = this.#region
+    const members = membersOf(this.#region)
     const snapshot = rawEngine.snapshot()
     const columnFamilies = dataFamilies(rawEngine)
     const preamble = { ...bounds, regionId, range, epoch, members, lastChangeJobId, frozen }
@@ -246,21 +241,9 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     })
   }
 
-  /**
-   * Refuses a snapshot from before the last split or merge here, or with keys of another replica: that one will shrink
-   * or go first.
-   */
   async acceptSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<boolean> {
-    const [{ range, epoch }] = await readPreamble(bytes)
-    if (range === undefined) return true
-    const { id, epoch: known } = this.#region
-    const others = this.#records.regionsIn(range, id)
-    if (epoch.version < known.version || others.some(({ frozen }) => frozen === undefined)) {
-      markCovered('a replica refuses a snapshot from before a split or merge')
-      return false
-    }
-    this.#records.reserve(id, range)
-    return true
+    const [preamble] = await readPreamble(bytes)
+    return reserveForSnapshot(preamble, this.#region, this.#records)
   }
 
   declineSnapshot(): void {
@@ -281,7 +264,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
 
   async #restore(applied: AppliedState, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     const [preamble, position] = await readPreamble(bytes)
-    const { regionId, maxAppliedTs, maxEndingTs, safePoint, frozen, lastChangeJobId: jobId } = preamble
+    const { regionId, maxAppliedTs, maxEndingTs, safePoint, frozen } = preamble
     const record = { applied, maxAppliedTs, maxEndingTs, safePoint }
     if (regionId !== this.#region.id) {
       throw damagedSnapshotStream(`it has region ${String(regionId)}, not ${String(this.#region.id)}`)
@@ -295,54 +278,18 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     // After a crash from here on, the empty record causes another restore.
     this.#isBeingReplaced = true
     this.#safePoint = safePoint
-    const event = await this.#takeRegion(preamble, applied.confState)
-    const within = encodeRange(this.#region.range)
-    await this.#store.replace((rawEngine) => rawEngine.ingestRange(() => exportedRange(bytes, position), { within }))
-    // Only now: until then, a new member must not take itself for a founder, and no other region may take the keys of a frozen one.
-    const update: RegionUpdate =
-      frozen === undefined
-        ? { regionId, jobId, state: 'normal' }
-        : { regionId, jobId, epoch: preamble.epoch, state: 'frozen', frozen }
-    await this.#writeUpdates([update], new RawWriteBatch(), record)
-    this.#isBeingReplaced = false
-    this.#changedAt = applied.last.index
-    this.#listener.regionsChanged?.(event)
-  }
-
-  /** Before the data: the ingest must fill exactly the region's range. */
-  async #takeRegion(
-    { range, epoch, members, ...preamble }: SnapshotPreamble,
-    confState: ConfState,
-  ): Promise<RegionEvent> {
-    const { id: regionId, range: before, epoch: known } = this.#region
-    const batch = new RawWriteBatch()
-    // Older snapshots do not say it, and their regions never changed.
-    const after = range ?? before
-    const sources = this.#records.regionsIn(after, regionId)
-    const sourceIds = sources.map(({ id }) => id)
-    assert(
-      sources.every((source) => source.frozen !== undefined),
-      'a snapshot takes only keys of frozen regions',
-      { regionId, other: sourceIds[0] ?? 0 },
-    )
-    for (const part of without(before, after)) this.#deleteData(batch, part)
-    const { lastChangeJobId, frozen } = preamble
-    // Until it has its data, a frozen region is as it was before the freeze.
-    const version = frozen === undefined ? epoch.version : epoch.version - 1
-    const update: RegionUpdate = {
-      regionId,
-      range: after,
-      epoch: { confVersion: epoch.confVersion, version: Math.max(version, known.version) },
-      members: members ?? peersOf(confState),
-      // An earlier freeze has ended.
-      ...(this.#region.frozen !== undefined && { state: 'normal' }),
-    }
-    const merged = sourceIds.map((id) => mergedUpdate(id, lastChangeJobId))
-    if (sourceIds.length > 0) markCovered('a replica gets a merge with a snapshot')
-    await this.#writeUpdates([update, ...merged], batch, EMPTY_RECORD)
+    const decided = decideRestore(preamble, peersOf(applied.confState), this.#region, this.#records)
+    const deletions = new RawWriteBatch()
+    for (const range of decided.deletedRanges) this.#deleteData(deletions, range)
+    await this.#writeChanges(decided.beforeData, deletions, EMPTY_RECORD)
     // The log begins with this snapshot already. If a power loss took back the range, another replica could get its keys first.
     await this.#store.rawEngine.sync()
-    return sourceIds.length === 0 ? { kind: 'changed', regionId } : { kind: 'merged', regionId, sourceIds }
+    const within = encodeRange(this.#region.range)
+    await this.#store.replace((rawEngine) => rawEngine.ingestRange(() => exportedRange(bytes, position), { within }))
+    await this.#writeChanges([decided.afterData], new RawWriteBatch(), record)
+    this.#isBeingReplaced = false
+    this.#changedAt = applied.last.index
+    this.#listener.regionsChanged?.(decided.event)
   }
 
   async #flush(): Promise<EntryId> {
@@ -393,17 +340,17 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
   }
 
   /** @param entries none for a snapshot */
-  #writeUpdates(
-    updates: readonly RegionUpdate[],
+  #writeChanges(
+    changes: readonly ReplicaChange[],
     batch: RawWriteBatch,
     record: RaftRecord,
     entries: readonly Entry[] = [],
   ): Promise<void> {
-    return this.#records.update(updates, async (changed) => {
-      for (const { key, value } of changed) batch.put(key, value, META_FAMILY)
+    return this.#records.update(changes, async (records) => {
+      for (const { key, value } of records) batch.put(key, value, META_FAMILY)
       await this.#writeBatch(batch, record, entries)
       // Another region takes over as soon as all stores have reported it, so no power loss may take it back.
-      if (updates.some(({ state }) => state === 'frozen')) await this.#store.rawEngine.sync()
+      if (changes.some(({ state }) => state === 'MERGING')) await this.#store.rawEngine.sync()
     })
   }
 
@@ -416,26 +363,5 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
       () => this.#store.write(batch),
     )
     this.#record = record
-  }
-}
-
-/** The parts of a range before and after another one. */
-function without(range: KeyRange, taken: KeyRange): readonly KeyRange[] {
-  return [
-    { start: range.start, end: smallerKey(range.end, taken.start) },
-    { start: largerKey(range.start, taken.end), end: range.end },
-  ].filter((part) => !isEmptyRange(part))
-}
-
-function causeOf(change: RegionChange): Text {
-  switch (change.kind) {
-    case 'split':
-      return text('causes.region.change.split', { childId: change.childId })
-    case 'freeze':
-      return text('causes.region.change.freeze', { targetId: change.targetId })
-    case 'unfreeze':
-      return text('causes.region.change.unfreeze')
-    case 'merge':
-      return text('causes.region.change.merge', { sourceId: change.sourceId })
   }
 }

@@ -1,4 +1,4 @@
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
 import { noBytes, concatBytes } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -7,10 +7,11 @@ import type { SnapshotPreamble as PreambleMessage } from '../../rpc/generated/sa
 import { SnapshotPreambleSchema } from '../../rpc/generated/sandbox/storage_pb'
 import type { Freeze, VersionBounds } from '../../shared/model/replica'
 import { versionBoundsOf } from '../apply/raft-record'
-import { freezeMessage, freezeOf } from '../../rpc/messages/freeze'
-import { epochOf } from '../../rpc/messages/region'
+import { freezeOf } from '../../rpc/messages/freeze'
+import { messageOf, plainOf } from '../../rpc/messages/plain'
+import { epochOf, wireRangeOf } from '../../rpc/messages/region'
 import type { Epoch } from '../../shared/model/epoch'
-import type { EngineRegionPeers } from '../engine-region'
+import type { Members } from '../../shared/model/peer'
 
 // Format of a region's snapshot: length of the preamble (4 bytes), preamble, exported range.
 
@@ -22,26 +23,17 @@ export interface SnapshotPreamble extends VersionBounds {
   /** Undefined in older snapshots. */
   readonly range: KeyRange | undefined
   readonly epoch: Epoch
-  /** As recorded; undefined in older snapshots. */
-  readonly members: EngineRegionPeers | undefined
+  /** With those that the last change removed; undefined in older snapshots. */
+  readonly members: Members | undefined
   readonly lastChangeJobId: number
   readonly frozen: Freeze | undefined
 }
 
 export async function* encodeSnapshot(
-  { regionId, range, epoch, members, lastChangeJobId, frozen, ...bounds }: SnapshotPreamble,
+  { range, epoch, ...fields }: SnapshotPreamble,
   exported: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, void> {
-  const preamble = create(SnapshotPreambleSchema, {
-    ...bounds,
-    regionId: BigInt(regionId),
-    confVersion: BigInt(epoch.confVersion),
-    version: BigInt(epoch.version),
-    ...(range && { startKey: range.start, endKey: range.end }),
-    ...(members && { members: { voters: members.voters.map(BigInt), learners: members.learners.map(BigInt) } }),
-    lastChangeJobId: BigInt(lastChangeJobId),
-    ...(frozen && { frozen: freezeMessage(frozen) }),
-  })
+  const preamble = messageOf(SnapshotPreambleSchema, { ...fields, ...epoch, ...(range && wireRangeOf(range)) })
   const encoded = toBinary(SnapshotPreambleSchema, preamble)
   const first = new Uint8Array(LENGTH_BYTES + encoded.length)
   new DataView(first.buffer).setUint32(0, encoded.length)
@@ -72,11 +64,9 @@ function readPreambleMessage(preamble: PreambleMessage): SnapshotPreamble {
   const { regionId, startKey, endKey, members, lastChangeJobId, frozen } = preamble
   return {
     ...versionBoundsOf(preamble),
-    regionId: Number(regionId),
+    ...plainOf({ regionId, members, lastChangeJobId }),
     range: endKey.length === 0 ? undefined : { start: startKey, end: endKey },
     epoch: epochOf(preamble),
-    members: members && { voters: members.voters.map(Number), learners: members.learners.map(Number) },
-    lastChangeJobId: Number(lastChangeJobId),
     frozen: frozen && freezeOf(frozen),
   }
 }

@@ -10,7 +10,6 @@ import { decodeCommand } from '../command/decode-command'
 import { encodeCommand } from '../command/encode-command'
 import type { EngineContext } from '../engine-context'
 import { givenUp, replicaNotFound, shortageOf, writesRefused } from '../engine-errors'
-import type { EngineRegion } from '../engine-region'
 import type { Collector } from '../mvcc/region-collector'
 import { RegionCollector } from '../mvcc/region-collector'
 import { encodeRange } from '../mvcc/version-codec'
@@ -18,7 +17,7 @@ import type { MvccStore } from '../mvcc/mvcc-store'
 import type { CallCause } from '../../raw-engines/raw-engine'
 import { stageOfRawWrite } from '../raw-write-stages'
 import type { RaftRecord } from '../apply/raft-record'
-import type { VersionBounds } from '../../shared/model/replica'
+import type { Replica, VersionBounds } from '../../shared/model/replica'
 import { encodeRaftRecord, META_FAMILY, readRecord, recordKey } from '../apply/raft-record'
 import { text } from '../../shared/words/text'
 import type { TimestampProvider } from '../engine'
@@ -44,7 +43,7 @@ interface TimedWrite extends WaitingWrite {
 }
 
 export interface RegionWriterOptions {
-  readonly region: EngineRegion
+  readonly region: Replica
   readonly store: MvccStore
   readonly timestamps: TimestampProvider
   readonly probe: TraceProbe
@@ -52,7 +51,7 @@ export interface RegionWriterOptions {
 
 /** Serializes the writes of a region without replicas, and combines those that arrive during another one. */
 export class RegionWriter {
-  readonly region: EngineRegion
+  readonly region: Replica
   readonly collector: Collector
   readonly transactions: RegionTransactions
   readonly #store: MvccStore

@@ -9,7 +9,9 @@ import type { Engine, EngineKind, EngineSupport, RegionWrites, TimestampProvider
 import type { EngineContext } from '../engine-context'
 import { engineClosed, regionExists, replicaNotFound } from '../engine-errors'
 import type { EngineReader } from '../engine-reader'
-import type { EngineListener, EngineRegion, EngineRegionPeers } from '../engine-region'
+import type { Members } from '../../shared/model/peer'
+import type { Replica } from '../../shared/model/replica'
+import type { EngineListener } from '../engine-listener'
 import type { Collector } from '../mvcc/region-collector'
 import { MvccReader } from '../mvcc/mvcc-reader'
 import { MvccStore } from '../mvcc/mvcc-store'
@@ -69,7 +71,7 @@ abstract class SingleReplicaEngine implements Engine {
     return undefined
   }
 
-  async addRegion(region: EngineRegion, _peers: EngineRegionPeers | undefined): Promise<void> {
+  async addRegion(region: Replica, _peers: Members | undefined): Promise<void> {
     if (this.#isClosed) throw engineClosed()
     if (this.#regions.has(region.id) || this.#opening.has(region.id)) throw regionExists(region.id)
     const { timestamps, storeId, listener, probe = noProbe } = this.#options
@@ -99,7 +101,7 @@ abstract class SingleReplicaEngine implements Engine {
     return Promise.resolve()
   }
 
-  async deleteData(region: EngineRegion): Promise<void> {
+  async deleteData(region: Replica): Promise<void> {
     if (this.#regions.has(region.id) || this.#opening.has(region.id)) throw regionExists(region.id)
     await deleteRegionData(this.#store, region)
   }

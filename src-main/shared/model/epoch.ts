@@ -1,6 +1,9 @@
 /**
- * The version of a region (`RegionEpoch` in DingoDB's common.proto). A new region begins at 1-1. The replicas change it when
- * they apply a change of the region, and the coordinators learn it from their heartbeats.
+ * The version of a region (`RegionEpoch` in DingoDB's common.proto). A new region begins at 1-1.
+ *
+ * Two functions change it, both in engine/apply/decide-change.ts: `decideChange` for splits and merges, and `decidePeerChange`
+ * for peers. Each replica calls them when it applies the log entry. All others only copy the result: a replica that lags
+ * from a snapshot, and the coordinators from heartbeats.
  */
 export interface Epoch {
   /** Increases with each change of peers. Splits, merges and moves compare it, requests for keys do not. */

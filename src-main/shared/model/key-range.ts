@@ -1,4 +1,4 @@
-import { compareBytes, endOfPrefix, largerKey, smallerKey } from '../bytes'
+import { compareBytes, endOfPrefix, largerKey, noBytes, smallerKey } from '../bytes'
 
 /** The keys from `start` (included) to `end` (excluded), in byte order. Empty unless `start` is less than `end`. */
 export interface KeyRange {
@@ -23,6 +23,11 @@ export const isSameRange = (one: KeyRange, other: KeyRange): boolean =>
 export function isEmptyRange({ start, end }: KeyRange): boolean {
   return compareBytes(start, end) >= 0
 }
+
+/** The range of a replica without keys, which joins its group or was merged. As in DingoDB, it ends before it starts. */
+export const PLACEHOLDER: KeyRange = { start: new Uint8Array(9).fill(0xff), end: noBytes }
+
+export const isPlaceholder = ({ start, end }: KeyRange): boolean => compareBytes(start, end) > 0
 
 export function rangeContains({ start, end }: KeyBounds, key: Uint8Array): boolean {
   if (start !== undefined && compareBytes(key, start) < 0) return false

@@ -16,3 +16,14 @@ export interface Peer {
 
 /** The id of the peer in its Raft group. */
 export const memberIdOfPeer = ({ storeId, incarnation }: Peer): number => memberIdOf(storeId, incarnation)
+
+/** The members of a Raft group by their ids, see {@link memberIdOfPeer}. */
+export interface Members {
+  readonly voters: readonly number[]
+  readonly learners: readonly number[]
+}
+
+export function membersOf({ peers }: { readonly peers: readonly Peer[] }): Members {
+  const idsOf = (role: Peer['role']) => peers.filter((peer) => peer.role === role).map(memberIdOfPeer)
+  return { voters: idsOf('voter'), learners: idsOf('learner') }
+}

@@ -1,3 +1,5 @@
+import type { Members } from './peer'
+import { membersOf } from './peer'
 import type { Region } from './region'
 
 /**
@@ -34,6 +36,25 @@ export interface Replica extends Region {
 export type ReplicaStateName =
   'NEW' | 'NORMAL' | 'STANDBY' | 'SPLITTING' | 'MERGING' | 'DELETING' | 'DELETED' | 'ORPHAN' | 'TOMBSTONE'
 
+/**
+ * The allowed state changes. DingoDB has the same table (meta/store_meta_manager.cc, UpdateState), without the deletion of
+ * MERGING regions, but silently ignores other changes.
+ */
+export const replicaStateMoves: Readonly<Record<ReplicaStateName, readonly ReplicaStateName[]>> = {
+  NEW: ['NORMAL', 'STANDBY'],
+  NORMAL: ['STANDBY', 'SPLITTING', 'MERGING', 'DELETING', 'ORPHAN', 'TOMBSTONE'],
+  STANDBY: ['NORMAL', 'TOMBSTONE', 'ORPHAN', 'DELETING'],
+  SPLITTING: ['NORMAL', 'TOMBSTONE'],
+  MERGING: ['NORMAL', 'TOMBSTONE', 'DELETING'],
+  DELETING: ['DELETED', 'TOMBSTONE'],
+  DELETED: ['TOMBSTONE'],
+  ORPHAN: ['TOMBSTONE'],
+  TOMBSTONE: [],
+}
+
+/** In these states, the replica is not served and cannot be again. */
+export const removableStates: ReadonlySet<ReplicaStateName> = new Set(['NEW', 'DELETED', 'ORPHAN', 'TOMBSTONE'])
+
 /** Limits of the timestamps of all versions in a region. */
 export interface VersionBounds {
   /** 0 if there was no write. */
@@ -49,6 +70,28 @@ export interface Freeze extends VersionBounds {
   /** The log entry that froze the region. */
   readonly logIndex: number
 }
+
+/** A replica of which nothing is known but its region. */
+export const replicaOfRegion = (region: Region): Replica => ({
+  ...region,
+  state: 'NEW',
+  earlierStates: [],
+  incarnation: 0,
+  isJoining: false,
+  lostBeforeTerm: undefined,
+  frozen: undefined,
+  lastChangeJobId: 0,
+  parentId: 0,
+  isChangeDisabled: false,
+  leaderStoreId: 0,
+})
+
+/**
+ * The members that found the group. Undefined for a replica that gets them from a group that runs already. They matter
+ * only until the replica has applied an entry, so later changes do no harm.
+ */
+export const foundingMembers = (replica: Replica): Members | undefined =>
+  replica.isJoining ? undefined : membersOf(replica)
 
 /**
  * Whether the replica applies commands. All replicas must decide the same, but stores create and delete theirs at different

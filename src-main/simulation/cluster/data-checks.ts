@@ -4,10 +4,9 @@ import { META_REGION_ID } from '../../coordinator/meta/meta-table'
 import { dataFamilies, META_FAMILY, readRecord } from '../../engine/apply/raft-record'
 import { encodeRange, mayEnd, versionTimestamp } from '../../engine/mvcc/version-codec'
 import { defaultColumnFamily } from '../../raw-engines/column-family'
-import type { VersionBounds } from '../../shared/model/replica'
+import type { Replica, VersionBounds } from '../../shared/model/replica'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { NodeId } from '../../raft/core/model/node-id'
-import type { StoreRegion } from '../../store/region/store-region'
 import { StoreNode } from '../../store/store-node'
 import type { ClusterWatch } from './cluster-watch'
 import type { SimulatedCluster } from './simulated-cluster'
@@ -72,7 +71,7 @@ export async function checkData(watch: ClusterWatch, cluster: SimulatedCluster):
 
 async function contentsOf(
   rawEngine: RawEngine,
-  regions: readonly StoreRegion[],
+  regions: readonly Replica[],
   found: {
     readonly leftover: (what: string) => void
     /** A version that the region does not know: its next leader could write an older one. */

@@ -13,7 +13,7 @@ import type { FallibleResponse } from '../../rpc/response-error'
 import type { RpcChannels } from '../../rpc/rpc-channel'
 import { rangeContains } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
-import type { StoreRegion } from '../../store/region/store-region'
+import type { Replica } from '../../shared/model/replica'
 import { StoreNode } from '../../store/store-node'
 import { decodeClientValue, encodeClientValue } from './client-values'
 import type { ClusterWatch } from './cluster-watch'
@@ -33,7 +33,7 @@ interface Leader {
   readonly address: string
   readonly term: number
   /** Also its version, as the node knows it. */
-  readonly region: Pick<StoreRegion, 'id' | 'epoch'>
+  readonly region: Pick<Replica, 'id' | 'epoch'>
 }
 
 /**

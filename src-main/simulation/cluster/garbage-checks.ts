@@ -13,7 +13,7 @@ import {
 } from '../../engine/transactions/transaction-records'
 import type { KeyRange } from '../../shared/model/key-range'
 import type { RawEngine } from '../../raw-engines/raw-engine'
-import { isPlaceholder } from '../../store/region/store-region'
+import { isPlaceholder } from '../../shared/model/key-range'
 import { StoreNode } from '../../store/store-node'
 import type { ClusterWatch } from './cluster-watch'
 import type { SimulatedCluster } from './simulated-cluster'

@@ -8,24 +8,20 @@ import { groupBy } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
 import { nodeOfMember } from '../../shared/member-id'
 import { archivedJobs, counterOf, jobs, META_REGION_ID, regions, tables } from '../../coordinator/meta/meta-table'
-import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { Region } from '../../rpc/generated/dingodb/store_internal_pb'
-import { regionOf } from '../../rpc/messages/region'
-import type { StoreRegion } from '../../store/region/store-region'
-import { isPlaceholder } from '../../store/region/store-region'
+import type { Replica } from '../../shared/model/replica'
+import { isPlaceholder } from '../../shared/model/key-range'
 import { StoreNode } from '../../store/store-node'
 import type { ClusterWatch } from './cluster-watch'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
+import type { Epoch } from '../../shared/model/epoch'
 
 /** Reading the metadata of all stores at each event would take most of the time. */
 const EVENTS_BETWEEN_STORE_CHECKS = 50
 
-interface Epoch {
-  readonly confVersion: number
-  readonly version: number
-}
+/** A store replaces these values when they change, so identity is enough to compare them. */
+const CHECKED_FIELDS = ['epoch', 'range', 'peers', 'frozen', 'isJoining'] as const
 
 /** Rules above Raft, for the metadata of coordinators and stores. */
 export class MetadataChecks {
@@ -34,8 +30,8 @@ export class MetadataChecks {
   readonly #epochs = new Map<string, Epoch>()
   /** Of the first replica seen in each epoch, by region and epoch. */
   readonly #contents = new Map<string, string>()
-  /** Of replicas: stores replace them when they change. */
-  readonly #checkedRecords = new WeakSet<Region>()
+  /** A copy of each replica as it was last checked. */
+  readonly #checked = new WeakMap<Replica, Replica>()
   #checkedIndex = 0
   #safePoint = 0n
   #eventsLeft = EVENTS_BETWEEN_STORE_CHECKS
@@ -75,13 +71,13 @@ export class MetadataChecks {
     for (const [nodeId, { role }] of this.#watch.nodes) {
       if (!(role instanceof StoreNode)) continue
       for (const region of role.regions.list()) {
-        const { incarnation = 0, record } = region
-        if (this.#checkedRecords.has(record)) continue
-        this.#checkedRecords.add(record)
+        const checked = this.#checked.get(region)
+        if (CHECKED_FIELDS.every((field) => region[field] === checked?.[field])) continue
+        this.#checked.set(region, { ...region })
         // A replica that has returned begins again.
-        const place = `store ${String(nodeId)} incarnation ${String(incarnation)}`
+        const place = `store ${String(nodeId)} incarnation ${String(region.incarnation)}`
         const before = this.#epochs.get(epochName(place, region.id))
-        this.#checkEpoch(place, region, record.sandbox?.isJoining)
+        this.#checkEpoch(place, region, region.isJoining)
         this.#checkContent(nodeId, region)
         if (before !== undefined && before.version < region.epoch.version)
           this.#watch.onRegionChange?.(region.id, nodeId)
@@ -114,11 +110,10 @@ export class MetadataChecks {
           return text(belongs ? 'violations.missing' : 'violations.surplus', place)
         if (replica === undefined) continue
         if (region.state !== 'REGION_NORMAL') return text('violations.notNormal', { region: regionId })
-        if (replica.peerState !== StoreRegionState.NORMAL)
-          return text('violations.inState', { ...place, state: String(StoreRegionState[replica.peerState]) })
-        if (describe(regionOf(replica.definition)) !== describe(region)) {
+        if (replica.state !== 'NORMAL') return text('violations.inState', { ...place, state: replica.state })
+        if (describe(replica) !== describe(region)) {
           return text('violations.otherDefinition', {
-            ...{ ...place, definition: describe(regionOf(replica.definition)), known: describe(region) },
+            ...{ ...place, definition: describe(replica), known: describe(region) },
           })
         }
       }
@@ -202,11 +197,11 @@ export class MetadataChecks {
   }
 
   /** Without regions that wait for a snapshot or were merged. */
-  #checkContent(nodeId: number, { id, range, record, definition, frozen }: StoreRegion): void {
-    if (isPlaceholder(range) || record.sandbox?.isJoining === true) return
-    const content = `${describe(regionOf(definition))}${frozen === undefined ? '' : ', frozen'}`
-    const { confVersion = 0n, version = 0n } = definition.epoch ?? {}
-    const name = `${String(id)} ${String(confVersion)}/${String(version)}`
+  #checkContent(nodeId: number, replica: Replica): void {
+    const { id, range, epoch, frozen } = replica
+    if (isPlaceholder(range) || replica.isJoining) return
+    const content = `${describe(replica)}${frozen === undefined ? '' : ', frozen'}`
+    const name = `${String(id)} ${epochText(epoch)}`
     const known = this.#contents.get(name) ?? content
     this.#contents.set(name, known)
     if (known === content) return

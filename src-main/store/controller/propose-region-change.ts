@@ -5,11 +5,12 @@ import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { MergePhase } from '../../rpc/generated/sandbox/region_command_pb'
 import { toNumber } from '../../rpc/int64'
-import { epochOf, keyRangeOf } from '../../rpc/messages/region'
+import { epochOf, keyRangeOf, peerOf } from '../../rpc/messages/region'
 import { noBytes } from '../../shared/bytes'
+import { isSameEpoch } from '../../shared/model/epoch'
 import { haveSameItems } from '../../shared/collections'
-import type { StoreRegion } from '../region/store-region'
-import { enginePeers } from '../region/store-region'
+import type { Replica } from '../../shared/model/replica'
+import { membersOf } from '../../shared/model/peer'
 import type { RegionCommand, RegionCommandContext, RegionCommandHandler } from './region-command'
 import { commandName, requireReplica, requestOf } from './region-command'
 
@@ -17,19 +18,19 @@ import { commandName, requireReplica, requestOf } from './region-command'
 // nothing the second time.
 
 /** @throws SandboxError DINGODB_ERROR ENOT_SUPPORT, EREGION_DISABLE_CHANGE, EREGION_VERSION, ERAFT_NOTLEADER */
-function requireChangeable(command: RegionCommand, context: RegionCommandContext): StoreRegion {
+function requireChangeable(command: RegionCommand, context: RegionCommandContext): Replica {
   const region = requireReplica(command, context)
-  const { id: regionId, leaderStoreId, record } = region
+  const { id: regionId, leaderStoreId } = region
   const name = commandName(command.type)
   if (!context.storage.engineOf(region).supports.replicated) {
     const message = `Region ${String(regionId)} does not support ${name}, because its engine works without Raft.`
     throw dingoError(Errno.ENOT_SUPPORT, message, { details: { regionId } })
   }
-  if (record.disableChange) {
+  if (region.isChangeDisabled) {
     const message = `Region ${String(regionId)} does not accept ${name}: changes are switched off for it.`
     throw dingoError(Errno.EREGION_DISABLE_CHANGE, message, { details: { regionId } })
   }
-  if (command.jobId < (region.lastChangeJobId ?? 0)) {
+  if (command.jobId < region.lastChangeJobId) {
     const message = `Job ${String(command.jobId)} comes too late for region ${String(regionId)}: job ${String(region.lastChangeJobId)} has changed it since.`
     throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId, jobId: command.jobId } })
   }
@@ -42,7 +43,7 @@ function requireChangeable(command: RegionCommand, context: RegionCommandContext
 }
 
 /** The change has no effect at another epoch than the one it was planned for. */
-function changeContext(command: RegionCommand, region: StoreRegion, context: RegionCommandContext): EngineContext {
+function changeContext(command: RegionCommand, region: Replica, context: RegionCommandContext): EngineContext {
   const planned = command.message.sandbox?.regionEpoch
   const epoch = planned === undefined ? region.epoch : epochOf(planned)
   return { regionId: region.id, epoch, trace: context.traceOf(command) }
@@ -104,7 +105,7 @@ function mergeStep(command: RegionCommand): RegionChange {
 }
 
 /** The last change of this job was this one. */
-function hasEffect({ frozen }: StoreRegion, { kind }: RegionChange): boolean {
+function hasEffect({ frozen }: Replica, { kind }: RegionChange): boolean {
   return kind === 'freeze' ? frozen !== undefined : frozen === undefined
 }
 
@@ -117,17 +118,17 @@ export const changePeers: RegionCommandHandler = {
     await context.stage(command, 'region.validatePeers')
     const region = requireChangeable(command, context)
     const { regionDefinition } = requestOf(command, 'changePeerRequest')
-    const peers = enginePeers({ peers: regionDefinition?.peers ?? [] })
+    const peers = membersOf({ peers: regionDefinition?.peers.map(peerOf) ?? [] })
     if (peers.voters.length === 0) {
       const message = `Region ${String(region.id)} needs at least one voter.`
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId: region.id } })
     }
     const { epoch, trace } = changeContext(command, region, context)
-    const isPlanned = epoch.confVersion === region.epoch.confVersion && epoch.version === region.epoch.version
+    const isPlanned = isSameEpoch(epoch, region.epoch)
     // Another leader may have begun, which changed the epoch.
     const isContinued = region.lastChangeJobId === command.jobId
     // A cancelled job may have added a learner, which must go again. If it votes by now, that job is complete.
-    const isUndone = haveSameItems(peers.voters, enginePeers(region).voters)
+    const isUndone = haveSameItems(peers.voters, membersOf(region).voters)
     if (!isPlanned && !isContinued && !isUndone) {
       const message = `Region ${String(region.id)} has changed since its new peers were planned.`
       throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId: region.id } })

@@ -6,7 +6,7 @@ import { toNumber } from '../../rpc/int64'
 import type { StageName } from '../../shared/stages'
 import type { RequestTrace } from '../../tracing/trace-probe'
 import type { FirstElection } from '../region/first-election'
-import type { StoreRegion } from '../region/store-region'
+import type { Replica } from '../../shared/model/replica'
 import type { RequestsInFlight } from '../service/requests-in-flight'
 import type { ScanSessions } from '../service/scan-sessions'
 import type { StoreContext } from '../store-node-options'
@@ -84,7 +84,7 @@ export function requestOf<Case extends RequestCase>(command: RegionCommand, requ
 }
 
 /** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
-export function requireReplica(command: RegionCommand, context: RegionCommandContext): StoreRegion {
+export function requireReplica(command: RegionCommand, context: RegionCommandContext): Replica {
   const region = context.meta.find(command.regionId)
   if (region !== undefined) return region
   const message = `Store ${String(context.storeId)} has no region ${String(command.regionId)} for ${commandName(command.type)} ${String(command.id)}.`

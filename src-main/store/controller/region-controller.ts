@@ -15,7 +15,7 @@ import { peerOperation } from '../../shared/stages'
 import type { Tracer } from '../../tracing/stage'
 import type { OpenStage, RequestTrace, TraceProbe } from '../../tracing/trace-probe'
 import type { RegionChangeEvent } from '../meta/region-change-recorder'
-import { enginePeers } from '../region/store-region'
+import { membersOf } from '../../shared/model/peer'
 import { text } from '../../shared/words/text'
 import { CommandJournal } from './command-journal'
 import { FailureReports } from './report-failures'
@@ -324,7 +324,7 @@ export class RegionController {
     const { case: requestCase, value } = message.Request
     if (requestCase !== 'changePeerRequest') return operations[type]
     // Another leader may have added the new member as a learner already.
-    const { voters } = enginePeers({ peers: this.#context.meta.find(regionId)?.peers ?? [] })
+    const { voters } = membersOf({ peers: this.#context.meta.find(regionId)?.peers ?? [] })
     return peerOperation(voters.length, value.regionDefinition?.peers.length ?? 0)
   }
 

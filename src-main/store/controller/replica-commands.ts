@@ -1,22 +1,21 @@
 import { requireOpenFiles } from '../../engine/open-files'
 import { dingoError, errnoOf } from '../../rpc/dingo-error'
-import type { RegionDefinition } from '../../rpc/generated/dingodb/common_pb'
-import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { toNumber } from '../../rpc/int64'
-import { peerStateMoves } from '../../rpc/region-moves'
-import { keyRangeOf } from '../../rpc/messages/region'
-import { compareBytes, noBytes } from '../../shared/bytes'
+import type { Region } from '../../shared/model/region'
+import { peerOn } from '../../shared/model/region'
+import { regionOf } from '../../rpc/messages/region'
+import { compareBytes } from '../../shared/bytes'
 import type { KeyRange } from '../../shared/model/key-range'
-import type { StoreRegion } from '../region/store-region'
-import { foundingPeers, isPlaceholder, removableStates, storeRegionStateName } from '../region/store-region'
+import type { Replica } from '../../shared/model/replica'
+import { replicaStateMoves, removableStates, foundingMembers } from '../../shared/model/replica'
+import { isPlaceholder } from '../../shared/model/key-range'
 import { changePeers, mergeRegion, splitRegion } from './propose-region-change'
 import type { RegionCommand, RegionCommandContext, RegionCommandHandler } from './region-command'
 import { commandName, requireReplica, requestOf } from './region-command'
 
 const { CMD_CREATE, CMD_DELETE, CMD_PURGE } = RegionCmdType
-const { NEW, NORMAL, SPLITTING, MERGING, DELETING, DELETED, ORPHAN } = StoreRegionState
 
 /** For a region's requests, before it is deleted. */
 const DESTROY_GRACE_MS = 500
@@ -35,21 +34,22 @@ const createRegion: RegionCommandHandler = {
   async run(command, context) {
     const { regionId, jobId } = command
     const { meta, storage, stage } = context
-    const state = meta.find(regionId)?.peerState
+    const state = meta.find(regionId)?.state
     // Otherwise, the store stopped before the command was recorded as done.
-    if (state !== NORMAL) {
+    if (state !== 'NORMAL') {
       await stage(command, 'region.validateCreate')
       const { definition, incarnation, isJoining } = validateCreate(command, context)
       // The coordinators repeat a creation if they did not get the answer. The replica may have voted since.
       if (await context.isLost(regionId, incarnation)) return
       await stage(command, 'region.saveMeta')
-      const region = meta.find(regionId) ?? (await meta.regions.add(definition, { jobId, incarnation, isJoining }))
+      const region =
+        meta.find(regionId) ?? (await meta.regions.add(definition, { lastChangeJobId: jobId, incarnation, isJoining }))
       // Before a power loss, the deletion may have removed the log. Without it, the replica could vote again.
       if (context.isPending(regionId, CMD_DELETE, CMD_PURGE)) return
       const engine = storage.engineOf(region)
       if (engine.supports.replicated) await stage(command, 'raft.createPeer')
       if (engine.status(regionId) === undefined) {
-        await engine.addRegion(region, foundingPeers(region), (step) => stage(command, step))
+        await engine.addRegion(region, foundingMembers(region), (step) => stage(command, step))
       }
       await stage(command, 'region.updateState')
       await meta.regions.finishCreation(regionId)
@@ -64,41 +64,41 @@ const createRegion: RegionCommandHandler = {
 function validateCreate(
   command: RegionCommand,
   { storeId, meta, storage }: RegionCommandContext,
-): { readonly definition: RegionDefinition; readonly incarnation: number; readonly isJoining: boolean } {
+): { readonly definition: Region; readonly incarnation: number; readonly isJoining: boolean } {
   const { regionId } = command
-  const { regionDefinition: definition } = requestOf(command, 'createRequest')
+  const { regionDefinition } = requestOf(command, 'createRequest')
+  const definition = regionDefinition && regionOf(regionDefinition)
   if (definition === undefined) throw illegal(regionId, 'has no definition')
-  if (definition.id !== BigInt(regionId)) {
+  if (definition.id !== regionId) {
     throw illegal(regionId, `has the definition of region ${String(definition.id)}`)
   }
-  const own = definition.peers.find((peer) => peer.storeId === BigInt(storeId))
+  const own = peerOn(definition, storeId)
   if (own === undefined) {
     throw illegal(regionId, `does not have store ${String(storeId)} as a peer`)
   }
-  const { supports } = storage.engineOf({ id: regionId, definition })
+  const { supports } = storage.engineOf(definition)
   if (!supports.replicated && definition.peers.length > 1) {
     throw illegal(regionId, `has ${String(definition.peers.length)} peers, but its engine supports only one`)
   }
   const { epoch } = definition
-  if (epoch === undefined || epoch.confVersion < 1n || epoch.version < 1n) {
+  if (epoch.confVersion < 1 || epoch.version < 1) {
     throw illegal(regionId, 'has no valid epoch: both parts must be at least 1')
   }
-  const incarnation = own.raftLocation?.index ?? 0
+  const { incarnation } = own
   const existing = meta.find(regionId)
   if (existing === undefined) meta.regions.checkAddable(regionId, legalRange(definition), incarnation)
-  else if (existing.peerState !== NEW) {
-    const message = `Region ${String(regionId)} already exists on store ${String(storeId)} in state ${storeRegionStateName(existing.peerState)}.`
+  else if (existing.state !== 'NEW') {
+    const message = `Region ${String(regionId)} already exists on store ${String(storeId)} in state ${existing.state}.`
     throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
   }
   return { definition, incarnation, isJoining: command.message.sandbox?.isJoining === true }
 }
 
-function legalRange({ id, range: wireRange }: RegionDefinition): KeyRange {
-  const range = keyRangeOf(wireRange ?? { startKey: noBytes, endKey: noBytes })
+function legalRange({ id, range }: Region): KeyRange {
   const { start, end } = range
   if (start.length === 0 || end.length === 0 || compareBytes(start, end) >= 0) {
     const message = `Invalid range of region ${String(id)}: it needs a start key and a greater end key.`
-    throw dingoError(Errno.ERANGE_INVALID, message, { details: { regionId: Number(id) } })
+    throw dingoError(Errno.ERANGE_INVALID, message, { details: { regionId: id } })
   }
   return range
 }
@@ -125,8 +125,8 @@ const deleteRegion: RegionCommandHandler = {
 const purgeRegion: RegionCommandHandler = {
   validate(command, context) {
     const region = requireReplica(command, context)
-    if (removableStates.has(region.peerState)) return
-    const message = `Region ${String(region.id)} is ${storeRegionStateName(region.peerState)}, but only regions in state NEW, DELETED, ORPHAN or TOMBSTONE can be purged. Delete it instead.`
+    if (removableStates.has(region.state)) return
+    const message = `Region ${String(region.id)} is ${region.state}, but only regions in state NEW, DELETED, ORPHAN or TOMBSTONE can be purged. Delete it instead.`
     throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
   },
   run: destroyRegion,
@@ -139,12 +139,12 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
   const region = meta.find(regionId)
   const { incarnation = Infinity } = command.message.sandbox ?? {}
   // Otherwise, an earlier run removed the region but did not report it, or the region has returned since.
-  if (region !== undefined && (region.incarnation ?? 0) <= incarnation) {
+  if (region !== undefined && region.incarnation <= incarnation) {
     validateDestroy(command, region)
     await stage(command, 'region.updateMeta')
     // This state refuses all requests. NEW, ORPHAN and TOMBSTONE serve none anyway.
-    if (peerStateMoves[region.peerState].includes(DELETING)) {
-      await meta.regions.updateState(regionId, DELETING)
+    if (replicaStateMoves[region.state].includes('DELETING')) {
+      await meta.regions.updateState(regionId, 'DELETING')
     }
     await stage(command, 'region.prepareDestroy')
     await endRequests(regionId, context)
@@ -153,7 +153,7 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
     // An interrupted earlier run may have left files.
     await engine.removeRegion(regionId, (step) => stage(command, step))
     await stage(command, 'region.updateMeta')
-    if (region.peerState === DELETING) await meta.regions.updateState(regionId, DELETED)
+    if (region.state === 'DELETING') await meta.regions.updateState(regionId, 'DELETED')
     // Running reads must not see half of the data.
     await requests.whenIdle(regionId)
     // A replica that waits for its group has no data.
@@ -172,9 +172,9 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
  * A store that was absent for the end of a merge never learns of it if the region is dropped then. The coordinators plan
  * no deletion during a merge, so a later job proves that it has ended.
  */
-function validateDestroy({ jobId }: RegionCommand, { id, peerState, lastChangeJobId = 0 }: StoreRegion): void {
-  if (peerState !== SPLITTING && (peerState !== MERGING || jobId > lastChangeJobId)) return
-  const message = `Region ${String(id)} is ${storeRegionStateName(peerState)}: wait until that has ended, then delete it.`
+function validateDestroy({ jobId }: RegionCommand, { id, state, lastChangeJobId }: Replica): void {
+  if (state !== 'SPLITTING' && (state !== 'MERGING' || jobId > lastChangeJobId)) return
+  const message = `Region ${String(id)} is ${state}: wait until that has ended, then delete it.`
   throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: id } })
 }
 
@@ -195,7 +195,7 @@ const transferLeader: RegionCommandHandler = {
     const region = requireReplica(command, context)
     const target = targetOf(command)
     const regionId = region.id
-    if (target === context.storeId || !region.peers.some(({ storeId }) => storeId === BigInt(target))) {
+    if (target === context.storeId || peerOn(region, target) === undefined) {
       const instead = region.peers.length > 1 ? 'choose another of its peers' : 'it has only one replica'
       const message = `Cannot transfer the leadership of region ${String(regionId)} from store ${String(context.storeId)} to store ${String(target)}: ${instead}.`
       throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, { details: { regionId, target } })
@@ -243,8 +243,8 @@ const stopRegion: RegionCommandHandler = {
 
 function validateStop(command: RegionCommand, context: RegionCommandContext): void {
   const region = requireReplica(command, context)
-  if (region.peerState === ORPHAN) return
-  const message = `Region ${String(region.id)} is ${storeRegionStateName(region.peerState)}: only the replica of an ORPHAN can be stopped, because its group does not need it.`
+  if (region.state === 'ORPHAN') return
+  const message = `Region ${String(region.id)} is ${region.state}: only the replica of an ORPHAN can be stopped, because its group does not need it.`
   throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
 }
 
@@ -259,7 +259,7 @@ const updateDefinition: RegionCommandHandler = {
   },
   async run(command, { meta, report }) {
     const definition = requestOf(command, 'updateDefinitionRequest').newRegionDefinition
-    if (definition !== undefined) await meta.regions.updateDefinition(command.regionId, definition)
+    if (definition !== undefined) await meta.regions.updateDefinition(command.regionId, regionOf(definition))
     report(command.regionId)
   },
 }

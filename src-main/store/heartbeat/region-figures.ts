@@ -3,8 +3,11 @@ import { SandboxError } from '../../shared/sandbox-error'
 import type { Timer } from '../../env'
 import { endOfTurn } from '../../env/end-of-turn'
 import { storedBytes } from '../../engine/mvcc/stored-versions'
-import type { StoreRegion } from '../region/store-region'
-import { isPlaceholder } from '../region/store-region'
+import { appliesCommands } from '../../shared/model/replica'
+import type { Replica } from '../../shared/model/replica'
+import { isPlaceholder } from '../../shared/model/key-range'
+import type { ReplicaFigures } from '../../rpc/messages/replica-report'
+import { storedRangeOf } from '../meta/replica-record'
 import type { StoreMetaManager } from '../meta/store-meta-manager'
 import type { StoreContext } from '../store-node-options'
 
@@ -23,34 +26,13 @@ const REGIONS_IN_A_TURN = 200
 const PAUSE_PER_REGION = 4
 const MAX_PAUSE_MS = 100
 
-/** Statistics that are expensive to collect. */
-export interface RegionFigures {
-  /** Compressed, with old versions, as estimated by the raw engine. */
-  readonly sizeBytes: number
-  /** Without old versions; as exact as the number of keys. */
-  readonly currentBytes: number
-  /**
-   * Exact for regions up to about 512 KiB, otherwise extrapolated. A large value counts until it is removed, even if it
-   * has expired.
-   */
-  readonly keyCount: number
-  /** Exact. */
-  readonly minKey?: Uint8Array | undefined
-  /** Undefined if the last 64 keys of a large region are deleted. */
-  readonly maxKey?: Uint8Array | undefined
-  /** At the time of collection. */
-  readonly appliedIndex: number
-  readonly epochVersion: number
-  readonly collectedAtMs: number
-}
-
 /**
  * Collects sizes and key counts. Skips unchanged regions and reads at most 512 KiB of each, so the cost does not grow
  * with the data.
  */
 export class RegionFiguresCollector {
   readonly #context: StoreContext
-  readonly #figures = new Map<number, RegionFigures>()
+  readonly #figures = new Map<number, ReplicaFigures>()
   #timer: Timer | undefined
   #round: Promise<void> | undefined
   #isStopped = false
@@ -75,7 +57,7 @@ export class RegionFiguresCollector {
     return this.#round ?? Promise.resolve()
   }
 
-  find(regionId: number): RegionFigures | undefined {
+  find(regionId: number): ReplicaFigures | undefined {
     return this.#figures.get(regionId)
   }
 
@@ -100,7 +82,7 @@ export class RegionFiguresCollector {
       if (this.#isStopped || region === undefined || !isCollected(region, meta)) continue
       try {
         const known = this.#figures.get(regionId)
-        const sizeBytes = await storedBytes(rawEngine, meta.regions.encodedRange(regionId))
+        const sizeBytes = await storedBytes(rawEngine, storedRangeOf(region))
         const isSimilar = known?.epochVersion === region.epoch.version && sizeBytes < GROWTH * known.sizeBytes
         if (isSimilar) continue
         await this.#collect(region)
@@ -133,13 +115,13 @@ export class RegionFiguresCollector {
     }
   }
 
-  #oldestFirst(): readonly StoreRegion[] {
-    const collectedAtMs = ({ id }: StoreRegion) => this.#figures.get(id)?.collectedAtMs ?? 0
+  #oldestFirst(): readonly Replica[] {
+    const collectedAtMs = ({ id }: Replica) => this.#figures.get(id)?.collectedAtMs ?? 0
     return [...this.#context.meta.list()].sort((left, right) => collectedAtMs(left) - collectedAtMs(right))
   }
 
   /** @returns the approximate number of bytes read */
-  async #collect(region: StoreRegion): Promise<number> {
+  async #collect(region: Replica): Promise<number> {
     const { env, meta, storage, rawEngine } = this.#context
     const status = storage.statusOf(region)
     if (status === undefined || !isCollected(region, meta)) return 0
@@ -148,7 +130,7 @@ export class RegionFiguresCollector {
     const known = this.#figures.get(region.id)
     if (known?.appliedIndex === appliedIndex && known.epochVersion === epochVersion) return 0
     const { id: regionId, epoch, range } = region
-    const sizeBytes = await storedBytes(rawEngine, meta.regions.encodedRange(regionId))
+    const sizeBytes = await storedBytes(rawEngine, storedRangeOf(region))
     const reader = await storage.engineOf(region).newReader({ regionId, epoch, readMode: 'local' })
     const { endKey, ...counted } = await reader.measure(range, { maxBytes: COUNTED_BYTES })
     const countedBytes = endKey && (await storedBytes(rawEngine, encodeRange({ ...range, end: endKey })))
@@ -172,5 +154,5 @@ function extrapolated(keyCount: number, wholeBytes: number, partBytes: number): 
   return partBytes > 0 ? Math.round(keyCount * Math.max(1, wholeBytes / partBytes)) : keyCount
 }
 
-const isCollected = (region: StoreRegion, { regions }: StoreMetaManager): boolean =>
-  regions.find(region.id) === region && region.state.mayApply && !isPlaceholder(region.range)
+const isCollected = (region: Replica, { regions }: StoreMetaManager): boolean =>
+  regions.find(region.id) === region && appliesCommands(region) && !isPlaceholder(region.range)

@@ -1,8 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import { create } from '@bufbuild/protobuf'
-import { freezeMessage } from '../../rpc/messages/freeze'
-import { raftStatusMessage } from '../../engine/raft-status-message'
-import { noBytes } from '../../shared/bytes'
+import { reportedRaftStatus } from '../../engine/raft-status-message'
 import type { RegionMetrics, StoreOwnMetricsSchema } from '../../rpc/generated/dingodb/common_pb'
 import {
   RegionMetricsSchema,
@@ -12,7 +9,10 @@ import {
   StoreType,
 } from '../../rpc/generated/dingodb/common_pb'
 import type { StoreHeartbeatRequestSchema } from '../../rpc/generated/dingodb/coordinator_pb'
-import type { StoreRegion } from '../region/store-region'
+import { messageOf } from '../../rpc/messages/plain'
+import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { replicaReportMessage } from '../../rpc/messages/replica-report'
+import type { Replica, ReplicaStateName } from '../../shared/model/replica'
 import type { HostMetrics, StoreContext } from '../store-node-options'
 import type { RegionFiguresCollector } from './region-figures'
 
@@ -21,12 +21,8 @@ export type ReportScope = 'store' | 'all-regions' | 'region-ids' | ReadonlySet<n
 
 type HeartbeatRequest = MessageInitShape<typeof StoreHeartbeatRequestSchema>
 
-const { NORMAL, STANDBY, MERGING, DELETED, TOMBSTONE } = StoreRegionState
 /** As in DingoDB, and MERGING: the coordinators wait until a region is frozen everywhere. */
-const statesWithRaftStatus: ReadonlySet<StoreRegionState> = new Set([NORMAL, STANDBY, MERGING, TOMBSTONE])
-
-/** DingoDB's value unless snapshots are checkpoints. */
-const ANY_EPOCH_VERSION = 0x7fff_ffff_ffff_ffffn
+const statesWithRaftStatus: ReadonlySet<ReplicaStateName> = new Set(['NORMAL', 'STANDBY', 'MERGING', 'TOMBSTONE'])
 
 /** DingoDB's default, accepted by every coordinator. */
 const KEYRING = 'TO_BE_CONTINUED'
@@ -86,9 +82,9 @@ export class StoreReporter {
   regionMetrics(regionId: number): RegionMetrics | undefined {
     const { meta } = this.#context
     const region = meta.find(regionId)
-    if (region !== undefined) return this.#metricsOf(region)
+    if (region !== undefined) return replicaReportMessage(this.#reportOf(region))
     if (!meta.regions.isDeleted(regionId)) return undefined
-    return create(RegionMetricsSchema, { id: BigInt(regionId), storeRegionState: DELETED })
+    return messageOf(RegionMetricsSchema, { id: regionId, storeRegionState: StoreRegionState.DELETED })
   }
 
   #regions(scope: ReportScope): Record<string, RegionMetrics> {
@@ -102,32 +98,20 @@ export class StoreReporter {
     return reported
   }
 
-  #metricsOf(region: StoreRegion): RegionMetrics {
+  #reportOf(replica: Replica): ReplicaReport {
     const { storage, meta } = this.#context
-    const status = statesWithRaftStatus.has(region.peerState) ? storage.statusOf(region) : undefined
-    const known = this.#figures.find(region.id)
-    return create(RegionMetricsSchema, {
-      id: BigInt(region.id),
-      leaderStoreId: BigInt(region.leaderStoreId),
-      storeRegionState: region.peerState,
-      regionDefinition: region.definition,
-      snapshotEpochVersion: ANY_EPOCH_VERSION,
-      sandbox: {
-        lastChangeJobId: region.record.lastChangeJobId,
-        isClosed: storage.isClosed(region),
-        ...(region.frozen && { frozen: freezeMessage(region.frozen) }),
-        ...(known && { currentSize: BigInt(known.currentBytes) }),
-      },
-      ...(status && { braftStatus: raftStatusMessage(status, (id) => meta.server.raftLocationOf(id)) }),
-      ...(known && {
-        rowCount: BigInt(known.keyCount),
-        regionSize: BigInt(known.sizeBytes),
-        minKey: known.minKey ?? noBytes,
-        maxKey: known.maxKey ?? noBytes,
-        lastUpdateMetricsLogIndex: BigInt(known.appliedIndex),
-        lastUpdateMetricsVersion: BigInt(known.epochVersion),
-        lastUpdateMetricsTimestamp: BigInt(Math.floor(known.collectedAtMs)),
-      }),
-    })
+    const { id, state, leaderStoreId, lastChangeJobId, frozen } = replica
+    const status = statesWithRaftStatus.has(state) ? storage.statusOf(replica) : undefined
+    return {
+      regionId: id,
+      state,
+      region: replica,
+      leaderStoreId,
+      lastChangeJobId,
+      frozen,
+      isClosed: storage.isClosed(replica),
+      raft: status && reportedRaftStatus(status, (storeId) => meta.server.raftLocationOf(storeId)),
+      figures: this.#figures.find(id),
+    }
   }
 }

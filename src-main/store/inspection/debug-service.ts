@@ -1,21 +1,29 @@
-import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { StoredVersion } from '../../engine/engine-reader'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { ServiceHandlers } from '../../rpc/call'
 import { dingoError } from '../../rpc/dingo-error'
-import type { RegionMetricsSchema } from '../../rpc/generated/dingodb/common_pb'
+import type { PlainFields } from '../../rpc/messages/plain'
+import { messageOf } from '../../rpc/messages/plain'
+import { replicaMessage, storedRangeOf } from '../meta/replica-record'
+import type { RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
 import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import type {
   DebugRequest,
-  DebugResponseSchema,
+  DebugResponse,
   DebugService,
   DumpRegionRequest,
-  DumpRegionResponse_KVSchema,
+  DumpRegionResponse_KV,
 } from '../../rpc/generated/dingodb/debug_pb'
-import { DebugType, DumpRegionResponse_ValueFlag as Flag } from '../../rpc/generated/dingodb/debug_pb'
+import {
+  DebugResponseSchema,
+  DebugType,
+  DebugTypeSchema,
+  DumpRegionResponseSchema,
+  DumpRegionResponse_ValueFlag as Flag,
+} from '../../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { toNumber } from '../../rpc/int64'
-import { keyRangeOf } from '../../rpc/messages/region'
+import { definitionMessage } from '../../rpc/messages/region'
 import { noBytes } from '../../shared/bytes'
 import { intersectRanges } from '../../shared/model/key-range'
 import type { RegionController } from '../controller/region-controller'
@@ -23,7 +31,7 @@ import type { CoordinatorTimestampProvider } from '../coordinator-timestamp-prov
 import type { GarbageCollector } from '../garbage-collector'
 import type { RegionChangeRecorder } from '../meta/region-change-recorder'
 import type { StoreMetaManager } from '../meta/store-meta-manager'
-import type { StoreRegion } from '../region/store-region'
+import type { Replica } from '../../shared/model/replica'
 import type { StoreServiceContext } from '../service/region-handler'
 import type { Storage } from '../storage'
 import { storageContext } from '../storage'
@@ -41,8 +49,8 @@ export interface InspectionContext extends Pick<
   readonly rawEngine: Pick<RawEngine, 'approximateSize' | 'columnFamilies' | 'compact'>
 }
 
-type Answer = MessageInitShape<typeof DebugResponseSchema>
-type Metrics = MessageInitShape<typeof RegionMetricsSchema>
+type Answer = PlainFields<DebugResponse>
+type Metrics = PlainFields<RegionMetrics>
 
 /** Per answer. Use an offset to get the rest. */
 const MAX_DUMPED_VERSIONS = 1000
@@ -55,11 +63,11 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
   const { regions, storage, rawEngine, wake } = context
   const answers = debugAnswers(context)
   return {
-    debug(request) {
+    async debug(request) {
       const answer = answers[request.type]
-      if (answer !== undefined) return answer(request)
+      if (answer !== undefined) return messageOf(DebugResponseSchema, await answer(request))
       const name = DebugType[request.type] ?? String(request.type)
-      const served = Object.keys(answers).map((type) => DebugType[Number(type)])
+      const served = DebugTypeSchema.values.filter(({ number }) => number in answers).map(({ name }) => name)
       const message = `This store does not support the debug type ${name}: use one of ${served.join(', ')}.`
       throw dingoError(Errno.ENOT_SUPPORT, message, { details: { type: name } })
     },
@@ -67,7 +75,7 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
     async dumpRegion(request) {
       const region = requireRegionById(regions, request.regionId)
       const kvs = await dumpRegion(storage, region, request)
-      return { data: { kvs }, tableId: region.definition.tableId }
+      return messageOf(DumpRegionResponseSchema, { data: { kvs }, tableId: region.tableId })
     },
 
     async snapshot({ regionId }) {
@@ -106,27 +114,26 @@ function debugAnswers(
   const { storage, server, report, meta, controller, timestamps, garbage } = context
   /** The regions that a request names, or all if it names none. @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
   const regionsOf = ({ regionIds }: DebugRequest) => selectRegions(context.regions, regionIds)
-  const isAsked = ({ regionIds }: DebugRequest, regionId: bigint) =>
-    regionIds.length === 0 || regionIds.includes(regionId)
+  const isAsked = ({ regionIds }: DebugRequest, regionId: number | bigint) =>
+    regionIds.length === 0 || regionIds.includes(BigInt(regionId))
 
   return {
     [DebugType.STORE_REGION_META_STAT]: (request) => {
       const regions = regionsOf(request)
       const stateCounts: Record<string, number> = {}
-      for (const { peerState } of regions) {
-        const state = StoreRegionState[peerState]
+      for (const { state } of regions) {
         stateCounts[state] = (stateCounts[state] ?? 0) + 1
       }
-      const leads = (region: StoreRegion) => region.leaderStoreId === server.storeId
-      const leaderRegoinIds = regions.filter(leads).map(({ id }) => BigInt(id))
-      const followerRegoinIds = regions.filter((region) => !leads(region)).map(({ id }) => BigInt(id))
+      const leads = (region: Replica) => region.leaderStoreId === server.storeId
+      const leaderRegoinIds = regions.filter(leads).map(({ id }) => id)
+      const followerRegoinIds = regions.filter((region) => !leads(region)).map(({ id }) => id)
       const leaderCount = leaderRegoinIds.length
       const followerCount = followerRegoinIds.length
       return { regionMetaStat: { stateCounts, leaderCount, leaderRegoinIds, followerCount, followerRegoinIds } }
     },
 
     [DebugType.STORE_REGION_META_DETAILS]: (request) => ({
-      regionMetaDetails: { regions: regionsOf(request).map(({ record }) => record) },
+      regionMetaDetails: { regions: regionsOf(request).map(replicaMessage) },
     }),
 
     [DebugType.STORE_REGION_CONTROL_COMMAND]: (request) => ({
@@ -155,7 +162,7 @@ function debugAnswers(
         const metrics = report.regionMetrics(id)
         if (metrics !== undefined) regionMetricsMap[String(id)] = metrics
       }
-      const id = BigInt(server.storeId)
+      const id = server.storeId
       return { storeMetrics: { metrics: { id, storeOwnMetrics: report.storeOwnMetrics(), regionMetricsMap } } }
     },
 
@@ -165,15 +172,15 @@ function debugAnswers(
 
     [DebugType.GC_METRICS]: (request) => ({
       gcMetrics: {
-        totalDeleteCount: BigInt(garbage.figures.versions),
+        totalDeleteCount: garbage.figures.versions,
         regionHistories: [...garbage.removals]
-          .filter(([id]) => isAsked(request, BigInt(id)))
+          .filter(([id]) => isAsked(request, id))
           .map(([id, { startedAtMs, endedAtMs, safePoint, versions }]) => ({
-            regionId: BigInt(id),
+            regionId: id,
             lastDeleteHistory: {
-              startTimeMs: BigInt(startedAtMs),
-              endTimeMs: BigInt(endedAtMs),
-              deleteCount: BigInt(versions),
+              startTimeMs: startedAtMs,
+              endTimeMs: endedAtMs,
+              deleteCount: versions,
               safePointTs: safePoint,
             },
           })),
@@ -184,14 +191,14 @@ function debugAnswers(
       const metrics = timestamps.metrics()
       return {
         tsProviderMetrics: {
-          getTsCount: BigInt(metrics.handedOut),
-          getTsFailCount: BigInt(metrics.refused),
-          renewEpoch: BigInt(metrics.fetched),
-          activeCount: BigInt(metrics.available),
-          actualActiveCount: BigInt(metrics.available),
-          deadCount: BigInt(metrics.dropped),
-          actualDeadCount: BigInt(metrics.dropped),
-          lastPhysical: BigInt(metrics.lastPhysicalMs),
+          getTsCount: metrics.handedOut,
+          getTsFailCount: metrics.refused,
+          renewEpoch: metrics.fetched,
+          activeCount: metrics.available,
+          actualActiveCount: metrics.available,
+          deadCount: metrics.dropped,
+          actualDeadCount: metrics.dropped,
+          lastPhysical: metrics.lastPhysicalMs,
         },
       }
     },
@@ -202,27 +209,26 @@ function debugAnswers(
         // Regions without Raft have no log.
         if (status === undefined || storage.leadsAlone(region)) return []
         const { firstIndex, lastIndex } = status
-        return [{ regionId: BigInt(region.id), firstIndex: BigInt(firstIndex), lastIndex: BigInt(lastIndex) }]
+        return [{ regionId: region.id, firstIndex, lastIndex }]
       }),
     }),
   }
 }
 
 /** Counts now instead of using the last statistics. */
-async function actualMetrics({ storage, rawEngine }: InspectionContext, region: StoreRegion): Promise<Metrics> {
+async function actualMetrics({ storage, rawEngine }: InspectionContext, region: Replica): Promise<Metrics> {
   const reader = await storage.newReader(storageContext(region, 'local'))
   const { keyCount, minKey, maxKey } = await reader.measure(region.range)
-  const { encodeRange } = region.record
-  const bytes = encodeRange === undefined ? 0 : await rawEngine.approximateSize(keyRangeOf(encodeRange))
+  const bytes = await rawEngine.approximateSize(storedRangeOf(region))
   return {
-    id: BigInt(region.id),
-    leaderStoreId: BigInt(region.leaderStoreId),
-    storeRegionState: region.peerState,
-    regionDefinition: region.definition,
-    rowCount: BigInt(keyCount),
+    id: region.id,
+    leaderStoreId: region.leaderStoreId,
+    storeRegionState: StoreRegionState[region.state],
+    regionDefinition: definitionMessage(region),
+    rowCount: keyCount,
     minKey: minKey ?? noBytes,
     maxKey: maxKey ?? noBytes,
-    regionSize: BigInt(Math.round(bytes)),
+    regionSize: Math.round(bytes),
   }
 }
 
@@ -239,9 +245,9 @@ const flags: Readonly<Record<StoredVersion['kind'], Flag>> = {
  */
 async function dumpRegion(
   storage: Storage,
-  region: StoreRegion,
+  region: Replica,
   request: DumpRegionRequest,
-): Promise<Array<MessageInitShape<typeof DumpRegionResponse_KVSchema>>> {
+): Promise<Array<PlainFields<DumpRegionResponse_KV>>> {
   const offset = toNumber(request.offset, 'The offset')
   const asked = toNumber(request.limit, 'The limit')
   if (offset < 0 || asked < 0) {
@@ -257,6 +263,6 @@ async function dumpRegion(
   const reader = await storage.newReader(storageContext(region, 'local'))
   const versions = await reader.versions(range, { offset, limit, maxBytes: MAX_DUMPED_BYTES })
   return versions.map(({ key, value, ts, kind, expiresAtMs }) => {
-    return { key, value, ts, flag: flags[kind], ttl: BigInt(expiresAtMs ?? 0) }
+    return { key, value, ts, flag: flags[kind], ttl: expiresAtMs ?? 0 }
   })
 }

@@ -7,7 +7,9 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { LogDetailSchema, NodeService } from '../../rpc/generated/dingodb/node_pb'
 import { LogLevel } from '../../rpc/generated/dingodb/node_pb'
 import type { RegionController } from '../controller/region-controller'
-import type { StoreRegion, StoreRegions } from '../region/store-region'
+import type { StoreReplicas } from '../meta/store-region-meta'
+import type { Replica } from '../../shared/model/replica'
+import { replicaMessage } from '../meta/replica-record'
 import type { StoreServiceContext } from '../service/region-handler'
 import { text } from '../../shared/words/text'
 
@@ -34,13 +36,7 @@ export function createNodeService({
       },
     }),
 
-    getRegionInfo: ({ regionIds }) => ({
-      // The stored leader is as old as the last change of the record.
-      regions: selectRegions(regions, regionIds).map(({ record, leaderStoreId }) => ({
-        ...record,
-        leaderId: BigInt(leaderStoreId),
-      })),
-    }),
+    getRegionInfo: ({ regionIds }) => ({ regions: selectRegions(regions, regionIds).map(replicaMessage) }),
 
     async getRaftStatus({ regionIds }) {
       // After "not found", a store that lost its disk would found the group again (LostReplicas).
@@ -82,12 +78,12 @@ export function createNodeService({
  *
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND
  */
-export function selectRegions(regions: StoreRegions, regionIds: readonly bigint[]): readonly StoreRegion[] {
+export function selectRegions(regions: StoreReplicas, regionIds: readonly bigint[]): readonly Replica[] {
   return regionIds.length === 0 ? regions.list() : regionIds.map((id) => requireRegionById(regions, id))
 }
 
 /** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
-export function requireRegionById(regions: StoreRegions, regionId: bigint): StoreRegion {
+export function requireRegionById(regions: StoreReplicas, regionId: bigint): Replica {
   const region = regions.find(Number(regionId))
   if (region !== undefined) return region
   throw dingoError(Errno.EREGION_NOT_FOUND, text('dataErrors.noReplica', { region: String(regionId) }), {

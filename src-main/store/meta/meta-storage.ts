@@ -14,7 +14,7 @@ const prefixes = {
   region: 'META_REGION_',
   /** store_internal.RaftMeta, written by the engine. */
   raft: 'META_RAFT_',
-  /** {@link StoreRegion.lostBeforeTerm} in decimal. Not in DingoDB. */
+  /** `Replica.lostBeforeTerm` in decimal. Not in DingoDB. */
   lost: 'META_LOST_',
   /** store_internal.RegionChangeRecord per region and job. */
   change: 'META_CHANGE_',

@@ -7,6 +7,7 @@ import {
   RegionChangeRecord_TimePointSchema,
   RegionChangeRecordSchema,
 } from '../../rpc/generated/dingodb/store_internal_pb'
+import { messageOf } from '../../rpc/messages/plain'
 import type { MetaStorage } from './meta-storage'
 import { BoundedHistory, decodeRecord, storeMetaKey, metaKeyText, regionIdOf } from './meta-storage'
 
@@ -70,10 +71,9 @@ export class RegionChangeRecorder {
       const diskKey = storeMetaKey('change', regionId, jobId)
       const key = metaKeyText(diskKey)
       const known = this.#records.get(key)
-      const ids = { regionId: BigInt(regionId), jobId: BigInt(jobId) }
       const next =
         known === undefined
-          ? create(RegionChangeRecordSchema, { ...ids, jobType, jobContent: content, beginTime })
+          ? messageOf(RegionChangeRecordSchema, { regionId, jobId, jobType, jobContent: content, beginTime })
           : clone(RegionChangeRecordSchema, known)
       next.timeline.push(...timeline.map((point) => create(RegionChangeRecord_TimePointSchema, point)))
       next.timeline.splice(0, Math.max(0, next.timeline.length - MAX_TIME_POINTS))

@@ -1,18 +1,21 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import type { RawEngine } from '../../raw-engines/raw-engine'
-import type { Store, StoreMap } from '../../rpc/generated/dingodb/common_pb'
+import type { StoreMap } from '../../rpc/generated/dingodb/common_pb'
 import type { ClusterState } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { RaftMeta } from '../../rpc/generated/dingodb/store_internal_pb'
 import { RaftMetaSchema } from '../../rpc/generated/dingodb/store_internal_pb'
+import { storeOf } from '../../rpc/messages/store'
+import type { Store } from '../../shared/model/store'
 import { toNumber } from '../../rpc/int64'
-import type { StoreRegion, StoreRegions } from '../region/store-region'
+import type { StoreReplicas } from './store-region-meta'
+import type { Replica } from '../../shared/model/replica'
 import { decodeRecord, storeMetaKey, MetaStorage } from './meta-storage'
 import { RegionChangeRecorder } from './region-change-recorder'
 import { StoreRegionMeta } from './store-region-meta'
 import type { NodeLocation } from '../../shared/host-port'
 
 /** About the store itself, its regions and the other stores. */
-export class StoreMetaManager implements StoreRegions {
+export class StoreMetaManager implements StoreReplicas {
   /** For other records. */
   readonly storage: MetaStorage
   readonly server: StoreServerMeta
@@ -38,11 +41,11 @@ export class StoreMetaManager implements StoreRegions {
     await Promise.all([this.regions.load(), this.changes.load()])
   }
 
-  find(regionId: number): StoreRegion | undefined {
+  find(regionId: number): Replica | undefined {
     return this.regions.find(regionId)
   }
 
-  list(): readonly StoreRegion[] {
+  list(): readonly Replica[] {
     return this.regions.list()
   }
 
@@ -107,7 +110,7 @@ export class StoreServerMeta {
     if (storeMap === undefined || storeMap.stores.length === 0) return
     const epoch = toNumber(storeMap.epoch, 'The epoch of the store map')
     if (epoch < this.#epoch) return
-    this.#stores = new Map(storeMap.stores.map((store) => [toNumber(store.id, 'The store id'), store]))
+    this.#stores = new Map(storeMap.stores.map(storeOf).map((store) => [store.id, store]))
     this.#epoch = epoch
   }
 

@@ -1,12 +1,14 @@
 import { nodeAddress } from '../../rpc/node-address'
-import type { Region } from '../../rpc/generated/dingodb/common_pb'
-import { PeerRole, RegionState } from '../../rpc/generated/dingodb/common_pb'
+import { regionEntryOf } from '../../rpc/messages/region'
+import type { Region, RegionEntry } from '../../shared/model/region'
+import { peerOn } from '../../shared/model/region'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { askRaftPosition } from '../../rpc/raft-position'
 import type { RpcChannels } from '../../rpc/rpc-channel'
 import { Slots } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
+import { reachable } from '../meta/store-meta-manager'
 import type { StoreNodeOptions } from '../store-node-options'
 
 /** Other nodes may be starting, too. */
@@ -15,11 +17,13 @@ const PAUSE_MS = 1_000
 const CALL_TIMEOUT_MS = 3_000
 const MAX_AT_A_TIME = 16
 
-export const droppedStates: ReadonlySet<RegionState> = new Set([
-  RegionState.REGION_TOMBSTONE,
-  RegionState.REGION_DELETING,
-  RegionState.REGION_DELETED,
-])
+/** Whether the coordinators want the store to have a replica of the region. */
+export const isAssignedTo = (entry: RegionEntry, storeId: number): boolean =>
+  !['REGION_TOMBSTONE', 'REGION_DELETING', 'REGION_DELETED'].includes(entry.state) &&
+  peerOn(entry, storeId) !== undefined
+
+/** Whether no leader has reported to the coordinators yet. A region that comes from a split has data from the start. */
+export const isWithoutData = ({ state, epoch }: RegionEntry): boolean => state === 'REGION_NEW' && epoch.version === 1
 
 /** Whether a store with a damaged Raft log can start empty and copy its data from other stores. */
 export const canRestore = (thrown: unknown): thrown is SandboxError =>
@@ -57,31 +61,24 @@ async function areLedElsewhere(
   stores: RpcChannels,
 ): Promise<boolean> {
   const options = { timeoutMs: CALL_TIMEOUT_MS }
-  const isLed = async ({ id, definition }: Region): Promise<boolean> => {
-    const others = definition?.peers.filter((peer) => Number(peer.storeId) !== storeId) ?? []
+  const isLed = async ({ id, peers }: Region): Promise<boolean> => {
+    const others = peers.filter((peer) => peer.storeId !== storeId && reachable(peer.serverLocation) !== undefined)
     const positions = await Promise.all(
-      others.map(
-        async ({ serverLocation }) =>
-          serverLocation && askRaftPosition(stores.to(nodeAddress(serverLocation)), Number(id), options),
-      ),
+      others.map(async ({ serverLocation }) => askRaftPosition(stores.to(nodeAddress(serverLocation)), id, options)),
     )
     // A leader may not have noticed yet that it has lost its majority. Without one, the replica could not be restored.
     const answers = positions.filter((position) => position !== undefined && position.lastIndex > 0)
     const term = Math.max(...answers.map((position) => position?.term ?? 0))
-    const voters = definition?.peers.filter(({ role }) => role === PeerRole.VOTER).length ?? 0
+    const voters = peers.filter(({ role }) => role === 'voter').length
     return (
       answers.length * 2 > voters && answers.some((position) => position?.isLeader === true && position.term === term)
     )
   }
   try {
     const { regionmap } = await coordinators.call(CoordinatorService.method.getRegionMap, {}, options)
-    const own = (regionmap?.regions ?? []).filter(
-      ({ state, definition }) =>
-        !droppedStates.has(state) &&
-        // It has no data yet. The others may wait for this store before they elect the first leader.
-        !(state === RegionState.REGION_NEW && definition?.epoch?.version === 1n) &&
-        definition?.peers.some((peer) => Number(peer.storeId) === storeId) === true,
-    )
+    const entries = (regionmap?.regions ?? []).map(regionEntryOf)
+    // The others may wait for this store before they elect the first leader of a region without data.
+    const own = entries.filter((entry) => isAssignedTo(entry, storeId) && !isWithoutData(entry))
     // Coordinators that lost their data know no regions.
     if (hasRegions && regionmap?.regions.length === 0) return false
     const slots = new Slots(MAX_AT_A_TIME)

@@ -1,5 +1,4 @@
 import type { RegionEvent } from '../../engine/region-change'
-import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import { SandboxError } from '../../shared/sandbox-error'
 import { stage } from '../../tracing/stage'
 import type { Tracer } from '../../tracing/stage'
@@ -7,7 +6,7 @@ import type { RegionController } from '../controller/region-controller'
 import { text } from '../../shared/words/text'
 import type { StoreContext } from '../store-node-options'
 import type { FirstElection } from './first-election'
-import { foundingPeers } from './store-region'
+import { foundingMembers } from '../../shared/model/replica'
 import { markCovered } from '../../shared/coverage-points'
 
 /**
@@ -79,21 +78,21 @@ export class RegionChangeFinisher {
       onWarning(SandboxError.from(thrown))
     })
     // A power loss must not take back splits and freezes that others rely on.
-    const isShared = regions.some(({ record, frozen }) => record.parentId !== 0n || frozen !== undefined)
+    const isShared = regions.some(({ parentId, frozen }) => parentId !== 0 || frozen !== undefined)
     if (isShared) await meta.storage.makeDurable()
-    for (const { id, peerState } of regions) if (peerState === StoreRegionState.TOMBSTONE) this.#removeMerged(id)
+    for (const { id, state } of regions) if (state === 'TOMBSTONE') this.#removeMerged(id)
   }
 
   async #startChild(childId: number, isLeader: boolean, trace: Tracer | undefined): Promise<void> {
     const { meta, storage, report } = this.#context
     const region = meta.find(childId)
-    if (region?.peerState !== StoreRegionState.NORMAL || storage.statusOf(region) !== undefined) return
+    if (region?.state !== 'NORMAL' || storage.statusOf(region) !== undefined) return
     const starting = () => ({ before: [], cause: text('causes.region.startChild', { regionId: childId }) })
     await stage(trace, 'region.startChild', starting, async () => {
       // Both sync the disk, so they take less time together.
       const durable = meta.storage.makeDurable()
       durable.catch(() => undefined)
-      await storage.engineOf(region).addRegion(region, foundingPeers(region), async (step) => {
+      await storage.engineOf(region).addRegion(region, foundingMembers(region), async (step) => {
         // Otherwise a power loss could take back the region, but not its votes.
         if (step === 'raftManager.add') await durable
       })
@@ -110,7 +109,7 @@ export class RegionChangeFinisher {
     this.#run(regionId, async () => {
       const { meta, storage, report } = this.#context
       const region = meta.regions.find(regionId)
-      if (region?.peerState !== StoreRegionState.TOMBSTONE) return
+      if (region?.state !== 'TOMBSTONE') return
       // The log has the freeze, which must not be lost before the merge is durable.
       await meta.storage.makeDurable()
       const removing = () => ({ before: [], cause: text('causes.region.removeSource', { regionId }) })

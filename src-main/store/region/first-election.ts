@@ -1,6 +1,7 @@
 import type { Timer } from '../../env'
+import { peerOn } from '../../shared/model/region'
 import type { StoreContext } from '../store-node-options'
-import { enginePeers, memberIdOfPeerMessage } from './store-region'
+import { membersOf, memberIdOfPeer } from '../../shared/model/peer'
 
 /** Until the others have started their replicas. */
 const RETRY_MS = 10
@@ -68,9 +69,9 @@ export class FirstElection {
     const { isPreferred } = options
     const region = meta.find(regionId)
     if (this.#isStopped || region === undefined) return
-    const own = region.peers.find((peer) => Number(peer.storeId) === storeId)
-    const { voters } = enginePeers(region)
-    const position = own === undefined ? -1 : voters.indexOf(memberIdOfPeerMessage(own))
+    const own = peerOn(region, storeId)
+    const { voters } = membersOf(region)
+    const position = own === undefined ? -1 : voters.indexOf(memberIdOfPeer(own))
     // Without a preference, the first voter is enough: a new group starts on all its stores.
     if (position < 0 || (isPreferred === undefined && position > 0)) return
     const status = storage.statusOf(region)

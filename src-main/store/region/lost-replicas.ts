@@ -6,8 +6,11 @@ import { text } from '../../shared/words/text'
 import type { GroupOfOthers, VoterStatus } from '../../raft/node/elect-without'
 import { canElectWithout, electWithout } from '../../raft/node/elect-without'
 import { GROUP_START } from '../../raft/node/node-recovery'
-import type { Region, RegionDefinition } from '../../rpc/generated/dingodb/common_pb'
-import { PeerRole, RegionState, StorageEngine, StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
+import { regionEntryOf, regionOf } from '../../rpc/messages/region'
+import type { Peer } from '../../shared/model/peer'
+import type { Region, RegionEntry } from '../../shared/model/region'
+import { peerOn } from '../../shared/model/region'
+import { reachable } from '../meta/store-meta-manager'
 import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { dingoError } from '../../rpc/dingo-error'
@@ -18,8 +21,8 @@ import type { RpcChannels } from '../../rpc/rpc-channel'
 import { decodeRecord, lostRegionsKey } from '../meta/meta-storage'
 import type { RegionController } from '../controller/region-controller'
 import type { StoreContext } from '../store-node-options'
-import { droppedStates } from './data-elsewhere'
-import { foundingPeers } from './store-region'
+import { isAssignedTo, isWithoutData } from './data-elsewhere'
+import { foundingMembers } from '../../shared/model/replica'
 import { markCovered } from '../../shared/coverage-points'
 
 /** The pause before the first retry. It doubles with each failure. */
@@ -119,7 +122,7 @@ export class LostReplicas {
       const found = [
         ...this.#movingReplicas(commands),
         ...this.#splitReplicas(commands, regions),
-        ...this.#missingOf(regions).map(({ id, definition }) => [Number(id), this.#incarnationOf(definition)] as const),
+        ...this.#missingOf(regions).map((region) => [region.id, this.#incarnationOf(region)] as const),
       ]
       await this.#record(found)
       // Before the store creates regions: after a crash, these must not be taken for lost ones.
@@ -137,7 +140,7 @@ export class LostReplicas {
   }
 
   async #restore(lost: LostRegions): Promise<void> {
-    const isLost = ({ id, definition }: Region) => (lost.get(Number(id)) ?? -1) >= this.#incarnationOf(definition)
+    const isLost = (region: Region) => (lost.get(region.id) ?? -1) >= this.#incarnationOf(region)
     const commands = await this.#openCommands()
     const regions = await this.#listRegions()
     const missing = this.#missingOf(regions).filter(isLost)
@@ -148,7 +151,7 @@ export class LostReplicas {
     if (failed !== undefined) throw failed.reason
     if (waiting[0] !== undefined) {
       markCovered('a lost replica waits for a merge')
-      throw waitsForMerge(Number(waiting[0].id))
+      throw waitsForMerge(waiting[0].id)
     }
     // The others still count as lost after a restart.
     await this.#record([...lost].filter(([regionId]) => this.#context.meta.find(regionId) === undefined))
@@ -181,28 +184,22 @@ export class LostReplicas {
     return undefined
   }
 
-  async #listRegions(): Promise<readonly Region[]> {
+  async #listRegions(): Promise<readonly RegionEntry[]> {
     const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
     const { regionmap } = await this.#context.coordinators.call(CoordinatorService.method.getRegionMap, {}, options)
-    return regionmap?.regions ?? []
+    return (regionmap?.regions ?? []).map(regionEntryOf)
   }
 
   /** Assigned to this store, but not here. */
-  #missingOf(listed: readonly Region[]): readonly Region[] {
+  #missingOf(listed: readonly RegionEntry[]): readonly RegionEntry[] {
     const { storeId, meta } = this.#context
     const { regions } = meta
-    return listed.filter(({ id, state, definition }) => {
-      const regionId = Number(id)
-      const region = regions.find(regionId)
-      const isHere =
-        region !== undefined && !(region.peerState === StoreRegionState.NEW && region.lostBeforeTerm !== undefined)
+    return listed.filter((entry) => {
+      const replica = regions.find(entry.id)
+      const isHere = replica !== undefined && !(replica.state === 'NEW' && replica.lostBeforeTerm !== undefined)
+      // During a merge, too: otherwise the replica would be forgotten, or created as if it had never voted.
       return (
-        // During a merge, too: otherwise the replica would be forgotten, or created as if it had never voted.
-        !droppedStates.has(state) &&
-        definition?.peers.some((peer) => Number(peer.storeId) === storeId) === true &&
-        !isHere &&
-        !regions.isDeleted(regionId) &&
-        !this.#unrecoverable.has(regionId)
+        isAssignedTo(entry, storeId) && !isHere && !regions.isDeleted(entry.id) && !this.#unrecoverable.has(entry.id)
       )
     })
   }
@@ -229,52 +226,55 @@ export class LostReplicas {
       if (Request.case === 'deleteRequest') return [[Number(regionId), sandbox?.incarnation ?? 0] as const]
       // Its group learns of a new replica after the first two steps.
       if (Request.case !== 'createRequest' || nextStep < 2n) return []
-      return [[Number(regionId), this.#incarnationOf(Request.value.regionDefinition)] as const]
+      return [
+        [
+          Number(regionId),
+          this.#incarnationOf(Request.value.regionDefinition && regionOf(Request.value.regionDefinition)),
+        ] as const,
+      ]
     })
   }
 
   /** Of new regions whose split the coordinators do not know to be complete. They have the members of the old region. */
   #splitReplicas(
     commands: readonly OpenCommand[],
-    regions: readonly Region[],
+    regions: readonly RegionEntry[],
   ): ReadonlyArray<readonly [regionId: number, incarnation: number]> {
     const { storeId } = this.#context
     return commands.flatMap(({ command: { regionId, Request } }) => {
       if (Request.case !== 'splitRequest') return []
-      const { definition } = regions.find(({ id }) => id === regionId) ?? {}
-      if (definition?.peers.some((peer) => Number(peer.storeId) === storeId) !== true) return []
-      return [[Number(Request.value.splitToRegionId), this.#incarnationOf(definition)] as const]
+      const parent = regions.find(({ id }) => id === Number(regionId))
+      const own = parent && peerOn(parent, storeId)
+      return own === undefined ? [] : [[Number(Request.value.splitToRegionId), own.incarnation] as const]
     })
   }
 
-  #incarnationOf(definition: RegionDefinition | undefined): number {
-    const own = definition?.peers.find((peer) => Number(peer.storeId) === this.#context.storeId)
-    return own?.raftLocation?.index ?? 0
+  #incarnationOf(region: Region | undefined): number {
+    return (region && peerOn(region, this.#context.storeId))?.incarnation ?? 0
   }
 
-  async #takeUp({ id, state, definition }: Region): Promise<void> {
-    if (definition === undefined) return
-    const regionId = Number(id)
+  async #takeUp(region: RegionEntry): Promise<void> {
+    const regionId = region.id
     const known = this.#context.meta.find(regionId)?.lostBeforeTerm ?? this.#terms.get(regionId)
-    const lostBeforeTerm = known ?? (await this.#termOfLoss(regionId, definition, state))
+    const lostBeforeTerm = known ?? (await this.#termOfLoss(region))
     if (lostBeforeTerm === undefined) return
     this.#terms.set(regionId, lostBeforeTerm)
-    await this.#controller.betweenCommands(regionId, () => this.#bringUp(regionId, definition, lostBeforeTerm))
+    await this.#controller.betweenCommands(regionId, () => this.#bringUp(region, lostBeforeTerm))
   }
 
   /** @returns `lostBeforeTerm`; undefined if the region cannot be recovered, which is reported */
-  async #termOfLoss(regionId: number, definition: RegionDefinition, state: RegionState): Promise<number | undefined> {
+  async #termOfLoss(region: RegionEntry): Promise<number | undefined> {
     const { storeId, env, coordinators, onWarning } = this.#context
     const { signal } = this.#closing
-    const voters = definition.peers.filter(({ role }) => role === PeerRole.VOTER)
-    const others = voters.filter((peer) => Number(peer.storeId) !== storeId)
-    // No leader has reported to the coordinators yet. A region that comes from a split has data from the start.
-    const isNew = state === RegionState.REGION_NEW && definition.epoch?.version === 1n
+    const regionId = region.id
+    const voters = region.peers.filter(({ role }) => role === 'voter')
+    const others = voters.filter((peer) => peer.storeId !== storeId)
+    const isNew = isWithoutData(region)
     if (isNew && (await this.#isUnused(regionId, others))) {
       markCovered('a new group begins again after a store has lost its disk')
       return 0
     }
-    const isReplicated = definition.storeEngine === StorageEngine.STORE_ENG_RAFT_STORE
+    const isReplicated = region.storeEngine === 'STORE_ENG_RAFT_STORE'
     if (!isNew && !(isReplicated && canElectWithout(voters.length))) {
       this.#unrecoverable.add(regionId)
       onWarning(lostForGood(regionId))
@@ -297,7 +297,7 @@ export class LostReplicas {
    * on anything that this replica has forgotten, and all can found the group together. Without this, a group would never
    * start if a majority lost their disks before.
    */
-  async #isUnused(regionId: number, others: RegionDefinition['peers']): Promise<boolean> {
+  async #isUnused(regionId: number, others: readonly Peer[]): Promise<boolean> {
     const statuses = await this.#statuses(regionId, others)
     const areUnused = statuses.every(
       ({ term, lastIndex }) => term <= GROUP_START.term && lastIndex <= GROUP_START.index,
@@ -306,34 +306,34 @@ export class LostReplicas {
   }
 
   /** Of all peers that answer. Those without a replica have no entries. */
-  async #statuses(regionId: number, peers: RegionDefinition['peers']): Promise<readonly VoterStatus[]> {
+  async #statuses(regionId: number, peers: readonly Peer[]): Promise<readonly VoterStatus[]> {
     const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
     const statuses = await Promise.all(
       peers.map(async ({ storeId, serverLocation }) => {
-        if (serverLocation === undefined) return undefined
+        if (reachable(serverLocation) === undefined) return undefined
         const channel = this.#stores.to(nodeAddress(serverLocation))
         const position = await askRaftPosition(channel, regionId, options)
-        return position && { id: Number(storeId), ...position }
+        return position && { id: storeId, ...position }
       }),
     )
     return statuses.filter((status) => status !== undefined)
   }
 
-  async #bringUp(regionId: number, definition: RegionDefinition, lostBeforeTerm: number): Promise<void> {
+  async #bringUp(region: Region, lostBeforeTerm: number): Promise<void> {
+    const regionId = region.id
     const { meta, storage, report } = this.#context
     const { regions } = meta
     const before = regions.find(regionId)
     // A command may have created it in the meantime.
     if (before !== undefined && before.lostBeforeTerm === undefined) return
-    const engine = storage.engineOf({ id: regionId, definition })
+    const engine = storage.engineOf(region)
     markCovered('a store restores a replica that was on its lost disk')
     // A log without its data is useless.
     if (before === undefined) await engine.removeRegion(regionId)
-    const region =
-      before ?? (await regions.add(definition, { lostBeforeTerm, incarnation: this.#incarnationOf(definition) }))
+    const replica = before ?? (await regions.add(region, { lostBeforeTerm, incarnation: this.#incarnationOf(region) }))
     // Before the replica acknowledges anything: after a power loss, its loss would not be noticed again.
     await meta.storage.makeDurable()
-    if (engine.status(regionId) === undefined) await engine.addRegion(region, foundingPeers(region))
+    if (engine.status(regionId) === undefined) await engine.addRegion(replica, foundingMembers(replica))
     await regions.finishCreation(regionId)
     report(regionId)
   }
@@ -343,11 +343,11 @@ export class LostReplicas {
  * Whether a neighbour is still to be merged into the region. A replica that is restored now could get the merge as a log
  * entry, but lacks the neighbour's keys. Later, a snapshot has them, and the replica refuses older ones by their epoch.
  */
-const isMergeTarget = ({ id }: Region, commands: readonly OpenCommand[], regions: readonly Region[]): boolean =>
+const isMergeTarget = ({ id }: Region, commands: readonly OpenCommand[], regions: readonly RegionEntry[]): boolean =>
   commands.some(({ command: { Request } }) => {
-    if (Request.case !== 'mergeRequest' || Request.value.targetRegionId !== id) return false
+    if (Request.case !== 'mergeRequest' || Number(Request.value.targetRegionId) !== id) return false
     const { sourceRegionId } = Request.value
-    return regions.some((region) => region.id === sourceRegionId)
+    return regions.some((region) => region.id === Number(sourceRegionId))
   })
 
 function waitsForMerge(regionId: number): SandboxError {

@@ -1,15 +1,17 @@
 import { shortageOf } from '../../engine/engine-errors'
 import type { Timer } from '../../env'
 import { errnoOf } from '../../rpc/dingo-error'
-import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { backOffMs } from '../../shared/back-off'
 import { Slots } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { RegionController } from '../controller/region-controller'
 import type { StoreContext } from '../store-node-options'
-import type { StoreRegion } from './store-region'
-import { foundingPeers, runningStates } from './store-region'
+import type { Replica, ReplicaStateName } from '../../shared/model/replica'
+import { foundingMembers } from '../../shared/model/replica'
+
+/** In these states, the replica runs, and starts with its store. */
+const runningStates: ReadonlySet<ReplicaStateName> = new Set(['NORMAL', 'MERGING'])
 
 const MAX_STARTING = 16
 /** The pause before the first restart. It doubles with each failure. */
@@ -45,11 +47,11 @@ export class RegionRevival {
   }
 
   /** @returns the regions that are running */
-  async startAll(): Promise<readonly StoreRegion[]> {
-    const started: StoreRegion[] = []
-    const start = async (region: StoreRegion): Promise<void> => {
+  async startAll(): Promise<readonly Replica[]> {
+    const started: Replica[] = []
+    const start = async (region: Replica): Promise<void> => {
       try {
-        await this.#context.storage.engineOf(region).addRegion(region, foundingPeers(region))
+        await this.#context.storage.engineOf(region).addRegion(region, foundingMembers(region))
         started.push(region)
       } catch (thrown) {
         this.failed(region.id, SandboxError.from(thrown))
@@ -57,9 +59,9 @@ export class RegionRevival {
     }
     const due = this.#context.meta.regions
       .all()
-      .filter(({ id, peerState }) => runningStates.has(peerState) && !this.#controller.isLeaving(id))
+      .filter(({ id, state }) => runningStates.has(state) && !this.#controller.isLeaving(id))
     const { openAtStart = Infinity } = this.#context.settings ?? {}
-    const mayWait = due.slice(openAtStart).filter(({ peerState }) => peerState === StoreRegionState.NORMAL)
+    const mayWait = due.slice(openAtStart).filter(({ state }) => state === 'NORMAL')
     // If the records cannot be read, each replica fails by itself, and may be restarted later.
     const closed = await this.#context.storage.leaveClosed(mayWait).catch(() => new Set<number>())
     const opened = due.filter(({ id }) => !closed.has(id))
@@ -132,7 +134,7 @@ export class RegionRevival {
     // The first start may have failed before the region was durable. Its votes must not outlive it.
     await this.#context.meta.storage.makeDurable()
     try {
-      await this.#context.storage.engineOf(region).addRegion(region, foundingPeers(region))
+      await this.#context.storage.engineOf(region).addRegion(region, foundingMembers(region))
     } catch (thrown) {
       // A command has started it in the meantime.
       if (errnoOf(thrown) !== Errno.EREGION_EXIST) throw thrown
@@ -140,8 +142,8 @@ export class RegionRevival {
   }
 
   /** A region that is still NEW may have a replica, too. */
-  #shouldRun(region: StoreRegion | undefined): region is StoreRegion {
+  #shouldRun(region: Replica | undefined): region is Replica {
     if (region === undefined || this.#controller.isLeaving(region.id)) return false
-    return runningStates.has(region.peerState) || region.peerState === StoreRegionState.NEW
+    return runningStates.has(region.state) || region.state === 'NEW'
   }
 }

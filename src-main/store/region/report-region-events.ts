@@ -1,4 +1,4 @@
-import type { EngineListener } from '../../engine/engine-region'
+import type { EngineListener } from '../../engine/engine-listener'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { StoreMetaManager } from '../meta/store-meta-manager'
 

@@ -12,8 +12,9 @@ import type { TraceProbe } from '../../tracing/trace-probe'
 import type { StoreReporter } from '../heartbeat/store-report'
 import type { StoreMetrics } from '../inspection/store-metrics'
 import type { StoreServerMeta } from '../meta/store-meta-manager'
-import type { StoreRegion, StoreRegions } from '../region/store-region'
-import { isPlaceholder } from '../region/store-region'
+import type { StoreReplicas } from '../meta/store-region-meta'
+import type { Replica } from '../../shared/model/replica'
+import { isPlaceholder } from '../../shared/model/key-range'
 import type { Storage, StorageContext } from '../storage'
 import type { StoreContext } from '../store-node-options'
 import type { StoreLocations } from './region-hints'
@@ -31,7 +32,7 @@ import { text } from '../../shared/words/text'
 /** The parts of a store that its services use. */
 export interface StoreServiceContext {
   readonly clock: Clock
-  readonly regions: StoreRegions
+  readonly regions: StoreReplicas
   readonly storage: Storage
   readonly wake: StoreContext['wake']
   readonly server: StoreLocations & Pick<StoreServerMeta, 'isClusterReadOnly'>
@@ -97,7 +98,7 @@ export function regionHandler<Name extends RegionMethodName>(
     const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, signal) : undefined
     if (kind === 'read') await reads.turn()
     const startedMs = clock.monotonicMs()
-    let region: StoreRegion | undefined
+    let region: Replica | undefined
     try {
       if (serviceTrace !== undefined) await serviceTrace.validate()
       const { context: requested } = request as { context?: Context }
@@ -152,7 +153,7 @@ export function regionHandler<Name extends RegionMethodName>(
  *
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
-function checkKind({ id, range }: StoreRegion, method: RegionMethodName, kind: RequestKind): void {
+function checkKind({ id, range }: Replica, method: RegionMethodName, kind: RequestKind): void {
   // A joining or merged replica has no keys. The next checks say so, and clients then look for the region elsewhere.
   if (isPlaceholder(range)) return
   const hasTransactions = isTransactional(range)

@@ -3,11 +3,11 @@ import { rangeContains, prefixRange, isEmptyRange } from '../../shared/model/key
 import type { KeyRange } from '../../shared/model/key-range'
 import { dingoError } from '../../rpc/dingo-error'
 import type { RegionEpoch as WireEpoch, RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
-import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { Context } from '../../rpc/generated/dingodb/store_pb'
 import type { StoreServerMeta } from '../meta/store-meta-manager'
-import type { StoreRegion, StoreRegions } from '../region/store-region'
+import type { StoreReplicas } from '../meta/store-region-meta'
+import type { Replica, ReplicaStateName } from '../../shared/model/replica'
 import { storeRegionInfo } from './region-hints'
 import type { StoreLocations } from './region-hints'
 import type { ReadMode } from '../../engine/engine-context'
@@ -56,14 +56,14 @@ export interface RequestCheck {
   readonly question: string
 }
 
-const stateRefusals: Readonly<Partial<Record<StoreRegionState, Errno>>> = {
-  [StoreRegionState.NEW]: Errno.EREGION_NEW,
-  [StoreRegionState.STANDBY]: Errno.EREGION_STANDBY,
-  [StoreRegionState.DELETING]: Errno.EREGION_DELETING,
-  [StoreRegionState.DELETED]: Errno.EREGION_DELETED,
-  [StoreRegionState.MERGING]: Errno.EREGION_MERGEING,
-  [StoreRegionState.ORPHAN]: Errno.EREGION_ORPHAN,
-  [StoreRegionState.TOMBSTONE]: Errno.EREGION_TOMBSTONE,
+const stateRefusals: Readonly<Partial<Record<ReplicaStateName, Errno>>> = {
+  NEW: Errno.EREGION_NEW,
+  STANDBY: Errno.EREGION_STANDBY,
+  DELETING: Errno.EREGION_DELETING,
+  DELETED: Errno.EREGION_DELETED,
+  MERGING: Errno.EREGION_MERGEING,
+  ORPHAN: Errno.EREGION_ORPHAN,
+  TOMBSTONE: Errno.EREGION_TOMBSTONE,
 }
 
 /** The checks of key requests in DingoDB's order. {@link rangeRequestChecks} has those for ranges. */
@@ -109,11 +109,7 @@ export const transactionRequestChecks: readonly RequestCheck[] = [
 ].filter((check) => check !== undefined)
 
 /** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */
-export function requireRequestRegion(
-  regions: StoreRegions,
-  context: Context | undefined,
-  storeId: number,
-): StoreRegion {
+export function requireRequestRegion(regions: StoreReplicas, context: Context | undefined, storeId: number): Replica {
   // An id too large for a number is simply not found.
   const regionId = Number(context?.regionId ?? 0n)
   const region = regions.find(regionId)
@@ -130,7 +126,7 @@ export function requireRequestRegion(
  *
  * @throws SandboxError DINGODB_ERROR EREGION_VERSION with the current region
  */
-export function checkEpoch(region: StoreRegion, asked: WireEpoch | undefined, locations: StoreLocations): void {
+export function checkEpoch(region: Replica, asked: WireEpoch | undefined, locations: StoreLocations): void {
   const { confVersion, version } = region.epoch
   if (asked !== undefined && Number(asked.version) === version) return
   const given = epochText(asked)
@@ -180,10 +176,10 @@ export function checkNotNegative(value: bigint, what: string): void {
 }
 
 /** @throws SandboxError DINGODB_ERROR */
-export function checkState(region: StoreRegion): void {
-  const refusal = stateRefusals[region.peerState]
+export function checkState(region: Replica): void {
+  const refusal = stateRefusals[region.state]
   if (refusal === undefined) return
-  const state = StoreRegionState[region.peerState]
+  const { state } = region
   throw dingoError(refusal, text('storeErrors.state', { region: region.id, state }), {
     advice: text('advice.lookUp'),
     details: { regionId: region.id, state },
@@ -191,7 +187,7 @@ export function checkState(region: StoreRegion): void {
 }
 
 /** @throws SandboxError DINGODB_ERROR EKEY_OUT_OF_RANGE */
-export function checkKeyInRange(region: StoreRegion, key: Uint8Array): void {
+export function checkKeyInRange(region: Replica, key: Uint8Array): void {
   if (rangeContains(region.range, key)) return
   throw dingoError(
     Errno.EKEY_OUT_OF_RANGE,
@@ -259,7 +255,7 @@ export function checkRequestRange(range: KeyRange): boolean {
  *
  * @throws SandboxError DINGODB_ERROR EKEY_OUT_OF_RANGE
  */
-export function checkRangeInRegion(region: StoreRegion, range: KeyRange): void {
+export function checkRangeInRegion(region: Replica, range: KeyRange): void {
   if (startsInside(range.start, region.range.start) && endsInside(range.end, region.range.end)) return
   throw dingoError(
     Errno.EKEY_OUT_OF_RANGE,

@@ -6,7 +6,7 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { KeyValue } from '../../shared/bytes'
 import type { Coprocessor } from '../coprocessor/coprocessor'
 import type { EngineScan } from '../../engine/engine-reader'
-import type { StoreRegion } from '../region/store-region'
+import type { Replica } from '../../shared/model/replica'
 
 /** As in DingoDB, except for `maxSessions`. */
 const defaultLimits = {
@@ -92,7 +92,7 @@ export class ScanSessions {
    *
    * @throws SandboxError DINGODB_ERROR ESCAN_NOTFOUND
    */
-  find({ id: regionId, epoch }: Pick<StoreRegion, 'id' | 'epoch'>, id: ScanId): ScanSession {
+  find({ id: regionId, epoch }: Pick<Replica, 'id' | 'epoch'>, id: ScanId): ScanSession {
     const key = keyOf(regionId, id)
     const session = this.#sessions.get(key)
     if (session === undefined) throw notFound(regionId, id, endedOrUnknown)

@@ -7,14 +7,13 @@ import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
 import { operationNames } from '../../shared/stages'
 import type { CallContext } from '../../rpc/call'
 import { toErrorMessage, errnoOf } from '../../rpc/dingo-error'
-import type { StoreRegion } from '../region/store-region'
+import type { Replica } from '../../shared/model/replica'
 import { text } from '../../shared/words/text'
 import { counted } from '../../shared/counted'
 import { keyRangeOf } from '../../rpc/messages/region'
 import { noBytes } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
 import type { RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
-import { StoreRegionState } from '../../rpc/generated/dingodb/common_pb'
 import type { Context } from '../../rpc/generated/dingodb/store_pb'
 import {
   describeBytes,
@@ -80,7 +79,7 @@ export class ServiceTrace {
   }
 
   /** Ends the checks. @param refusal undefined if all have passed */
-  validated(region: StoreRegion | undefined, refusal?: unknown): void {
+  validated(region: Replica | undefined, refusal?: unknown): void {
     this.#validation?.leave(() => {
       const report = checkReport(this.#method, this.#request, region, refusal)
       return { error: refusal, after: [jsonDatum('checks', 'checks', report)] }
@@ -88,14 +87,14 @@ export class ServiceTrace {
   }
 
   /** Resolves when the response may be sent. */
-  async respond(region: StoreRegion, response: Readonly<Record<string, unknown>>, totalMs: number): Promise<void> {
+  async respond(region: Replica, response: Readonly<Record<string, unknown>>, totalMs: number): Promise<void> {
     // An empty request passes no further code.
     this.validated(region)
     await this.#respond(response, totalMs)
   }
 
   /** @param region undefined if this store does not have it */
-  async respondError(region: StoreRegion | undefined, error: unknown, totalMs: number): Promise<void> {
+  async respondError(region: Replica | undefined, error: unknown, totalMs: number): Promise<void> {
     // If the checks had passed, this stage has already ended.
     this.validated(region, error)
     await this.#respond({ error: toErrorMessage(SandboxError.from(error)) }, totalMs, error)
@@ -148,7 +147,7 @@ const setMethods = new Set(['kvPut', 'kvBatchPut', 'kvPutIfAbsent', 'kvBatchPutI
 function checkReport(
   method: DescMethodUnary,
   request: TracedRequest,
-  region: StoreRegion | undefined,
+  region: Replica | undefined,
   refusal: unknown,
 ): readonly RequestCheckResult[] {
   const checks = checksOf(method)
@@ -173,7 +172,7 @@ function checksOf({ localName }: DescMethodUnary): readonly RequestCheck[] {
   return [find, enter, epoch, ...rangeRequestChecks, ...ofRange].filter((check) => check !== undefined)
 }
 
-function compared(check: string, request: TracedRequest, region: StoreRegion | undefined): string {
+function compared(check: string, request: TracedRequest, region: Replica | undefined): string {
   switch (check) {
     case 'requireRegion':
       return `region ${String(request.context?.regionId ?? 0n)}`
@@ -189,7 +188,7 @@ function compared(check: string, request: TracedRequest, region: StoreRegion | u
     case 'checkNotNegative':
       return request.ttl === undefined ? `ts ${String(request.ts ?? 0n)}` : `ttl ${String(request.ttl)}`
     case 'checkState':
-      return region === undefined ? '' : StoreRegionState[region.peerState]
+      return region === undefined ? '' : region.state
     case 'checkKeyInRange':
       return region === undefined
         ? ''

@@ -7,7 +7,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf'
 import { keyAfter } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
 import type { KeyRange } from '../../shared/model/key-range'
-import type { StoreRegion } from '../region/store-region'
+import type { Replica } from '../../shared/model/replica'
 
 const IDLE_MS = 60_000
 const MOST_PAGES = 10_000
@@ -56,7 +56,7 @@ export class TransactionStreams {
    * @throws SandboxError DINGODB_ERROR ESTREAM_EXPIRED
    */
   async read<Page extends StreamPage>(
-    region: StoreRegion,
+    region: Replica,
     range: KeyRange,
     meta: StreamRequestMeta | undefined,
     readPage: (rest: KeyRange) => Promise<Page>,
@@ -78,7 +78,7 @@ export class TransactionStreams {
     return { page, streamMeta: { streamId, hasMore: true } }
   }
 
-  #find(streamId: string, region: StoreRegion): KeyRange {
+  #find(streamId: string, region: Replica): KeyRange {
     const page = this.#pages.get(streamId)
     this.#pages.delete(streamId)
     if (page?.regionId === region.id && page.version === region.epoch.version) {

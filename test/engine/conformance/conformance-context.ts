@@ -4,10 +4,11 @@ import { errnoOf } from '../../../src-main/rpc/dingo-error'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import type { Engine } from '../../../src-main/engine/engine'
 import type { EngineContext, ReadMode } from '../../../src-main/engine/engine-context'
-import type { Epoch } from '../../../src-main/shared/model/epoch'
 import type { EngineReader } from '../../../src-main/engine/engine-reader'
-import type { EngineRegion, EngineRegionPeers, EngineRegionState } from '../../../src-main/engine/engine-region'
 import type { WriteDatum, WriteResult } from '../../../src-main/engine/write-data'
+import { peersOfMembers, testReplica } from '../support/test-records'
+import type { MutableReplica } from '../support/test-records'
+import { membersOf } from '../../../src-main/shared/model/peer'
 
 /** The stores of one test, each with an engine without regions. */
 export interface EngineFixture {
@@ -31,15 +32,8 @@ export interface EngineFixture {
   dispose(): Promise<void>
 }
 
-export const NORMAL: EngineRegionState = { name: 'NORMAL', mayApply: true }
-export const DELETING: EngineRegionState = { name: 'DELETING', mayApply: false }
-
 /** A region whose metadata the suite changes as a store would. */
-export interface TestRegion extends EngineRegion {
-  epoch: Epoch
-  state: EngineRegionState
-  readonly peers: EngineRegionPeers
-}
+export type TestRegion = MutableReplica
 
 export class ConformanceContext {
   readonly #fixture: EngineFixture
@@ -63,15 +57,12 @@ export class ConformanceContext {
 
   /** Adds a region to all stores, and waits until all know its leader. */
   async addRegion(id = 1, startKey = 'a', endKey = 'z', on = this.#fixture.storeIds): Promise<TestRegion> {
-    const region: TestRegion = {
-      id,
-      epoch: { confVersion: 1, version: 1 },
-      range: { start: bytes(startKey), end: bytes(endKey) },
-      state: NORMAL,
-      peers: { voters: on, learners: [] },
-    }
+    const range = { start: bytes(startKey), end: bytes(endKey) }
+    const region = testReplica({ id, range, peers: peersOfMembers({ voters: on, learners: [] }) })
     this.#regions.set(id, region)
-    await this.#fixture.settle(Promise.all(on.map((storeId) => this.engine(storeId).addRegion(region, region.peers))))
+    await this.#fixture.settle(
+      Promise.all(on.map((storeId) => this.engine(storeId).addRegion(region, membersOf(region)))),
+    )
     await this.#fixture.until(() => {
       const leader = this.leaderOf(region)
       return leader !== undefined && on.every((storeId) => this.engine(storeId).status(id)?.leaderPeerId === leader)
@@ -83,8 +74,8 @@ export class ConformanceContext {
   async restart(storeId: number, how: 'close' | 'crash'): Promise<void> {
     await this.#fixture.restart(storeId, how)
     for (const region of this.#regions.values()) {
-      if (!region.peers.voters.includes(storeId)) continue
-      await this.#fixture.settle(this.engine(storeId).addRegion(region, region.peers))
+      if (!membersOf(region).voters.includes(storeId)) continue
+      await this.#fixture.settle(this.engine(storeId).addRegion(region, membersOf(region)))
     }
   }
 

@@ -1,7 +1,8 @@
 import { describe, expect } from 'vitest'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import type { ConformanceTest } from './conformance-context'
-import { DELETING, deleteKeys, expectErrno, NORMAL, put } from './conformance-context'
+import { deleteKeys, expectErrno, put } from './conformance-context'
+import { membersOf } from '../../../src-main/shared/model/peer'
 
 export function describeRegions(test: ConformanceTest): void {
   describe('regions', () => {
@@ -25,7 +26,7 @@ export function describeRegions(test: ConformanceTest): void {
       const region = await context.addRegion()
       await context.write(region, put({ b: '1' }))
       const { storeIds } = context.fixture
-      await expectErrno(context.engine(storeIds[0] as number).addRegion(region, region.peers), Errno.EREGION_EXIST)
+      await expectErrno(context.engine(storeIds[0] as number).addRegion(region, membersOf(region)), Errno.EREGION_EXIST)
       await expectErrno(context.engine(storeIds[0] as number).deleteData(region), Errno.EREGION_EXIST)
       for (const storeId of storeIds) await context.fixture.settle(context.engine(storeId).removeRegion(1))
       for (const storeId of storeIds) {
@@ -61,9 +62,9 @@ export function describeRegions(test: ConformanceTest): void {
       region.epoch = { confVersion: 1, version: 2 }
       await expectErrno(late, Errno.EREGION_VERSION)
       const last = context.write(region, put({ b: 'last' }))
-      region.state = DELETING
+      region.state = 'DELETED'
       await expectErrno(last, Errno.EREGION_UNAVAILABLE)
-      region.state = NORMAL
+      region.state = 'NORMAL'
       expect(await context.pairs(region)).toEqual([])
       await context.write(region, put({ b: 'on' }))
       expect(await context.pairs(region)).toEqual(['b=on'])

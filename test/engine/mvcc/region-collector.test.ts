@@ -4,7 +4,6 @@ import { timestampWallMs, timestampAt } from '../../../src-main/shared/timestamp
 import { applyCommands } from '../../../src-main/engine/apply/apply-commands'
 import { decodeCommand } from '../../../src-main/engine/command/decode-command'
 import { encodeCommand } from '../../../src-main/engine/command/encode-command'
-import type { EngineRegion } from '../../../src-main/engine/engine-region'
 import { RegionCollector } from '../../../src-main/engine/mvcc/region-collector'
 import { encodeKey, encodeRange } from '../../../src-main/engine/mvcc/version-codec'
 import { MvccReader } from '../../../src-main/engine/mvcc/mvcc-reader'
@@ -14,15 +13,15 @@ import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engin
 import type { RawEngine } from '../../../src-main/raw-engines/raw-engine'
 import type { VersionBounds } from '../../../src-main/shared/model/replica'
 import type { WriteDatum } from '../../../src-main/engine/write-data'
+import { testReplica } from '../support/test-records'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 const epoch = { confVersion: 1, version: 1 }
-const region: EngineRegion = {
+const region = testReplica({
   id: 1,
   epoch,
   range: { start: bytes('a'), end: bytes('z') },
-  state: { name: 'NORMAL', mayApply: true },
-}
+})
 const context = { regionId: 1, epoch }
 const START_MS = 1_800_000_000_000
 /** The first timestamp of a second. */

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest'
-import type { EngineRegion } from '../../../src-main/engine/engine-region'
+import type { Replica } from '../../../src-main/shared/model/replica'
 import { TransactionCollector } from '../../../src-main/engine/transactions/transaction-collector'
 import { errnoOf } from '../../../src-main/rpc/dingo-error'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import { regionsInLog } from '../../raft/log/support/regions-in-log'
 import { replicatedFixture } from '../support/replicated-fixture'
+import { testReplica, withMembers } from '../support/test-records'
 
 const bytes = (content: string) => new TextEncoder().encode(content)
-const region: EngineRegion = {
+const region = testReplica({
   id: 1,
   epoch: { confVersion: 1, version: 1 },
   range: { start: bytes('a'), end: bytes('z') },
-  state: { name: 'NORMAL', mayApply: true },
-}
+})
 const context = { regionId: 1, epoch: region.epoch }
 const datums = [{ kind: 'put' as const, entries: [{ key: bytes('b'), value: bytes('1') }] }]
 const errnoOfWork = (work: Promise<unknown>) =>
@@ -32,7 +32,7 @@ describe('RaftKvEngine', () => {
       }),
     })
     const peers = { voters: fixture.storeIds, learners: [] }
-    for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(region, peers))
+    for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
     // Deciding when to campaign is up to the store: before its election timeout, no replica does so itself.
     await fixture.advance(900)
     expect(events).toEqual([])
@@ -59,7 +59,7 @@ describe('RaftKvEngine', () => {
     const fixture = await replicatedFixture({ leaderWaitMs: 300 })
     const peers = { voters: fixture.storeIds, learners: [] }
     await fixture.settle(
-      Promise.all(fixture.storeIds.map((storeId) => fixture.engine(storeId).addRegion(region, peers))),
+      Promise.all(fixture.storeIds.map((storeId) => fixture.engine(storeId).addRegion(...withMembers(region, peers)))),
     )
     fixture.engine(20001).campaign(1)
     await fixture.until(() => fixture.engine(20001).status(1)?.raftState === 'STATE_LEADER')
@@ -80,9 +80,9 @@ describe('RaftKvEngine', () => {
     const peers = { voters: [20001], learners: [] }
     const { engine, manager } = fixture.store(20001)
     await fixture.settle(manager.close())
-    expect(await errnoOfWork(fixture.settle(engine.addRegion(region, peers)))).toBe(Errno.ERAFT_INIT)
+    expect(await errnoOfWork(fixture.settle(engine.addRegion(...withMembers(region, peers))))).toBe(Errno.ERAFT_INIT)
     await fixture.restart(20001, 'crash')
-    await fixture.settle(fixture.engine(20001).addRegion(region, peers))
+    await fixture.settle(fixture.engine(20001).addRegion(...withMembers(region, peers)))
     await fixture.until(() => fixture.engine(20001).status(1)?.raftState === 'STATE_LEADER')
     const { entry } = await fixture.settle(fixture.engine(20001).writesOf(context.regionId).write(context, datums))
     expect(entry?.index).toBeGreaterThan(1)
@@ -92,8 +92,8 @@ describe('RaftKvEngine', () => {
   it('removes old versions in the way of the present range, which a joining replica learns only later', async () => {
     const fixture = await replicatedFixture({ storeIds: [20001] })
     const engine = fixture.engine(20001)
-    const joining: { -readonly [Name in keyof EngineRegion]: EngineRegion[Name] } = { ...region }
-    await fixture.settle(engine.addRegion(joining, { voters: [20001], learners: [] }))
+    const joining: { -readonly [Name in keyof Replica]: Replica[Name] } = { ...region }
+    await fixture.settle(engine.addRegion(...withMembers(joining, { voters: [20001], learners: [] })))
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
     await fixture.settle(engine.writesOf(context.regionId).write(context, datums))
     const before = engine.collector(1)
@@ -106,7 +106,7 @@ describe('RaftKvEngine', () => {
   it('refuses waiting writes with ERAFT_NOT_FOUND when their replica is removed', async () => {
     const fixture = await replicatedFixture()
     const peers = { voters: fixture.storeIds, learners: [] }
-    for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(region, peers))
+    for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
     const engine = fixture.engine(20001)
     engine.campaign(1)
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
@@ -121,7 +121,7 @@ describe('RaftKvEngine', () => {
   it('refuses writes with EREQUEST_FULL when too many are waiting', async () => {
     const fixture = await replicatedFixture({ storeIds: [20001], settings: { maxWaitingBytes: 100 } })
     const engine = fixture.engine(20001)
-    await fixture.settle(engine.addRegion(region, { voters: [20001], learners: [] }))
+    await fixture.settle(engine.addRegion(...withMembers(region, { voters: [20001], learners: [] })))
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
     await fixture.settle(engine.writesOf(context.regionId).write(context, datums))
     const writes = Array.from({ length: 20 }, () =>
@@ -137,7 +137,7 @@ describe('RaftKvEngine', () => {
     const fixture = await replicatedFixture({ storeIds: [20001] })
     const engine = fixture.engine(20001)
     const peers = { voters: [20001], learners: [] }
-    await fixture.settle(engine.addRegion(region, peers))
+    await fixture.settle(engine.addRegion(...withMembers(region, peers)))
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
     await fixture.settle(engine.writesOf(context.regionId).write(context, datums))
     const full = fixture.disk(20001).faults.add({ fault: { kind: 'fail', code: 'DISK_FULL' }, operations: ['write'] })
@@ -149,13 +149,13 @@ describe('RaftKvEngine', () => {
       Errno.ESYSTEM_DISK_CAPACITY_FULL,
     )
     expect(await errnoOfWork(engine.newReader(context))).toBe(Errno.ERAFT_NOTLEADER)
-    expect(await fixture.settle(errnoOfWork(engine.addRegion(region, peers)))).toBe(Errno.ERAFT_INIT)
+    expect(await fixture.settle(errnoOfWork(engine.addRegion(...withMembers(region, peers))))).toBe(Errno.ERAFT_INIT)
     expect(await errnoOfWork(engine.writesOf(context.regionId).write(context, datums))).toBe(
       Errno.ESYSTEM_DISK_CAPACITY_FULL,
     )
     full.remove()
-    await fixture.settle(engine.addRegion(region, peers))
-    expect(await errnoOfWork(engine.addRegion(region, peers))).toBe(Errno.EREGION_EXIST)
+    await fixture.settle(engine.addRegion(...withMembers(region, peers)))
+    expect(await errnoOfWork(engine.addRegion(...withMembers(region, peers)))).toBe(Errno.EREGION_EXIST)
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
     const reader = await fixture.settle(engine.newReader(context))
     expect(await reader.kvGet(bytes('b'))).toEqual(bytes('1'))
@@ -165,7 +165,7 @@ describe('RaftKvEngine', () => {
 
   it('removes a region whose first removal was interrupted', async () => {
     const fixture = await replicatedFixture({ storeIds: [20001] })
-    await fixture.settle(fixture.engine(20001).addRegion(region, { voters: [20001], learners: [] }))
+    await fixture.settle(fixture.engine(20001).addRegion(...withMembers(region, { voters: [20001], learners: [] })))
     await fixture.until(() => fixture.engine(20001).status(1)?.raftState === 'STATE_LEADER')
     fixture.disk(20001).faults.add({ fault: { kind: 'fail' }, operations: ['sync'], count: 1 })
     await expect(fixture.settle(fixture.engine(20001).removeRegion(1))).rejects.toMatchObject({

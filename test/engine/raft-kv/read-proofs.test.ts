@@ -1,24 +1,23 @@
 import { describe, expect, it } from 'vitest'
 import type { EngineContext, ReadMode } from '../../../src-main/engine/engine-context'
-import type { EngineRegion } from '../../../src-main/engine/engine-region'
 import type { RequestTrace, StageOutcome } from '../../../src-main/tracing/trace-probe'
 import { errnoOf } from '../../../src-main/rpc/dingo-error'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import { replicatedFixture } from '../support/replicated-fixture'
+import { testReplica, withMembers } from '../support/test-records'
 
-const region: EngineRegion = {
+const region = testReplica({
   id: 1,
   epoch: { confVersion: 1, version: 1 },
   range: { start: Uint8Array.of(1), end: Uint8Array.of(9) },
-  state: { name: 'NORMAL', mayApply: true },
-}
+})
 const LEADER = 20_001
 
 /** Starts a group with an established leader. */
 async function ledGroup(readMode: ReadMode) {
   const fixture = await replicatedFixture({ readMode })
   const peers = { voters: fixture.storeIds, learners: [] }
-  for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(region, peers))
+  for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
   fixture.engine(LEADER).campaign(1)
   await fixture.until(() => fixture.engine(LEADER).status(1)?.raftState === 'STATE_LEADER')
   await fixture.advance(500)

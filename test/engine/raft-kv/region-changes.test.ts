@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { encodeCommand } from '../../../src-main/engine/command/encode-command'
 import { encodeRegionChange } from '../../../src-main/engine/command/region-change-codec'
-import type { EngineRegion } from '../../../src-main/engine/engine-region'
+import type { Replica } from '../../../src-main/shared/model/replica'
 import { MvccReader } from '../../../src-main/engine/mvcc/mvcc-reader'
 import { MvccStore } from '../../../src-main/engine/mvcc/mvcc-store'
 import { RegionStateMachine } from '../../../src-main/engine/raft-kv/region-state-machine'
@@ -10,16 +10,16 @@ import type { RegionChange, RegionEvent } from '../../../src-main/engine/region-
 import type { Entry } from '../../../src-main/raft/core/model/entry'
 import type { ConfState } from '../../../src-main/raft/core/model/conf-state'
 import { again, collect } from '../support/snapshot-pieces'
-import { TestRecords } from '../support/test-records'
+import { TestRecords, testReplica } from '../support/test-records'
 
 const confState: ConfState = { voters: [1, 2, 3], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
 const bytes = (content: string) => new TextEncoder().encode(content)
 const text = (content: Uint8Array | undefined) => content && new TextDecoder().decode(content)
 const at = (version: number) => ({ confVersion: 1, version })
 
-function regionOf(id: number, start: string, end: string, version = 1): EngineRegion {
+function regionOf(id: number, start: string, end: string, version = 1): Replica {
   const range = { start: bytes(start), end: bytes(end) }
-  return { id, epoch: at(version), range, state: { name: 'NORMAL', mayApply: true } }
+  return testReplica({ id, epoch: at(version), range })
 }
 
 function put(index: number, key: string, version = 1): Entry {
@@ -38,7 +38,7 @@ const changeEntry = (index: number, change: RegionChange, version = 1): Entry =>
 const split = (index: number, key: string, version = 1) =>
   changeEntry(index, { kind: 'split', jobId: 9, childId: 5, key: bytes(key) }, version)
 
-async function openStore(...regions: readonly EngineRegion[]) {
+async function openStore(...regions: readonly Replica[]) {
   const store = new MvccStore(await RawMemEngine.open({ columnFamilies: ['meta', 'data', 'lock', 'write'] }))
   const records = new TestRecords(...regions)
   const events: RegionEvent[] = []
@@ -52,7 +52,7 @@ async function openStore(...regions: readonly EngineRegion[]) {
   return { store, records, events, open, get }
 }
 
-const rangeOf = (region: EngineRegion | undefined) => region && `${text(region.range.start)}-${text(region.range.end)}`
+const rangeOf = (region: Replica | undefined) => region && `${text(region.range.start)}-${text(region.range.end)}`
 
 it('splits a region between two writes of one batch, and refuses a second split of the same job', async () => {
   const { records, events, open } = await openStore(regionOf(1, 'a', 'z'))
@@ -135,7 +135,7 @@ it('ends a freeze, after which a late one has no effect', async () => {
     'applied',
     'refused',
   ])
-  expect(records.regions.get(1)).toMatchObject({ epoch: at(3), frozen: undefined, state: { mayApply: true } })
+  expect(records.regions.get(1)).toMatchObject({ epoch: at(3), frozen: undefined, state: 'NORMAL' })
   // The rollback may come before the freeze.
   const other = await openStore(regionOf(1, 'a', 'm'))
   const machine = await other.open(1)

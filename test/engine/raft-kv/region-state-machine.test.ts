@@ -1,4 +1,4 @@
-import { create, toBinary } from '@bufbuild/protobuf'
+import { create, toBinary, fromBinary } from '@bufbuild/protobuf'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { RealDisk } from '../../../src-main/env/real'
 import { simulatedEnv } from '../../../src-main/env/simulated'
 import { encodeCommand } from '../../../src-main/engine/command/encode-command'
-import type { EngineRegion } from '../../../src-main/engine/engine-region'
+import type { Replica } from '../../../src-main/shared/model/replica'
 import { MvccReader } from '../../../src-main/engine/mvcc/mvcc-reader'
 import { MvccStore } from '../../../src-main/engine/mvcc/mvcc-store'
 import { peerChangeContext } from '../../../src-main/engine/raft-kv/peers'
@@ -18,20 +18,20 @@ import { recordKey } from '../../../src-main/engine/apply/raft-record'
 import type { Entry } from '../../../src-main/raft/core/model/entry'
 import type { ConfState } from '../../../src-main/raft/core/model/conf-state'
 import { again, collect } from '../support/snapshot-pieces'
-import { TestRecords } from '../support/test-records'
+import { TestRecords, testReplica, peersOfMembers } from '../support/test-records'
 import { CmdType, RaftCmdRequestSchema } from '../../../src-main/rpc/generated/dingodb/raft_pb'
 import { RaftMetaSchema } from '../../../src-main/rpc/generated/dingodb/store_internal_pb'
 import { RaftMetaSchema as StoredRaftMetaSchema } from '../../../src-main/rpc/generated/sandbox/storage_pb'
-import { fromBinary } from '@bufbuild/protobuf'
+import { membersOf } from '../../../src-main/shared/model/peer'
 
 const confState: ConfState = { voters: [1, 2], votersOutgoing: [], learners: [3], learnersNext: [], autoLeave: false }
 const epoch = { confVersion: 1, version: 1 }
 const columnFamilies = ['meta', 'data', 'lock', 'write']
 const bytes = (content: string) => new TextEncoder().encode(content)
 
-function regionOf(id = 1, startKey = 'a', endKey = 'z'): EngineRegion {
+function regionOf(id = 1, startKey = 'a', endKey = 'z'): Replica {
   const range = { start: bytes(startKey), end: bytes(endKey) }
-  return { id, epoch, range, state: { name: 'NORMAL', mayApply: true } }
+  return testReplica({ id, epoch, range, peers: peersOfMembers(confState) })
 }
 
 function putEntry(index: number, key: string, value: string | Uint8Array, confVersion = 1): Entry {
@@ -45,7 +45,7 @@ function putEntry(index: number, key: string, value: string | Uint8Array, confVe
   return { index, term: 1, type: 'EntryNormal', data }
 }
 
-const openMachine = (region: EngineRegion, store: MvccStore, records = new TestRecords(region)) =>
+const openMachine = (region: Replica, store: MvccStore, records = new TestRecords(region)) =>
   RegionStateMachine.open({ region, store, records })
 
 async function get(store: MvccStore, key: string): Promise<string | undefined> {
@@ -201,7 +201,7 @@ describe('RegionStateMachine', () => {
     const change: Entry = { index: 3, term: 1, type: 'EntryConfChangeV2', data: new Uint8Array(0) }
     await machine.apply({ entries: [change], confState: next })
     const changed = {
-      regionId: 1,
+      id: 1,
       members: { voters: [1, 2, 4], learners: [3] },
       epoch: { confVersion: 2, version: 1 },
     }
@@ -217,7 +217,7 @@ describe('RegionStateMachine', () => {
     // Unless a job made it: from then on, commands of earlier jobs have no effect.
     const ofJob = { entries: [{ ...change, index: 7 }], confState: next, changeContext: peerChangeContext(12) }
     await machine.apply(ofJob)
-    expect(records.updates.at(-1)).toMatchObject({ epoch: { confVersion: 3, version: 1 }, jobId: 12 })
+    expect(records.updates.at(-1)).toMatchObject({ epoch: { confVersion: 3, version: 1 }, lastChangeJobId: 12 })
 
     // Replicas that were disconnected get it with a snapshot.
     const snapshot = await machine.createSnapshot()
@@ -241,7 +241,7 @@ describe('RegionStateMachine', () => {
     const after: ConfState = { ...before, voters: [1, 2] }
     await machine.apply({ entries: [change], confState: before })
     await machine.apply({ entries: [{ ...change, index: 3 }], confState: after })
-    expect(region.members).toEqual({ voters: [1, 2], learners: [3] })
+    expect(membersOf(region)).toEqual({ voters: [1, 2], learners: [3] })
 
     // A replica that gets a snapshot now must have the same record.
     const snapshot = await machine.createSnapshot()
@@ -250,10 +250,10 @@ describe('RegionStateMachine', () => {
     const restoredRegion = regionOf()
     const restored = await openMachine(restoredRegion, new MvccStore(await RawMemEngine.open({ columnFamilies })))
     await restored.restoreSnapshot(snapshot.applied, again(pieces))
-    expect(restoredRegion.members).toEqual(region.members)
+    expect(membersOf(restoredRegion)).toEqual(membersOf(region))
 
     const confirmed = { entries: [{ ...change, index: 4 }], confState: after, changeContext: peerChangeContext(1) }
     await machine.apply(confirmed)
-    expect(region.members).toEqual({ voters: [1, 2], learners: [] })
+    expect(membersOf(region)).toEqual({ voters: [1, 2], learners: [] })
   })
 })

@@ -1,17 +1,42 @@
-import type { EngineRegion } from '../../../src-main/engine/engine-region'
-import type { RegionRecords, RegionUpdate } from '../../../src-main/engine/region-update'
+import { create } from '@bufbuild/protobuf'
+import type { Replica } from '../../../src-main/shared/model/replica'
+import type { ReplicaRecords, ReplicaChange } from '../../../src-main/engine/replica-records'
 import type { KeyValue } from '../../../src-main/shared/bytes'
 import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { isEmptyRange, rangesOverlap } from '../../../src-main/shared/model/key-range'
+import type { Members, Peer } from '../../../src-main/shared/model/peer'
+import { replicaOfRegion } from '../../../src-main/shared/model/replica'
+import { regionOf } from '../../../src-main/rpc/messages/region'
+import { RegionDefinitionSchema } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import { incarnationOf, nodeOfMember } from '../../../src-main/shared/member-id'
 
-type MutableRegion = { -readonly [Name in keyof EngineRegion]: EngineRegion[Name] }
+export type MutableReplica = { -readonly [Name in keyof Replica]: Replica[Name] }
+
+/** Without addresses, which engines do not need. */
+export function peersOfMembers({ voters, learners }: Members): Peer[] {
+  const nowhere = { host: '', port: 0 }
+  return [...voters, ...learners].map((memberId) => ({
+    storeId: nodeOfMember(memberId),
+    incarnation: incarnationOf(memberId),
+    role: voters.includes(memberId) ? 'voter' : 'learner',
+    serverLocation: nowhere,
+    raftLocation: nowhere,
+  }))
+}
+
+/** A replica that is NORMAL at epoch 1-1, unless the fields say something else. */
+export const testReplica = (fields: Pick<Replica, 'id' | 'range'> & Partial<Replica>): MutableReplica => ({
+  ...replicaOfRegion(regionOf(create(RegionDefinitionSchema, { epoch: { confVersion: 1n, version: 1n } }))),
+  state: 'NORMAL',
+  ...fields,
+})
 
 /** Keeps the records of one store in memory. Ignores updates of regions that it does not have. */
-export class TestRecords implements RegionRecords {
-  readonly regions = new Map<number, MutableRegion>()
-  readonly updates: RegionUpdate[] = []
+export class TestRecords implements ReplicaRecords {
+  readonly regions = new Map<number, MutableReplica>()
+  readonly updates: ReplicaChange[] = []
 
-  constructor(...regions: readonly EngineRegion[]) {
+  constructor(...regions: readonly Replica[]) {
     for (const region of regions) this.regions.set(region.id, region)
   }
 
@@ -19,8 +44,8 @@ export class TestRecords implements RegionRecords {
     return !this.regions.has(regionId)
   }
 
-  regionsIn(range: KeyRange, exceptId: number): readonly EngineRegion[] {
-    const overlaps = (region: EngineRegion) => !isEmptyRange(region.range) && rangesOverlap(range, region.range)
+  regionsIn(range: KeyRange, exceptId: number): readonly Replica[] {
+    const overlaps = (region: Replica) => !isEmptyRange(region.range) && rangesOverlap(range, region.range)
     return [...this.regions.values()].filter((region) => region.id !== exceptId && overlaps(region))
   }
 
@@ -33,25 +58,31 @@ export class TestRecords implements RegionRecords {
   }
 
   async update(
-    updates: readonly RegionUpdate[],
+    updates: readonly ReplicaChange[],
     write: (records: readonly KeyValue[]) => Promise<void>,
   ): Promise<void> {
     await write([])
     for (const update of updates) {
       this.updates.push(update)
-      const { regionId, parentId, range, epoch, members, state, frozen, jobId } = update
+      const { id: regionId, parentId, range, epoch, members, state, frozen, lastChangeJobId: jobId } = update
       const base = this.regions.get(regionId) ?? (parentId === undefined ? undefined : this.regions.get(parentId))
       if (base === undefined) continue
-      const region: MutableRegion = this.regions.get(regionId) ?? { ...base, id: regionId }
+      const region: MutableReplica = this.regions.get(regionId) ?? { ...base, id: regionId }
       this.regions.set(regionId, region)
       if (range !== undefined) region.range = range
       if (epoch !== undefined) region.epoch = epoch
-      if (members !== undefined) region.members = members
+      if (members !== undefined) region.peers = peersOfMembers(members)
       if (state !== undefined) {
-        region.state = { name: state, mayApply: state === 'normal' }
+        region.state = state
         region.frozen = frozen
       }
       if (jobId !== undefined) region.lastChangeJobId = jobId
     }
   }
 }
+
+/** The arguments of `Engine.addRegion`. A leader whose record has other members than its group would change them forever. */
+export const withMembers = (replica: Replica, members: Members): [Replica, Members] => [
+  Object.assign(replica, { peers: peersOfMembers(members) }),
+  members,
+]

@@ -2,15 +2,15 @@ import { describe, expect, test } from 'vitest'
 import type { RawEngine } from '../../../src-main/raw-engines/raw-engine'
 import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engine'
 import { simulatedEnv } from '../../../src-main/env/simulated'
-import { StoreRegionState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import type { RegionCmd } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import type { FakeEngineFiles } from '../../support/fake-engine'
 import { createCommand, deleteCommand, monoDefinition, STORE } from '../support/region-messages'
 import type { TestStore } from '../support/test-store'
 import { commandProbe, families, newStore, until } from '../support/test-store'
+import { regionOf } from '../../../src-main/rpc/messages/region'
 
 const REGION = 7
-const monoRegion = { id: REGION, definition: monoDefinition(REGION) }
+const monoRegion = regionOf(monoDefinition(REGION))
 
 /** Blocks everything forever from a given point on, as if the process had died there. */
 class CrashPoint {
@@ -132,7 +132,7 @@ describe.each([
       () => [createCommand(REGION)],
       losesPower,
       ({ store }) => {
-        expect(store.node.regions.find(REGION)?.peerState).toBe(StoreRegionState.NORMAL)
+        expect(store.node.regions.find(REGION)?.state).toBe('NORMAL')
         expect(store.engine.status(REGION)).toBeDefined()
         expect(store.failures).toEqual([])
         return Promise.resolve()
@@ -147,7 +147,7 @@ describe.each([
       losesPower,
       ({ store }) => {
         const region = store.node.regions.find(REGION)
-        expect(region).toMatchObject({ peerState: StoreRegionState.NORMAL, leaderStoreId: STORE })
+        expect(region).toMatchObject({ state: 'NORMAL', leaderStoreId: STORE })
         expect(region && store.node.storage.statusOf(region)).toBeDefined()
         expect([store.engine.operations, store.failures]).toEqual([[], []])
         return Promise.resolve()

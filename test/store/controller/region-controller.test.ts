@@ -8,6 +8,7 @@ import { RegionCmdSchema, RegionCmdStatus, RegionCmdType } from '../../../src-ma
 import { command, createCommand, definition, deleteCommand, PEERS, STORE } from '../support/region-messages'
 import type { TestStore } from '../support/test-store'
 import { commandProbe, newStore, until } from '../support/test-store'
+import { regionOf } from '../../../src-main/rpc/messages/region'
 
 const stores: TestStore[] = []
 
@@ -59,7 +60,7 @@ describe('creating a region', () => {
     )
     expect(store.engine.operations).toEqual(['addRegion 7', 'campaign 7'])
     expect(store.engine.replicas.get(7)?.peers).toEqual({ voters: PEERS, learners: [] })
-    expect(store.node.regions.find(7)).toMatchObject({ peerState: StoreRegionState.NORMAL, leaderStoreId: STORE })
+    expect(store.node.regions.find(7)).toMatchObject({ state: 'NORMAL', leaderStoreId: STORE })
     const [record] = store.node.meta.changes.list(7)
     expect(record?.timeline.map(({ event }) => event)).toEqual(
       expect.arrayContaining(['CMD_CREATE begun', 'raft.createPeer', 'CMD_CREATE done']),
@@ -149,12 +150,12 @@ describe('creating a region', () => {
     const store = await startedStore({}, { engine: { before } })
     await store.node.controller.take([createCommand(7)])
     await until(store, () => store.coordinators.calls.includes('UpdateRegionCmdStatus'))
-    expect(store.node.regions.find(7)?.peerState).toBe(StoreRegionState.NEW)
+    expect(store.node.regions.find(7)?.state).toBe('NEW')
     expect([...store.node.controller.commands][0]?.error?.errmsg).toBe('no room for a log')
     fails = false
     expect(await refusals(store, [createCommand(7)])).toEqual([undefined])
     await allDone(store)
-    expect(store.node.regions.find(7)?.peerState).toBe(StoreRegionState.NORMAL)
+    expect(store.node.regions.find(7)?.state).toBe('NORMAL')
   })
 })
 
@@ -206,7 +207,7 @@ describe('deleting a region', () => {
     const store = await startedStore()
     await store.node.controller.take([createCommand(7)])
     await allDone(store)
-    await store.node.meta.regions.updateState(7, StoreRegionState.SPLITTING)
+    await store.node.meta.regions.updateState(7, 'SPLITTING')
     expect(await refusals(store, [deleteCommand(7)])).toEqual(['EREGION_STATE'])
   })
 
@@ -217,7 +218,7 @@ describe('deleting a region', () => {
     const early = deleteCommand(7)
     const { jobId } = deleteCommand(7)
     const frozen = { logIndex: 5, maxAppliedTs: 0n, maxEndingTs: 0n, safePoint: 0n }
-    await store.node.meta.regions.update([{ regionId: 7, jobId: Number(jobId), state: 'frozen', frozen }], () =>
+    await store.node.meta.regions.update([{ id: 7, lastChangeJobId: Number(jobId), state: 'MERGING', frozen }], () =>
       Promise.resolve(),
     )
     expect(await refusals(store, [early])).toEqual(['EREGION_STATE'])
@@ -228,7 +229,7 @@ describe('deleting a region', () => {
 
   test('deletes a region whose creation was never finished', async () => {
     const store = await startedStore()
-    await store.node.meta.regions.add(definition(7))
+    await store.node.meta.regions.add(regionOf(definition(7)))
     await store.node.controller.take([deleteCommand(7)])
     await allDone(store)
     expect(store.node.meta.regions.isDeleted(7)).toBe(true)
@@ -259,7 +260,7 @@ describe('commands', () => {
     const store = await startedStore({}, { probe: gate.probe })
     gate.shut(7)
     await store.node.controller.take([createCommand(7), deleteCommand(7), createCommand(8)])
-    await until(store, () => store.node.regions.find(8)?.peerState === StoreRegionState.NORMAL)
+    await until(store, () => store.node.regions.find(8)?.state === 'NORMAL')
     expect(store.node.regions.find(7)).toBeUndefined()
     expect(store.node.controller.pending.map(({ regionId }) => regionId)).toEqual([7, 7])
     gate.open(7)

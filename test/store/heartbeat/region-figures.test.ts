@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { encodeRange } from '../../../src-main/engine/mvcc/version-codec'
 import { MemEngine } from '../../../src-main/engine/single-replica/single-replica-engine'
 import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engine'
 import { SimulatedClock } from '../../../src-main/env/simulated'
@@ -8,7 +7,8 @@ import type { StoreMetaManager } from '../../../src-main/store/meta/store-meta-m
 import { Storage } from '../../../src-main/store/storage'
 import type { StoreContext } from '../../../src-main/store/store-node-options'
 import { TestTimestamps } from '../../engine/support/test-timestamps'
-import { TestRegion, TestRegions } from '../service/support/test-region'
+import { testRegion, TestRegions } from '../service/support/test-region'
+import type { TestRegion } from '../service/support/test-region'
 
 const STORE_ID = 20_001
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -41,9 +41,6 @@ async function setUp() {
     find: (regionId: number) => regions.find(regionId),
     regions: {
       find: (regionId: number) => regions.find(regionId),
-      encodedRange: (regionId: number) => {
-        return encodeRange(regions.find(regionId)?.range ?? { start: bytes(''), end: bytes('') })
-      },
     },
   } as unknown as StoreMetaManager
   const warnings: unknown[] = []
@@ -59,7 +56,7 @@ async function setUp() {
     figures,
     warnings,
     async addRegion(id: number, start: string, end: string): Promise<TestRegion> {
-      const region = regions.add(new TestRegion(id, start, end))
+      const region = regions.add(testRegion(id, start, end))
       await engine.addRegion(region, { voters: [STORE_ID], learners: [] })
       return region
     },

@@ -10,7 +10,7 @@ import { createDebugService } from '../../../src-main/store/inspection/debug-ser
 import { createNodeService } from '../../../src-main/store/inspection/node-service'
 import type { StoreUnderTest } from '../service/support/store-under-test'
 import { errorName, storeUnderTest } from '../service/support/store-under-test'
-import { bytes, TestRegion } from '../service/support/test-region'
+import { bytes, testRegion } from '../service/support/test-region'
 
 const text = (value: Uint8Array): string => new TextDecoder().decode(value)
 
@@ -20,9 +20,9 @@ describe('inspection of a store', () => {
     store = await storeUnderTest()
     const { regions, storage, server, rawEngine } = store
     const wake = () => undefined
-    const other = regions.add(new TestRegion(1002, 'x', 'y'))
+    const other = regions.add(testRegion(1002, 'x', 'y'))
     other.leaderStoreId = 20_002
-    other.peerState = StoreRegionState.STANDBY
+    other.state = 'STANDBY'
     store.registry.add(
       NodeService,
       createNodeService({ regions, storage, server, controller: { isCreating: (id) => id === 8 }, wake }),

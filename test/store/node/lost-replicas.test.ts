@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf'
 import { afterEach, expect, test } from 'vitest'
 import type { EngineContext } from '../../../src-main/engine/engine-context'
-import { RegionState, StoreRegionState } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import { RegionState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { GetRegionMapResponseSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { LocalNetwork } from '../../../src-main/rpc/local-network'
 import { ServiceRegistry } from '../../../src-main/rpc/service-registry'
@@ -170,7 +170,7 @@ test('a store that restarts during the recovery still restores its other lost re
   world.kill(other)
   const blank = await world.startBlank(lost, ['/data', '/store'])
   await blank.node.controller.take([createCommand(REGION + 1)])
-  await world.until(() => blank.node.regions.find(REGION + 1)?.peerState === StoreRegionState.NORMAL)
+  await world.until(() => blank.node.regions.find(REGION + 1)?.state === 'NORMAL')
   await world.settle(blank.rawEngine.flush())
   world.kill(lost)
   world.simulation.node(String(other)).start()

@@ -29,6 +29,7 @@ import {
 } from '../support/region-messages'
 import type { StoreRemains, TestStore } from '../support/test-store'
 import { commandProbe, callerOf, newStore, until } from '../support/test-store'
+import { regionOf, definitionMessage } from '../../../src-main/rpc/messages/region'
 
 // Regions of the engine with one replica, next to replicated ones, on one raw engine.
 
@@ -84,7 +85,7 @@ describe('regions with one replica', () => {
     })
     expect(steps).toEqual(['region.validateCreate', 'region.saveMeta', 'region.updateState', 'region.reportLeader'])
     expect(store.engine.operations).toEqual(['addRegion 8', 'campaign 8'])
-    expect(store.node.regions.find(7)).toMatchObject({ peerState: StoreRegionState.NORMAL, leaderStoreId: STORE })
+    expect(store.node.regions.find(7)).toMatchObject({ state: 'NORMAL', leaderStoreId: STORE })
     expect(await put(store, 7, 'a', 'one')).toBe(Errno.OK)
     expect(await get(store, 7, 'a')).toBe('one')
   })
@@ -201,7 +202,7 @@ describe('regions with one replica', () => {
     const value = { newRegionDefinition } as never
     await take(store, [command(7, RegionCmdType.CMD_UPDATE_DEFINITION, { case: 'updateDefinitionRequest', value })])
     await allDone(store)
-    expect(store.node.regions.find(7)?.definition).toMatchObject({
+    expect(definitionMessage(store.node.regions.find(7)!)).toMatchObject({
       name: 'renamed',
       storeEngine: StorageEngine.STORE_ENG_MONO_STORE,
       rawEngine: RawEngine.RAW_ENG_ROCKSDB,
@@ -235,8 +236,8 @@ describe('regions that need a missing engine', () => {
   test('a region that needs a missing engine does not prevent others from starting or being reported', async () => {
     const store = await withBoth()
     const inMemory = definition(6, { peers: [STORE], storeEngine: StorageEngine.STORE_ENG_MEMORY })
-    await store.node.meta.regions.add(inMemory)
-    await store.node.meta.regions.updateState(6, StoreRegionState.NORMAL)
+    await store.node.meta.regions.add(regionOf(inMemory))
+    await store.node.meta.regions.updateState(6, 'NORMAL')
     store.node.silence()
     const again = await started(store)
     expect(again.failures.map(({ details }) => details['name'])).toEqual(['EENGINE_NOT_FOUND'])

@@ -1,7 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
 import { regionsInLog } from '../../raft/log/support/regions-in-log'
 import type { EngineContext } from '../../../src-main/engine/engine-context'
-import { StoreRegionState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { createCommand, deleteCommand, PEERS, rangeOf } from '../support/region-messages'
 import { commandProbe } from '../support/test-store'
 import type { RaftStore } from './support/raft-stores'
@@ -71,7 +70,7 @@ test('a replica that is still being created misses no committed entries of its g
     leader.engine.writesOf(context.regionId).write(context, [{ kind: 'put', entries: [{ key, value: key }] }]),
   )
   await until(() => late.engine.status(1)?.knownAppliedIndex === leader.engine.status(1)?.lastIndex)
-  expect(late.node.regions.find(1)?.peerState).toBe(StoreRegionState.NEW)
+  expect(late.node.regions.find(1)?.state).toBe('NEW')
   goOn()
   await until(() => late.node.controller.pending.length === 0)
   const reader = await late.engine.newReader({ ...context, readMode: 'local' })

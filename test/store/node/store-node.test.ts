@@ -11,6 +11,7 @@ import { ServiceGuard } from '../../../src-main/store/store-services'
 import { createCommand, definition, deleteCommand, STORE } from '../support/region-messages'
 import type { TestStore } from '../support/test-store'
 import { callerOf, newStore, until } from '../support/test-store'
+import { regionOf } from '../../../src-main/rpc/messages/region'
 
 const stores: TestStore[] = []
 
@@ -186,9 +187,9 @@ describe('a restarted store', () => {
     const store = await started()
     const { meta } = store.node
     for (let regionId = 1; regionId <= 40; regionId += 1) {
-      await meta.regions.add(definition(regionId))
-      if (regionId > 2) await meta.regions.updateState(regionId, StoreRegionState.NORMAL)
-      if (regionId === 40) await meta.regions.updateState(regionId, StoreRegionState.DELETING)
+      await meta.regions.add(regionOf(definition(regionId)))
+      if (regionId > 2) await meta.regions.updateState(regionId, 'NORMAL')
+      if (regionId === 40) await meta.regions.updateState(regionId, 'DELETING')
     }
     await store.node.stop()
     let underWay = 0

@@ -1,10 +1,11 @@
 import { create } from '@bufbuild/protobuf'
 import { expect, test } from 'vitest'
 import { BRaftStatusSchema, RaftNodeState } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import { RegionSchema } from '../../../src-main/rpc/generated/dingodb/store_internal_pb'
-import { enginePeers, foundingPeers } from '../../../src-main/store/region/store-region'
+import { foundingMembers, replicaOfRegion } from '../../../src-main/shared/model/replica'
+import { membersOf } from '../../../src-main/shared/model/peer'
 import { raftStatusMessage } from '../../../src-main/engine/raft-status-message'
 import { definition } from '../support/region-messages'
+import { regionOf } from '../../../src-main/rpc/messages/region'
 
 const follower = {
   valid: true,
@@ -59,10 +60,9 @@ test('names peers in a Raft status like braft', () => {
 })
 
 test('returns the founding peers of a region, unless its replica joins a group', () => {
-  const { peers } = definition(7)
-  const record = (isJoining: boolean) => create(RegionSchema, { sandbox: { isJoining } })
+  const replica = replicaOfRegion(regionOf(definition(7)))
   const founders = { voters: [20001, 20002, 20003], learners: [] }
-  expect(foundingPeers({ peers, record: record(false) })).toEqual(founders)
-  expect(foundingPeers({ peers, record: record(true) })).toBeUndefined()
-  expect(enginePeers({ peers })).toEqual(founders)
+  expect(foundingMembers(replica)).toEqual(founders)
+  expect(foundingMembers({ ...replica, isJoining: true })).toBeUndefined()
+  expect(membersOf(replica)).toEqual(founders)
 })

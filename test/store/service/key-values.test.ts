@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import type { StoreUnderTest } from './support/store-under-test'
 import { errorName, storeUnderTest } from './support/store-under-test'
-import { bytes, TestRegion } from './support/test-region'
+import { bytes, testRegion } from './support/test-region'
 
 const methods = StoreService.method
 
@@ -144,7 +144,7 @@ describe('the key-value calls of StoreService', () => {
     })
 
     it('KvDeleteRange deletes only keys in the region if the range is larger by a prefix', async () => {
-      const other = store.regions.add(new TestRegion(1002, 'wc', 'wd'))
+      const other = store.regions.add(testRegion(1002, 'wc', 'wd'))
       await store.engine.addRegion(other, { voters: [20_001], learners: [] })
       const range = { range: { startKey: bytes('w'), endKey: bytes('w') }, withStart: true, withEnd: true }
       const context = { ...store.context(), regionId: 1002n }
@@ -221,7 +221,7 @@ describe('the key-value calls of StoreService', () => {
   })
 
   it('Hello returns region counts unless only the version is requested', async () => {
-    store.regions.add(new TestRegion(1002, 'x', 'y')).leaderStoreId = 20_002
+    store.regions.add(testRegion(1002, 'x', 'y')).leaderStoreId = 20_002
     const hello = await store.call(methods.hello, {})
     expect([hello.regionCount, hello.regionLeaderCount]).toEqual([2n, 1n])
     const version = await store.call(methods.hello, { isJustVersionInfo: true })

@@ -1,6 +1,5 @@
 import { requestOf } from '../coprocessor/support/coprocessor-requests'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { StoreRegionState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import type { StoreUnderTest } from './support/store-under-test'
 import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { errorName, storeUnderTest } from './support/store-under-test'
@@ -95,7 +94,7 @@ describe('scans of StoreService', () => {
     expect(errorName(await begin({ coprocessor: {} }))).toBe('ENOT_SUPPORT')
     const inverted = await begin({ range: rangeOf('wd', 'wb') })
     expect([errorName(inverted), inverted.scanId.length]).toEqual(['OK', 0])
-    store.region.peerState = StoreRegionState.DELETING
+    store.region.state = 'DELETING'
     expect(errorName(await next(scanId))).toBe('EREGION_DELETING')
   })
 

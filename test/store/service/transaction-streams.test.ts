@@ -4,11 +4,11 @@ import { SeededRandom } from '../../../src-main/env/seeded-random'
 import { SimulatedClock } from '../../../src-main/env/simulated/simulated-clock'
 import { StreamRequestMetaSchema } from '../../../src-main/rpc/generated/dingodb/stream_pb'
 import { TransactionStreams } from '../../../src-main/store/service/transaction-streams'
-import { bytes, TestRegion } from './support/test-region'
+import { bytes, testRegion } from './support/test-region'
 
 it('continues a stream after a replica has moved, but not after a split', async () => {
   const streams = new TransactionStreams({ clock: new SimulatedClock(), random: new SeededRandom(1) })
-  const region = new TestRegion(1, 'xa', 'xz')
+  const region = testRegion(1, 'xa', 'xz')
   const next = async (streamId = '') => {
     const meta = create(StreamRequestMetaSchema, { streamId })
     const page = () => Promise.resolve({ hasMore: true, endKey: bytes('xb') })
@@ -24,7 +24,7 @@ it('continues a stream after a replica has moved, but not after a split', async 
 it('forgets streams that no client continues, although clients only open others', async () => {
   const clock = new SimulatedClock()
   const streams = new TransactionStreams({ clock, random: new SeededRandom(1) })
-  const region = new TestRegion(1, 'xa', 'xz')
+  const region = testRegion(1, 'xa', 'xz')
   const open = () =>
     streams.read(region, region.range, create(StreamRequestMetaSchema), () =>
       Promise.resolve({ hasMore: true, endKey: bytes('xb') }),

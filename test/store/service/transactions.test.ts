@@ -2,12 +2,12 @@ import type { MessageInitShape } from '@bufbuild/protobuf'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { TxnPrewriteRequestSchema } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { IsolationLevel, Op, StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { PLACEHOLDER } from '../../../src-main/engine/region-change'
+import { PLACEHOLDER } from '../../../src-main/shared/model/key-range'
 import { MAX_KEY_BYTES } from '../../../src-main/store/service/request-checks'
 import { timestampAt } from '../../../src-main/shared/timestamp'
 import type { StoreUnderTest } from './support/store-under-test'
 import { errorName, REGION_ID, storeUnderTest } from './support/store-under-test'
-import { bytes, TestRegion } from './support/test-region'
+import { bytes, testRegion } from './support/test-region'
 
 const {
   txnResolveLock,
@@ -50,7 +50,7 @@ describe('deletion of a range', () => {
     )
 
   it('deletes only keys of its region, although a short prefix reaches beyond it', async () => {
-    const neighbour = store.regions.add(new TestRegion(REGION_ID + 1, 'xm', 'xz'))
+    const neighbour = store.regions.add(testRegion(REGION_ID + 1, 'xm', 'xz'))
     await store.engine.addRegion(neighbour, { voters: [], learners: [] })
     await write('xc')
     await write('xn', neighbour.id)

@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import { dingoError } from '../../../src-main/rpc/dingo-error'
-import { StorageEngine, StoreRegionState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { MAX_KEY_BYTES } from '../../../src-main/store/service/request-checks'
@@ -39,7 +38,7 @@ describe('request checks of StoreService', () => {
 
   it('row 1: returns success for empty lists before any other check', async () => {
     store.settings.maxPendingRequests = 0
-    store.region.peerState = StoreRegionState.DELETING
+    store.region.state = 'DELETING'
     const context = store.context({ confVersion: 9, version: 9 })
     for (const method of [kvBatchPut, kvBatchPutIfAbsent, kvBatchCompareAndSet, kvBatchDelete, kvBatchGet]) {
       expect(errorName(await store.call(method, { context })), method.name).toBe('OK')
@@ -117,7 +116,7 @@ describe('request checks of StoreService', () => {
   })
 
   it('row 5: refuses a negative ts or ttl before checking the state', async () => {
-    store.region.peerState = StoreRegionState.DELETED
+    store.region.state = 'DELETED'
     expect(errorName(await get('wb', -1n))).toBe('EILLEGAL_PARAMTETERS')
     expect(errorName(await put('wb', { ttl: -1n }))).toBe('EILLEGAL_PARAMTETERS')
     expect(errorName(await put('wb', { ttl: 2n ** 62n }))).toBe('EILLEGAL_PARAMTETERS')
@@ -134,7 +133,7 @@ describe('request checks of StoreService', () => {
     ['NORMAL', 'EKEY_OUT_OF_RANGE'],
     ['SPLITTING', 'EKEY_OUT_OF_RANGE'],
   ] as const)('row 6: a region in state %s returns %s, before checking the range', async (state, code) => {
-    store.region.peerState = StoreRegionState[state]
+    store.region.state = state
     expect(errorName(await put('x'))).toBe(code)
     expect(errorName(await get('x'))).toBe(code)
     const range = { range: { startKey: bytes('wb'), endKey: bytes('wc') }, withStart: true }
@@ -202,7 +201,7 @@ describe('request checks of StoreService', () => {
   })
 
   it('refuses a region whose engine the store does not have', async () => {
-    store.region.storeEngine = StorageEngine.STORE_ENG_MONO_STORE
+    store.region.storeEngine = 'STORE_ENG_MONO_STORE'
     expect(errorName(await put('wb'))).toBe('EENGINE_NOT_FOUND')
     expect(errorName(await get('wb'))).toBe('EENGINE_NOT_FOUND')
   })

@@ -5,7 +5,6 @@ import type { Simulation } from '../../../../src-main/env/simulated'
 import { userKeyText } from '../../../../src-main/inspection/key-view'
 import { messagesOf } from '../../../../src-main/raft/node/heartbeat-batches'
 import type { RawWriteOperation } from '../../../../src-main/raw-engines/raw-write-batch'
-import { StoreRegionState } from '../../../../src-main/rpc/generated/dingodb/common_pb'
 import { Errno } from '../../../../src-main/rpc/generated/dingodb/error_pb'
 import { Op, StoreService } from '../../../../src-main/rpc/generated/dingodb/store_pb'
 import type { RpcChannels } from '../../../../src-main/rpc/rpc-channel'
@@ -154,9 +153,9 @@ export class ProgramWatch {
     this.#raft.settled()
     for (const [nodeId, { role }] of this.#nodes.nodes) {
       if (!(role instanceof StoreNode)) continue
-      const regions = role.regions.list().map(({ id, peerState, epoch, range }): [number, TrueRegion] => {
+      const regions = role.regions.list().map(({ id, state, epoch, range }): [number, TrueRegion] => {
         const keys = `${bytesToHex(range.start)}-${bytesToHex(range.end)}`
-        return [id, { state: StoreRegionState[peerState], version: Number(epoch.version), range: keys }]
+        return [id, { state, version: epoch.version, range: keys }]
       })
       this.#note(historyIn(this.truth.regions, nodeId), Object.fromEntries(regions))
     }

@@ -3,6 +3,7 @@ import type { StateMachineSnapshot } from '../../../../src-main/raft/node/state-
 import { plantedBugs } from '../../../../src-main/simulation/cluster/planted-bugs'
 import type { ClusterMutant } from './mutant'
 import { engineOf, inStore, replaceMethod, withStateMachines } from './mutant'
+import { storedRangeOf } from '../../../../src-main/store/meta/replica-record'
 
 /** Defects in the data of regions. */
 export const dataMutants: readonly ClusterMutant[] = [
@@ -100,7 +101,7 @@ ${Array.from({ length: 30 }, (_, put) => `@0/${String(5_000 + put * 20)}ms  put 
         if (collector === undefined) return undefined
         const collect = collector.collect.bind(collector)
         collector.collect = async (context, safePoint, pause) => {
-          const range = store.meta.regions.encodedRange(regionId)
+          const range = storedRangeOf(store.regions.find(regionId)!)
           for await (const { key } of rawEngine.iterate({ range, limit: 1 })) {
             await engine
               .writesOf(context.regionId)

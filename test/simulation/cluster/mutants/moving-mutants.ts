@@ -1,10 +1,10 @@
-import type { RegionUpdate } from '../../../../src-main/engine/region-update'
-import { PLACEHOLDER } from '../../../../src-main/engine/region-change'
+import type { ReplicaChange } from '../../../../src-main/engine/replica-records'
+import { PLACEHOLDER } from '../../../../src-main/shared/model/key-range'
 import type { KeyRange } from '../../../../src-main/shared/model/key-range'
 import type { ClusterMutant } from './mutant'
 import { engineOf, inStore, replaceMethod, withStateMachines } from './mutant'
 
-const isSplit = (updates: readonly RegionUpdate[]) => updates.some(({ parentId }) => parentId !== undefined)
+const isSplit = (updates: readonly ReplicaChange[]) => updates.some(({ parentId }) => parentId !== undefined)
 
 /** Defects in how regions are split, merged and moved. */
 export const movingMutants: readonly ClusterMutant[] = [
@@ -57,8 +57,8 @@ export const movingMutants: readonly ClusterMutant[] = [
     name: 'a store does not raise the version of a region that is split',
     caughtBy: ['node-failed'],
     plant: inStore((store) => {
-      const withOldVersion = (update: RegionUpdate): RegionUpdate => {
-        const before = store.regions.find(update.regionId)
+      const withOldVersion = (update: ReplicaChange): ReplicaChange => {
+        const before = store.regions.find(update.id)
         if (update.range === undefined || before === undefined || update.epoch === undefined) return update
         return { ...update, epoch: { ...update.epoch, version: before.epoch.version } }
       }
@@ -77,7 +77,7 @@ export const movingMutants: readonly ClusterMutant[] = [
       const engine = engineOf(store)
       const first = new Map<number, KeyRange>()
       replaceMethod(store.meta.regions, 'update', (update) => async (updates, write) => {
-        for (const { regionId } of updates) {
+        for (const { id: regionId } of updates) {
           const region = store.regions.find(regionId)
           if (region !== undefined && !first.has(regionId)) first.set(regionId, region.range)
         }
@@ -209,7 +209,7 @@ cluster 3+4
         'update',
         (update) => (updates, write) =>
           update(updates, async (records) => {
-            isFreezing = updates.some(({ state }) => state === 'frozen')
+            isFreezing = updates.some(({ state }) => state === 'MERGING')
             await write(records)
             isFreezing = false
           }),
@@ -226,8 +226,8 @@ cluster 3+4
 @0/8100ms  merge t/a
 @0/21000ms finish`,
     plant: inStore(({ meta: { regions } }) => {
-      const withOldEpoch = ({ epoch, ...update }: RegionUpdate): RegionUpdate =>
-        update.state === 'normal' && update.range === undefined ? update : { ...update, ...(epoch && { epoch }) }
+      const withOldEpoch = ({ epoch, ...update }: ReplicaChange): ReplicaChange =>
+        update.state === 'NORMAL' && update.range === undefined ? update : { ...update, ...(epoch && { epoch }) }
       replaceMethod(regions, 'update', (update) => (updates, write) => update(updates.map(withOldEpoch), write))
     }),
   },

@@ -2,7 +2,6 @@ import type { OpenNode } from '../../../../src-main/cluster/node/node-surroundin
 import { CoordinatorNode } from '../../../../src-main/coordinator/coordinator-node'
 import type { Engine } from '../../../../src-main/engine/engine'
 import type { StateMachine } from '../../../../src-main/raft/node/state-machine'
-import { StorageEngine } from '../../../../src-main/rpc/generated/dingodb/common_pb'
 import { StoreNode } from '../../../../src-main/store/store-node'
 
 /** A deliberate defect above Raft, to prove that the checks notice it. */
@@ -50,4 +49,4 @@ export const inCoordinator =
 
 /** The replicated one. */
 export const engineOf = ({ storage }: StoreNode): Engine =>
-  storage.engineOf({ id: 0, definition: { storeEngine: StorageEngine.STORE_ENG_RAFT_STORE } })
+  storage.engineOf({ id: 0, storeEngine: 'STORE_ENG_RAFT_STORE' })

@@ -1,10 +1,11 @@
 import { errnoOf } from '../../../../src-main/rpc/dingo-error'
 import { Errno } from '../../../../src-main/rpc/generated/dingodb/error_pb'
-import type { StoreRegion } from '../../../../src-main/store/region/store-region'
+import type { Replica } from '../../../../src-main/shared/model/replica'
 import { plantedBugs } from '../../../../src-main/simulation/cluster/planted-bugs'
 import type { ClusterMutant } from './mutant'
 import { inStore, replaceMethod } from './mutant'
 import { changingEpochs, withHandlers } from './with-handlers'
+import { epochMessage } from '../../../../src-main/rpc/messages/region'
 
 /** A sleeping group does not answer a write while the clock of the run is stopped. */
 const acceptedByMistake = ['misrouted-request', 'no-exception']
@@ -123,7 +124,8 @@ export const requestMutants: readonly ClusterMutant[] = [
         const changing = {
           ...context,
           get regionEpoch() {
-            return checks++ === 0 ? asked : (regions.find(Number(context.regionId))?.definition.epoch ?? asked)
+            const replica = regions.find(Number(context.regionId))
+            return checks++ === 0 || replica === undefined ? asked : { ...asked, ...epochMessage(replica.epoch) }
           },
         }
         return handler({ ...request, context: changing }, call)
@@ -135,7 +137,7 @@ export const requestMutants: readonly ClusterMutant[] = [
     caughtBy: ['linearizability'],
     actions: splitOnSlowLeader(10_200),
     plant: inStore(({ meta, options }) => {
-      const before = new Map<number, StoreRegion>()
+      const before = new Map<number, Replica>()
       replaceMethod(meta.regions, 'update', (update) => async (updates, write) => {
         for (const region of meta.regions.all()) before.set(region.id, { ...region })
         await update(updates, write)

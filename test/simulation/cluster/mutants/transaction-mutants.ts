@@ -11,6 +11,7 @@ import type { RawIterator } from '../../../../src-main/raw-engines/raw-engine'
 import type { KeyValue } from '../../../../src-main/shared/bytes'
 import type { ClusterMutant } from './mutant'
 import { engineOf, inStore, replaceMethod } from './mutant'
+import { storedRangeOf } from '../../../../src-main/store/meta/replica-record'
 
 const { lock: LOCK, write: WRITE } = transactionFamilies
 
@@ -239,7 +240,7 @@ export const transactionMutants: readonly ClusterMutant[] = [
         if (collector === undefined) return undefined
         const collect = collector.collect.bind(collector)
         collector.collect = async (context, safePoint, pause) => {
-          const range = store.meta.regions.encodedRange(regionId)
+          const range = storedRangeOf(store.regions.find(regionId)!)
           for await (const { key } of rawEngine.iterate({ columnFamily: WRITE, range, limit: 1 })) {
             const newest = { key: decodeVersionKey(key), commitTs: versionTimestamp(key) }
             const value = create(RemoveRecordsRequestSchema, { safePoint, records: [newest] })

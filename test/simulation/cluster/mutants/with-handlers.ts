@@ -5,6 +5,7 @@ import type { Context } from '../../../../src-main/rpc/generated/dingodb/store_p
 import { StoreService } from '../../../../src-main/rpc/generated/dingodb/store_pb'
 import type { StoreNode } from '../../../../src-main/store/store-node'
 import { inStore, replaceMethod } from './mutant'
+import { epochMessage } from '../../../../src-main/rpc/messages/region'
 
 type RegionRequest = Parameters<UnaryHandler<DescMethodUnary>>[0] & { readonly context?: Context | undefined }
 type RegionHandler = (
@@ -30,8 +31,17 @@ export const changingEpochs = (change: (asked: RegionEpoch, own: RegionEpoch) =>
   inStore((store) => {
     withHandlers(store, (handler) => (request, call) => {
       const { context } = request
-      const own = store.regions.find(Number(context?.regionId))?.definition.epoch
+      const own = store.regions.find(Number(context?.regionId))?.epoch
       if (context?.regionEpoch === undefined || own === undefined) return handler(request, call)
-      return handler({ ...request, context: { ...context, regionEpoch: change(context.regionEpoch, own) } }, call)
+      return handler(
+        {
+          ...request,
+          context: {
+            ...context,
+            regionEpoch: change(context.regionEpoch, { ...context.regionEpoch, ...epochMessage(own) }),
+          },
+        },
+        call,
+      )
     })
   })

@@ -23,7 +23,7 @@ import { Storage } from '../../../../src-main/store/storage'
 import { LockWaits } from '../../../../src-main/store/service/lock-waits'
 import { TransactionStreams } from '../../../../src-main/store/service/transaction-streams'
 import { TestTimestamps } from '../../../engine/support/test-timestamps'
-import { TestRegion, TestRegions } from './test-region'
+import { testRegion, TestRegions } from './test-region'
 
 export const STORE_ID = 20_001
 export const REGION_ID = 1001
@@ -64,7 +64,7 @@ export async function storeUnderTest(
     timestamps,
   })
   const regions = new TestRegions()
-  const region = regions.add(new TestRegion(REGION_ID, ...(options.keys ?? ['wa', 'wz'])))
+  const region = regions.add(testRegion(REGION_ID, ...(options.keys ?? ['wa', 'wz'])))
   await engine.addRegion(region, { voters: [STORE_ID], learners: [] })
 
   const fault: EngineFault = {}

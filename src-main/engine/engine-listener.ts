@@ -1,0 +1,15 @@
+import type { Tracer } from '../tracing/stage'
+import type { RegionEvent } from './region-change'
+
+/** Callbacks for events of a replica. Must not throw. */
+export interface EngineListener {
+  /** This replica has applied all earlier entries and accepts writes. */
+  readonly leaderStarted?: (regionId: number, term: number) => void
+  readonly leaderStopped?: (regionId: number) => void
+  /** 0 if unknown. */
+  readonly leaderChanged?: (regionId: number, leaderStoreId: number) => void
+  /** Not repeated after a crash. @param trace undefined unless the change is traced */
+  readonly regionsChanged?: (event: RegionEvent, trace?: Tracer) => void
+  /** The replica accepts no requests until the region is added again. */
+  readonly failed?: (regionId: number, error: Error) => void
+}
