@@ -1,18 +1,16 @@
-import { clone, create, fromBinary, toBinary } from '@bufbuild/protobuf'
-import { toErrorMessage } from '../../rpc/dingo-error'
-import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdSchema, RegionCmdStatus } from '../../rpc/generated/dingodb/coordinator_pb'
-import { ErrorSchema } from '../../rpc/generated/dingodb/error_pb'
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { RegionCmdSchema } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { MetaStorage } from '../meta/meta-storage'
 import { BoundedHistory, decodeRecord, storeMetaKey } from '../meta/meta-storage'
-import type { RegionCommand } from './region-command'
-import { readRegionCommand } from './region-command'
+import type { RegionCommand } from '../../shared/model/region-command'
+import { regionCommandMessage, regionCommandOf, toCommandError } from '../../rpc/messages/region-command'
+import type { KeyValue } from '../../shared/bytes'
 
 /** Persists all unfinished region commands and the latest finished ones, as `CONTROL_CMD_<id>`. */
 export class CommandJournal {
   readonly #storage: MetaStorage
   readonly #history = new BoundedHistory<number>()
-  readonly #finished = new Map<number, RegionCmd>()
+  readonly #finished = new Map<number, RegionCommand>()
 
   constructor(storage: MetaStorage) {
     this.#storage = storage
@@ -27,17 +25,17 @@ export class CommandJournal {
   async load(): Promise<readonly RegionCommand[]> {
     const raws = await this.#storage.readAll('command')
     const commands = raws.map((raw) =>
-      decodeRecord(raw, (bytes) => readRegionCommand(fromBinary(RegionCmdSchema, bytes))),
+      decodeRecord(raw, (bytes) => regionCommandOf(fromBinary(RegionCmdSchema, bytes))),
     )
     commands.sort((left, right) => left.id - right.id)
-    for (const { id, regionId, message } of commands) {
-      if (message.status !== RegionCmdStatus.STATUS_NONE) this.#keep(id, message, this.#history.add(regionId, id))
+    for (const command of commands) {
+      if (command.status !== 'STATUS_NONE') this.#keep(command, this.#history.add(command.regionId, command.id))
     }
-    return commands.filter(({ message }) => message.status === RegionCmdStatus.STATUS_NONE)
+    return commands.filter(({ status }) => status === 'STATUS_NONE')
   }
 
   /** By id, oldest first. */
-  get finished(): ReadonlyMap<number, RegionCmd> {
+  get finished(): ReadonlyMap<number, RegionCommand> {
     return this.#finished
   }
 
@@ -47,12 +45,7 @@ export class CommandJournal {
    * @throws SandboxError ENGINE_*
    */
   async begin(commands: readonly RegionCommand[]): Promise<void> {
-    await this.#storage.write(
-      commands.map(({ id, message }) => ({
-        key: storeMetaKey('command', id),
-        value: toBinary(RegionCmdSchema, message),
-      })),
-    )
+    await this.#storage.write(commands.map(recordOf))
     await this.#storage.makeDurable()
     for (const { id } of commands) this.#finished.delete(id)
   }
@@ -63,22 +56,24 @@ export class CommandJournal {
    * @param failure undefined for STATUS_DONE
    * @throws SandboxError ENGINE_*
    */
-  async finish(command: RegionCommand, failure: unknown): Promise<RegionCmd> {
-    const { id, regionId } = command
-    const message = clone(RegionCmdSchema, command.message)
-    message.status = failure === undefined ? RegionCmdStatus.STATUS_DONE : RegionCmdStatus.STATUS_FAIL
-    if (failure !== undefined) message.error = create(ErrorSchema, toErrorMessage(failure))
-    const dropped = this.#history.add(regionId, id)
-    await this.#storage.write([
-      { key: storeMetaKey('command', id), value: toBinary(RegionCmdSchema, message) },
-      ...dropped.map((old) => ({ key: storeMetaKey('command', old) })),
-    ])
-    this.#keep(id, message, dropped)
-    return message
+  async finish(command: RegionCommand, failure: unknown): Promise<RegionCommand> {
+    const finished: RegionCommand =
+      failure === undefined
+        ? { ...command, status: 'STATUS_DONE' }
+        : { ...command, status: 'STATUS_FAIL', error: toCommandError(failure) }
+    const dropped = this.#history.add(command.regionId, command.id)
+    await this.#storage.write([recordOf(finished), ...dropped.map((old) => ({ key: storeMetaKey('command', old) }))])
+    this.#keep(finished, dropped)
+    return finished
   }
 
-  #keep(id: number, message: RegionCmd, dropped: readonly number[]): void {
-    this.#finished.set(id, message)
+  #keep(command: RegionCommand, dropped: readonly number[]): void {
+    this.#finished.set(command.id, command)
     for (const old of dropped) this.#finished.delete(old)
   }
 }
+
+const recordOf = (command: RegionCommand): KeyValue => ({
+  key: storeMetaKey('command', command.id),
+  value: toBinary(RegionCmdSchema, regionCommandMessage(command)),
+})

@@ -1,18 +1,14 @@
-import { freezeOf } from '../../rpc/messages/freeze'
 import type { EngineContext } from '../../engine/engine-context'
 import type { RegionChange } from '../../engine/region-change'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
-import { MergePhase } from '../../rpc/generated/sandbox/region_command_pb'
-import { toNumber } from '../../rpc/int64'
-import { epochOf, keyRangeOf, peerOf } from '../../rpc/messages/region'
-import { noBytes } from '../../shared/bytes'
 import { isSameEpoch } from '../../shared/model/epoch'
 import { haveSameItems } from '../../shared/collections'
 import type { Replica } from '../../shared/model/replica'
 import { membersOf } from '../../shared/model/peer'
-import type { RegionCommand, RegionCommandContext, RegionCommandHandler } from './region-command'
-import { commandName, requireReplica, requestOf } from './region-command'
+import type { RegionCommandContext, RegionCommandHandler } from './command-handler'
+import type { RegionCommand, CommandOf } from '../../shared/model/region-command'
+import { requireReplica } from './command-handler'
 
 // Commands for the leader of a region. The coordinators repeat them until the stores report their effect, so each must do
 // nothing the second time.
@@ -21,7 +17,7 @@ import { commandName, requireReplica, requestOf } from './region-command'
 function requireChangeable(command: RegionCommand, context: RegionCommandContext): Replica {
   const region = requireReplica(command, context)
   const { id: regionId, leaderStoreId } = region
-  const name = commandName(command.type)
+  const name = command.type
   if (!context.storage.engineOf(region).supports.replicated) {
     const message = `Region ${String(regionId)} does not support ${name}, because its engine works without Raft.`
     throw dingoError(Errno.ENOT_SUPPORT, message, { details: { regionId } })
@@ -43,35 +39,30 @@ function requireChangeable(command: RegionCommand, context: RegionCommandContext
 }
 
 /** The change has no effect at another epoch than the one it was planned for. */
-function changeContext(command: RegionCommand, region: Replica, context: RegionCommandContext): EngineContext {
-  const planned = command.message.sandbox?.regionEpoch
-  const epoch = planned === undefined ? region.epoch : epochOf(planned)
-  return { regionId: region.id, epoch, trace: context.traceOf(command) }
+function changeContext(
+  command: CommandOf<'CMD_SPLIT' | 'CMD_MERGE' | 'CMD_CHANGE_PEER'>,
+  region: Replica,
+  context: RegionCommandContext,
+): EngineContext {
+  return { regionId: region.id, epoch: command.epoch ?? region.epoch, trace: context.traceOf(command) }
 }
 
-export const splitRegion: RegionCommandHandler = {
-  validate(command, context) {
-    requireChangeable(command, context)
-    requestOf(command, 'splitRequest')
-  },
+export const splitRegion: RegionCommandHandler<'CMD_SPLIT'> = {
+  validate: requireChangeable,
   async run(command, context) {
     await context.stage(command, 'region.validateSplit')
     const region = requireChangeable(command, context)
-    const { splitToRegionId, splitWatershedKey: key } = requestOf(command, 'splitRequest')
-    const childId = toNumber(splitToRegionId, 'The id of the new region')
+    const { jobId, childId, key } = command
     const isDone = region.lastChangeJobId === command.jobId
-    const change: RegionChange = { kind: 'split', jobId: command.jobId, childId, key }
+    const change: RegionChange = { kind: 'split', jobId, childId, key }
     if (!isDone) await context.storage.engineOf(region).changeRegion(changeContext(command, region, context), change)
     context.report(region.id)
     context.report(childId)
   },
 }
 
-export const mergeRegion: RegionCommandHandler = {
-  validate(command, context) {
-    requireChangeable(command, context)
-    requestOf(command, 'mergeRequest')
-  },
+export const mergeRegion: RegionCommandHandler<'CMD_MERGE'> = {
+  validate: requireChangeable,
   async run(command, context) {
     await context.stage(command, 'region.validateMerge')
     const region = requireChangeable(command, context)
@@ -82,26 +73,15 @@ export const mergeRegion: RegionCommandHandler = {
   },
 }
 
-function mergeStep(command: RegionCommand): RegionChange {
-  const { jobId, message } = command
-  const { sourceRegionId, targetRegionId } = requestOf(command, 'mergeRequest')
-  const { phase = MergePhase.FREEZE, source, sourceEpoch, sourceRange } = message.sandbox?.merge ?? {}
-  if (phase === MergePhase.FREEZE) {
-    return { kind: 'freeze', jobId, targetId: toNumber(targetRegionId, 'The id of the target region') }
-  }
-  if (phase === MergePhase.ROLLBACK) return { kind: 'unfreeze', jobId }
+function mergeStep(command: CommandOf<'CMD_MERGE'>): RegionChange {
+  const { jobId, sourceId, targetId, phase, source } = command
+  if (phase === 'FREEZE') return { kind: 'freeze', jobId, targetId }
+  if (phase === 'ROLLBACK') return { kind: 'unfreeze', jobId }
   if (source === undefined) {
-    const text = `${commandName(command.type)} ${String(command.id)} does not say what the source has.`
+    const text = `${command.type} ${String(command.id)} does not say what the source has.`
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, text, { details: { commandId: command.id } })
   }
-  return {
-    kind: 'merge',
-    jobId,
-    sourceId: toNumber(sourceRegionId, 'The id of the source region'),
-    sourceEpoch: epochOf(sourceEpoch),
-    sourceRange: keyRangeOf(sourceRange ?? { startKey: noBytes, endKey: noBytes }),
-    source: freezeOf(source),
-  }
+  return { kind: 'merge', jobId, sourceId, sourceEpoch: source.epoch, sourceRange: source.range, source: source.frozen }
 }
 
 /** The last change of this job was this one. */
@@ -109,16 +89,12 @@ function hasEffect({ frozen }: Replica, { kind }: RegionChange): boolean {
   return kind === 'freeze' ? frozen !== undefined : frozen === undefined
 }
 
-export const changePeers: RegionCommandHandler = {
-  validate(command, context) {
-    requireChangeable(command, context)
-    requestOf(command, 'changePeerRequest')
-  },
+export const changePeers: RegionCommandHandler<'CMD_CHANGE_PEER'> = {
+  validate: requireChangeable,
   async run(command, context) {
     await context.stage(command, 'region.validatePeers')
     const region = requireChangeable(command, context)
-    const { regionDefinition } = requestOf(command, 'changePeerRequest')
-    const peers = membersOf({ peers: regionDefinition?.peers.map(peerOf) ?? [] })
+    const peers = membersOf(command.region)
     if (peers.voters.length === 0) {
       const message = `Region ${String(region.id)} needs at least one voter.`
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId: region.id } })

@@ -3,7 +3,7 @@ import { shortageOf } from '../../engine/engine-errors'
 import { untilAborted } from '../../env/until-aborted'
 import { dingoError, errnoOf } from '../../rpc/dingo-error'
 import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdSchema, RegionCmdStatus, RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdSchema } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { assert } from '../../shared/assert'
 import { backOffMs } from '../../shared/back-off'
@@ -19,34 +19,36 @@ import { membersOf } from '../../shared/model/peer'
 import { text } from '../../shared/words/text'
 import { CommandJournal } from './command-journal'
 import { FailureReports } from './report-failures'
-import type { RegionCommand, RegionCommandContext, RegionStage } from './region-command'
-import { commandName, readRegionCommand } from './region-command'
+import type { RegionCommandContext, RegionStage } from './command-handler'
+import type { RegionCommand, CommandType } from '../../shared/model/region-command'
 import { handlerOf } from './replica-commands'
 import { markCovered } from '../../shared/coverage-points'
+import { regionCommandMessage, regionCommandOf, requireArguments } from '../../rpc/messages/region-command'
 
 /** At the same time, at most one per region. */
 const MAX_RUNNING = 16
 /** Creating a region slows down other requests. Waiting creations do not block other commands. */
 const MAX_CREATING = 2
 
-const { CMD_CREATE, CMD_DELETE, CMD_PURGE, CMD_STOP } = RegionCmdType
-const { CMD_SPLIT, CMD_MERGE, CMD_CHANGE_PEER, CMD_TRANSFER_LEADER, CMD_SNAPSHOT } = RegionCmdType
-
 /** Only these commands can be traced, and CMD_CHANGE_PEER. */
-const operations: Readonly<Partial<Record<RegionCmdType, OperationName>>> = {
-  [CMD_CREATE]: 'CreateRegion',
-  [CMD_DELETE]: 'DropRegion',
-  [CMD_PURGE]: 'DropRegion',
-  [CMD_SPLIT]: 'SplitRegion',
-  [CMD_MERGE]: 'MergeRegion',
-  [CMD_TRANSFER_LEADER]: 'TransferLeaderRegion',
+const operations: Readonly<Partial<Record<CommandType, OperationName>>> = {
+  CMD_CREATE: 'CreateRegion',
+  CMD_DELETE: 'DropRegion',
+  CMD_PURGE: 'DropRegion',
+  CMD_SPLIT: 'SplitRegion',
+  CMD_MERGE: 'MergeRegion',
+  CMD_TRANSFER_LEADER: 'TransferLeaderRegion',
 }
 
-const FOR_OPEN_REPLICAS: ReadonlySet<RegionCmdType> = new Set([
-  ...[CMD_SPLIT, CMD_MERGE, CMD_CHANGE_PEER, CMD_TRANSFER_LEADER, CMD_SNAPSHOT],
+const FOR_OPEN_REPLICAS: ReadonlySet<CommandType> = new Set([
+  'CMD_SPLIT',
+  'CMD_MERGE',
+  'CMD_CHANGE_PEER',
+  'CMD_TRANSFER_LEADER',
+  'CMD_SNAPSHOT',
 ])
 
-const REMOVALS: readonly RegionCmdType[] = [CMD_DELETE, CMD_PURGE, CMD_STOP]
+const REMOVALS: readonly CommandType[] = ['CMD_DELETE', 'CMD_PURGE', 'CMD_STOP']
 /** Doubles with each failure. */
 const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
@@ -130,8 +132,8 @@ export class RegionController {
   }
 
   /** The latest finished commands, and then the pending ones. */
-  get commands(): readonly RegionCmd[] {
-    return [...this.#journal.finished.values(), ...this.pending.map(({ message }) => message)]
+  get commands(): readonly RegionCommand[] {
+    return [...this.#journal.finished.values(), ...this.pending]
   }
 
   /**
@@ -140,18 +142,20 @@ export class RegionController {
    * `retry`), and those of the command types.
    */
   async take(messages: readonly RegionCmd[], traceId?: string): Promise<readonly RegionCommandAnswer[]> {
-    const closed = messages.flatMap(({ regionCmdType, regionId }) => {
-      const region = FOR_OPEN_REPLICAS.has(regionCmdType) ? this.#context.meta.find(Number(regionId)) : undefined
+    const received = messages.map((message) => ({ message, command: readCommand(message) }))
+    const closed = received.flatMap(({ command }) => {
+      if (SandboxError.is(command) || !FOR_OPEN_REPLICAS.has(command.type)) return []
+      const region = this.#context.meta.find(command.regionId)
       return region !== undefined && this.#context.storage.isClosed(region) ? [region] : []
     })
     if (closed.length > 0) await Promise.all(closed.map(async (region) => this.#context.wake(region)))
     const taken: RegionCommand[] = []
     // Begins when all commands are checked.
     const saved = Promise.resolve().then(() => this.#save(taken))
-    const answers = messages.map(async (message): Promise<RegionCommandAnswer> => {
+    const answers = received.map(async ({ message, command }): Promise<RegionCommandAnswer> => {
+      if (SandboxError.is(command)) return { message, refusal: command }
       let refusal: SandboxError | undefined
       try {
-        const command = readRegionCommand(message)
         this.#check(command)
         const pending = { command, saved, events: [], trace: this.#beginTrace(command, traceId) }
         // Add it now, so that later commands see it.
@@ -163,7 +167,7 @@ export class RegionController {
         if (errnoOf(refusal) !== Errno.EREGION_REPEAT_COMMAND) return { message, refusal }
       }
       // A repeated command must also wait until the first one is durable.
-      const failure = await this.#pending.get(Number(message.id))?.saved
+      const failure = await this.#pending.get(command.id)?.saved
       return { message, refusal: failure ?? refusal }
     })
     return Promise.all(answers)
@@ -195,7 +199,7 @@ export class RegionController {
 
   /** Whether the region's replica is being created. After a crash, it may already have a log. */
   isCreating(regionId: number): boolean {
-    return this.#isPending(regionId, [CMD_CREATE])
+    return this.#isPending(regionId, ['CMD_CREATE'])
   }
 
   /** Whether a command will remove the region's replica. */
@@ -213,7 +217,7 @@ export class RegionController {
     await Promise.all([this.#queue.idle(), this.failures.idle()])
   }
 
-  #isPending(regionId: number, types: readonly RegionCmdType[]): boolean {
+  #isPending(regionId: number, types: readonly CommandType[]): boolean {
     for (const { command } of this.#pending.values()) {
       if (command.regionId === regionId && types.includes(command.type)) return true
     }
@@ -239,17 +243,17 @@ export class RegionController {
   /** @throws SandboxError DINGODB_ERROR if the command cannot be accepted */
   #check(command: RegionCommand): void {
     const { storeId, report } = this.#context
-    const { id, regionId, message } = command
-    if (message.storeId !== 0n && message.storeId !== BigInt(storeId)) {
-      const text = `Region command ${String(id)} is for store ${String(message.storeId)}, but this is store ${String(storeId)}.`
+    const { id, regionId } = command
+    if (command.storeId !== 0 && command.storeId !== storeId) {
+      const text = `Region command ${String(id)} is for store ${String(command.storeId)}, but this is store ${String(storeId)}.`
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, text, { details: { commandId: id } })
     }
     const finished = this.#journal.finished.get(id)
-    const hasFailed = finished?.status === RegionCmdStatus.STATUS_FAIL
-    if (hasFailed && !message.retry) {
-      const { errcode = Errno.EINTERNAL, errmsg = '' } = finished.error ?? {}
-      const text = `Region command ${String(id)} for region ${String(regionId)} has failed: ${errmsg}`
-      throw dingoError(errcode, text, { details: { commandId: id, regionId } })
+    const hasFailed = finished?.status === 'STATUS_FAIL'
+    if (hasFailed && !command.isRetry) {
+      const { errno = Errno.EINTERNAL, message = '' } = finished.error ?? {}
+      const text = `Region command ${String(id)} for region ${String(regionId)} has failed: ${message}`
+      throw dingoError(errno, text, { details: { commandId: id, regionId } })
     }
     const isFinished = finished !== undefined && !hasFailed
     // The sender did not get the result, for example because of a crash.
@@ -259,7 +263,6 @@ export class RegionController {
       const text = `Region command ${String(id)} for region ${String(regionId)} was already accepted.`
       throw dingoError(Errno.EREGION_REPEAT_COMMAND, text, { details: { commandId: id, regionId } })
     }
-    message.status = RegionCmdStatus.STATUS_NONE
     handlerOf(command).validate(command, this.#context)
   }
 
@@ -268,7 +271,7 @@ export class RegionController {
     const run = async (): Promise<void> => {
       if ((await pending.saved) !== undefined) return
       const runInSlot = () => this.#slots.run(() => this.#run(pending))
-      if (type === CMD_CREATE) await this.#creationSlots.run(runInSlot)
+      if (type === 'CMD_CREATE') await this.#creationSlots.run(runInSlot)
       else await this.#repeat(runInSlot)
     }
     this.#queue.run(regionId, run).catch((thrown: unknown) => {
@@ -291,7 +294,7 @@ export class RegionController {
     const { signal } = this.#closing
     if (signal.aborted) return 'ended'
     assert(this.#pending.get(command.id) === pending, 'a command must not run twice at the same time')
-    const name = commandName(command.type)
+    const name = command.type
     await this.#record(pending, `${name} begun`)
     let failure: SandboxError | undefined
     try {
@@ -305,9 +308,9 @@ export class RegionController {
     // If the command ended here, the store would forget the replica, but still have it in its log.
     if (shortageOf(failure) !== undefined && REMOVALS.includes(command.type)) return 'needs-space'
     // If this fails, the command also runs again after a restart. Until then, it must not block others.
-    const message = await this.#journal.finish(command, failure).finally(() => this.#pending.delete(command.id))
+    const finished = await this.#journal.finish(command, failure).finally(() => this.#pending.delete(command.id))
     await this.#record(pending, failure === undefined ? `${name} done` : `${name} failed: ${failure.message}`)
-    if (failure !== undefined) this.failures.add(message)
+    if (failure !== undefined) this.failures.add(finished)
     return 'ended'
   }
 
@@ -320,12 +323,11 @@ export class RegionController {
     return this.#probe.begin({ operation, regionId, key: undefined, mark })
   }
 
-  #operationOf({ type, regionId, message }: RegionCommand): OperationName | undefined {
-    const { case: requestCase, value } = message.Request
-    if (requestCase !== 'changePeerRequest') return operations[type]
+  #operationOf(command: RegionCommand): OperationName | undefined {
+    if (command.type !== 'CMD_CHANGE_PEER') return operations[command.type]
     // Another leader may have added the new member as a learner already.
-    const { voters } = membersOf({ peers: this.#context.meta.find(regionId)?.peers ?? [] })
-    return peerOperation(voters.length, value.regionDefinition?.peers.length ?? 0)
+    const { voters } = membersOf({ peers: this.#context.meta.find(command.regionId)?.peers ?? [] })
+    return peerOperation(voters.length, command.region.peers.length)
   }
 
   /** Waits for breakpoints, unless the store stops. */
@@ -336,8 +338,10 @@ export class RegionController {
       this.#note(pending, stage)
       pending.tracedStage?.leave()
       pending.tracedStage = pending.trace?.enter(stage, () => ({
-        before: [bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, command.message))],
-        cause: text('causes.region.step', { command: commandName(command.type), regionId: command.regionId }),
+        before: [
+          bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, regionCommandMessage(command))),
+        ],
+        cause: text('causes.region.step', { command: command.type, regionId: command.regionId }),
       }))
       const held = pending.tracedStage?.held
       if (held !== undefined) await Promise.race([held, this.#stopping])
@@ -355,11 +359,27 @@ export class RegionController {
   async #record(pending: PendingCommand, event: string): Promise<void> {
     this.#note(pending, event)
     const { regionId, jobId, type } = pending.command
-    const change = { regionId, jobId, jobType: type, content: `${commandName(type)} of region ${String(regionId)}` }
+    const change = { regionId, jobId, jobType: type, content: `${type} of region ${String(regionId)}` }
     try {
       await this.#context.meta.changes.record(change, pending.events.splice(0))
     } catch (thrown) {
       this.#context.onWarning(SandboxError.from(thrown))
     }
+  }
+}
+
+/** @returns the command, or the error EILLEGAL_PARAMTETERS that refuses it */
+function readCommand(message: RegionCmd): RegionCommand | SandboxError {
+  try {
+    const command = regionCommandOf(message)
+    const { id, regionId } = command
+    if (id <= 0 || regionId <= 0) {
+      const refused = `A region command needs an id and a region id above 0, not ${String(id)} and ${String(regionId)}.`
+      return dingoError(Errno.EILLEGAL_PARAMTETERS, refused, { details: { commandId: id, regionId } })
+    }
+    requireArguments(message)
+    return { ...command, status: 'STATUS_NONE' }
+  } catch (thrown) {
+    return SandboxError.from(thrown)
   }
 }

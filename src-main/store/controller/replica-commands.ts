@@ -1,29 +1,26 @@
 import { requireOpenFiles } from '../../engine/open-files'
 import { dingoError, errnoOf } from '../../rpc/dingo-error'
-import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
-import { toNumber } from '../../rpc/int64'
 import type { Region } from '../../shared/model/region'
 import { peerOn } from '../../shared/model/region'
-import { regionOf } from '../../rpc/messages/region'
 import { compareBytes } from '../../shared/bytes'
 import type { KeyRange } from '../../shared/model/key-range'
 import type { Replica } from '../../shared/model/replica'
 import { replicaStateMoves, removableStates, foundingMembers } from '../../shared/model/replica'
 import { isPlaceholder } from '../../shared/model/key-range'
 import { changePeers, mergeRegion, splitRegion } from './propose-region-change'
-import type { RegionCommand, RegionCommandContext, RegionCommandHandler } from './region-command'
-import { commandName, requireReplica, requestOf } from './region-command'
-
-const { CMD_CREATE, CMD_DELETE, CMD_PURGE } = RegionCmdType
+import type { RegionCommandContext, RegionCommandHandler } from './command-handler'
+import type { RegionCommand, CommandOf, CommandType } from '../../shared/model/region-command'
+import { requireReplica } from './command-handler'
+import type { Peer } from '../../shared/model/peer'
 
 /** For a region's requests, before it is deleted. */
 const DESTROY_GRACE_MS = 500
 
-const createRegion: RegionCommandHandler = {
+const createRegion: RegionCommandHandler<'CMD_CREATE'> = {
   validate(command, context) {
     const { regionId } = command
-    if (context.isPending(regionId, CMD_CREATE)) {
+    if (context.isPending(regionId, 'CMD_CREATE')) {
       const message = `Region ${String(regionId)} is already being created on this store.`
       throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
     }
@@ -32,20 +29,21 @@ const createRegion: RegionCommandHandler = {
   },
 
   async run(command, context) {
-    const { regionId, jobId } = command
+    const { regionId, jobId, isJoining } = command
     const { meta, storage, stage } = context
     const state = meta.find(regionId)?.state
     // Otherwise, the store stopped before the command was recorded as done.
     if (state !== 'NORMAL') {
       await stage(command, 'region.validateCreate')
-      const { definition, incarnation, isJoining } = validateCreate(command, context)
+      const { incarnation } = validateCreate(command, context)
       // The coordinators repeat a creation if they did not get the answer. The replica may have voted since.
       if (await context.isLost(regionId, incarnation)) return
       await stage(command, 'region.saveMeta')
       const region =
-        meta.find(regionId) ?? (await meta.regions.add(definition, { lastChangeJobId: jobId, incarnation, isJoining }))
+        meta.find(regionId) ??
+        (await meta.regions.add(command.region, { lastChangeJobId: jobId, incarnation, isJoining }))
       // Before a power loss, the deletion may have removed the log. Without it, the replica could vote again.
-      if (context.isPending(regionId, CMD_DELETE, CMD_PURGE)) return
+      if (context.isPending(regionId, 'CMD_DELETE', 'CMD_PURGE')) return
       const engine = storage.engineOf(region)
       if (engine.supports.replicated) await stage(command, 'raft.createPeer')
       if (engine.status(regionId) === undefined) {
@@ -60,15 +58,10 @@ const createRegion: RegionCommandHandler = {
   },
 }
 
-/** The region must be unknown or still NEW. */
-function validateCreate(
-  command: RegionCommand,
-  { storeId, meta, storage }: RegionCommandContext,
-): { readonly definition: Region; readonly incarnation: number; readonly isJoining: boolean } {
-  const { regionId } = command
-  const { regionDefinition } = requestOf(command, 'createRequest')
-  const definition = regionDefinition && regionOf(regionDefinition)
-  if (definition === undefined) throw illegal(regionId, 'has no definition')
+/** The region must be unknown or still NEW. @returns the peer of this store */
+function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, storage }: RegionCommandContext): Peer {
+  const { regionId, region: definition } = command
+  if (definition.id === 0) throw illegal(regionId, 'has no definition')
   if (definition.id !== regionId) {
     throw illegal(regionId, `has the definition of region ${String(definition.id)}`)
   }
@@ -91,7 +84,7 @@ function validateCreate(
     const message = `Region ${String(regionId)} already exists on store ${String(storeId)} in state ${existing.state}.`
     throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
   }
-  return { definition, incarnation, isJoining: command.message.sandbox?.isJoining === true }
+  return own
 }
 
 function legalRange({ id, range }: Region): KeyRange {
@@ -111,12 +104,12 @@ function illegal(regionId: number, what: string): Error {
 const deleteRegion: RegionCommandHandler = {
   validate(command, context) {
     const { regionId } = command
-    if (context.isPending(regionId, CMD_DELETE, CMD_PURGE)) {
+    if (context.isPending(regionId, 'CMD_DELETE', 'CMD_PURGE')) {
       const message = `Region ${String(regionId)} is already being deleted on store ${String(context.storeId)}.`
       throw dingoError(Errno.EREGION_DELETING, message, { details: { regionId } })
     }
     // A pending creation runs first. After "not found", the coordinator would consider the region deleted.
-    if (!context.isPending(regionId, CMD_CREATE)) validateDestroy(command, requireReplica(command, context))
+    if (!context.isPending(regionId, 'CMD_CREATE')) validateDestroy(command, requireReplica(command, context))
   },
   run: destroyRegion,
 }
@@ -137,9 +130,9 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
   const { meta, storage, requests, stage } = context
   await stage(command, 'region.validateDestroy')
   const region = meta.find(regionId)
-  const { incarnation = Infinity } = command.message.sandbox ?? {}
+  const incarnation = command.type === 'CMD_DELETE' ? command.incarnation : undefined
   // Otherwise, an earlier run removed the region but did not report it, or the region has returned since.
-  if (region !== undefined && region.incarnation <= incarnation) {
+  if (region !== undefined && region.incarnation <= (incarnation ?? Infinity)) {
     validateDestroy(command, region)
     await stage(command, 'region.updateMeta')
     // This state refuses all requests. NEW, ORPHAN and TOMBSTONE serve none anyway.
@@ -162,7 +155,7 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
     context.forget(regionId)
   } else if (region === undefined) {
     // A lost replica is not created again. Without its deletion, the store would have nothing to report.
-    await meta.regions.noteDeletion(regionId, command.message.sandbox?.incarnation ?? 0)
+    await meta.regions.noteDeletion(regionId, incarnation ?? 0)
   }
   await stage(command, 'region.reportDeleted')
   context.report(regionId)
@@ -190,10 +183,10 @@ async function endRequests(regionId: number, { env, requests, scans }: RegionCom
   })
 }
 
-const transferLeader: RegionCommandHandler = {
+const transferLeader: RegionCommandHandler<'CMD_TRANSFER_LEADER'> = {
   validate(command, context) {
     const region = requireReplica(command, context)
-    const target = targetOf(command)
+    const target = command.peer.storeId
     const regionId = region.id
     if (target === context.storeId || peerOn(region, target) === undefined) {
       const instead = region.peers.length > 1 ? 'choose another of its peers' : 'it has only one replica'
@@ -210,12 +203,9 @@ const transferLeader: RegionCommandHandler = {
   async run(command, context) {
     await context.stage(command, 'region.validateTransfer')
     const engine = context.storage.engineOf(requireReplica(command, context))
-    await engine.transferLeader(command.regionId, targetOf(command), context.traceOf(command))
+    await engine.transferLeader(command.regionId, command.peer.storeId, context.traceOf(command))
   },
 }
-
-const targetOf = (command: RegionCommand): number =>
-  toNumber(requestOf(command, 'transferLeaderRequest').peer?.storeId ?? 0n, 'The store that leadership goes to')
 
 /** DingoDB defines this command but refuses it. */
 const saveSnapshot: RegionCommandHandler = {
@@ -249,48 +239,47 @@ function validateStop(command: RegionCommand, context: RegionCommandContext): vo
 }
 
 /** Keeps range, epoch, peers and engines. */
-const updateDefinition: RegionCommandHandler = {
+const updateDefinition: RegionCommandHandler<'CMD_UPDATE_DEFINITION'> = {
   validate(command, context) {
     const region = requireReplica(command, context)
-    const definition = requestOf(command, 'updateDefinitionRequest').newRegionDefinition
-    if (definition?.id === BigInt(region.id)) return
-    const message = `The new definition for region ${String(region.id)} is ${definition === undefined ? 'missing' : `that of region ${String(definition.id)}`}.`
+    const { id } = command.region
+    if (id === region.id) return
+    const message = `The new definition for region ${String(region.id)} is ${id === 0 ? 'missing' : `that of region ${String(id)}`}.`
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId: region.id } })
   },
   async run(command, { meta, report }) {
-    const definition = requestOf(command, 'updateDefinitionRequest').newRegionDefinition
-    if (definition !== undefined) await meta.regions.updateDefinition(command.regionId, regionOf(definition))
+    await meta.regions.updateDefinition(command.regionId, command.region)
     report(command.regionId)
   },
 }
 
 /** Forbids or allows splits, merges and changes of peers. */
-const switchSplit: RegionCommandHandler = {
+const switchSplit: RegionCommandHandler<'CMD_SWITCH_SPLIT'> = {
   validate(command, context) {
     requireReplica(command, context)
   },
-  run: (command, { meta }) =>
-    meta.regions.updateDisableChange(command.regionId, requestOf(command, 'switchSplitRequest').disableSplit),
+  run: (command, { meta }) => meta.regions.updateDisableChange(command.regionId, command.isSplitDisabled),
 }
 
-const handlers: ReadonlyMap<RegionCmdType, RegionCommandHandler> = new Map([
-  [RegionCmdType.CMD_CREATE, createRegion],
-  [RegionCmdType.CMD_DELETE, deleteRegion],
-  [RegionCmdType.CMD_PURGE, purgeRegion],
-  [RegionCmdType.CMD_STOP, stopRegion],
-  [RegionCmdType.CMD_SPLIT, splitRegion],
-  [RegionCmdType.CMD_MERGE, mergeRegion],
-  [RegionCmdType.CMD_CHANGE_PEER, changePeers],
-  [RegionCmdType.CMD_TRANSFER_LEADER, transferLeader],
-  [RegionCmdType.CMD_SNAPSHOT, saveSnapshot],
-  [RegionCmdType.CMD_UPDATE_DEFINITION, updateDefinition],
-  [RegionCmdType.CMD_SWITCH_SPLIT, switchSplit],
-])
+const handlers: Readonly<Partial<Record<CommandType, RegionCommandHandler>>> = {
+  CMD_CREATE: createRegion,
+  CMD_DELETE: deleteRegion,
+  CMD_PURGE: purgeRegion,
+  CMD_STOP: stopRegion,
+  CMD_SPLIT: splitRegion,
+  CMD_MERGE: mergeRegion,
+  CMD_CHANGE_PEER: changePeers,
+  CMD_TRANSFER_LEADER: transferLeader,
+  CMD_SNAPSHOT: saveSnapshot,
+  CMD_UPDATE_DEFINITION: updateDefinition,
+  CMD_SWITCH_SPLIT: switchSplit,
+}
 
 /** @throws SandboxError DINGODB_ERROR ENOT_SUPPORT */
 export function handlerOf(command: RegionCommand): RegionCommandHandler {
-  const handler = handlers.get(command.type)
+  const handler = handlers[command.type]
   if (handler !== undefined) return handler
-  const message = `This store does not support ${commandName(command.type)} (region ${String(command.regionId)}).`
-  throw dingoError(Errno.ENOT_SUPPORT, message, { details: { commandId: command.id, type: commandName(command.type) } })
+  const type = command.type.startsWith('CMD_') ? command.type : `region command ${command.type}`
+  const message = `This store does not support ${type} (region ${String(command.regionId)}).`
+  throw dingoError(Errno.ENOT_SUPPORT, message, { details: { commandId: command.id, type } })
 }

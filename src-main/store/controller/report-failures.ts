@@ -1,9 +1,10 @@
 import { errnoOf } from '../../rpc/dingo-error'
-import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
-import { CoordinatorService, RegionCmdStatus } from '../../rpc/generated/dingodb/coordinator_pb'
+import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { StoreContext } from '../store-node-options'
+import type { RegionCommand } from '../../shared/model/region-command'
+import { regionCommandMessage } from '../../rpc/messages/region-command'
 
 /**
  * Reports commands that failed after they were accepted. Otherwise the coordinators would consider them done, and a
@@ -11,19 +12,19 @@ import type { StoreContext } from '../store-node-options'
  */
 export class FailureReports {
   readonly #context: StoreContext
-  readonly #finished: ReadonlyMap<number, RegionCmd>
+  readonly #finished: ReadonlyMap<number, RegionCommand>
   readonly #closing = new AbortController()
-  readonly #reported = new Set<bigint>()
+  readonly #reported = new Set<number>()
   #running: Promise<void> | undefined
 
   /** @param finished includes commands from before a restart */
-  constructor(context: StoreContext, finished: ReadonlyMap<number, RegionCmd>) {
+  constructor(context: StoreContext, finished: ReadonlyMap<number, RegionCommand>) {
     this.#context = context
     this.#finished = finished
   }
 
   /** A command may fail repeatedly. */
-  add({ id }: RegionCmd): void {
+  add({ id }: RegionCommand): void {
     this.#reported.delete(id)
     this.sendAll()
   }
@@ -48,10 +49,11 @@ export class FailureReports {
     const { coordinators, onWarning } = this.#context
     const { signal } = this.#closing
     for (let command = this.#next(); command !== undefined && !signal.aborted; command = this.#next()) {
-      const { id, jobId, status, error } = command
+      const { id } = command
       this.#reported.add(id)
       try {
-        const request = { jobId, regionCmdId: id, status, ...(error && { error }) }
+        const { id: regionCmdId, jobId, status, error } = regionCommandMessage(command)
+        const request = { jobId, regionCmdId, status, ...(error && { error }) }
         await coordinators.call(CoordinatorService.method.updateRegionCmdStatus, request, { signal })
       } catch (thrown) {
         // The job has ended, or the region is no longer wanted.
@@ -63,8 +65,8 @@ export class FailureReports {
     }
   }
 
-  #next(): RegionCmd | undefined {
-    const isDue = ({ id, status }: RegionCmd) => status === RegionCmdStatus.STATUS_FAIL && !this.#reported.has(id)
+  #next(): RegionCommand | undefined {
+    const isDue = ({ id, status }: RegionCommand) => status === 'STATUS_FAIL' && !this.#reported.has(id)
     return [...this.#finished.values()].find(isDue)
   }
 }

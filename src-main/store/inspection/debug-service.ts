@@ -36,6 +36,7 @@ import type { StoreServiceContext } from '../service/region-handler'
 import type { Storage } from '../storage'
 import { storageContext } from '../storage'
 import { requireRegionById, selectRegions } from './node-service'
+import { regionCommandMessage } from '../../rpc/messages/region-command'
 
 /** The parts of a store that DebugService uses. */
 export interface InspectionContext extends Pick<
@@ -137,7 +138,9 @@ function debugAnswers(
     }),
 
     [DebugType.STORE_REGION_CONTROL_COMMAND]: (request) => ({
-      regionControlCommand: { regionCmds: controller.commands.filter(({ regionId }) => isAsked(request, regionId)) },
+      regionControlCommand: {
+        regionCmds: controller.commands.filter(({ regionId }) => isAsked(request, regionId)).map(regionCommandMessage),
+      },
     }),
 
     [DebugType.STORE_RAFT_META]: async (request) => {

@@ -1,7 +1,7 @@
 import { clone, create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { KeyedQueue } from '../../shared/queues'
 import { wallTimeText } from '../../shared/timestamp'
-import type { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { RegionChangeRecord } from '../../rpc/generated/dingodb/store_internal_pb'
 import {
   RegionChangeRecord_TimePointSchema,
@@ -10,6 +10,8 @@ import {
 import { messageOf } from '../../rpc/messages/plain'
 import type { MetaStorage } from './meta-storage'
 import { BoundedHistory, decodeRecord, storeMetaKey, metaKeyText, regionIdOf } from './meta-storage'
+import type { CommandType } from '../../shared/model/region-command'
+import { enumValue } from '../../rpc/messages/enums'
 
 const encoder = new TextEncoder()
 
@@ -19,7 +21,7 @@ const MAX_TIME_POINTS = 256
 interface RegionChange {
   readonly regionId: number
   readonly jobId: number
-  readonly jobType: RegionCmdType
+  readonly jobType: CommandType
   /** For display. */
   readonly content: string
 }
@@ -63,7 +65,8 @@ export class RegionChangeRecorder {
 
   /** @throws SandboxError ENGINE_* */
   record(change: RegionChange, events: readonly RegionChangeEvent[]): Promise<void> {
-    const { regionId, jobId, jobType, content } = change
+    const { regionId, jobId, content } = change
+    const jobType = enumValue(RegionCmdType, change.jobType)
     const timeline = events.map(({ atMs, event }) => ({ time: wallTimeText(atMs), event }))
     const beginTime = timeline[0]?.time
     if (beginTime === undefined) return Promise.resolve()

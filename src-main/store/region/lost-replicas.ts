@@ -6,12 +6,11 @@ import { text } from '../../shared/words/text'
 import type { GroupOfOthers, VoterStatus } from '../../raft/node/elect-without'
 import { canElectWithout, electWithout } from '../../raft/node/elect-without'
 import { GROUP_START } from '../../raft/node/node-recovery'
-import { regionEntryOf, regionOf } from '../../rpc/messages/region'
+import { regionEntryOf } from '../../rpc/messages/region'
 import type { Peer } from '../../shared/model/peer'
 import type { Region, RegionEntry } from '../../shared/model/region'
 import { peerOn } from '../../shared/model/region'
 import { reachable } from '../meta/store-meta-manager'
-import type { RegionCmd } from '../../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
@@ -24,6 +23,9 @@ import type { StoreContext } from '../store-node-options'
 import { isAssignedTo, isWithoutData } from './data-elsewhere'
 import { foundingMembers } from '../../shared/model/replica'
 import { markCovered } from '../../shared/coverage-points'
+import type { RegionCommand } from '../../shared/model/region-command'
+import { jobOf } from '../../rpc/messages/job'
+import { commandsOf } from '../../shared/model/job'
 
 /** The pause before the first retry. It doubles with each failure. */
 const FIRST_RETRY_MS = 1_000
@@ -32,9 +34,9 @@ const MAX_AT_A_TIME = 16
 const CALL_TIMEOUT_MS = 3_000
 
 interface OpenCommand {
-  readonly command: RegionCmd
+  readonly command: RegionCommand
   /** The next step of the command's job. */
-  readonly nextStep: bigint
+  readonly nextStep: number
 }
 
 /** Incarnations by region. */
@@ -208,11 +210,7 @@ export class LostReplicas {
   async #openCommands(): Promise<readonly OpenCommand[]> {
     const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
     const { jobList } = await this.#context.coordinators.call(CoordinatorService.method.getJobList, {}, options)
-    return jobList.flatMap(({ nextStep, tasks }) =>
-      tasks
-        .flatMap(({ storeOperations }) => storeOperations.flatMap(({ regionCmds }) => regionCmds))
-        .map((command) => ({ command, nextStep })),
-    )
+    return jobList.map(jobOf).flatMap((job) => commandsOf(job).map((command) => ({ command, nextStep: job.nextStep })))
   }
 
   /**
@@ -221,17 +219,12 @@ export class LostReplicas {
    */
   #movingReplicas(commands: readonly OpenCommand[]): ReadonlyArray<readonly [regionId: number, incarnation: number]> {
     const { storeId } = this.#context
-    return commands.flatMap(({ command: { storeId: addressee, regionId, Request, sandbox }, nextStep }) => {
-      if (Number(addressee) !== storeId) return []
-      if (Request.case === 'deleteRequest') return [[Number(regionId), sandbox?.incarnation ?? 0] as const]
+    return commands.flatMap(({ command, nextStep }) => {
+      if (command.storeId !== storeId) return []
+      if (command.type === 'CMD_DELETE') return [[command.regionId, command.incarnation ?? 0] as const]
       // Its group learns of a new replica after the first two steps.
-      if (Request.case !== 'createRequest' || nextStep < 2n) return []
-      return [
-        [
-          Number(regionId),
-          this.#incarnationOf(Request.value.regionDefinition && regionOf(Request.value.regionDefinition)),
-        ] as const,
-      ]
+      if (command.type !== 'CMD_CREATE' || nextStep < 2) return []
+      return [[command.regionId, this.#incarnationOf(command.region)] as const]
     })
   }
 
@@ -241,16 +234,16 @@ export class LostReplicas {
     regions: readonly RegionEntry[],
   ): ReadonlyArray<readonly [regionId: number, incarnation: number]> {
     const { storeId } = this.#context
-    return commands.flatMap(({ command: { regionId, Request } }) => {
-      if (Request.case !== 'splitRequest') return []
-      const parent = regions.find(({ id }) => id === Number(regionId))
+    return commands.flatMap(({ command }) => {
+      if (command.type !== 'CMD_SPLIT') return []
+      const parent = regions.find(({ id }) => id === command.regionId)
       const own = parent && peerOn(parent, storeId)
-      return own === undefined ? [] : [[Number(Request.value.splitToRegionId), own.incarnation] as const]
+      return own === undefined ? [] : [[command.childId, own.incarnation] as const]
     })
   }
 
-  #incarnationOf(region: Region | undefined): number {
-    return (region && peerOn(region, this.#context.storeId))?.incarnation ?? 0
+  #incarnationOf(region: Region): number {
+    return peerOn(region, this.#context.storeId)?.incarnation ?? 0
   }
 
   async #takeUp(region: RegionEntry): Promise<void> {
@@ -344,11 +337,12 @@ export class LostReplicas {
  * entry, but lacks the neighbour's keys. Later, a snapshot has them, and the replica refuses older ones by their epoch.
  */
 const isMergeTarget = ({ id }: Region, commands: readonly OpenCommand[], regions: readonly RegionEntry[]): boolean =>
-  commands.some(({ command: { Request } }) => {
-    if (Request.case !== 'mergeRequest' || Number(Request.value.targetRegionId) !== id) return false
-    const { sourceRegionId } = Request.value
-    return regions.some((region) => region.id === Number(sourceRegionId))
-  })
+  commands.some(
+    ({ command }) =>
+      command.type === 'CMD_MERGE' &&
+      command.targetId === id &&
+      regions.some((region) => region.id === command.sourceId),
+  )
 
 function waitsForMerge(regionId: number): SandboxError {
   const message = `Region ${String(regionId)} is restored on this store as soon as it is merged with its neighbour.`

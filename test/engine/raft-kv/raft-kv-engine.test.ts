@@ -32,7 +32,8 @@ describe('RaftKvEngine', () => {
       }),
     })
     const peers = { voters: fixture.storeIds, learners: [] }
-    for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
+    for (const storeId of fixture.storeIds)
+      await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
     // Deciding when to campaign is up to the store: before its election timeout, no replica does so itself.
     await fixture.advance(900)
     expect(events).toEqual([])
@@ -106,7 +107,8 @@ describe('RaftKvEngine', () => {
   it('refuses waiting writes with ERAFT_NOT_FOUND when their replica is removed', async () => {
     const fixture = await replicatedFixture()
     const peers = { voters: fixture.storeIds, learners: [] }
-    for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
+    for (const storeId of fixture.storeIds)
+      await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
     const engine = fixture.engine(20001)
     engine.campaign(1)
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')

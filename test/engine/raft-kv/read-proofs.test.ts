@@ -17,7 +17,8 @@ const LEADER = 20_001
 async function ledGroup(readMode: ReadMode) {
   const fixture = await replicatedFixture({ readMode })
   const peers = { voters: fixture.storeIds, learners: [] }
-  for (const storeId of fixture.storeIds) await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
+  for (const storeId of fixture.storeIds)
+    await fixture.settle(fixture.engine(storeId).addRegion(...withMembers(region, peers)))
   fixture.engine(LEADER).campaign(1)
   await fixture.until(() => fixture.engine(LEADER).status(1)?.raftState === 'STATE_LEADER')
   await fixture.advance(500)

@@ -9,6 +9,7 @@ import { command, createCommand, definition, deleteCommand, PEERS, STORE } from 
 import type { TestStore } from '../support/test-store'
 import { commandProbe, newStore, until } from '../support/test-store'
 import { regionOf } from '../../../src-main/rpc/messages/region'
+import { regionCommandMessage } from '../../../src-main/rpc/messages/region-command'
 
 const stores: TestStore[] = []
 
@@ -26,7 +27,8 @@ afterEach(async () => {
 const refusals = async ({ node }: TestStore, commands: readonly RegionCmd[]) =>
   (await node.controller.take(commands)).map(({ refusal }) => refusal?.details['name'])
 const allDone = (store: TestStore) => until(store, () => store.node.controller.pending.length === 0)
-const outcomes = ({ node }: TestStore) => [...node.controller.commands].map(({ id, status }) => [id, status])
+const outcomes = ({ node }: TestStore) =>
+  node.controller.commands.map(regionCommandMessage).map(({ id, status }) => [id, status])
 
 /** Gates by region, which block its commands before each step. */
 function gates() {
@@ -151,7 +153,7 @@ describe('creating a region', () => {
     await store.node.controller.take([createCommand(7)])
     await until(store, () => store.coordinators.calls.includes('UpdateRegionCmdStatus'))
     expect(store.node.regions.find(7)?.state).toBe('NEW')
-    expect([...store.node.controller.commands][0]?.error?.errmsg).toBe('no room for a log')
+    expect([...store.node.controller.commands][0]?.error?.message).toBe('no room for a log')
     fails = false
     expect(await refusals(store, [createCommand(7)])).toEqual([undefined])
     await allDone(store)
@@ -338,7 +340,7 @@ describe('commands', () => {
       await store.node.controller.take([each])
       await allDone(store)
     }
-    const last = commands.slice(2).map(({ id }) => id)
+    const last = commands.slice(2).map(({ id }) => Number(id))
     expect([...store.node.controller.commands].map(({ id }) => id)).toEqual(last)
     await store.node.stop()
     const { simulation, rawEngine, files } = store

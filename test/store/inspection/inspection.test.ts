@@ -11,6 +11,7 @@ import { createNodeService } from '../../../src-main/store/inspection/node-servi
 import type { StoreUnderTest } from '../service/support/store-under-test'
 import { errorName, storeUnderTest } from '../service/support/store-under-test'
 import { bytes, testRegion } from '../service/support/test-region'
+import { regionCommandOf } from '../../../src-main/rpc/messages/region-command'
 
 const text = (value: Uint8Array): string => new TextDecoder().decode(value)
 
@@ -34,7 +35,7 @@ describe('inspection of a store', () => {
     const commands = [
       create(RegionCmdSchema, { id: 1n, regionId: 1001n }),
       create(RegionCmdSchema, { id: 2n, regionId: 900n }),
-    ]
+    ].map(regionCommandOf)
     const changes = [create(RegionChangeRecordSchema, { regionId: 900n, jobId: 3n })]
     const meta = {
       changes: { list: () => changes },

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import type { RawEngine } from '../../../src-main/raw-engines/raw-engine'
-import { RegionCmdType } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { BoundedHistory, MetaStorage } from '../../../src-main/store/meta/meta-storage'
 import { RegionChangeRecorder } from '../../../src-main/store/meta/region-change-recorder'
 import { StoreServerMeta } from '../../../src-main/store/meta/store-meta-manager'
@@ -53,7 +52,7 @@ test('keeps the change records of the latest jobs of a region, even after a rest
     new RegionChangeRecorder(new MetaStorage(engine), new BoundedHistory({ perRegion: 2, total: 100 }))
   const recorder = newRecorder()
   for (const jobId of [1, 2, 3]) {
-    const change = { regionId: 7, jobId, jobType: RegionCmdType.CMD_CREATE, content: `job ${String(jobId)}` }
+    const change = { regionId: 7, jobId, jobType: 'CMD_CREATE' as const, content: `job ${String(jobId)}` }
     await recorder.record(change, [{ atMs: jobId * 1000, event: 'begun' }])
     await recorder.record(change, [{ atMs: jobId * 1000 + 1, event: 'done' }])
   }
@@ -71,7 +70,7 @@ test('keeps the change records of the latest jobs of a region, even after a rest
 
 test('keeps the latest events of a change record, because commands without a job share one', async () => {
   const recorder = new RegionChangeRecorder(new MetaStorage(await openMemory()))
-  const change = { regionId: 7, jobId: 0, jobType: RegionCmdType.CMD_SNAPSHOT, content: 'no job' }
+  const change = { regionId: 7, jobId: 0, jobType: 'CMD_SNAPSHOT' as const, content: 'no job' }
   for (let round = 0; round < 300; round += 1) await recorder.record(change, [{ atMs: round, event: String(round) }])
   const [record] = recorder.list(7)
   expect(record?.timeline).toHaveLength(256)

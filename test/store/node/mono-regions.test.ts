@@ -8,11 +8,7 @@ import {
   StoreRegionState,
 } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import type { RegionCmd } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
-import {
-  RegionCmdStatus,
-  RegionCmdType,
-  StoreOperationSchema,
-} from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdType, StoreOperationSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { DebugService, DebugType } from '../../../src-main/rpc/generated/dingodb/debug_pb'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import { NodeService } from '../../../src-main/rpc/generated/dingodb/node_pb'
@@ -140,7 +136,7 @@ describe('regions with one replica', () => {
     const asked = command(7, RegionCmdType.CMD_SNAPSHOT, { case: undefined })
     expect(await take(store, [asked])).toEqual([undefined])
     await allDone(store)
-    expect([...store.node.controller.commands].at(-1)?.status).toBe(RegionCmdStatus.STATUS_DONE)
+    expect([...store.node.controller.commands].at(-1)?.status).toBe('STATUS_DONE')
     const handOver = command(7, RegionCmdType.CMD_TRANSFER_LEADER, {
       case: 'transferLeaderRequest',
       value: { peer } as never,
