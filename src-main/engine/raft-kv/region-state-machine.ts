@@ -36,6 +36,7 @@ import type { Replica, VersionBounds } from '../../shared/model/replica'
 import type { RegionChange } from '../region-change'
 import type { ReplicaRecords, ReplicaChange } from '../replica-records'
 import { text } from '../../shared/words/text'
+import type { DecidedRestore } from './decide-restore'
 import { decideRestore, reserveForSnapshot } from './decide-restore'
 import { membersOf } from '../../shared/model/peer'
 import { jobOfPeerChange, peersAfterChange, peersOf, samePeers } from './peers'
@@ -279,17 +280,21 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     this.#isBeingReplaced = true
     this.#safePoint = safePoint
     const decided = decideRestore(preamble, peersOf(applied.confState), this.#region, this.#records)
-    const deletions = new RawWriteBatch()
-    for (const range of decided.deletedRanges) this.#deleteData(deletions, range)
-    await this.#writeChanges(decided.beforeData, deletions, EMPTY_RECORD)
-    // The log begins with this snapshot already. If a power loss took back the range, another replica could get its keys first.
-    await this.#store.rawEngine.sync()
+    await this.#takeRange(decided)
     const within = encodeRange(this.#region.range)
     await this.#store.replace((rawEngine) => rawEngine.ingestRange(() => exportedRange(bytes, position), { within }))
     await this.#writeChanges([decided.afterData], new RawWriteBatch(), record)
     this.#isBeingReplaced = false
     this.#changedAt = applied.last.index
     this.#listener.regionsChanged?.(decided.event)
+  }
+
+  async #takeRange(decided: DecidedRestore): Promise<void> {
+    const deletions = new RawWriteBatch()
+    for (const range of decided.deletedRanges) this.#deleteData(deletions, range)
+    await this.#writeChanges(decided.beforeData, deletions, EMPTY_RECORD)
+    // The log begins with this snapshot already. If a power loss took back the range, another replica could get its keys first.
+    await this.#store.rawEngine.sync()
   }
 
   async #flush(): Promise<EntryId> {
