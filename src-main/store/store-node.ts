@@ -153,8 +153,8 @@ export class StoreNode {
   /**
    * Starts the node. If a region fails to start, `onFailure` is called and the others are served.
    *
-   * @throws SandboxError RAFT_LOG_DAMAGED (see `canRestore`), STORE_RECORD_DAMAGED, ENGINE_*, CANCELLED if the node is
-   * stopped meanwhile
+   * @throws SandboxError RAFT_LOG_DAMAGED (see `canRestore`), RAFT_LOG_VERSION, STORE_RECORD_DAMAGED, ENGINE_*,
+   * CANCELLED if the node is stopped meanwhile
    */
   start(): Promise<void> {
     this.#starting ??= this.#start()

@@ -1,6 +1,6 @@
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import type { Disk } from '../../env'
+import type { DirectoryEntry, Disk } from '../../env'
 import { canBeTornTail, damagedAt, endOfTornTail } from './log-damage'
 import {
   RECORD_FORMAT_VERSION,
@@ -84,7 +84,9 @@ class LogRecovery {
 
   /** The numbers of the segments on disk, in ascending order. */
   async #findSegments(): Promise<readonly number[]> {
-    const names = (await listIfThere(this.#disk, this.#directory)).map(({ name }) => name)
+    const found = await listIfThere(this.#disk, this.#directory)
+    checkNoOldLogs(this.#directory, found)
+    const names = found.filter(({ kind }) => kind === 'file').map(({ name }) => name)
     // Never acknowledged.
     if (names.includes(SPARE_SEGMENT_NAME)) await this.#disk.remove(this.#pathOf(SPARE_SEGMENT_NAME))
     return names.map(parseSegmentName).filter((sequence) => sequence !== undefined)
@@ -204,6 +206,17 @@ class LogRecovery {
   }
 }
 
+/** Before version 1.0.0, each region had its log in a folder with its id. Without that log, a replica would forget votes and entries. */
+function checkNoOldLogs(directory: string, found: readonly DirectoryEntry[]): void {
+  const folder = found.find(({ kind, name }) => kind === 'directory' && /^\d+$/.test(name))
+  if (folder === undefined) return
+  const path = `${directory}/${folder.name}`
+  throw new SandboxError('RAFT_LOG_VERSION', text('dataErrors.oldLog', { directory: path }), {
+    advice: text('advice.sameProgramOrNew'),
+    details: { path },
+  })
+}
+
 function checkVersion(path: string, offset: number, formatVersion: number): void {
   if (formatVersion === RECORD_FORMAT_VERSION) return
   const versions = { file: path, version: formatVersion, known: RECORD_FORMAT_VERSION }
@@ -233,10 +246,9 @@ function continueBefore(segment: Segment, { offset, checksumBefore }: Trailer): 
   segment.checksum = checksumBefore
 }
 
-/** The files in a directory; none if it does not exist. */
-export async function listIfThere(disk: Disk, directory: string): Promise<ReadonlyArray<{ readonly name: string }>> {
+async function listIfThere(disk: Disk, directory: string): Promise<readonly DirectoryEntry[]> {
   try {
-    return (await disk.list(directory)).filter(({ kind }) => kind === 'file')
+    return await disk.list(directory)
   } catch (error) {
     if (SandboxError.is(error, 'DISK_NOT_FOUND')) return []
     throw error

@@ -25,7 +25,7 @@ export interface ReplicaState {
   replacements: number
 }
 
-export const NO_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 }
+const NO_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 }
 
 export const newReplica = (number: number, regionId: number): ReplicaState => ({
   ...{ number, regionId, positions: new LogPositions(), hardState: NO_HARD_STATE },

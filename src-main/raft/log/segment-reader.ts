@@ -5,7 +5,7 @@ import type { LogPositions } from './log-positions'
 import { RecordType, decodeRecordHeader, payloadHolds, payloadOf } from './log-record'
 import type { Segment } from './segment'
 
-export const entryTypeByRecordType: Readonly<Record<number, EntryType | undefined>> = {
+const entryTypeByRecordType: Readonly<Record<number, EntryType | undefined>> = {
   [RecordType.entryNormal]: 'EntryNormal',
   [RecordType.entryConfChange]: 'EntryConfChange',
   [RecordType.entryConfChangeV2]: 'EntryConfChangeV2',

@@ -3,12 +3,10 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { markCovered } from '../../shared/coverage-points'
 import type { Disk } from '../../env'
 import { makeDurableDirectory } from '../../env/durable-directory'
-import type { HardState } from '../core/log/storage'
-import type { Entry, EntryId } from '../core/model/entry'
+import type { Entry } from '../core/model/entry'
 import { recoverLog } from './log-recovery'
 import type { RecoveredLog } from './log-recovery'
 import { MAX_PAYLOAD_BYTES, RECORD_HEADER_BYTES, recordBytes } from './log-record'
-import { adoptOldLogs } from './old-region-log'
 import type { SharedLog } from './region-log'
 import { RegionLog } from './region-log'
 import { REPLICA_HEADER_BYTES } from './replica-record'
@@ -61,8 +59,6 @@ export class StoreLog implements SharedLog {
   readonly #segmentBytes: number
   /** By region. */
   readonly #replicas = new Map<number, ReplicaState>()
-  /** By region: why its log in the old format could not be read. */
-  #damaged = new Map<number, SandboxError>()
   #nextNumber: number
   readonly #open = new Map<ReplicaState, RegionLog>()
   /** In order, including those not created yet. */
@@ -111,23 +107,7 @@ export class StoreLog implements SharedLog {
     const { disk, directory } = options
     const recovered = await recoverLog(disk, directory)
     if (!recovered.hasDurableData) await makeDurableDirectory(disk, directory)
-    const log = new StoreLog(options, recovered)
-    try {
-      log.#damaged = await adoptOldLogs(disk, log)
-      return log
-    } catch (thrown) {
-      await log.close().catch(() => undefined)
-      throw thrown
-    }
-  }
-
-  /** Imports the log of a region from an older format. Durable after the next {@link sync}. */
-  async adopt(regionId: number, hardState: HardState, mark: EntryId, entries: readonly Entry[]): Promise<void> {
-    const replica = this.#replicaOf(regionId)
-    replica.hardState = hardState
-    replica.positions.reset(mark)
-    this.record(replica, entries)
-    await this.#syncCopies()
+    return new StoreLog(options, recovered)
   }
 
   /** After a failed write or sync, the state on disk is unknown. All changes fail until the log is opened again. */
@@ -146,8 +126,6 @@ export class StoreLog implements SharedLog {
    * @throws SandboxError RAFT_LOG_DAMAGED, DISK_*
    */
   async openRegion(regionId: number, appliedIndex = Infinity): Promise<RegionLog> {
-    const damage = this.#damaged.get(regionId)
-    if (damage !== undefined) throw damage
     const replica = this.#replicaOf(regionId)
     const log = new RegionLog(this, replica, this.#options.cacheBytes ?? DEFAULT_CACHE_BYTES, appliedIndex)
     await log.warmCache()
@@ -158,7 +136,6 @@ export class StoreLog implements SharedLog {
 
   /** Call it after closing the region's log. The removal is durable. @throws SandboxError RAFT_LOG_FAILED */
   async remove(regionId: number): Promise<void> {
-    if (this.#damaged.delete(regionId)) await this.#options.disk.remove(`${this.directory}/${String(regionId)}`)
     const replica = this.#replicas.get(regionId)
     this.#replicas.delete(regionId)
     if (replica?.recordedIn === undefined) return
@@ -343,10 +320,6 @@ export class StoreLog implements SharedLog {
       else if (!SandboxError.is(thrown, 'RAFT_LOG_COMPACTED') && !SandboxError.is(thrown, 'RAFT_LOG_OUT_OF_RANGE'))
         throw thrown
     }
-    await this.#syncCopies()
-  }
-
-  async #syncCopies(): Promise<void> {
     const { encodedBytes, writtenBytes } = this.#encoder.segment
     if (encodedBytes - writtenBytes > MOST_COPIED_BYTES) await this.sync()
   }

@@ -66,14 +66,14 @@ export class RegionChangeFinisher {
     }
   }
 
-  /** Call it before any replica starts. @throws SandboxError RAFT_LOG_DAMAGED, ENGINE_* */
+  /** Call it before any replica starts. @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, ENGINE_* */
   async resume(): Promise<void> {
     const { meta, storage, onWarning } = this.#context
     const regions = meta.regions.all()
     // An unfinished creation still needs its log.
     const creating = this.#controller.pending.map(({ regionId }) => regionId)
     await storage.removeUnused(new Set([...regions.map(({ id }) => id), ...creating])).catch((thrown: unknown) => {
-      if (SandboxError.is(thrown, 'RAFT_LOG_DAMAGED')) throw thrown
+      if (SandboxError.is(thrown, 'RAFT_LOG_DAMAGED') || SandboxError.is(thrown, 'RAFT_LOG_VERSION')) throw thrown
       // Unused logs do not prevent the store from working.
       onWarning(SandboxError.from(thrown))
     })

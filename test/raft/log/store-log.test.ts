@@ -9,7 +9,6 @@ import type { RaftLogStore } from '../../../src-main/raft/log/raft-log-store'
 import type { RegionLog } from '../../../src-main/raft/log/region-log'
 import type { StoreLogOptions } from '../../../src-main/raft/log/store-log'
 import { StoreLog } from '../../../src-main/raft/log/store-log'
-import recordedLogs from './recorded/old-logs.json'
 import { raftLogConformance } from './support/raft-log-conformance'
 
 const newDisk = (trace?: (event: DiskEvent) => void) =>
@@ -25,9 +24,6 @@ async function put(log: RaftLogStore, count = 1, bytes = 16): Promise<void> {
     await log.sync()
   }
 }
-
-const textsOf = async (log: RaftLogStore) =>
-  (await log.readEntries(log.firstIndex, log.lastIndex + 1, Infinity)).map(({ data }) => new TextDecoder().decode(data))
 
 /** With a region before and one after the tested one, which write whenever it does. */
 for (const [title, options] of [
@@ -236,64 +232,14 @@ describe('the log of a store', () => {
   })
 })
 
-describe('logs of older versions', () => {
-  const recorded = Object.entries(recordedLogs)
-
-  async function oldDisk(): Promise<SimulatedDisk> {
-    const disk = newDisk()
-    for (const [, { regionId, files }] of recorded) {
-      await disk.makeDirectory(`/raft/${String(regionId)}`)
-      for (const [path, bytes] of Object.entries(files)) await disk.replaceFile(path, Buffer.from(bytes, 'base64'))
-      await disk.syncDirectory('/raft')
-    }
-    await disk.syncDirectory('/')
-    return disk
-  }
-
-  async function expectAll(disk: SimulatedDisk): Promise<void> {
-    const store = await openStore(disk)
-    for (const [name, { regionId, mark, hardState, entries }] of recorded) {
-      const log = await store.openRegion(regionId)
-      expect([log.mark, log.hardState, await textsOf(log)], name).toEqual([mark, hardState, entries])
-    }
-    await store.close()
-    expect((await disk.list('/raft')).filter(({ kind }) => kind === 'directory')).toEqual([])
-  }
-
-  test('are copied at the first start, and then deleted', async () => {
-    const disk = await oldDisk()
-    await expectAll(disk)
-    await expectAll(disk)
-  })
-
-  test('survive a crash at every disk operation of the first start', async () => {
-    const whole = await oldDisk()
-    const before = whole.mutationCount
-    await expectAll(whole)
-    for (let mutation = before + 1; mutation <= whole.mutationCount; mutation += 1) {
-      const disk = await oldDisk()
-      disk.crashAt({ mutation, moment: mutation % 2 === 0 ? 'before' : 'after' })
-      await openStore(disk).catch(() => undefined)
-      disk.crashAt(undefined)
-      if (disk.crashCount === 0) disk.crash()
-      await expectAll(disk)
-    }
-  })
-
-  test('are kept if they are damaged, and only their regions are refused', async () => {
-    const disk = await oldDisk()
-    const path = '/raft/7/log_00000000000000000005_00000000000000000009'
-    disk.damage(path, { position: 200, length: 1 })
-    const store = await openStore(disk)
-    await expect(store.openRegion(7)).rejects.toMatchObject({ code: 'RAFT_LOG_DAMAGED', details: { path } })
-    const folders = async () =>
-      (await disk.list('/raft')).flatMap(({ kind, name }) => (kind === 'directory' ? name : []))
-    expect(await folders()).toEqual(['7'])
-    expect((await store.openRegion(8)).lastIndex).toBeGreaterThan(0)
-    await store.remove(7)
-    expect(await folders()).toEqual([])
-    expect((await store.openRegion(7)).lastIndex).toBe(0)
-  })
+test('a log from before version 1.0.0 is refused, and its files stay as they are', async () => {
+  const disk = newDisk()
+  const path = '/raft/7/log_inprogress_00000000000000000001'
+  await disk.makeDirectory('/raft/7')
+  await disk.replaceFile(path, Uint8Array.of(1, 2, 3))
+  const before = disk.mutationCount
+  await expect(openStore(disk)).rejects.toMatchObject({ code: 'RAFT_LOG_VERSION', details: { path: '/raft/7' } })
+  expect(disk.mutationCount).toBe(before)
 })
 
 test('a segment that was continued after a restart ends at its closing record, even if the system had reported a wrong length', async () => {

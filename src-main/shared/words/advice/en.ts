@@ -91,6 +91,7 @@ export const en = {
     'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. If a coordinator has its own configuration file, first set "hasLostData": true in it. Otherwise, restore the folder from a backup: it may be the only copy.',
   startOthers:
     'If other stores have its data, start them first, and then this one: it copies the data from them. Otherwise, restore its folder from a backup.',
+  sameProgramOrNew: 'Open it with the program that wrote it, or create a new cluster in another folder.',
   sameProgram: 'Open it with the program that wrote it.',
   restoreOrNew: 'Restore its folder from a backup, or create a new cluster in another folder.',
   soonOrOther: 'Try again soon, or ask another replica.',

@@ -92,6 +92,7 @@ export const zhCN: Texts<typeof en> = {
     '如果另外两个节点有相同的数据，请停止该节点，移走其文件夹，然后重新启动：它会从它们那里复制数据。如果 Coordinator 有自己的配置文件，请先在其中设置 "hasLostData": true。否则，请从备份恢复该文件夹：它可能是唯一的副本。',
   startOthers:
     '如果其他 Store 有它的数据，请先启动它们，再启动这个 Store：它会从它们那里复制数据。否则，请从备份恢复它的文件夹。',
+  sameProgramOrNew: '请用写入它的程序打开，或在其他文件夹中创建新集群。',
   sameProgram: '请用写入它的程序打开。',
   restoreOrNew: '请从备份恢复它的文件夹，或在其他文件夹中创建新集群。',
   soonOrOther: '请稍后重试，或向其他副本发送请求。',

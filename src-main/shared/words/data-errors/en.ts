@@ -5,6 +5,7 @@ export const en = {
     'The data of {node} is damaged, so it is copied from other stores. {reason} The old files are in {directory}. You can delete them.',
   logFailed: 'The Raft log in {directory} cannot be written, so its state on disk is unknown: {reason}',
   logClosed: 'The Raft log in {directory} is closed.',
+  oldLog: '{directory} has a Raft log from before version 1.0.0, which this program cannot read.',
   otherFormat: '{file} has format version {version}, but this program reads version {known}.',
   compacted: 'Entry {index} was deleted from the Raft log after it was applied. The log starts at {first}.',
   noEntry: 'The Raft log has no entry {index}. It ends at {last}.',

@@ -332,7 +332,7 @@ export const en = {
       next: 'They were applied and then removed from the log. Choose later entries.',
     },
     RAFT_LOG_VERSION: {
-      what: 'The Raft log was written by a newer version of this program',
+      what: 'The Raft log was written by another version of this program',
       next: 'Open the cluster with that version.',
     },
     RAFT_SNAPSHOT_DAMAGED: {

@@ -200,7 +200,7 @@ export const zhCN: Texts<typeof en> = {
     ENGINE_INVALID_VALUE: { what: '值超过存储引擎的长度上限', next: '请存储较短的值，或拆分到多行。' },
     ENGINE_IO: { what: '存储引擎报告错误', next: '请检查该节点的磁盘，然后重启节点。' },
     RAFT_LOG_COMPACTED: { what: '这些日志条目已不存在', next: '它们已应用，并已从日志中删除。请选择较新的条目。' },
-    RAFT_LOG_VERSION: { what: 'Raft 日志由更高版本的程序写入', next: '请用该版本打开集群。' },
+    RAFT_LOG_VERSION: { what: 'Raft 日志由其他版本的程序写入', next: '请用该版本打开集群。' },
     RAFT_SNAPSHOT_DAMAGED: { what: '快照已损坏', next: copyOrRestore },
     RAFT_SNAPSHOT_VERSION: { what: '快照由更高版本的程序写入', next: '请用该版本打开集群。' },
     RAFT_SNAPSHOT_MISSING: { what: '缺少快照', next: copyOrRestore },
