@@ -19,7 +19,7 @@ import { arrivesSoon, contact } from './contact'
 import type { TableReader } from './find-table'
 import { readNamedTable } from './named-table'
 import type { ParsedOptions } from './options'
-import { refused } from './options'
+import { givenTimeoutMs, refused } from './options'
 import { openSavedFile } from './saved-file'
 import { quoted } from './shell-word'
 
@@ -46,7 +46,7 @@ function connectionOptions(
   })
   const allRules = [...rules, ...(saved?.addressRules ?? [])]
   const addressMap = new AddressMap(allRules, { coordinators, tunnel })
-  const timeoutMs = options.wholeNumber('timeout', 1, 86_400_000) ?? saved?.timeoutMs
+  const timeoutMs = givenTimeoutMs(options) ?? saved?.timeoutMs
   return { coordinators, addressMap, timeoutMs, retryUnknown: options.flag('retry-unknown') }
 }
 
@@ -98,7 +98,7 @@ async function runWithClient<Result>(
         await contact(world, client, connection, tunnel)
       const named = asked && (await unlessInterrupted(asked, world.signal))
       if (saved !== undefined) await checkFingerprint(client, saved)
-      const remote = { timeZone: saved?.timeZone, savedAtMs: opened?.savedAtMs }
+      const remote = { timeZone: saved?.timeZone, savedAtMs: opened?.savedAtMs, readTimeoutMs: givenTimeoutMs(options) }
       const reader = new ClusterReader(
         () => client,
         client.clock,

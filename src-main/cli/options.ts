@@ -195,3 +195,7 @@ function editDistance(left: string, right: string): number {
   }
   return row[right.length] ?? 0
 }
+
+/** The value of `--timeout` in ms, at most a day. @throws SandboxError INVALID_ARGUMENT */
+export const givenTimeoutMs = (options: ParsedOptions): number | undefined =>
+  options.wholeNumber('timeout', 1, 86_400_000)

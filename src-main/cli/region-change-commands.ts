@@ -19,7 +19,7 @@ import { printResult } from './command'
 import { withClient } from './connection'
 import { findTableToChange } from './find-table'
 import type { Option, ParsedOptions } from './options'
-import { refused, writingOptions } from './options'
+import { givenTimeoutMs, refused, writingOptions } from './options'
 import { findRegion, parseRegionId } from './region-commands'
 import { readKeys } from './row-arguments'
 import { storeList } from './shapes'
@@ -174,7 +174,7 @@ function waiting(options: ParsedOptions, { output, signal }: CommandWorld) {
     if (job.finishTime === '')
       output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${english(error)}`)
   }
-  const timeoutMs = options.wholeNumber('timeout', 1, 86_400_000)
+  const timeoutMs = givenTimeoutMs(options)
   return { wait: !options.flag('no-wait'), onProgress, signal, timeoutMs }
 }
 

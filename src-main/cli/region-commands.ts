@@ -28,7 +28,7 @@ import {
 } from './creation-options'
 import { fullName } from './find-table'
 import type { ParsedOptions } from './options'
-import { clusterOptions, refused, writingOptions } from './options'
+import { givenTimeoutMs, clusterOptions, refused, writingOptions } from './options'
 import { readRegions } from './read-regions'
 import { addressJson, rangeTexts, regionJson, stateName, textTable } from './shapes'
 
@@ -101,7 +101,7 @@ dingo-sandbox region create mine w0000001 w0000002`,
       const regionId = await client.regions.create(description, {
         wait: !options.flag('no-wait'),
         signal: world.signal,
-        timeoutMs: options.wholeNumber('timeout', 1, 86_400_000) ?? 30_000,
+        timeoutMs: givenTimeoutMs(options) ?? 30_000,
         onProgress: (region) => {
           world.output.progress(`Region ${String(region.id)} is ${stateName(enumName(RegionState, region.state))}`)
         },

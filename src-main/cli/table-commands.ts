@@ -27,7 +27,7 @@ import {
 } from './creation-options'
 import { findOwnTable, findTable, fullName, shortName } from './find-table'
 import type { Option, ParsedOptions } from './options'
-import { clusterOptions, refused, writingOptions } from './options'
+import { givenTimeoutMs, clusterOptions, refused, writingOptions } from './options'
 import { withLivingTableLeaders, epochJson, rangeJson, rangeTexts, stateName, textTable } from './shapes'
 import { readTableRanges } from './table-regions'
 import { textOrderNote } from './table-rows'
@@ -74,7 +74,7 @@ DOUBLE, FLOAT, DECIMAL(10,2), DATE, TIME and TIMESTAMP; lists such as "INTEGER A
         {
           wait: !options.flag('no-wait'),
           signal: world.signal,
-          timeoutMs: options.wholeNumber('timeout', 1, 86_400_000) ?? 30_000,
+          timeoutMs: givenTimeoutMs(options) ?? 30_000,
           onProgress: ({ ready, total }) => {
             world.output.progress(`${String(ready)} of ${counted(total, 'region')} ready`)
           },

@@ -87,6 +87,8 @@ export interface RemoteFacts {
   readonly timeZone: string | undefined
   /** Wall time in ms. Only for a saved cluster, which is read once and never changes. */
   readonly savedAtMs?: number | undefined
+  /** The user's time limit for each read, in ms. It replaces the reader's own, which allow for large and distant clusters. */
+  readonly readTimeoutMs?: number | undefined
   /** Only for a simulated cluster, whose nodes are like those of this program. */
   readonly lab?: object | undefined
   /** Why it is not connected. */
@@ -218,7 +220,11 @@ export class ClusterReader {
   }
 
   get #timeoutMs(): number {
-    return this.isRemote ? REMOTE_TIMEOUT_MS : TIMEOUT_MS
+    return this.#timeoutOr(this.isRemote ? REMOTE_TIMEOUT_MS : TIMEOUT_MS)
+  }
+
+  #timeoutOr(defaultMs: number): number {
+    return this.#remote()?.readTimeoutMs ?? defaultMs
   }
 
   #isFresh<Value>(cached: Cached<Value> | undefined, client: ClusterClient, ttlMs: number): cached is Cached<Value> {
@@ -258,7 +264,7 @@ export class ClusterReader {
   }
 
   async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
-    const options = this.isRemote ? { timeoutMs: REMOTE_TABLES_TIMEOUT_MS } : {}
+    const options = this.isRemote ? { timeoutMs: this.#timeoutOr(REMOTE_TABLES_TIMEOUT_MS) } : {}
     const listing = client.tables.list(options)
     const [schemas, tables, sql] = await Promise.all([
       client.tables.schemas(options),
@@ -286,7 +292,7 @@ export class ClusterReader {
     if (last?.value.error !== undefined && this.clock.monotonicMs() - last.atMs < retryMs) return last.value
     let value: SqlTables
     try {
-      const known = await readSqlCatalogue(transactions, last?.value.known, TIMEOUT_MS)
+      const known = await readSqlCatalogue(transactions, last?.value.known, this.#timeoutOr(TIMEOUT_MS))
       value = { known, list: known.catalogue, error: undefined }
     } catch (thrown) {
       const known = last?.value.known
@@ -303,7 +309,8 @@ export class ClusterReader {
     const known = last?.client === client ? last.value : undefined
     if (this.#isFresh(last, client, TIME_ZONE_TTL_MS)) return known
     const atMs = this.clock.monotonicMs()
-    const value = await client.transactionalReads.sqlTimeZone({ timeoutMs: TIMEOUT_MS }).catch(() => known)
+    const timeoutMs = this.#timeoutOr(TIMEOUT_MS)
+    const value = await client.transactionalReads.sqlTimeZone({ timeoutMs }).catch(() => known)
     this.#sqlTimeZone = { client, atMs, value }
     return value
   }

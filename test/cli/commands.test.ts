@@ -640,7 +640,7 @@ describe('command status', () => {
   it('explains that a majority is needed when no coordinator leads', async () => {
     const line = setUp()
     line.cluster.stop('coordinator:2')
-    const { status, stderr } = await line.run('status', '--timeout', '200')
+    const { status, stderr } = await line.run('get', 'wb', '--timeout', '200')
     expect([status, stderr]).toEqual([
       1,
       expect.stringMatching(/The coordinators have no leader\..* Check that most of them are running\./),
