@@ -6,12 +6,6 @@ import type { Messages } from '../../../src-main/shared/words/messages'
 import { missingFile } from '../../../src-main/shared/website'
 import { ReportedError } from '../api-client'
 
-declare module 'vue-i18n' {
-  // Lets the compiler check the keys of `t`. Module augmentation needs an interface.
-  // eslint-disable-next-line @typescript-eslint/no-empty-object-type
-  export interface DefineLocaleMessage extends Messages {}
-}
-
 export type Language = 'en' | 'zh-CN'
 
 /** Creates the translator with the English texts. Other languages are loaded later. */
