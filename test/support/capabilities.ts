@@ -15,8 +15,13 @@ type Compiler = 'python' | 'go' | 'c++'
 
 export const projectDirectory = join(import.meta.dirname, '..', '..')
 
-/** On Linux. CHROMIUM_PATH overrides them. */
-const chromiumPaths = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
+/** On Linux. CHROMIUM_PATH overrides them. The first is Chromium without its user interface, which needs less time. */
+const chromiumPaths = [
+  '/usr/bin/chromium-headless-shell',
+  '/usr/bin/chromium',
+  '/usr/bin/chromium-browser',
+  '/usr/bin/google-chrome',
+]
 
 /** Each runs once; undefined if the capability is missing. */
 const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> = {

@@ -69,7 +69,7 @@ afterAll(async () => {
 describe('the page in a browser', () => {
   it('opens the page at the printed address, and removes the code from it', async (context) => {
     const page = await thePage(context)
-    expect(page.url()).toBe(`${host.origin}/#/learn`)
+    await expect.poll(() => page.url()).toBe(`${host.origin}/#/learn`)
     expect(await page.evaluate(describeWorld)).toMatchObject({ cookie: '', fromPreload: [] })
     await firstScreen(page).waitFor()
   })
