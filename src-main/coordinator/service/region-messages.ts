@@ -7,7 +7,7 @@ import {
   RegionStatusSchema,
   ReplicaStatus,
 } from '../../rpc/generated/dingodb/common_pb'
-import { RegionState, RegionType } from '../../rpc/generated/dingodb/common_pb.d'
+import { RegionState, RegionType } from '../../rpc/generated/dingodb/common_pb'
 import { enumValue } from '../../rpc/messages/enums'
 import { epochMessage, regionEntryMessage, wireRangeOf } from '../../rpc/messages/region'
 import type { ReplicaReport } from '../../rpc/messages/replica-report'
