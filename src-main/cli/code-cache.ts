@@ -19,7 +19,7 @@ const chunkName = /-[\w-]{8}\.cjs$/
 export function useCodeCache(folder: string): void {
   const cacheFolder = join(folder, 'code-cache', `${process.versions.v8}-${process.arch}`)
   const unsaved = new Map<string, Script>()
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- Node 20 has no other hook for `require`
+  // Deprecated, but Node 20 has no other hook for `require`.
   const { extensions } = createRequire(join(folder, 'any.cjs'))
   const loadAsUsual = extensions['.js']
   extensions['.js'] = (module, path): unknown => {
