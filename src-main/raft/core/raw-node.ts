@@ -287,6 +287,11 @@ export class RawNode {
     return this.#raft.term
   }
 
+  /** The last entry that this node knows to be committed. */
+  get committedIndex(): number {
+    return this.#raft.log.committed
+  }
+
   /** The last entry acknowledged as applied. The core may still read all later ones. */
   get applied(): number {
     return this.#raft.log.applied

@@ -1,74 +1,64 @@
 import { endOfTurn } from '../../env/end-of-turn'
-import type { Clock } from '../../env'
 import { assert } from '../../shared/assert'
 import { SandboxError } from '../../shared/sandbox-error'
 import { decodeConfChange } from '../core/model/conf-change'
 import type { ConfState } from '../core/model/conf-state'
-import type { Entry } from '../core/model/entry'
+import type { Entry, EntryId } from '../core/model/entry'
 import type { Message } from '../core/model/message'
 import type { RawNode } from '../core/raw-node'
-import type { RaftNodeObserver, RaftNodeOptions } from './raft-node-options'
-import type { ReplicationTracer } from './replication-tracer'
+import type { GroupRequests } from './group-requests'
+import type { NodeContext } from './raft-node-options'
 import { entryData } from './replication-tracer'
 import { text } from '../../shared/words/text'
-import type { AppliedState, StateMachine, StateMachineSnapshot } from './state-machine'
+import type { AppliedState, StateMachineSnapshot } from './state-machine'
 
-/** @param responses for the core, now that these entries and all before them are applied */
-type OnApplied<Result> = (entries: readonly Entry[], results: readonly Result[], responses: readonly Message[]) => void
-
-interface ApplyOrder {
-  readonly kind: 'apply'
-  entries: readonly Entry[]
-  /** Entries already in a batch. */
-  taken: number
-  readonly responses: readonly Message[]
+/** Commands, or one membership change. */
+interface Batch {
+  readonly kind: 'batch'
+  /** None if a snapshot has replaced them. */
+  entries: Entry[]
+  /** For the core, when these entries and all before them are applied. */
+  readonly responses: Message[]
 }
 
+/** Other work, during which no entries are applied. */
 interface ExclusiveWork {
   readonly kind: 'exclusive'
-  readonly run: () => Promise<void>
+  readonly run: () => Promise<unknown>
   readonly cancel?: () => void
 }
 
-interface Batch {
-  readonly entries: readonly Entry[]
-  readonly responses: readonly Message[]
-}
+type Task = Batch | ExclusiveWork
 
 const MAX_BATCH_ENTRIES = 4096
 
-/** Calls the state machine, one call at a time. Commands are applied in batches, a membership change alone. */
+/**
+ * Calls the state machine, one call at a time. After each batch, it answers the requests that waited for these entries
+ * and puts the responses for the core into the inbox.
+ */
 export class ApplyQueue<Result> {
-  readonly #stateMachine: StateMachine<Result>
-  readonly #clock: Clock
-  readonly #observer: RaftNodeObserver<Result> | undefined
+  readonly #context: NodeContext<Result>
   readonly #core: RawNode
-  readonly #tracer: ReplicationTracer
-  readonly #onApplied: OnApplied<Result>
-  readonly #onFailure: (thrown: unknown) => void
-  #confState: ConfState
-  #tasks: Array<ApplyOrder | ExclusiveWork> = []
+  readonly #requests: GroupRequests<Result>
+  #applied: EntryId
   #applyingIndex: number
+  #confState: ConfState
+  /** Those that have not begun. */
+  readonly #tasks: Task[] = []
   #running: Promise<void> | undefined
-  #isStopped = false
 
-  constructor(
-    { stateMachine, env, observer }: Pick<RaftNodeOptions<Result>, 'stateMachine' | 'env' | 'observer'>,
-    core: RawNode,
-    applied: AppliedState,
-    tracer: ReplicationTracer,
-    onApplied: OnApplied<Result>,
-    onFailure: (thrown: unknown) => void,
-  ) {
-    this.#stateMachine = stateMachine
-    this.#clock = env.clock
-    this.#observer = observer
+  constructor(context: NodeContext<Result>, core: RawNode, requests: GroupRequests<Result>, applied: AppliedState) {
+    this.#context = context
     this.#core = core
-    this.#tracer = tracer
-    this.#onApplied = onApplied
-    this.#onFailure = onFailure
-    this.#confState = applied.confState
+    this.#requests = requests
+    this.#applied = applied.last
     this.#applyingIndex = applied.last.index
+    this.#confState = applied.confState
+  }
+
+  /** The last entry that the state machine has applied. */
+  get applied(): EntryId {
+    return this.#applied
   }
 
   /** Last index passed to the state machine. */
@@ -76,72 +66,78 @@ export class ApplyQueue<Result> {
     return this.#applyingIndex
   }
 
+  /** The members as of {@link applyingIndex}. */
   get confState(): ConfState {
     return this.#confState
   }
 
+  /** @param entries at least one */
   apply(entries: readonly Entry[], responses: readonly Message[]): void {
-    this.#add({ kind: 'apply', entries, taken: 0, responses })
+    let batch: Batch | undefined
+    for (const entry of entries) {
+      batch = this.#batchFor(entry)
+      batch.entries.push(entry)
+    }
+    batch?.responses.push(...responses)
   }
 
   /** Pauses the queue. The promise must not reject. */
   waitFor(promise: Promise<unknown>): void {
-    this.#add({
-      kind: 'exclusive',
-      run: async () => {
-        await promise
-      },
-    })
+    this.#add({ kind: 'exclusive', run: () => promise })
   }
 
   /** Drops entries that a snapshot replaces. The core already uses the snapshot's membership. */
   dropWaiting(): void {
-    for (const task of this.#tasks) if (task.kind === 'apply') task.entries = task.entries.slice(0, task.taken)
+    for (const task of this.#tasks) if (task.kind === 'batch') task.entries = []
   }
 
+  /** @throws SandboxError RAFT_NODE_STOPPED, also if an error of the state machine has stopped the node */
   createSnapshot(): Promise<StateMachineSnapshot> {
-    return new Promise((resolve, reject) => {
-      this.#add({
-        kind: 'exclusive',
-        run: async () => {
-          try {
-            resolve(await this.#stateMachine.createSnapshot())
-          } catch (error) {
-            reject(toStateMachineError(error))
-          }
-        },
-        cancel: () => {
-          reject(new SandboxError('RAFT_NODE_STOPPED', text('dataErrors.stopped')))
-        },
-      })
-    })
+    return this.#exclusively(() => this.#context.stateMachine.createSnapshot())
   }
 
-  /** Resolves when the state is restored; never if that fails or the node stops. */
+  /** Replaces the state with that of a snapshot. @throws as {@link createSnapshot} */
   restore(applied: AppliedState, state: AsyncIterable<Uint8Array>): Promise<void> {
-    return new Promise((resolve) => {
-      this.#add({
-        kind: 'exclusive',
-        run: async () => {
-          await this.#stateMachine.restoreSnapshot(applied, state)
-          this.#applyingIndex = applied.last.index
-          this.#confState = applied.confState
-          if (!this.#isStopped) resolve()
-        },
-      })
+    const { stateMachine, inbox, observer } = this.#context
+    return this.#exclusively(async () => {
+      await stateMachine.restoreSnapshot(applied, state)
+      if (inbox.isClosed) return
+      this.#applied = applied.last
+      this.#applyingIndex = applied.last.index
+      this.#confState = applied.confState
+      observer?.snapshotInstalled?.(applied.last)
+      this.#requests.reads.appliedTo(applied.last.index)
     })
   }
 
+  /** Call when the inbox is closed. Resolves when the state machine is no longer in use. */
   async stop(): Promise<void> {
-    this.#isStopped = true
-    const waiting = this.#tasks
-    this.#tasks = []
-    for (const task of waiting) cancel(task)
+    for (const task of this.#tasks.splice(0)) cancel(task)
     await this.#running
   }
 
-  #add(task: ApplyOrder | ExclusiveWork): void {
-    if (this.#isStopped) {
+  /** A command joins the commands that wait before it. */
+  #batchFor(entry: Entry): Batch {
+    const last = this.#tasks.at(-1)
+    const isOpen = last?.kind === 'batch' && isCommand(last.entries[0]) && last.entries.length < MAX_BATCH_ENTRIES
+    if (isOpen && isCommand(entry)) return last
+    const batch: Batch = { kind: 'batch', entries: [], responses: [] }
+    this.#add(batch)
+    return batch
+  }
+
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#add({
+        kind: 'exclusive',
+        run: () => work().then(resolve),
+        cancel: () => reject(new SandboxError('RAFT_NODE_STOPPED', text('dataErrors.stopped'))),
+      })
+    })
+  }
+
+  #add(task: Task): void {
+    if (this.#context.inbox.isClosed) {
       cancel(task)
       return
     }
@@ -152,68 +148,47 @@ export class ApplyQueue<Result> {
   /** Never rejects. */
   async #run(): Promise<void> {
     // Clients wait for the leader to apply, but for followers to write. Never within the call that adds the task.
-    await (this.#core.isLeader ? undefined : endOfTurn(this.#clock))
-    try {
-      for (let task = this.#tasks[0]; task !== undefined && !this.#isStopped; task = this.#tasks[0]) {
-        if (task.kind === 'apply') await this.#applyBatch(this.#nextBatch())
-        else {
-          this.#tasks.shift()
-          await task.run()
-        }
+    await (this.#core.isLeader ? undefined : endOfTurn(this.#context.env.clock))
+    for (let task = this.#tasks.shift(); task !== undefined; task = this.#tasks.shift()) {
+      try {
+        await (task.kind === 'batch' ? this.#applyBatch(task) : task.run())
+      } catch (error) {
+        // This stops the queue, too.
+        this.#context.fail(toStateMachineError(error))
+        cancel(task)
       }
-    } catch (error) {
-      this.#isStopped = true
-      this.#onFailure(toStateMachineError(error))
     }
     this.#running = undefined
   }
 
-  #nextBatch(): Batch {
-    let entries: readonly Entry[] = []
-    let joined: Entry[] | undefined
-    const responses: Message[] = []
-    for (let order = this.#tasks[0]; order?.kind === 'apply'; order = this.#tasks[0]) {
-      const run = nextRun(order)
-      const startsWithChange = run[0] !== undefined && run[0].type !== 'EntryNormal'
-      if (entries.length > 0 && (startsWithChange || entries.length + run.length > MAX_BATCH_ENTRIES)) break
-      if (entries.length === 0) entries = run
-      else {
-        // Copy only if several orders are joined, which is rare.
-        joined ??= [...entries]
-        joined.push(...run)
-        entries = joined
-      }
-      order.taken += run.length
-      if (order.taken < order.entries.length) break
-      this.#tasks.shift()
-      responses.push(...order.responses)
-      if (startsWithChange) break
-    }
-    return { entries, responses }
-  }
-
   async #applyBatch({ entries, responses }: Batch): Promise<void> {
-    let results: readonly Result[] = []
+    const { stateMachine, inbox, tracer, observer } = this.#context
     const [first] = entries
     const last = entries.at(-1)
-    if (first !== undefined && last !== undefined) {
-      const applying = this.#tracer.entriesOf(entries)?.enter('stateMachine.onApply', ({ index }) => ({
-        before: entryData(entries, index),
-        cause: text('causes.stateMachine.apply', { index }),
-      }))
-      if (applying?.held !== undefined) {
-        await applying.held
-        if (this.#isStopped) return
-      }
-      const changeContext = first.type === 'EntryNormal' ? undefined : this.#changeMembership(first)
-      this.#applyingIndex = last.index
-      results = await this.#stateMachine.apply({ entries, confState: this.#confState, changeContext })
-      if (results.length !== entries.length) throw wrongResultCount(entries.length, results.length)
-      if (this.#isStopped) return
-      applying?.leave()
-      if (this.#tracer.isOn) this.#tracer.applied(last.index)
+    if (first === undefined || last === undefined) {
+      inbox.put(responses)
+      return
     }
-    this.#onApplied(entries, results, responses)
+    const applying = tracer.entriesOf(entries)?.enter('stateMachine.onApply', ({ index }) => ({
+      before: entryData(entries, index),
+      cause: text('causes.stateMachine.apply', { index }),
+    }))
+    if (applying?.held !== undefined) {
+      await applying.held
+      if (inbox.isClosed) return
+    }
+    const changeContext = isCommand(first) ? undefined : this.#changeMembership(first)
+    this.#applyingIndex = last.index
+    const results = await stateMachine.apply({ entries, confState: this.#confState, changeContext })
+    if (results.length !== entries.length) throw wrongResultCount(entries.length, results.length)
+    if (inbox.isClosed) return
+    applying?.leave()
+    if (tracer.isOn) tracer.applied(last.index)
+    this.#applied = { index: last.index, term: last.term }
+    // First the core: it must know that a membership change is applied before the owner proposes the next one.
+    inbox.put(responses)
+    observer?.applied?.(entries, results)
+    this.#requests.applied(entries, results, this.#confState)
   }
 
   /** @returns its context */
@@ -222,22 +197,18 @@ export class ApplyQueue<Result> {
     // Undefined only for changes that a snapshot replaced.
     const confState = this.#core.applyConfChange(change, entry.index)
     assert(confState !== undefined, 'a membership change that is applied is news to the core', { index: entry.index })
-    this.#observer?.membershipChanged?.(confState)
+    this.#context.observer?.membershipChanged?.(confState)
     this.#confState = confState
     return change.context
   }
 }
 
-function cancel(task: ApplyOrder | ExclusiveWork): void {
+function cancel(task: Task): void {
   if (task.kind === 'exclusive') task.cancel?.()
 }
 
-/** Returns the commands up to the next membership change, or that change. */
-function nextRun({ entries, taken }: ApplyOrder): readonly Entry[] {
-  let end = taken
-  while (end < entries.length && entries[end]?.type === 'EntryNormal') end += 1
-  if (end === taken && end < entries.length) end += 1
-  return taken === 0 && end === entries.length ? entries : entries.slice(taken, end)
+function isCommand(entry: Entry | undefined): boolean {
+  return entry?.type === 'EntryNormal'
 }
 
 function wrongResultCount(expected: number, found: number): SandboxError {

@@ -49,7 +49,7 @@ interface PendingTransfer {
 export class LeadershipTransfer {
   #pending: PendingTransfer | undefined
 
-  get isUnderWay(): boolean {
+  get isPending(): boolean {
     return this.#pending !== undefined
   }
 

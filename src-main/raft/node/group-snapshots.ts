@@ -1,8 +1,10 @@
+import { assert } from '../../shared/assert'
 import { SandboxError } from '../../shared/sandbox-error'
 import { describeConfState } from '../core/describe'
 import type { ConfState } from '../core/model/conf-state'
 import type { EntryId } from '../core/model/entry'
 import type { Message } from '../core/model/message'
+import { draftMessage } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
 import type { Snapshot } from '../core/model/snapshot'
 import type { RawNode } from '../core/raw-node'
@@ -13,8 +15,7 @@ import { jsonDatum } from '../../tracing/stage-data'
 import type { ApplyQueue } from './apply-queue'
 import { GROUP_START } from './node-recovery'
 import type { Outbox } from './outbox'
-import type { RaftNodeOptions, RaftSettings } from './raft-node-options'
-import type { ReplicationTracer } from './replication-tracer'
+import type { NodeContext } from './raft-node-options'
 import type { StoredSnapshot } from './snapshot/snapshot-file'
 import { isSnapshot, toCoreSnapshot } from './snapshot/snapshot-file'
 import { SnapshotReceiver } from './snapshot/snapshot-receiver'
@@ -24,19 +25,17 @@ import { text } from '../../shared/words/text'
 import type { StateMachine, StateMachineSnapshot } from './state-machine'
 import { markCovered } from '../../shared/coverage-points'
 
-type SnapshotOptions = Pick<RaftNodeOptions<never>, 'regionId' | 'log' | 'observer' | 'onWarning'> & {
+type SnapshotContext = Pick<
+  NodeContext<never>,
+  'regionId' | 'settings' | 'log' | 'inbox' | 'tracer' | 'observer' | 'onWarning' | 'fail'
+> & {
   readonly stateMachine: Pick<StateMachine<unknown>, 'persist' | 'snapshotsFrom' | 'acceptSnapshot' | 'declineSnapshot'>
 }
 
-/** The parts of a GroupDriver that snapshots need. */
-export interface SnapshotDriver {
-  readonly core: Pick<RawNode, 'applied'>
-  readonly applyQueue: Pick<ApplyQueue<unknown>, 'confState' | 'createSnapshot'>
+interface SnapshotParts {
+  readonly core: Pick<RawNode, 'id' | 'committedIndex' | 'applied'>
+  readonly applyQueue: Pick<ApplyQueue<unknown>, 'confState' | 'createSnapshot' | 'restore'>
   readonly outbox: Pick<Outbox, 'send' | 'sendRaft'>
-  readonly tracer: Pick<ReplicationTracer, 'membershipTrace'>
-  committedIndex(): number
-  reportSnapshot(to: NodeId, arrived: boolean): void
-  fail(thrown: unknown): void
 }
 
 /** Log gaps kept after a snapshot that a member may be receiving, so that it does not need the next one at once. */
@@ -47,10 +46,9 @@ const GAPS_AFTER_SNAPSHOT = 10
  * persisted state, or up to a new snapshot if the state machine cannot persist.
  */
 export class GroupSnapshots {
-  readonly #options: SnapshotOptions
-  readonly #settings: RaftSettings
+  readonly #context: SnapshotContext
+  readonly #parts: SnapshotParts
   readonly #store: SnapshotStore
-  readonly #driver: SnapshotDriver
   readonly #sender: SnapshotSender
   readonly #receiver: SnapshotReceiver
   /** The log is reset for it, but the state is not restored yet. */
@@ -60,33 +58,38 @@ export class GroupSnapshots {
   #isChecking = false
   #saving: Promise<EntryId | undefined> | undefined
   #persisting: Promise<void> | undefined
-  /** The last snapshot, cut or attempt. */
-  #lastIndex: number
-  #isStopped = false
+  /** The index of the last snapshot or cut of the log, or of the last attempt. */
+  #compactedIndex: number
 
-  constructor(options: SnapshotOptions, settings: RaftSettings, store: SnapshotStore, driver: SnapshotDriver) {
-    this.#options = options
-    this.#settings = settings
+  constructor(context: SnapshotContext, parts: SnapshotParts, store: SnapshotStore) {
+    this.#context = context
+    this.#parts = parts
     this.#store = store
-    this.#driver = driver
-    this.#lastIndex = Math.max(store.newest?.last.index ?? 0, options.log.mark.index)
-    const { regionId, onWarning: warn, observer } = options
-    const send = driver.outbox.send.bind(driver.outbox)
+    this.#compactedIndex = Math.max(store.newest?.last.index ?? 0, context.log.mark.index)
+    const { regionId, settings, inbox, onWarning: warn, observer } = context
+    const { core, outbox } = parts
+    const send = outbox.send.bind(outbox)
     this.#sender = new SnapshotSender(store, settings, {
       regionId,
       send,
-      sendRaft: driver.outbox.sendRaft.bind(driver.outbox),
+      sendRaft: outbox.sendRaft.bind(outbox),
       warn,
-      reportSnapshot: driver.reportSnapshot,
+      reportSnapshot: (to, arrived) => {
+        inbox.put([{ ...draftMessage('MsgSnapStatus', core.id), from: to, reject: !arrived }])
+      },
     })
     this.#receiver = new SnapshotReceiver(store, {
       regionId,
       send,
       warn,
-      isKnown: ({ snapshot }) => snapshot.index <= driver.committedIndex(),
+      isKnown: ({ snapshot }) => snapshot.index <= core.committedIndex,
       isInstalling: () => this.#installing !== undefined,
       received: ({ last }) => observer?.snapshotReceived?.(last),
     })
+  }
+
+  get #isStopped(): boolean {
+    return this.#context.inbox.isClosed
   }
 
   get isSending(): boolean {
@@ -113,10 +116,10 @@ export class GroupSnapshots {
    * @param retry called once the state machine has accepted the snapshot
    */
   mayStep({ snapshot }: Message, retry: () => void): boolean {
-    if (snapshot === null || snapshot.index <= this.#driver.committedIndex()) return true
+    if (snapshot === null || snapshot.index <= this.#parts.core.committedIndex) return true
     const { newest } = this.#store
     if (this.#installing !== undefined || this.#store.isChanging || !isSnapshot(newest, snapshot)) return false
-    const { stateMachine } = this.#options
+    const { stateMachine } = this.#context
     if (stateMachine.acceptSnapshot === undefined || isSame(this.#accepted, snapshot)) return true
     if (!this.#isChecking) {
       this.#isChecking = true
@@ -130,7 +133,7 @@ export class GroupSnapshots {
         (thrown: unknown) => {
           this.#isChecking = false
           // The sender tries again.
-          if (!this.#isStopped) this.#options.onWarning(SandboxError.from(thrown))
+          this.#warn(thrown)
         },
       )
     }
@@ -142,7 +145,7 @@ export class GroupSnapshots {
     if (this.#accepted === undefined || this.#installing !== undefined) return
     // The core did not need it.
     this.#accepted = undefined
-    this.#options.stateMachine.declineSnapshot?.()
+    this.#context.stateMachine.declineSnapshot?.()
   }
 
   /** Until the snapshot is installed, no other may replace it. */
@@ -150,16 +153,15 @@ export class GroupSnapshots {
     this.#installing = snapshot
   }
 
-  /** Undefined if the file is missing. */
-  stateOf(snapshot: Snapshot): AsyncIterable<Uint8Array> | undefined {
+  /** Restores the state from the received file. Call when the reset of the log is saved. */
+  async install(snapshot: Snapshot): Promise<void> {
+    const { index, term, confState } = snapshot
     const stored = this.#store.newest
-    return isSnapshot(stored, snapshot) ? this.#store.read(stored) : undefined
-  }
-
-  installed(index: number): void {
+    assert(isSnapshot(stored, snapshot), 'a snapshot stays while it is being installed', { index })
+    await this.#parts.applyQueue.restore({ last: { index, term }, confState }, this.#store.read(stored))
     this.#installing = undefined
     this.#accepted = undefined
-    this.#lastIndex = Math.max(this.#lastIndex, index)
+    this.#compactedIndex = Math.max(this.#compactedIndex, index)
   }
 
   /** Stops sending snapshots, which only a leader does. */
@@ -168,7 +170,6 @@ export class GroupSnapshots {
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true
     this.#sender.stop()
     await Promise.all([this.#saving, this.#persisting, this.#receiver.stop()])
   }
@@ -178,20 +179,21 @@ export class GroupSnapshots {
     const { newest } = this.#store
     const serves =
       newest !== undefined &&
-      newest.last.index >= Math.max(this.#options.log.mark.index, this.#options.stateMachine.snapshotsFrom ?? 0) &&
-      isSameMembership(newest.confState, this.#driver.applyQueue.confState)
+      newest.last.index >= Math.max(this.#context.log.mark.index, this.#context.stateMachine.snapshotsFrom ?? 0) &&
+      isSameMembership(newest.confState, this.#parts.applyQueue.confState)
     if (serves) return toCoreSnapshot(newest)
-    void this.save(this.#driver.tracer.membershipTrace)
+    void this.save(this.#context.tracer.membershipTrace)
     return undefined
   }
 
-  appliedTo(index: number): void {
-    if (this.#isWithin(1, this.#lastIndex, index)) return
-    const { stateMachine } = this.#options
+  /** @param index the applied index */
+  cutLogIfDue(index: number): void {
+    if (this.#isWithin(1, this.#compactedIndex, index)) return
+    const { stateMachine } = this.#context
     if (stateMachine.persist === undefined) void this.save()
     // A running snapshot cuts the log itself, and must not end before the cut.
     else if (this.#saving === undefined && this.#persisting === undefined) {
-      this.#lastIndex = index
+      this.#compactedIndex = index
       this.#persisting = this.#persistAndCut().finally(() => {
         this.#persisting = undefined
       })
@@ -222,27 +224,20 @@ export class GroupSnapshots {
     const { newest } = this.#store
     const isForMembers = newest !== undefined && this.#isWithin(GAPS_AFTER_SNAPSHOT, newest.last.index, durable.index)
     await this.#cutLog(isForMembers ? Math.min(durable.index, newest.last.index) : durable.index)
-    if (!isForMembers && !this.#isStopped) await this.#discardBefore(this.#options.log.mark.index)
+    // This also discards a damaged snapshot, which would cause a warning at each start.
+    if (!isForMembers && !this.#isStopped)
+      await this.#store.discardBefore(this.#context.log.mark.index).catch(this.#warn)
   }
 
   /** Call it while the group sleeps: all members have all entries, so the files only take space. */
   discardUnneeded(): void {
     const { newest, hasArriving } = this.#store
-    if (hasArriving) void this.#discardArriving()
+    if (hasArriving) this.#store.discardArriving().catch(this.#warn)
     const isBusy = this.#saving !== undefined || this.#persisting !== undefined
-    if (newest === undefined || isBusy || this.#options.stateMachine.persist === undefined) return
+    if (newest === undefined || isBusy || this.#context.stateMachine.persist === undefined) return
     this.#persisting = this.#persistAndDiscard(newest.last.index).finally(() => {
       this.#persisting = undefined
     })
-  }
-
-  /** Never rejects. */
-  async #discardArriving(): Promise<void> {
-    try {
-      await this.#store.discardArriving()
-    } catch (error) {
-      if (!this.#isStopped) this.#options.onWarning(SandboxError.from(error))
-    }
   }
 
   /** Never rejects. */
@@ -251,13 +246,13 @@ export class GroupSnapshots {
     // The group may have woken up.
     const isUnneeded = this.#sender.isIdle && this.#accepted === undefined && this.#installing === undefined
     if (durable === undefined || durable.index < index || !isUnneeded || this.#isStopped) return
-    await this.#discardBefore(index + 1)
+    await this.#store.discardBefore(index + 1).catch(this.#warn)
   }
 
   /** Whether the entries after `start` are few and small enough to stay in the log. */
   #isWithin(gaps: number, start: number, last: number): boolean {
-    const { snapshotLogGap, snapshotLogBytes } = this.#settings
-    const { log } = this.#options
+    const { snapshotLogGap, snapshotLogBytes } = this.#context.settings
+    const { log } = this.#context
     if (last - start >= snapshotLogGap * gaps) return false
     // A snapshot may have replaced them meanwhile.
     return last <= Math.max(start, log.mark.index) || log.startOfNewest(snapshotLogBytes * gaps, last) <= start
@@ -266,19 +261,10 @@ export class GroupSnapshots {
   /** Never rejects. @returns undefined if it failed, or if the state machine cannot persist */
   async #persist(): Promise<EntryId | undefined> {
     try {
-      return await this.#options.stateMachine.persist?.()
+      return await this.#context.stateMachine.persist?.()
     } catch (error) {
-      if (!this.#isStopped) this.#options.onWarning(SandboxError.from(error))
+      this.#warn(error)
       return undefined
-    }
-  }
-
-  /** Also discards a damaged snapshot, which would cause a warning at each start. */
-  async #discardBefore(index: number): Promise<void> {
-    try {
-      await this.#store.discardBefore(index)
-    } catch (error) {
-      if (!this.#isStopped) this.#options.onWarning(SandboxError.from(error))
     }
   }
 
@@ -286,19 +272,17 @@ export class GroupSnapshots {
     // Let the core finish its current step.
     await Promise.resolve()
     if (this.#isStopped) return undefined
-    let state: StateMachineSnapshot
-    try {
-      state = await this.#driver.applyQueue.createSnapshot()
-    } catch (error) {
-      if (!this.#isStopped) this.#driver.fail(error)
+    const state = await this.#parts.applyQueue.createSnapshot().catch((_stopped: unknown) => {
+      // The node has stopped, or the queue has reported the failure.
       return undefined
-    }
+    })
+    if (state === undefined) return undefined
     const stored = await this.#storeState(state)
     if (stored === undefined || this.#isStopped) return undefined
     const { index } = state.applied.last
-    if (stored.last.index === index) this.#options.observer?.snapshotSaved?.(stored.last)
+    if (stored.last.index === index) this.#context.observer?.snapshotSaved?.(stored.last)
     // The log may have entries that changed other regions, too, whose data is not in the snapshot.
-    const { persist } = this.#options.stateMachine
+    const { persist } = this.#context.stateMachine
     if (persist !== undefined && (await this.#persist()) === undefined) return stored.last
     // A received snapshot may be ahead of this node's log.
     await this.#cutLog(Math.min(index, stored.last.index))
@@ -307,48 +291,40 @@ export class GroupSnapshots {
 
   /** The log is still complete after a failure, so that is only a warning. */
   async #storeState(state: StateMachineSnapshot): Promise<StoredSnapshot | undefined> {
-    const { mark } = this.#options.log
+    const { mark } = this.#context.log
     // A founder has the data of a new group, which cannot apply its first entry while most members still need a snapshot.
     const isFounder =
       state.applied.last.index === 0 && mark.index === GROUP_START.index && this.#installing === undefined
-    const applied = isFounder ? { last: mark, confState: this.#driver.applyQueue.confState } : state.applied
-    this.#lastIndex = Math.max(this.#lastIndex, applied.last.index)
+    const applied = isFounder ? { last: mark, confState: this.#parts.applyQueue.confState } : state.applied
+    this.#compactedIndex = Math.max(this.#compactedIndex, applied.last.index)
     try {
       if (applied.last.index === 0) return undefined
       const { newest } = this.#store
       const isThere = newest?.last.index === applied.last.index && isSameMembership(newest.confState, applied.confState)
       return isThere ? newest : await this.#store.save(applied, state.read(), () => this.#isStopped)
     } catch (error) {
-      if (!this.#isStopped) this.#options.onWarning(SandboxError.from(error))
+      this.#warn(error)
       return undefined
     } finally {
-      await this.#release(state)
-    }
-  }
-
-  async #release(state: StateMachineSnapshot): Promise<void> {
-    try {
-      await state.close()
-    } catch (error) {
-      this.#options.onWarning(SandboxError.from(error))
+      await state.close().catch((error: unknown) => this.#context.onWarning(SandboxError.from(error)))
     }
   }
 
   /** @param index up to which the state is durable */
   async #cutLog(index: number): Promise<void> {
-    const { log } = this.#options
+    const { log } = this.#context
     if (index <= log.mark.index) return
-    const { keepLogEntries, snapshotLogBytes } = this.#settings
+    const { keepLogEntries, snapshotLogBytes } = this.#context.settings
     const keptAfter = Math.max(index - keepLogEntries, log.startOfNewest(snapshotLogBytes, index))
     // The core needs entries until the whole apply order is applied.
-    const lastIndexToDrop = Math.min(keptAfter, this.#driver.core.applied)
+    const lastIndexToDrop = Math.min(keptAfter, this.#parts.core.applied)
     if (lastIndexToDrop <= log.mark.index) return
-    try {
-      await log.cutPrefix(lastIndexToDrop)
-      this.#options.observer?.logCut?.(log.mark)
-    } catch (error) {
-      this.#driver.fail(error)
-    }
+    await log.cutPrefix(lastIndexToDrop).catch(this.#context.fail)
+  }
+
+  /** After a stop, errors are only its consequence. */
+  readonly #warn = (thrown: unknown): void => {
+    if (!this.#isStopped) this.#context.onWarning(SandboxError.from(thrown))
   }
 }
 

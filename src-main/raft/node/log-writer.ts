@@ -1,45 +1,36 @@
 import { stage } from '../../tracing/stage'
 import type { EntryId } from '../core/model/entry'
+import type { Message } from '../core/model/message'
 import { recordBytes } from '../log/log-record'
-import type { LogUpdate, RaftLogStore } from '../log/raft-log-store'
-import type { RaftNodeObserver } from './raft-node-options'
-import type { OpenEntryStages, ReplicationTracer } from './replication-tracer'
+import type { LogUpdate } from '../log/raft-log-store'
+import type { NodeContext } from './raft-node-options'
+import type { EntriesTrace } from './replication-tracer'
 import { entryData } from './replication-tracer'
 import { text } from '../../shared/words/text'
 
-interface Write {
+type WriterContext = Pick<NodeContext<never>, 'log' | 'inbox' | 'tracer' | 'observer' | 'fail'>
+
+export interface SaveOrder {
   readonly update: LogUpdate
-  readonly onDurable: (() => Promise<void> | void) | undefined
-  isDurable: boolean
+  /** Further work for which the responses of this order and of later ones wait. */
+  readonly afterSync?: (() => Promise<void>) | undefined
+  /** Without responses there is no sync: the next one covers this update, too. */
+  readonly responses: readonly Message[]
 }
 
-/** Writes updates to the log and reports, in order, when they are durable. */
+/** Writes updates to the log. When they are on the disk, it puts their responses into the inbox, in order. */
 export class LogWriter {
-  readonly #log: RaftLogStore
-  readonly #onFailure: (thrown: unknown) => void
-  readonly #observer: RaftNodeObserver<never> | undefined
-  readonly #tracer: ReplicationTracer
-  /** Not appended yet. The first may be paused at a breakpoint. */
-  readonly #waiting: Write[] = []
-  /** Appended and not reported yet, oldest first. */
-  readonly #appended: Write[] = []
+  readonly #context: WriterContext
+  /** Not appended yet, because the first is traced and may be paused at a breakpoint. */
+  readonly #waiting: SaveOrder[] = []
+  /** Resolves when all appended orders have their responses in the inbox. Never rejects. */
+  #responded: Promise<void> | undefined
   #syncsInFlight = 0
-  /** Whether unsynced updates need a sync. */
+  /** Whether an update since the last sync has entries, a term or a vote. Nodes can learn a commit index again. */
   #needsSync = false
-  /** Whether a promise of `onDurable` is pending. */
-  #isReporting = false
-  #isStopped = false
 
-  constructor(
-    log: RaftLogStore,
-    onFailure: (thrown: unknown) => void,
-    observer: RaftNodeObserver<never> | undefined,
-    tracer: ReplicationTracer,
-  ) {
-    this.#log = log
-    this.#onFailure = onFailure
-    this.#observer = observer
-    this.#tracer = tracer
+  constructor(context: WriterContext) {
+    this.#context = context
   }
 
   /** Whether a sync is running or will follow. */
@@ -47,134 +38,104 @@ export class LogWriter {
     return this.#syncsInFlight > 0 || this.#waiting.length > 0
   }
 
-  /**
-   * A new commit index alone needs no sync: nodes can learn it again.
-   *
-   * @param onDurable called after those of earlier updates; later ones wait for its promise. Without it, the next
-   * update makes this one durable, too
-   */
-  append(update: LogUpdate, onDurable: Write['onDurable']): void {
-    this.#waiting.push({ update, onDurable, isDurable: false })
+  save(order: SaveOrder): void {
+    this.#waiting.push(order)
     if (this.#waiting.length === 1) void this.#writeWaiting()
-  }
-
-  stop(): void {
-    this.#isStopped = true
   }
 
   /** Never rejects. */
   async #writeWaiting(): Promise<void> {
+    const { tracer, inbox, fail } = this.#context
     try {
-      for (let next = this.#waiting[0]; next !== undefined && !this.#isStopped; next = this.#waiting[0]) {
-        await this.#write(next)
+      for (let order = this.#waiting[0]; order !== undefined && !inbox.isClosed; order = this.#waiting[0]) {
+        const trace = tracer.entriesOf(order.update.entries ?? [])
+        if (trace !== undefined) await this.#writeTraced(order, trace)
+        else {
+          this.#append(order.update)
+          void this.#syncAndRespond(order)
+        }
         this.#waiting.shift()
       }
     } catch (error) {
-      this.#onFailure(error)
+      fail(error)
     }
   }
 
-  /** Resolves when the sync has started; the next update can share it. */
-  async #write(write: Write): Promise<void> {
-    const { entries = [] } = write.update
-    const trace = this.#tracer.entriesOf(entries)
-    const append = () => {
-      if (!this.#isStopped) this.#appendNow(write.update)
+  #append(update: LogUpdate): void {
+    const { log, inbox, observer } = this.#context
+    if (inbox.isClosed) return
+    const { entries, reset, hardState = log.hardState } = update
+    const changesVote = hardState.term !== log.hardState.term || hardState.vote !== log.hardState.vote
+    this.#needsSync ||= entries !== undefined || reset !== undefined || changesVote
+    log.append(update)
+    observer?.appended?.(update)
+  }
+
+  /** @returns the sync, if one is needed. Its error stops the node, so the caller need not handle it */
+  #syncAndRespond(order: SaveOrder): Promise<void> | undefined {
+    if (order.responses.length === 0 || this.#context.inbox.isClosed) return undefined
+    const synced = this.#needsSync ? this.#sync() : undefined
+    this.#responded = this.#respond(order, synced, this.#responded)
+    return synced
+  }
+
+  /** This is where a put waits for the disk, on the leader and on each follower. */
+  async #sync(): Promise<void> {
+    const { log, inbox, observer } = this.#context
+    const { lastIndex } = log
+    const written = observer?.written
+    this.#needsSync = false
+    this.#syncsInFlight += 1
+    await log.sync(written && (() => written(lastIndex)))
+    this.#syncsInFlight -= 1
+    if (!inbox.isClosed) observer?.durable?.(lastIndex)
+  }
+
+  /** Never rejects. */
+  async #respond(order: SaveOrder, synced?: Promise<void>, earlier?: Promise<void>): Promise<void> {
+    const { inbox, fail } = this.#context
+    try {
+      await synced
+      // Also an order without a sync of its own may acknowledge entries that an earlier one is still saving.
+      await earlier
+      if (order.afterSync !== undefined && !inbox.isClosed) await order.afterSync()
+      inbox.put(order.responses)
+    } catch (error) {
+      fail(error)
     }
-    let recording: OpenEntryStages | undefined
-    const appending = stage(
+  }
+
+  /** Takes the same two steps as stages. Resolves when the sync has started, so that the next order can share it. */
+  async #writeTraced(order: SaveOrder, trace: EntriesTrace): Promise<void> {
+    const { log, tracer } = this.#context
+    const { entries = [] } = order.update
+    const recording = await stage(
       trace,
       'log.append',
       ({ index }: EntryId) => ({ before: entryData(entries, index), cause: text('causes.log.append', { index }) }),
-      () => {
-        recording = trace?.enter('log.record', ({ index }) => {
-          const payloadBytes = entries.find((entry) => entry.index === index)?.data.length ?? 0
-          return {
-            before: entryData(entries, index),
-            cause: text('causes.log.record', { bytes: recordBytes(payloadBytes) }),
-          }
+      async () => {
+        const record = trace.enter('log.record', ({ index }) => {
+          const bytes = recordBytes(entries.find((entry) => entry.index === index)?.data.length ?? 0)
+          return { before: entryData(entries, index), cause: text('causes.log.record', { bytes }) }
         })
-        return recording?.held === undefined ? append() : recording.held.then(append)
+        if (record.held !== undefined) await record.held
+        this.#append(order.update)
+        return record
       },
     )
-    // An untraced update starts its sync in the same turn, so that it can share the disk with messages to followers.
-    if (trace !== undefined) await appending
-    if (this.#isStopped) return
-    const syncing = trace?.enter('log.sync', () => ({ before: [], cause: text('causes.log.sync') }))
-    if (syncing?.held !== undefined) await syncing.held
-    if (this.#isStopped) return
-    const synced = this.#makeDurable(write)
-    if (trace === undefined) return
-    synced?.then(
+    if (this.#context.inbox.isClosed) return
+    const syncing = trace.enter('log.sync', () => ({ before: [], cause: text('causes.log.sync') }))
+    if (syncing.held !== undefined) await syncing.held
+    this.#syncAndRespond(order)?.then(
       () => {
-        syncing?.leave()
-        // Only a durable record can be read.
-        recording?.leave(async ({ index }) => ({ after: await this.#tracer.readRecord(index, this.#log) }))
+        syncing.leave()
+        // Only a saved record can be read.
+        recording.leave(async ({ index }) => ({ after: await tracer.readRecord(index, log) }))
       },
       (error: unknown) => {
-        syncing?.leave(() => ({ error }))
-        recording?.leave(() => ({ error }))
+        syncing.leave(() => ({ error }))
+        recording.leave(() => ({ error }))
       },
     )
-  }
-
-  #appendNow(update: LogUpdate): void {
-    this.#needsSync ||= this.#mustBeDurable(update)
-    this.#log.append(update)
-    this.#observer?.appended?.(update)
-  }
-
-  #mustBeDurable({ entries, reset, hardState }: LogUpdate): boolean {
-    if (entries !== undefined || reset !== undefined) return true
-    const { term, vote } = this.#log.hardState
-    return hardState !== undefined && (hardState.term !== term || hardState.vote !== vote)
-  }
-
-  /** @returns undefined if no sync is needed */
-  #makeDurable(write: Write): Promise<void> | undefined {
-    if (write.onDurable === undefined) return undefined
-    this.#appended.push(write)
-    if (!this.#needsSync) {
-      write.isDurable = true
-      // The caller is still handling a Ready.
-      if (this.#appended.length === 1) queueMicrotask(this.#report)
-      return undefined
-    }
-    this.#needsSync = false
-    this.#syncsInFlight += 1
-    const { lastIndex } = this.#log
-    const written = this.#observer?.written
-    const sync = this.#log.sync(
-      written &&
-        (() => {
-          written(lastIndex)
-        }),
-    )
-    sync
-      .then(() => {
-        this.#syncsInFlight -= 1
-        if (this.#isStopped) return
-        write.isDurable = true
-        this.#observer?.durable?.(lastIndex)
-        this.#report()
-      })
-      .catch(this.#onFailure)
-    return sync
-  }
-
-  readonly #report = (): void => {
-    for (let next = this.#appended[0]; next?.isDurable === true; next = this.#appended[0]) {
-      if (this.#isStopped || this.#isReporting) return
-      this.#appended.shift()
-      const reported = next.onDurable?.()
-      if (reported === undefined) continue
-      this.#isReporting = true
-      reported
-        .then(() => {
-          this.#isReporting = false
-          this.#report()
-        })
-        .catch(this.#onFailure)
-    }
   }
 }

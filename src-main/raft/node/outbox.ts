@@ -6,57 +6,51 @@ import type { SendHeartbeat } from '../core/protocol/replication'
 import type { RawNode } from '../core/raw-node'
 import { memberIdOf, nodeOfMember } from '../../shared/member-id'
 import type { PeerMessage } from '../transport/peer-message'
-import type { RaftNodeOptions } from './raft-node-options'
-import type { PeerContacts } from './raft-node-status'
-import type { ReplicationTracer } from './replication-tracer'
+import type { NodeContext } from './raft-node-options'
+import { PeerContacts } from './raft-node-status'
 
-type OutboxOptions = Pick<
-  RaftNodeOptions<never>,
-  'regionId' | 'incarnation' | 'env' | 'transport' | 'heartbeats' | 'observer'
->
+type OutboxContext = Omit<NodeContext<never>, 'stateMachine'>
 
 /** Sends the messages of one group to its other members. */
 export class Outbox {
-  readonly #options: OutboxOptions
-  readonly #contacts: PeerContacts
-  readonly #tracer: ReplicationTracer
+  readonly contacts = new PeerContacts()
+  readonly #context: OutboxContext
   readonly #notices: CommitNotices
   readonly #addHeartbeat: SendHeartbeat | undefined
-  #isStopped = false
 
-  constructor(options: OutboxOptions, contacts: PeerContacts, tracer: ReplicationTracer) {
-    const { regionId, env, heartbeats, transport, incarnation = 0 } = options
+  constructor(context: OutboxContext) {
+    const { regionId, env, heartbeats, transport, incarnation = 0 } = context
     const from = memberIdOf(transport.nodeId, incarnation)
-    this.#options = options
-    this.#contacts = contacts
-    this.#tracer = tracer
+    this.#context = context
     this.#notices = new CommitNotices(env.clock, this.#sendNow)
     this.#addHeartbeat =
       heartbeats &&
       ((to, term, commit, leaseTime, maySleep) => {
-        contacts.sent(to, env.clock.wallTimeMs())
+        this.contacts.sent(to, env.clock.wallTimeMs())
         heartbeats.add(from, to, regionId, term, commit, leaseTime, maySleep)
       })
   }
 
   /** Combines heartbeats of all groups. Undefined if each must be a message, for instance to be visible. */
   get sendHeartbeat(): SendHeartbeat | undefined {
-    return this.#tracer.isOn || this.#options.observer?.sent !== undefined ? undefined : this.#addHeartbeat
+    const { tracer, observer } = this.#context
+    return tracer.isOn || observer?.sent !== undefined ? undefined : this.#addHeartbeat
   }
 
   /** May delay a message that carries only a commit index: see {@link CommitNotices}. */
   sendRaft(message: Message): void {
-    if (this.#tracer.isOn || (message.type === 'MsgSnap' && this.#tracer.membershipTrace !== undefined)) {
-      this.#tracer.send({ kind: 'raft', regionId: this.#options.regionId, message }, (traced) => {
+    const { tracer, regionId } = this.#context
+    if (tracer.isOn || (message.type === 'MsgSnap' && tracer.membershipTrace !== undefined)) {
+      tracer.send({ kind: 'raft', regionId, message }, (traced) => {
         this.send(message.to, traced)
       })
     } else if (!this.#notices.keeps(message)) this.#sendNow(message)
   }
 
   send(to: NodeId, message: PeerMessage): void {
-    if (this.#isStopped) return
-    const { env, observer, transport } = this.#options
-    this.#contacts.sent(to, env.clock.wallTimeMs())
+    const { env, inbox, observer, transport } = this.#context
+    if (inbox.isClosed) return
+    this.contacts.sent(to, env.clock.wallTimeMs())
     observer?.sent?.(to, message)
     transport.send(nodeOfMember(to), message)
   }
@@ -66,9 +60,10 @@ export class Outbox {
     this.#notices.clear()
   }
 
-  /** Call when this member ends. Sleeping members would not notice while its node is alive. */
-  wakeOthers(core: RawNode): void {
-    const { regionId, heartbeats } = this.#options
+  /** Wakes the sleeping members: while this member's node is alive, they would not notice that it has ended. */
+  stop(core: RawNode): void {
+    this.#notices.clear()
+    const { regionId, heartbeats } = this.#context
     for (const [to, { isAsleep }] of core.memberProgress()) {
       if (!isAsleep) continue
       // A follower ignores its content.
@@ -77,13 +72,8 @@ export class Outbox {
     }
   }
 
-  stop(): void {
-    this.#isStopped = true
-    this.#notices.clear()
-  }
-
   readonly #sendNow = (message: Message): void => {
-    this.send(message.to, { kind: 'raft', regionId: this.#options.regionId, message })
+    this.send(message.to, { kind: 'raft', regionId: this.#context.regionId, message })
   }
 }
 

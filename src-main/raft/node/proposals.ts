@@ -2,7 +2,7 @@ import { assert } from '../../shared/assert'
 import type { ConfState } from '../core/model/conf-state'
 import type { Entry, EntryId } from '../core/model/entry'
 import type { NodeId } from '../core/model/node-id'
-import type { RawNode } from '../core/raw-node'
+import type { ProposalOutcome, RawNode } from '../core/raw-node'
 import type { ProposalResult, Refused, Unknown } from './outcome'
 import { notLeading } from './outcome'
 import type { RaftNodeObserver } from './raft-node-options'
@@ -53,10 +53,6 @@ export class Proposals<Result> {
     return this.#waiting.length + this.#inFlight.size + (this.#membership === undefined ? 0 : 1)
   }
 
-  get hasWaiting(): boolean {
-    return this.#waiting.length > 0
-  }
-
   /** An empty queue accepts commands of any length. */
   hasRoomFor(bytes: number): boolean {
     return this.#waiting.length === 0 || this.#waitingBytes + bytes <= this.#limits.maxWaitingBytes
@@ -69,45 +65,43 @@ export class Proposals<Result> {
     })
   }
 
-  /** Proposes one batch: at least one command if any waits. @returns whether the core took it */
-  proposeBatch(core: RawNode): boolean {
-    const { maxBatchEntries, maxBatchBytes } = this.#limits
-    let bytes = 0
-    let count = 0
-    for (const { data } of this.#waiting) {
-      if (count > 0 && (count >= maxBatchEntries || bytes + data.length > maxBatchBytes)) break
-      bytes += data.length
-      count += 1
-    }
-    this.#waitingBytes -= bytes
-    const batch = this.#waiting
-    this.#waiting = batch.splice(count)
-    let outcome
-    try {
-      outcome = core.proposeAll(batch.map(({ data }) => data))
-    } catch (error) {
-      for (const { answer } of batch) answer(coreFailed)
-      throw error
-    }
-    if (outcome.kind === 'refused' || outcome.kind === 'forwarded') {
-      const refusal: Refused =
-        outcome.kind === 'refused' ? { kind: 'refused', ...outcome.refusal } : notLeading(outcome.leader)
+  /**
+   * Hands the next batch of waiting commands to the core. After a refusal it tries the next one, because the core then has
+   * no work that would lead the loop back here.
+   */
+  proposeBatch(core: RawNode): void {
+    while (this.#waiting.length > 0) {
+      const batch = this.#waiting.splice(0, batchLength(this.#waiting, this.#limits))
+      for (const { data } of batch) this.#waitingBytes -= data.length
+      let outcome
+      try {
+        outcome = core.proposeAll(batch.map(({ data }) => data))
+      } catch (error) {
+        for (const { answer } of batch) answer(coreFailed)
+        throw error
+      }
+      if (outcome.kind === 'appended') {
+        this.#awaitEntries(batch, { index: outcome.firstIndex, term: outcome.term })
+        return
+      }
+      const refusal = refusalOfProposal(outcome, core.leader)
       for (const { answer } of batch) answer(refusal)
-      return false
     }
-    const { firstIndex, term } = outcome
+  }
+
+  #awaitEntries(batch: ReadonlyArray<WaitingCommand<Result>>, first: EntryId): void {
+    const { term } = first
     for (const [position, { onAppended, answer }] of batch.entries()) {
-      const index = firstIndex + position
+      const index = first.index + position
       onAppended?.({ index, term })
       // Another leader's entry replaced this one.
       this.#inFlight.get(index)?.answer(replaced())
       this.#inFlight.set(index, { term, answer })
     }
-    this.#observer?.proposed?.({ index: firstIndex, term }, batch.length)
-    return true
+    this.#observer?.proposed?.(first, batch.length)
   }
 
-  recordMembershipChange(index: number, term: number): Promise<ProposalResult<ConfState>> {
+  recordMembershipChange({ index, term }: EntryId): Promise<ProposalResult<ConfState>> {
     this.#membership?.answer(replaced())
     return new Promise((answer) => {
       this.#membership = { index, term, answer }
@@ -177,7 +171,22 @@ export class Proposals<Result> {
   }
 }
 
-export function membershipChangeRefused(leader: NodeId): Refused {
+/** How many of the waiting commands fit into a batch; at least one. */
+function batchLength(waiting: ReadonlyArray<{ readonly data: Uint8Array }>, limits: ProposalLimits): number {
+  let bytes = 0
+  let count = 0
+  for (const { data } of waiting) {
+    bytes += data.length
+    if (count > 0 && (count >= limits.maxBatchEntries || bytes > limits.maxBatchBytes)) break
+    count += 1
+  }
+  return count
+}
+
+/** The answer to a proposal that the core has not appended. It ignores only membership changes. */
+export function refusalOfProposal(outcome: Exclude<ProposalOutcome, { kind: 'appended' }>, leader: NodeId): Refused {
+  if (outcome.kind === 'refused') return { kind: 'refused', ...outcome.refusal }
+  if (outcome.kind === 'forwarded') return notLeading(outcome.leader)
   return {
     kind: 'refused',
     code: 'MEMBERSHIP_CHANGE_REFUSED',

@@ -203,7 +203,6 @@ export class RaftNodeManager {
       await onStep?.('raft.initPeer')
       const mayOweLease = this.#opened.has(regionId) || this.#mayOweLeases()
       this.#opened.add(regionId)
-      const place = this.#ticks.newPlace()
       const options: RaftNodeOptions<Result> = {
         ...group,
         env,
@@ -214,7 +213,7 @@ export class RaftNodeManager {
         settings: { ...this.#settings, mayOweLease, ...group.settings },
         heartbeats: this.#heartbeats,
         campaigns: this.#campaigns,
-        ticks: place,
+        ticks: this.#ticks,
         catchUpTicks: () => {
           this.#ticker.catchUp()
         },
@@ -244,7 +243,7 @@ export class RaftNodeManager {
       this.#ticker.catchUp()
       node.ticksBegin()
       this.#nodes.set(regionId, node)
-      this.#ticks.add(place, node)
+      this.#ticks.add(node)
       if (storeLog.failure !== undefined) node.fail(storeLog.failure)
       this.#changes.fire(regionId)
       return node

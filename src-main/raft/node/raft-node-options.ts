@@ -9,9 +9,10 @@ import { memberIdOf } from '../../shared/member-id'
 import type { RaftTransport } from '../transport/raft-transport'
 import type { Campaigns } from './campaigns'
 import type { HeartbeatBatches } from './heartbeat-batches'
+import type { Inbox } from './inbox'
 import type { ReplicationTracer } from './replication-tracer'
 import type { AppliedState, StateMachine } from './state-machine'
-import type { NodeTicks } from './ticks'
+import type { TickSchedule } from './ticks'
 import type { Entry, EntryId } from '../core/model/entry'
 import type { RaftEvent } from '../core/model/event'
 import type { NodeId } from '../core/model/node-id'
@@ -119,8 +120,8 @@ export interface RaftNodeOptions<Result> {
   readonly heartbeats?: Pick<HeartbeatBatches, 'add' | 'silentTicks' | 'wake'>
   /** Default: the node campaigns whenever its election timeout has passed. */
   readonly campaigns?: Campaigns
-  /** Ticks the node only when something is due. Default: it must be ticked at every tick. */
-  readonly ticks?: NodeTicks
+  /** The owner adds the node to it. */
+  readonly ticks: TickSchedule
   /** Processes overdue ticks before a message that a breakpoint delayed. */
   readonly catchUpTicks?: () => void
   /** Lets tests insert a faulty core. */
@@ -133,6 +134,17 @@ export interface RaftNodeOptions<Result> {
   readonly onEvent?: (event: RaftEvent, status: RaftStatus) => void
   /** Called whenever the state may have changed, so it must be cheap. As an observer's callbacks. */
   readonly onChange?: () => void
+}
+
+/** Shared by the parts of an open node. */
+export interface NodeContext<Result> extends RaftNodeOptions<Result> {
+  readonly settings: RaftSettings
+  readonly tracer: ReplicationTracer
+  readonly inbox: Inbox
+  /** Asks the schedule for the next tick, because something may have become due. */
+  readonly tickSoon: () => void
+  /** Stops the node and closes its inbox. Does nothing if it has stopped already. */
+  readonly fail: (thrown: unknown) => void
 }
 
 /**
@@ -159,7 +171,6 @@ export interface RaftNodeObserver<Result = unknown> {
   /** By an entry about to be applied, or a snapshot about to be installed. */
   readonly membershipChanged?: (confState: ConfState) => void
   readonly snapshotSaved?: (last: EntryId) => void
-  readonly logCut?: (mark: EntryId) => void
   /** Durable, but not installed yet. */
   readonly snapshotReceived?: (last: EntryId) => void
   readonly snapshotInstalled?: (last: EntryId) => void
@@ -167,13 +178,8 @@ export interface RaftNodeObserver<Result = unknown> {
 }
 
 /** @throws RaftError if the stored state is inconsistent */
-export function createCore<Result>(
-  options: RaftNodeOptions<Result>,
-  settings: RaftSettings,
-  storage: RaftStorage,
-  appliedIndex: number,
-): RawNode {
-  const { regionId, transport, env, logger } = options
+export function createCore<Result>(options: NodeContext<Result>, storage: RaftStorage, appliedIndex: number): RawNode {
+  const { regionId, transport, env, logger, settings } = options
   const { readMode, leaseMs, mayOweLease, preVote, checkQuorum, electionTicks, heartbeatTicks } = settings
   const { sleepAfterHeartbeats } = settings
   const { maxMessageBytes, maxApplyingBytes, maxUncommittedBytes, maxInflightMessages, maxInflightBytes } = settings

@@ -11,40 +11,56 @@ import type { RequestTrace } from '../../tracing/trace-probe'
 import { MAX_PAYLOAD_BYTES } from '../log/log-record'
 import type { LogReader } from '../log/raft-log-store'
 import type { PeerMessage } from '../transport/peer-message'
-import type { Lifecycle, RaftNodeStatus } from './raft-node-status'
-import { toRaftNodeStatus } from './raft-node-status'
-import { GroupDriver } from './group-driver'
-import { GroupRequests } from './group-requests'
-import { toNodeError, nodeStopped, notLeading } from './outcome'
+import { noProbe } from '../../tracing/trace-probe'
+import type { Message } from '../core/model/message'
+import type { RawNode } from '../core/raw-node'
+import { Inbox } from './inbox'
+import type { NodeParts } from './node-parts'
+import { createNodeParts } from './node-parts'
 import { hasNeverRun, recoverNode } from './node-recovery'
 import type { ProposalResult, ReadResult, Refused, TransferResult } from './outcome'
-import { membershipChangeRefused } from './proposals'
-import type { RaftNodeOptions, RaftSettings } from './raft-node-options'
+import { toNodeError, nodeStopped, notLeading } from './outcome'
+import { refusalOfProposal } from './proposals'
+import { RaftLoop } from './raft-loop'
+import type { NodeContext, RaftNodeOptions } from './raft-node-options'
 import { resolveSettings } from './raft-node-options'
+import type { Lifecycle, RaftNodeStatus } from './raft-node-status'
+import { toRaftNodeStatus } from './raft-node-status'
+import { ReplicationTracer } from './replication-tracer'
 import { SnapshotStore } from './snapshot/snapshot-store'
 import type { AppliedState } from './state-machine'
 
 /**
  * One member of a Raft group. Answers each request exactly once. The first error of log, state machine or core stops
  * it; it must then be opened again.
+ *
+ * Messages and ticks change the core at once, while commands and reads wait. {@link RaftLoop} then does the work.
  */
 export class RaftNode<Result> {
   readonly regionId: number
-  readonly #options: RaftNodeOptions<Result>
-  readonly #settings: RaftSettings
-  readonly #driver: GroupDriver<Result>
-  readonly #requests: GroupRequests<Result>
+  readonly #context: NodeContext<Result>
+  readonly #parts: NodeParts<Result>
+  readonly #core: RawNode
+  readonly #loop: RaftLoop<Result>
+  #heartbeats = 0
   #lifecycle: Lifecycle = 'running'
   #closing: Promise<void> | undefined
 
-  private constructor(options: RaftNodeOptions<Result>, snapshots: SnapshotStore, applied: AppliedState) {
-    this.regionId = options.regionId
-    this.#options = options
-    this.#settings = resolveSettings(options.settings)
-    this.#requests = new GroupRequests(this.#settings, options.observer)
-    this.#driver = new GroupDriver(options, this.#settings, snapshots, applied, this.#requests, (thrown) => {
-      this.#fail(thrown)
-    })
+  private constructor(options: RaftNodeOptions<Result>, store: SnapshotStore, applied: AppliedState) {
+    const { regionId, env, transport, ticks } = options
+    this.regionId = regionId
+    this.#context = {
+      ...options,
+      settings: resolveSettings(options.settings),
+      tracer: options.tracer ?? new ReplicationTracer(noProbe, regionId, transport.nodeId, env.clock),
+      inbox: new Inbox(() => this.#loop.run()),
+      tickSoon: () => ticks.wake(this),
+      fail: (thrown) => this.fail(thrown),
+    }
+    this.#parts = createNodeParts(this.#context, store, applied)
+    this.#core = this.#parts.core
+    this.#loop = new RaftLoop(this.#context, this.#parts)
+    this.#context.inbox.runSoon()
   }
 
   /**
@@ -65,9 +81,7 @@ export class RaftNode<Result> {
       log.releaseUpTo(applied.last.index)
       options.observer?.started?.(applied)
       const settings = { ...options.settings, mayOweLease }
-      const node = new RaftNode({ ...options, settings }, snapshots, applied)
-      node.#driver.schedulePump()
-      return node
+      return new RaftNode({ ...options, settings }, snapshots, applied)
     } catch (error) {
       await log.close().catch((_consequence: unknown) => {
         // The error that stopped opening matters more.
@@ -77,17 +91,17 @@ export class RaftNode<Result> {
   }
 
   get id(): NodeId {
-    return this.#driver.core.id
+    return this.#core.id
   }
 
   /** The current leader, 0 if unknown. */
   get leader(): NodeId {
-    return this.#driver.core.leader
+    return this.#core.leader
   }
 
   /** A newer leader may exist, so reads need {@link readBarrier}. */
   get isLeader(): boolean {
-    return this.#lifecycle === 'running' && this.#driver.core.isLeader
+    return this.#lifecycle === 'running' && this.#core.isLeader
   }
 
   get hasFailed(): boolean {
@@ -95,74 +109,98 @@ export class RaftNode<Result> {
   }
 
   get term(): number {
-    return this.#driver.core.term
+    return this.#core.term
   }
 
   get applied(): EntryId {
-    return this.#driver.applied
+    return this.#parts.applyQueue.applied
   }
 
-  /** After the last entry passed to the state machine. */
+  /** The members as of the last entry passed to the state machine. */
   get confState(): ConfState {
-    return this.#driver.confState
+    return this.#parts.applyQueue.confState
   }
 
-  /** See {@link GroupDriver.heartbeats}. */
+  /** Number of heartbeats that this member has received from its leaders. */
   get heartbeats(): number {
-    return this.#driver.heartbeats
+    return this.#heartbeats
   }
 
   /** See {@link RawNode.isAsleep}. */
   get isAsleep(): boolean {
-    return this.#lifecycle === 'running' && this.#driver.core.isAsleep
+    return this.#lifecycle === 'running' && this.#core.isAsleep
   }
 
   get sendsHeartbeats(): boolean {
     return this.isLeader && !this.isAsleep
   }
 
-  /** Call if {@link isAsleep}; see {@link GroupDriver.doubt}. */
+  /** Call if {@link isAsleep}; see {@link MemberTime.doubt}. */
   doubt(nodeId: NodeId, hasRestarted: boolean): void {
-    this.#driver.doubt(nodeId, hasRestarted)
+    this.#parts.time.doubt(nodeId, hasRestarted)
   }
 
   /** Ends sleep, so that the group exchanges heartbeats for a while. */
   wake(): void {
-    if (this.isAsleep) this.#driver.wake()
+    if (this.isAsleep) this.#parts.time.wake()
   }
 
-  /** Advances to a tick number, or by one tick; see {@link RawNode.tick}. Never throws. */
-  tick(tickNumber?: number): void {
-    if (this.#requests.transfer.isUnderWay) this.#requests.transfer.tick(this.leader)
-    if (this.isAsleep) this.#driver.snapshots.discardUnneeded()
-    else this.#driver.ticks.advance(tickNumber)
+  /** Processes the ticks up to the schedule's present one. Never throws. */
+  tick(): void {
+    this.#parts.requests.transfer.tick(this.leader)
+    if (this.isAsleep) this.#parts.snapshots.discardUnneeded()
+    else this.#parts.time.catchUp()
   }
 
   /** Earlier ticks do not count for this node. */
   ticksBegin(): void {
-    this.#driver.ticks.begin()
+    this.#parts.time.begin()
   }
 
-  /** Ticks until one must be on time, at least 1; Infinity if only another event can cause that. */
+  /** See {@link MemberTime.ticksUntilUrgent}. */
   get ticksUntilUrgent(): number {
-    return this.#requests.transfer.isUnderWay ? 1 : this.#driver.ticksUntilUrgent
+    return this.#parts.time.ticksUntilUrgent
   }
 
   /** Handles a message of another member. Never throws. */
   receive(from: NodeId, message: PeerMessage): void {
     if (this.#lifecycle !== 'running') return
-    const { contacts, snapshots, tracer } = this.#driver
-    contacts.received(from)
-    this.#options.observer?.received?.(from, message)
+    const { tracer, observer, catchUpTicks } = this.#context
+    this.#parts.outbox.contacts.received(from)
+    observer?.received?.(from, message)
     if (message.kind !== 'raft') {
-      if (message.kind !== 'heartbeats') snapshots.take(from, message)
-    } else if (message.followed === undefined && !tracer.isOn) this.#driver.receive(from, message.message)
+      if (message.kind !== 'heartbeats') this.#parts.snapshots.take(from, message)
+    } else if (message.followed === undefined && !tracer.isOn) this.#step(from, message.message)
     else {
       tracer.receive(from, message, () => {
         // A breakpoint may have delayed the message.
-        this.#options.catchUpTicks?.()
-        this.#driver.receive(from, message.message)
+        catchUpTicks?.()
+        this.#step(from, message.message)
       })
+    }
+  }
+
+  #step(from: NodeId, message: Message): void {
+    const { inbox, observer, onChange } = this.#context
+    const { core, time, dataLoss, snapshots } = this.#parts
+    time.wake()
+    if (inbox.isClosed || dataLoss.ignores(message.type)) return
+    if (message.type === 'MsgSnap' && !snapshots.mayStep(message, () => this.#step(from, message))) return
+    try {
+      // A leader may use its lease for another member's read.
+      if (message.type === 'MsgReadIndex') time.updateLeaseTime()
+      const refusal = core.step(message)
+      if (message.type === 'MsgHeartbeat' && message.from === core.leader) this.#heartbeats++
+      if (refusal !== undefined) observer?.refused?.(from, { kind: 'raft', regionId: this.regionId, message }, refusal)
+      if (message.type === 'MsgSnap') {
+        // At once, because the state machine must not get the entries that the snapshot replaces.
+        this.#loop.run()
+        snapshots.stepped()
+      } else if (core.hasReady()) inbox.runSoon()
+      // For instance, a follower has confirmed entries that are already committed.
+      else onChange?.()
+    } catch (error) {
+      this.fail(error)
     }
   }
 
@@ -174,10 +212,11 @@ export class RaftNode<Result> {
     leaseTime: number,
     maySleep: boolean,
   ): number | undefined {
-    if (!this.#acceptsHeartbeats() || !this.#driver.core.acceptHeartbeat(from, term, commit, maySleep)) return undefined
-    this.#driver.contacts.received(from)
-    this.#driver.countHeartbeat()
-    return grantsLeases(this.#settings) ? leaseTime : 0
+    if (!this.#acceptsHeartbeats() || !this.#core.acceptHeartbeat(from, term, commit, maySleep)) return undefined
+    this.#parts.outbox.contacts.received(from)
+    this.#heartbeats++
+    this.#context.onChange?.()
+    return grantsLeases(this.#context.settings) ? leaseTime : 0
   }
 
   /** Returns false, without any effect, if {@link receive} must handle the response. */
@@ -185,16 +224,16 @@ export class RaftNode<Result> {
     // A repeated answer.
     if (isAsleep && this.isAsleep) return true
     if (!this.#acceptsHeartbeats()) return false
-    if (!this.#driver.core.acceptHeartbeatAnswer(from, term, leaseTime, isAsleep)) return false
-    this.#driver.contacts.received(from)
+    if (!this.#core.acceptHeartbeatAnswer(from, term, leaseTime, isAsleep)) return false
+    this.#parts.outbox.contacts.received(from)
     return true
   }
 
   /** Traced and observed heartbeats must be messages. */
   #acceptsHeartbeats(): boolean {
     if (this.#lifecycle !== 'running') return false
-    this.#driver.wake()
-    return !this.#driver.tracer.isOn && this.#options.observer?.received === undefined
+    this.#parts.time.wake()
+    return !this.#context.tracer.isOn && this.#context.observer?.received === undefined
   }
 
   /**
@@ -205,7 +244,7 @@ export class RaftNode<Result> {
    * @throws SandboxError INVALID_ARGUMENT if the command is too long for the log or the transport
    */
   async propose(data: Uint8Array, onAppended?: (entry: EntryId) => void): Promise<ProposalResult<Result>> {
-    const maxBytes = Math.min(MAX_PAYLOAD_BYTES, this.#options.transport.maxCommandBytes ?? MAX_PAYLOAD_BYTES)
+    const maxBytes = Math.min(MAX_PAYLOAD_BYTES, this.#context.transport.maxCommandBytes ?? MAX_PAYLOAD_BYTES)
     if (data.length > maxBytes) {
       throw new SandboxError(
         'INVALID_ARGUMENT',
@@ -217,12 +256,12 @@ export class RaftNode<Result> {
     }
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
-    if (!this.#requests.proposals.hasRoomFor(data.length)) {
+    if (!this.#parts.requests.proposals.hasRoomFor(data.length)) {
       const message = 'Too many commands are waiting. Try again soon.'
       return { kind: 'refused', code: 'UNCOMMITTED_LIMIT', message, leader: this.leader }
     }
-    const answer = this.#requests.proposals.add(data, onAppended)
-    this.#driver.gather()
+    const answer = this.#parts.requests.proposals.add(data, onAppended)
+    this.#loop.gather()
     return answer
   }
 
@@ -234,14 +273,14 @@ export class RaftNode<Result> {
   async readBarrier(proof: 'as-configured' | 'quorum' = 'as-configured'): Promise<ReadResult> {
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
-    const index = proof === 'quorum' ? undefined : this.#driver.leasedReadIndex()
+    const { reads } = this.#parts.requests
+    const index = proof === 'quorum' ? undefined : this.#parts.time.leasedReadIndex()
     if (index === undefined) {
-      const answer = this.#requests.reads.add()
-      this.#driver.gather()
+      const answer = reads.add()
+      this.#loop.gather()
       return answer
     }
-    const { applied } = this.#driver
-    return index <= applied.index ? { kind: 'readable', index, proof: 'lease' } : this.#requests.reads.addLeased(index)
+    return index <= this.applied.index ? { kind: 'readable', index, proof: 'lease' } : reads.addLeased(index)
   }
 
   /**
@@ -256,29 +295,22 @@ export class RaftNode<Result> {
   ): Promise<ProposalResult<ConfState>> {
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
-    this.#driver.wake()
+    this.#parts.time.wake()
     let outcome
     try {
-      outcome = this.#driver.core.proposeConfChange(change)
+      outcome = this.#core.proposeConfChange(change)
     } catch (error) {
       if (error instanceof RaftError && error.code === 'INVALID_ARGUMENT') {
         throw SandboxError.from(error, 'INVALID_ARGUMENT')
       }
-      this.#driver.fail(error)
+      this.fail(error)
       return nodeStopped(this.leader)
     }
-    this.#driver.schedulePump()
-    switch (outcome.kind) {
-      case 'appended':
-        onAppended?.({ index: outcome.lastIndex, term: outcome.term })
-        return this.#requests.proposals.recordMembershipChange(outcome.lastIndex, outcome.term)
-      case 'ignored':
-        return membershipChangeRefused(this.leader)
-      case 'refused':
-        return { kind: 'refused', ...outcome.refusal }
-      case 'forwarded':
-        return notLeading(outcome.leader)
-    }
+    this.#context.inbox.runSoon()
+    if (outcome.kind !== 'appended') return refusalOfProposal(outcome, this.leader)
+    const entry = { index: outcome.lastIndex, term: outcome.term }
+    onAppended?.(entry)
+    return this.#parts.requests.proposals.recordMembershipChange(entry)
   }
 
   /**
@@ -295,21 +327,30 @@ export class RaftNode<Result> {
       return { kind: 'refused', code: 'NOT_A_MEMBER', message, leader: this.id }
     }
     onBegin?.({ index: this.coreStatus().log.lastIndex + 1, term: this.term + 1 })
-    const answer = this.#requests.transfer.begin(target, this.#settings.electionTicks, this.id)
-    this.#driver.step(() => {
-      this.#driver.core.transferLeader(target)
-    })
+    const answer = this.#parts.requests.transfer.begin(target, this.#context.settings.electionTicks, this.id)
+    this.#changeCore(() => this.#core.transferLeader(target))
     return answer
   }
 
   /** Traces the snapshots for new members and the end of joint configurations from now on; undefined ends that. */
   traceMembership(trace: RequestTrace | undefined): void {
-    this.#driver.tracer.membershipTrace = trace
+    this.#context.tracer.membershipTrace = trace
   }
 
-  /** Starts an election without waiting for the election timeout. */
+  /** Starts an election without waiting for the election timeout, unless this member must stay out of elections. */
   campaign(): void {
-    this.#driver.campaign()
+    if (!this.#parts.dataLoss.lasts) this.#changeCore(() => this.#core.campaign())
+  }
+
+  #changeCore(change: () => void): void {
+    this.#parts.time.wake()
+    if (this.#lifecycle !== 'running') return
+    try {
+      change()
+      this.#context.inbox.runSoon()
+    } catch (error) {
+      this.fail(error)
+    }
   }
 
   /**
@@ -320,43 +361,41 @@ export class RaftNode<Result> {
    * @throws SandboxError RAFT_NODE_STOPPED
    */
   async saveSnapshot(): Promise<EntryId | undefined> {
-    if (this.#lifecycle === 'running') return this.#driver.snapshots.save()
+    if (this.#lifecycle === 'running') return this.#parts.snapshots.save()
     throw new SandboxError('RAFT_NODE_STOPPED', text('dataErrors.stopped'), { details: { regionId: this.regionId } })
   }
 
   status(): RaftNodeStatus {
-    this.#driver.catchUp()
     return toRaftNodeStatus({
+      core: this.coreStatus(),
       lifecycle: this.#lifecycle,
-      core: this.#driver.core.status(),
-      electionTicks: this.#settings.electionTicks,
-      pendingProposals: this.#requests.proposals.count,
-      applyingIndex: this.#driver.applyingIndex,
-      durableIndex: this.#options.log.durableIndex,
-      contacts: this.#driver.contacts,
+      electionTicks: this.#context.settings.electionTicks,
+      pendingProposals: this.#parts.requests.proposals.count,
+      applyingIndex: this.#parts.applyQueue.applyingIndex,
+      durableIndex: this.#context.log.durableIndex,
+      contacts: this.#parts.outbox.contacts,
     })
   }
 
   get log(): LogReader {
-    return this.#options.log
+    return this.#context.log
   }
 
-  /** Without processing overdue ticks, so that reading it has no effect. */
+  /** Like {@link coreStatus}, but it does not process overdue ticks, so reading it has no effect. */
   get lastStatus(): RaftStatus {
-    return this.#driver.core.status()
+    return this.#core.status()
   }
 
   coreStatus(): RaftStatus {
-    this.#driver.catchUp()
-    return this.#driver.core.status()
+    this.#parts.time.catchUp()
+    return this.#core.status()
   }
 
   /** Answers all requests and closes the files. Can be called twice. @throws SandboxError of the log */
   stop(): Promise<void> {
     if (this.#lifecycle === 'running') {
       this.#lifecycle = 'stopping'
-      this.#answerAll()
-      this.#closing = this.#driver.stop().finally(() => {
+      this.#closing = this.#close().finally(() => {
         this.#lifecycle = 'stopped'
       })
     }
@@ -365,26 +404,31 @@ export class RaftNode<Result> {
 
   #refusal(): Refused | undefined {
     if (this.#lifecycle !== 'running') return nodeStopped(this.leader)
-    return this.#driver.core.isLeader ? undefined : notLeading(this.leader)
+    return this.#core.isLeader ? undefined : notLeading(this.leader)
   }
 
-  /** Stops the node with this error, because something that it depends on has failed. */
+  /** Stops the node with this error, unless it has stopped already. */
   fail(thrown: unknown): void {
-    if (this.#lifecycle === 'running') this.#driver.fail(thrown)
-  }
-
-  #fail(thrown: unknown): void {
+    if (this.#lifecycle !== 'running') return
     this.#lifecycle = 'failed'
     const error = toNodeError(thrown, this.regionId)
-    this.#answerAll()
-    this.#closing = this.#driver.stop().catch((_consequence: unknown) => {
+    this.#closing = this.#close().catch((_consequence: unknown) => {
       // The original failure is reported.
     })
-    this.#options.observer?.failed?.(error)
-    this.#options.onFailure(error)
+    this.#context.observer?.failed?.(error)
+    this.#context.onFailure(error)
   }
 
-  #answerAll(): void {
-    this.#requests.end(nodeStopped(this.leader))
+  async #close(): Promise<void> {
+    const { inbox, tracer, log } = this.#context
+    const { core, requests, outbox, applyQueue, snapshots, catchUpReader } = this.#parts
+    inbox.close()
+    requests.end(nodeStopped(this.leader))
+    outbox.stop(core)
+    // Paused stages would block the shutdown.
+    tracer.end()
+    catchUpReader.forget()
+    await Promise.all([snapshots.stop(), applyQueue.stop()])
+    await log.close()
   }
 }

@@ -186,11 +186,11 @@ export class ReplicationTracer {
   /** Undefined if none of the entries is traced. */
   entriesOf(entries: readonly Entry[]): EntriesTrace | undefined {
     const first = entries[0]?.index
-    return first === undefined ? undefined : this.entriesWithin(first, first + entries.length - 1)
+    return first === undefined ? undefined : this.#entriesWithin(first, first + entries.length - 1)
   }
 
   /** Undefined if no entry with `first <= index <= last` is traced. */
-  entriesWithin(first: number, last: number): EntriesTrace | undefined {
+  #entriesWithin(first: number, last: number): EntriesTrace | undefined {
     if (!this.#probe.isOn) return undefined
     const traced = this.#probe.entries(this.#regionId, first, last)
     if (traced.length === 0) return undefined
@@ -212,6 +212,17 @@ export class ReplicationTracer {
         leaving.leave()
       })
     }
+  }
+
+  /** Traces the commit of the entries from `first` to `last`. @returns a promise if a breakpoint pauses it */
+  committing(first: number, last: number, term: number): Promise<void> | undefined {
+    const committing = this.#entriesWithin(first, last)?.enter('raftNode.commit', ({ index }) => ({
+      before: [],
+      cause: text('causes.raft.commit', { index, term }),
+    }))
+    if (committing?.held !== undefined) return committing.held.then(() => committing.leave())
+    committing?.leave()
+    return undefined
   }
 
   /** Empty if the record is not durable. */

@@ -86,31 +86,22 @@ export class Ticker {
 }
 
 export interface TickedNode {
-  /** Processes all ticks up to this number. */
-  tick(tickNumber: number): void
+  /** Processes all ticks up to the schedule's present one. */
+  tick(): void
   /** At least 1. Read right after a tick. */
   readonly ticksUntilUrgent: number
   readonly sendsHeartbeats: boolean
 }
 
-export interface NodeTicks {
-  readonly tickNumber: number
-  /** Ticks that nodes must not count. */
-  readonly droppedTicks: number
-  /** Ticks the node at the next tick, because `ticksUntilUrgent` may have changed. */
-  wake(): void
-}
-
 /**
  * Ticks each node only when something may be due. Nodes catch up on skipped ticks before anything else, so their
- * behaviour is the same. An idle node costs one comparison per tick.
+ * behaviour is the same. An idle node costs one comparison per tick, and a sleeping one nothing.
  */
 export class TickSchedule {
   readonly #heartbeatTicks: number
-  readonly #nodes: TickedNode[] = []
-  /** Indexed like `#nodes`. */
-  readonly #dueAtTick: number[] = []
-  readonly #places: TickPosition[] = []
+  readonly #nodes = new Set<TickedNode>()
+  /** Without the nodes for which nothing is due. */
+  readonly #dueAtTick = new Map<TickedNode, number>()
   #tickNumber = 0
   #droppedTicks = 0
 
@@ -123,11 +114,12 @@ export class TickSchedule {
     return this.#tickNumber
   }
 
+  /** Ticks that nodes must not count. */
   get droppedTicks(): number {
     return this.#droppedTicks
   }
 
-  /** Without dropped ones. */
+  /** All ticks but the dropped ones. */
   get countedTicks(): number {
     return this.#tickNumber - this.#droppedTicks
   }
@@ -142,123 +134,37 @@ export class TickSchedule {
     this.#droppedTicks += count
   }
 
-  newPlace(): TickPosition {
-    return new TickPosition(this)
-  }
-
-  add(place: TickPosition, node: TickedNode): void {
-    place.position = this.#nodes.length
-    this.#nodes.push(node)
-    this.#dueAtTick.push(0)
-    this.#places.push(place)
+  add(node: TickedNode): void {
+    this.#nodes.add(node)
+    this.wake(node)
   }
 
   remove(node: TickedNode): void {
-    const removed = this.#nodes.indexOf(node)
-    if (removed < 0) return
-    const [place] = this.#places.slice(removed, removed + 1)
-    if (place !== undefined) place.position = -1
-    for (const column of [this.#nodes, this.#dueAtTick, this.#places]) column.splice(removed, 1)
-    for (const [position, place] of this.#places.entries()) place.position = position
+    this.#nodes.delete(node)
+    this.#dueAtTick.delete(node)
   }
 
-  wake(position: number): void {
-    if (position >= 0) this.#dueAtTick[position] = 0
+  /** Ticks the node at the next tick, because its `ticksUntilUrgent` may have changed. */
+  wake(node: TickedNode): void {
+    if (this.#nodes.has(node)) this.#dueAtTick.set(node, 0)
   }
 
   tick(tickNumber: number): void {
     this.#tickNumber = tickNumber
     const untilHeartbeat = this.#heartbeatTicks - (tickNumber % this.#heartbeatTicks)
-    for (let position = 0; position < this.#nodes.length; position += 1) {
-      if ((this.#dueAtTick[position] ?? 0) > tickNumber) continue
-      const node = this.#nodes[position]
-      if (node === undefined) continue
-      node.tick(tickNumber)
-      const { sendsHeartbeats, ticksUntilUrgent } = node
-      this.#dueAtTick[position] =
-        tickNumber + (sendsHeartbeats ? Math.min(untilHeartbeat, ticksUntilUrgent) : ticksUntilUrgent)
+    for (const [node, dueAtTick] of this.#dueAtTick) {
+      if (dueAtTick > tickNumber) continue
+      node.tick()
+      const ticks = Math.min(node.sendsHeartbeats ? untilHeartbeat : Infinity, node.ticksUntilUrgent)
+      if (ticks === Infinity) this.#dueAtTick.delete(node)
+      else this.#dueAtTick.set(node, tickNumber + ticks)
     }
   }
 
-  /** At least 1; Infinity without nodes. */
+  /** At least 1; Infinity if nothing is due. */
   get ticksUntilDue(): number {
     let due = Infinity
-    for (const dueAtTick of this.#dueAtTick) due = Math.min(due, dueAtTick)
+    for (const dueAtTick of this.#dueAtTick.values()) due = Math.min(due, dueAtTick)
     return Math.max(1, due - this.#tickNumber)
-  }
-}
-
-/** A node's position in a {@link TickSchedule}. */
-export class TickPosition implements NodeTicks {
-  readonly #schedule: TickSchedule
-  /** -1 while the node is not ticked. Set by the schedule. */
-  position = -1
-
-  constructor(schedule: TickSchedule) {
-    this.#schedule = schedule
-  }
-
-  get tickNumber(): number {
-    return this.#schedule.tickNumber
-  }
-
-  get droppedTicks(): number {
-    return this.#schedule.droppedTicks
-  }
-
-  wake(): void {
-    this.#schedule.wake(this.position)
-  }
-}
-
-/** Counts the ticks of a node. One that is ticked only when something is due catches up on those in between. */
-export class TickCounter {
-  readonly #ticks: NodeTicks | undefined
-  readonly #process: (tickNumber: number | undefined) => void
-  #tickNumber = 0
-  #droppedTicks = 0
-
-  /** @param ticks undefined for a node that is ticked at every tick */
-  constructor(ticks: NodeTicks | undefined, process: (tickNumber: number | undefined) => void) {
-    this.#ticks = ticks
-    this.#process = process
-  }
-
-  /** Earlier ticks do not count for this node. */
-  begin(): void {
-    this.#tickNumber = this.#ticks?.tickNumber ?? 0
-    this.#droppedTicks = this.#ticks?.droppedTicks ?? 0
-  }
-
-  /** Advances by one tick, or up to a tick number. */
-  advance(tickNumber: number | undefined): void {
-    if (tickNumber === undefined) {
-      this.#process(undefined)
-      return
-    }
-    const droppedTicks = this.#ticks?.droppedTicks ?? 0
-    this.#tickNumber = Math.min(tickNumber, this.#tickNumber + droppedTicks - this.#droppedTicks)
-    this.#droppedTicks = droppedTicks
-    while (this.#tickNumber < tickNumber) {
-      this.#tickNumber += 1
-      this.#process(this.#tickNumber)
-    }
-  }
-
-  get areOverdue(): boolean {
-    return this.#ticks !== undefined && this.#ticks.tickNumber !== this.#tickNumber
-  }
-
-  /** Returns the number of overdue ticks instead of processing them. */
-  skip(): number {
-    const { tickNumber = 0, droppedTicks = 0 } = this.#ticks ?? {}
-    const overdue = tickNumber - droppedTicks - (this.#tickNumber - this.#droppedTicks)
-    this.begin()
-    return overdue
-  }
-
-  /** Call before anything that depends on time. */
-  catchUp(): void {
-    if (this.#ticks !== undefined) this.advance(this.#ticks.tickNumber)
   }
 }

@@ -1,15 +1,19 @@
 import { expect, test } from 'vitest'
 import { SeededRandom } from '../../../src-main/env'
-import { SimulatedDisk } from '../../../src-main/env/simulated'
+import { SimulatedClock, SimulatedDisk } from '../../../src-main/env/simulated'
 import { NO_MEMBERS } from '../../../src-main/raft/core/model/conf-state'
 import { draftMessage } from '../../../src-main/raft/core/model/message'
 import { MemoryRaftLogStore } from '../log/support/memory-raft-log-store'
 import { GroupSnapshots } from '../../../src-main/raft/node/group-snapshots'
+import { Inbox } from '../../../src-main/raft/node/inbox'
+import { ReplicationTracer } from '../../../src-main/raft/node/replication-tracer'
+import { noProbe } from '../../../src-main/tracing/trace-probe'
 import { resolveSettings } from '../../../src-main/raft/node/raft-node-options'
 import { SnapshotStore } from '../../../src-main/raft/node/snapshot/snapshot-store'
 import { toCoreSnapshot, transferIdOf } from '../../../src-main/raft/node/snapshot/snapshot-file'
 
 const confState = { ...NO_MEMBERS, voters: [1, 2] }
+const clock = new SimulatedClock()
 const newDisk = () => new SimulatedDisk({ random: new SeededRandom(1) })
 const openStore = (disk: SimulatedDisk) => SnapshotStore.open({ disk, directory: '/snapshot', regionId: 1 })
 
@@ -34,14 +38,22 @@ test('a snapshot being installed is not replaced by the next one', async () => {
     const first = toCoreSnapshot(await stored(store, 64))
     let answers = 0
     const snapshots = new GroupSnapshots(
-      { regionId: 1, log: new MemoryRaftLogStore(), stateMachine: {}, onWarning: () => undefined },
-      resolveSettings(undefined),
-      store,
       {
-        core: { applied: 10 },
+        regionId: 1,
+        settings: resolveSettings(undefined),
+        log: new MemoryRaftLogStore(),
+        stateMachine: {},
+        inbox: new Inbox(() => undefined),
+        tracer: new ReplicationTracer(noProbe, 1, 1, clock),
+        onWarning: () => undefined,
+        fail: () => undefined,
+      },
+      {
+        core: { id: 1, committedIndex: 10, applied: 10 },
         applyQueue: {
           confState,
           createSnapshot: () => Promise.reject(new Error('This test saves no snapshot.')),
+          restore: () => Promise.resolve(),
         },
         outbox: {
           sendRaft: () => undefined,
@@ -49,18 +61,15 @@ test('a snapshot being installed is not replaced by the next one', async () => {
             answers += 1
           },
         },
-        tracer: { membershipTrace: undefined },
-        committedIndex: () => 10,
-        reportSnapshot: () => undefined,
-        fail: () => undefined,
       },
+      store,
     )
     snapshots.take(2, { ...chunk, offset: 0, bytes })
     for (let turn = 0; turn < turns; turn += 1) await Promise.resolve()
     const isAllowed = snapshots.mayStep({ ...draftMessage('MsgSnap', 1), snapshot: first }, () => undefined)
     if (isAllowed) snapshots.beginInstalling(first)
     while (answers === 0) await Promise.resolve()
-    if (isAllowed) expect(snapshots.stateOf(first)).toBeDefined()
+    if (isAllowed) await expect(snapshots.install(first)).resolves.toBeUndefined()
     else expect(store.newest).toMatchObject({ last: { index: 72 } })
     moments[isAllowed ? 'allowed' : 'refused'] += 1
     await snapshots.stop()

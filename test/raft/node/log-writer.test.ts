@@ -4,6 +4,8 @@ import { ReplicationTracer } from '../../../src-main/raft/node/replication-trace
 import { describe, expect, it } from 'vitest'
 import type { HardState } from '../../../src-main/raft/core/log/storage'
 import type { LogUpdate, RaftLogStore } from '../../../src-main/raft/log/raft-log-store'
+import { draftMessage } from '../../../src-main/raft/core/model/message'
+import { Inbox } from '../../../src-main/raft/node/inbox'
 import { LogWriter } from '../../../src-main/raft/node/log-writer'
 
 /** A writer on a fake log with only a hard state. The test completes its syncs. */
@@ -21,15 +23,17 @@ function writerOverFakeLog() {
   const fail = (thrown: unknown) => {
     throw thrown
   }
-  const tracer = new ReplicationTracer(noProbe, 80001, 1, simulatedEnv({ seed: 1 }).clock)
-  const writer = new LogWriter(log as unknown as RaftLogStore, fail, undefined, tracer)
-  const say = (what: string) => () => {
-    delivered.push(what)
-  }
+  const { clock } = simulatedEnv({ seed: 1 })
+  const tracer = new ReplicationTracer(noProbe, 80001, 1, clock)
+  const inbox: Inbox = new Inbox(() => {
+    delivered.push(...inbox.take().map(({ context }) => new TextDecoder().decode(context)))
+  })
+  const writer = new LogWriter({ log: log as unknown as RaftLogStore, inbox, tracer, fail })
+  const say = (what: string) => [{ ...draftMessage('MsgAppResp', 2), context: new TextEncoder().encode(what) }]
   const settled = async () => {
-    for (let turn = 0; turn < 10; turn += 1) await Promise.resolve()
+    for (let turn = 0; turn < 20; turn += 1) await Promise.resolve()
   }
-  return { writer, syncs, delivered, say, settled }
+  return { writer, inbox, syncs, delivered, say, settled }
 }
 
 const ENTRIES = [{ index: 1, term: 1, type: 'EntryNormal' as const, data: new Uint8Array() }]
@@ -37,7 +41,7 @@ const ENTRIES = [{ index: 1, term: 1, type: 'EntryNormal' as const, data: new Ui
 describe('LogWriter', () => {
   it('reports an update without a sync if only the commit index changed, but never synchronously', async () => {
     const { writer, syncs, delivered, say, settled } = writerOverFakeLog()
-    writer.append({ hardState: { term: 1, vote: 1, commit: 5 } }, say('committed'))
+    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 5 } }, responses: say('committed') })
     expect(delivered).toEqual([])
     await settled()
     expect(delivered).toEqual(['committed'])
@@ -47,8 +51,8 @@ describe('LogWriter', () => {
 
   it('reports updates after earlier syncs', async () => {
     const { writer, syncs, delivered, say, settled } = writerOverFakeLog()
-    writer.append({ entries: ENTRIES }, say('entries'))
-    writer.append({ hardState: { term: 1, vote: 1, commit: 1 } }, say('committed'))
+    writer.save({ update: { entries: ENTRIES }, responses: say('entries') })
+    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 1 } }, responses: say('committed') })
     await settled()
     expect(delivered).toEqual([])
     syncs[0]?.()
@@ -62,8 +66,8 @@ describe('LogWriter', () => {
     ['a vote', { term: 1, vote: 3, commit: 0 }],
   ])('syncs %s before it reports later updates', async (_what, hardState) => {
     const { writer, syncs, delivered, say, settled } = writerOverFakeLog()
-    writer.append({ hardState }, undefined)
-    writer.append({ hardState: { ...hardState, commit: 1 } }, say('committed'))
+    writer.save({ update: { hardState }, responses: [] })
+    writer.save({ update: { hardState: { ...hardState, commit: 1 } }, responses: say('committed') })
     await settled()
     expect(delivered).toEqual([])
     syncs[0]?.()
@@ -74,19 +78,23 @@ describe('LogWriter', () => {
   it('reports later updates after the promise of an earlier one', async () => {
     const { writer, delivered, say, settled } = writerOverFakeLog()
     let installed: () => void = () => undefined
-    writer.append({ hardState: { term: 1, vote: 1, commit: 5 } }, () => new Promise((resolve) => (installed = resolve)))
-    writer.append({ hardState: { term: 1, vote: 1, commit: 6 } }, say('committed'))
+    writer.save({
+      update: { hardState: { term: 1, vote: 1, commit: 5 } },
+      afterSync: () => new Promise((resolve) => (installed = resolve)),
+      responses: say('installed'),
+    })
+    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 6 } }, responses: say('committed') })
     await settled()
     expect(delivered).toEqual([])
     installed()
     await settled()
-    expect(delivered).toEqual(['committed'])
+    expect(delivered).toEqual(['installed', 'committed'])
   })
 
   it('reports nothing after it was stopped', async () => {
-    const { writer, delivered, say, settled } = writerOverFakeLog()
-    writer.append({ hardState: { term: 1, vote: 1, commit: 5 } }, say('committed'))
-    writer.stop()
+    const { writer, inbox, delivered, say, settled } = writerOverFakeLog()
+    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 5 } }, responses: say('committed') })
+    inbox.close()
     await settled()
     expect(delivered).toEqual([])
   })

@@ -5,20 +5,19 @@ const HEARTBEAT_TICKS = 3
 
 /** A node that records its ticks. A follower campaigns eight ticks after the last message from its leader. */
 function newNode(schedule: TickSchedule, isLeader: boolean) {
-  const place = schedule.newPlace()
   const node = {
     sendsHeartbeats: isLeader,
     heardAtTick: 0,
     tickedAt: [] as number[],
-    tick(tickNumber: number) {
-      this.tickedAt.push(tickNumber)
+    tick() {
+      this.tickedAt.push(schedule.tickNumber)
     },
     get ticksUntilUrgent() {
       return this.sendsHeartbeats ? Infinity : Math.max(1, this.heardAtTick + 8 - schedule.tickNumber)
     },
   }
-  schedule.add(place, node)
-  return { place, node }
+  schedule.add(node)
+  return { node }
 }
 
 const run = (schedule: TickSchedule, ticks: number) => {
@@ -47,9 +46,9 @@ describe('TickSchedule', () => {
 
   it('the schedule ticks a node at the next tick after an event', () => {
     const schedule = new TickSchedule(HEARTBEAT_TICKS)
-    const { node, place } = newNode(schedule, false)
+    const { node } = newNode(schedule, false)
     run(schedule, 2)
-    place.wake()
+    schedule.wake(node)
     run(schedule, 2)
     expect(node.tickedAt).toEqual([1, 3])
   })
@@ -59,7 +58,8 @@ describe('TickSchedule', () => {
     const nodes = [newNode(schedule, true), newNode(schedule, true), newNode(schedule, true)]
     schedule.remove(nodes[0]!.node)
     schedule.remove(nodes[0]!.node)
-    nodes[2]!.place.wake()
+    schedule.wake(nodes[0]!.node)
+    schedule.wake(nodes[2]!.node)
     run(schedule, 2)
     expect(nodes.map(({ node }) => node.tickedAt)).toEqual([[], [1, 2], [1, 2]])
     schedule.remove(nodes[2]!.node)
@@ -69,10 +69,10 @@ describe('TickSchedule', () => {
 
   it('the schedule reports the number of dropped ticks', () => {
     const schedule = new TickSchedule(HEARTBEAT_TICKS)
-    const { node, place } = newNode(schedule, true)
+    const { node } = newNode(schedule, true)
     run(schedule, 3)
     schedule.drop(2)
-    expect([place.tickNumber, place.droppedTicks]).toEqual([5, 2])
+    expect([schedule.tickNumber, schedule.droppedTicks]).toEqual([5, 2])
     run(schedule, 1)
     expect(node.tickedAt).toEqual([1, 3, 6])
   })

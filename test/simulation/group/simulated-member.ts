@@ -213,13 +213,12 @@ export class SimulatedMember {
       find: () => run.node,
       all: () => (run.node === undefined ? [] : [run.node]),
     })
-    const place = ticks.newPlace()
     const node = await RaftNode.open<KeyValueResult>({
       regionId: REGION_ID,
       env,
       transport,
       heartbeats,
-      ticks: place,
+      ticks,
       log,
       stateMachine,
       snapshotDirectory: '/snapshot',
@@ -241,7 +240,7 @@ export class SimulatedMember {
       if (message.kind === 'heartbeats') heartbeats.receive(from, message)
       else node.receive(from, message)
     })
-    ticks.add(place, node)
+    ticks.add(node)
     run.ticks = run.env.clock.setRepeatingTimer(mix.tickMs, () => {
       ticks.tick(ticks.tickNumber + 1)
       heartbeats.flush()

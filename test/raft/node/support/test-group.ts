@@ -13,6 +13,7 @@ import { RaftNode } from '../../../../src-main/raft/node/raft-node'
 import type { ProposalResult } from '../../../../src-main/raft/node/outcome'
 import type { RaftNodeObserver, RaftSettings } from '../../../../src-main/raft/node/raft-node-options'
 import type { StateMachine } from '../../../../src-main/raft/node/state-machine'
+import { TickSchedule } from '../../../../src-main/raft/node/ticks'
 import type { KeyValueResult } from '../../../simulation/group/key-value-state-machine'
 import type { KeyValueInput } from '../../../../src-main/simulation/linearizability/models/key-value'
 import { KeyValueStateMachine, encodeCommand } from '../../../simulation/group/key-value-state-machine'
@@ -143,10 +144,12 @@ export class TestGroup {
     const failures: SandboxError[] = []
     const warnings: SandboxError[] = []
     const transport = this.network.join(id)
+    const ticks = new TickSchedule(settings?.heartbeatTicks ?? 1)
     const node = await RaftNode.open<KeyValueResult>({
       regionId: REGION_ID,
       env: wrapClock === undefined ? env : { ...env, clock: wrapClock(env.clock, id) },
       transport,
+      ticks,
       log: wrapLog?.(stored, id) ?? stored,
       stateMachine: wrapStateMachine?.(state, id) ?? state,
       snapshotDirectory: SNAPSHOT_DIRECTORY,
@@ -162,8 +165,10 @@ export class TestGroup {
     transport.listen((from, message) => {
       node.receive(from, message)
     })
+    node.ticksBegin()
+    ticks.add(node)
     const ticker = env.clock.setRepeatingTimer(TICK_MS, () => {
-      node.tick()
+      ticks.tick(ticks.tickNumber + 1)
     })
     const member: TestMember = { id, machine, env, node, state, failures, warnings, ticker }
     this.#members.set(id, member)

@@ -1,0 +1,45 @@
+import type { RawNode } from '../core/raw-node'
+import { ApplyQueue } from './apply-queue'
+import { GroupRequests } from './group-requests'
+import { GroupSnapshots } from './group-snapshots'
+import { CatchUpReader, LogStorage } from './log-storage'
+import { LogWriter } from './log-writer'
+import { MemberTime } from './member-time'
+import { DataLossGuard } from './node-recovery'
+import { Outbox } from './outbox'
+import type { NodeContext } from './raft-node-options'
+import { createCore } from './raft-node-options'
+import type { SnapshotStore } from './snapshot/snapshot-store'
+import type { AppliedState } from './state-machine'
+
+/** The parts of a node, to which the loop hands work. None of them knows the loop. */
+export interface NodeParts<Result> {
+  readonly core: RawNode
+  readonly requests: GroupRequests<Result>
+  readonly outbox: Outbox
+  readonly logWriter: LogWriter
+  readonly applyQueue: ApplyQueue<Result>
+  readonly snapshots: GroupSnapshots
+  readonly catchUpReader: CatchUpReader
+  readonly dataLoss: DataLossGuard
+  readonly time: MemberTime<Result>
+}
+
+/** Each part uses only earlier ones, except that the core asks for snapshots. @throws RaftError for an inconsistent log */
+export function createNodeParts<Result>(
+  context: NodeContext<Result>,
+  store: SnapshotStore,
+  applied: AppliedState,
+): NodeParts<Result> {
+  const catchUpReader = new CatchUpReader(context.log, context.fail)
+  const storage = new LogStorage(context.log, catchUpReader, applied.confState, () => snapshots.newestForMembers())
+  const core = createCore(context, storage, applied.last.index)
+  const requests = new GroupRequests(context.settings, context.observer)
+  const outbox = new Outbox(context)
+  const logWriter = new LogWriter(context)
+  const applyQueue = new ApplyQueue(context, core, requests, applied)
+  const snapshots: GroupSnapshots = new GroupSnapshots(context, { core, applyQueue, outbox }, store)
+  const dataLoss = new DataLossGuard(context.log, context.lostBeforeTerm)
+  const time = new MemberTime(context, { core, requests, outbox, applyQueue, snapshots, dataLoss })
+  return { core, requests, outbox, logWriter, applyQueue, snapshots, catchUpReader, dataLoss, time }
+}
