@@ -4,7 +4,6 @@ import { incarnationOf, memberIdOf, nodeOfMember } from '../../shared/member-id'
 import type { HeartbeatsMessage, PeerMessage, RaftPeerMessage } from '../transport/peer-message'
 import { NUMBERS_PER_BEAT } from '../transport/peer-message'
 import type { RaftTransport } from '../transport/raft-transport'
-import { NodeContacts } from './node-contacts'
 import type { TickSchedule } from './ticks'
 
 export interface HeartbeatReceiver {
@@ -14,7 +13,7 @@ export interface HeartbeatReceiver {
   acceptHeartbeat(from: NodeId, term: number, commit: number, leaseTime: number, maySleep: boolean): number | undefined
   acceptHeartbeatAnswer(from: NodeId, term: number, leaseTime: number, isAsleep: boolean): boolean
   receive(from: NodeId, message: PeerMessage): void
-  /** See {@link NodeContactsOptions.onDoubt}. */
+  /** That node has restarted, or has been silent for almost an election timeout. Repeated at each tick of silence. */
   doubt(nodeId: NodeId, hasRestarted: boolean): void
 }
 
@@ -41,21 +40,14 @@ interface WakeCall {
  */
 export class HeartbeatBatches {
   readonly #options: HeartbeatBatchesOptions
-  readonly #contacts: NodeContacts
+  /** When other nodes last sent heartbeats, in counted ticks. */
+  readonly #heard = new Map<NodeId, { readonly run: number; readonly tick: number }>()
   /** By node. Empty lists for those with sleeping groups only. */
   readonly #waiting = new Map<NodeId, number[]>()
   #wakeCalls: WakeCall[] = []
 
   constructor(options: HeartbeatBatchesOptions) {
-    const { electionTicks, ticks, all } = options
     this.#options = options
-    this.#contacts = new NodeContacts({
-      electionTicks,
-      ticks: () => ticks.countedTicks,
-      onDoubt: (nodeId, hasRestarted) => {
-        for (const node of all()) if (node.isAsleep) node.doubt(nodeId, hasRestarted)
-      },
-    })
   }
 
   /** Adds a heartbeat for the next {@link flush}. */
@@ -88,14 +80,19 @@ export class HeartbeatBatches {
 
   /** Call after ticking all groups. */
   flush(): void {
-    const { transport, ticks } = this.#options
-    this.#contacts.check()
+    const { transport, ticks, electionTicks } = this.#options
+    for (const nodeId of this.#heard.keys()) {
+      const silentTicks = this.silentTicks(nodeId)
+      if (silentTicks >= electionTicks - 1) this.#doubt(nodeId, false)
+      // By then, all groups that relied on it are awake.
+      if (silentTicks >= 2 * electionTicks) this.#heard.delete(nodeId)
+    }
     if (!ticks.isHeartbeatDue) return
     for (const { to, message } of this.#wakeCalls) transport.send(to, message)
     this.#wakeCalls = this.#wakeCalls.filter(({ untilTick }) => untilTick > ticks.countedTicks)
     for (const [to, beats] of this.#waiting) {
       // All groups that need a forgotten node are awake.
-      if (beats.length === 0 && !this.#contacts.has(to)) this.#waiting.delete(to)
+      if (beats.length === 0 && !this.#heard.has(to)) this.#waiting.delete(to)
       else {
         this.#send(to, beats, false)
         this.#waiting.set(to, [])
@@ -103,20 +100,24 @@ export class HeartbeatBatches {
     }
   }
 
-  /** Since that node last sent heartbeats. */
+  /** Ticks since that node last sent heartbeats; 0 for an unknown node. */
   silentTicks(nodeId: NodeId): number {
-    return this.#contacts.silentTicks(nodeId)
+    const heard = this.#heard.get(nodeId)
+    return heard === undefined ? 0 : this.#options.ticks.countedTicks - heard.tick
   }
 
-  /** Ticks until {@link flush} must be called, at least 1. */
+  /** Ticks until {@link flush} must be called, at least 1; Infinity if no other node is known. */
   get ticksUntilDue(): number {
-    return this.#contacts.ticksUntilDoubt
+    const longestSilence = Math.max(...[...this.#heard.keys()].map((nodeId) => this.silentTicks(nodeId)))
+    return Math.max(1, this.#options.electionTicks - 1 - longestSilence)
   }
 
   /** @param nodeId the sender */
   receive(nodeId: NodeId, { areAnswers, run, beats }: HeartbeatsMessage): void {
     if (!areAnswers) {
-      this.#contacts.heard(nodeId, run)
+      const known = this.#heard.get(nodeId)
+      if (known !== undefined && known.run !== run) this.#doubt(nodeId, true)
+      this.#heard.set(nodeId, { run, tick: this.#options.ticks.countedTicks })
       // That node relies on this one, too.
       if (!this.#waiting.has(nodeId)) this.#waiting.set(nodeId, [])
     }
@@ -147,13 +148,17 @@ export class HeartbeatBatches {
     if (answers.length > 0) this.#send(nodeId, answers, true)
   }
 
+  #doubt(nodeId: NodeId, hasRestarted: boolean): void {
+    for (const node of this.#options.all()) if (node.isAsleep) node.doubt(nodeId, hasRestarted)
+  }
+
   #send(to: NodeId, beats: readonly number[], areAnswers: boolean): void {
     const { transport, run } = this.#options
     transport.send(to, { kind: 'heartbeats', areAnswers, regionId: 0, run, beats })
   }
 }
 
-/** @param from, to the nodes */
+/** Unpacks a batch that the node `from` has sent to the node `to` into the messages that it stands for. */
 export function* messagesOf(
   from: NodeId,
   to: NodeId,

@@ -14,12 +14,6 @@ import type { TracedEntryMark, RaftPeerMessage } from '../transport/peer-message
 import type { Clock } from '../../env'
 import { text } from '../../shared/words/text'
 
-export interface OpenStages {
-  /** The strictest action for all entries: if one is dropped, all are. Undefined if none is paused. */
-  readonly held: Promise<MessageAction> | undefined
-  leave(outcome?: () => StageOutcome): void
-}
-
 /** Reads a log record; undefined if it no longer exists. */
 export type ReadRecord = (place: EntryPlace) => Promise<Uint8Array | undefined>
 
@@ -29,13 +23,9 @@ export interface EntriesTrace {
 
 /** One stage per traced entry of a batch. */
 export interface OpenEntryStages {
+  /** The strictest action for all entries: if one is dropped, all are. Undefined if none is paused. */
   readonly held: Promise<MessageAction> | undefined
   leave(outcome?: (entry: TracedEntry) => StageOutcome | Promise<StageOutcome>): void
-}
-
-export interface TracedMessage {
-  readonly message: RaftPeerMessage
-  readonly stages: OpenStages
 }
 
 const fates: Readonly<Record<MessageAction['kind'], MessageFate | undefined>> = {
@@ -52,7 +42,7 @@ export class ReplicationTracer {
   readonly #nodeId: NodeId
   readonly #clock: Clock
   readonly #readRecord: ReadRecord
-  /** Acknowledged entries that have a stage. */
+  /** The acknowledgements of entries up to this index have a stage already. */
   #acknowledgedIndex = 0
   #messages = 0
   /** The operation that changes the members. */
@@ -77,110 +67,83 @@ export class ReplicationTracer {
   }
 
   /** Breakpoints can delay, drop or repeat a message: Raft tolerates that. So `deliver` may run later, never or twice. */
-  receive(from: NodeId, message: RaftPeerMessage, deliver: () => void): void {
-    this.#pass(this.#receiving(from, message), deliver)
-  }
-
-  /** Like {@link receive}, for outgoing messages. */
-  send(message: RaftPeerMessage, send: (message: RaftPeerMessage) => void): void {
-    const traced = this.#sending(message)
-    this.#pass(traced?.stages, () => {
-      send(traced?.message ?? message)
-    })
-  }
-
-  #pass(stages: OpenStages | undefined, deliver: () => void): void {
-    if (stages?.held === undefined) {
-      deliver()
-      stages?.leave()
+  receive(from: NodeId, { message, followed, messageId }: RaftPeerMessage, deliver: () => void): void {
+    if (followed === undefined) {
+      this.#pass(this.#enterMessage('raft.receive', message, from), deliver)
       return
     }
-    void stages.held.then((action) => {
-      this.#apply(action, deliver)
-      stages.leave(() => ({ fate: fates[action.kind] }))
+    const entries = followed.map((mark) => this.#toEntry(mark))
+    this.#probe.follow(entries)
+    // A truncated log acknowledges the same indexes again.
+    this.#acknowledgedIndex = Math.min(this.#acknowledgedIndex, (entries[0]?.index ?? 0) - 1)
+    const describe = () => ({
+      ...describeMessage(message, from, receiveCause(message, from)),
+      ...(messageId !== undefined && { messageId }),
+    })
+    this.#pass(this.#enter(entries, 'raft.receive', describe), deliver)
+  }
+
+  /** Like {@link receive}, for outgoing messages. `send` gets the message with marks for its traced entries. */
+  send(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): void {
+    const { message } = outgoing
+    const to = nodeOfMember(message.to)
+    const traced = this.#tracedIn(message)
+    if (traced.length === 0) {
+      this.#pass(this.#enterAck(message, to) ?? this.#enterMessage('raft.send', message, to), () => send(outgoing))
+      return
+    }
+    this.#messages += 1
+    const messageId = `${String(this.#nodeId)}-${String(this.#regionId)}-${String(this.#messages)}`
+    const describe = () => ({ ...describeMessage(message, to, sendCause(message, to)), messageId })
+    const marked = { ...outgoing, followed: traced.map(toMark), messageId }
+    this.#pass(this.#enter(traced, 'raft.send', describe), () => send(marked))
+  }
+
+  #pass(stage: OpenStage | undefined, deliver: () => void): void {
+    if (stage?.held === undefined) {
+      deliver()
+      stage?.leave()
+      return
+    }
+    void stage.held.then((action) => {
+      if (action.kind === 'delay') this.#clock.setTimer(action.delayMs, deliver)
+      else if (action.kind !== 'drop') deliver()
+      if (action.kind === 'duplicate') deliver()
+      stage.leave(() => ({ fate: fates[action.kind] }))
     })
   }
 
-  #apply(action: MessageAction, deliver: () => void): void {
-    switch (action.kind) {
-      case 'deliver':
-        deliver()
-        break
-      case 'duplicate':
-        deliver()
-        deliver()
-        break
-      case 'delay':
-        this.#clock.setTimer(action.delayMs, deliver)
-        break
-      case 'drop':
-        break
+  /** The traced entries that a message carries or stands for. */
+  #tracedIn({ type, term, entries, snapshot }: Message): readonly TracedEntry[] {
+    const regionId = this.#regionId
+    const first = entries[0]?.index
+    if (type === 'MsgApp' && first !== undefined)
+      return this.#probe.entries(regionId, first, first + entries.length - 1)
+    if (type === 'MsgTimeoutNow') {
+      // A transfer of leadership ends with the first entry of the next term.
+      return this.#probe.entries(regionId, 0, Infinity).filter((entry) => entry.term === term + 1)
     }
+    if (type !== 'MsgSnap' || snapshot === null || this.membershipTrace === undefined) return []
+    // Its last entry represents the snapshot.
+    this.membershipTrace.follows({ regionId, index: snapshot.index, term: snapshot.term })
+    return this.#probe.entries(regionId, snapshot.index, snapshot.index)
   }
 
-  /** Undefined if nothing matches. */
-  #sending(message: RaftPeerMessage): TracedMessage | undefined {
-    const { type, term, entries, index, reject } = message.message
-    const to = nodeOfMember(message.message.to)
-    if (type === 'MsgTimeoutNow' || type === 'MsgSnap' || (type === 'MsgApp' && entries.length > 0)) {
-      const traced =
-        type === 'MsgApp'
-          ? this.#tracedAmong(entries)
-          : type === 'MsgSnap'
-            ? this.#lastOf(message.message.snapshot)
-            : this.#firstOfTerm(term + 1)
-      if (traced.length === 0) return this.#sendingOther(message)
-      this.#messages += 1
-      const messageId = `${String(this.#nodeId)}-${String(this.#regionId)}-${String(this.#messages)}`
-      const stages = this.#enter(traced, 'raft.send', () => ({
-        before: messageData(message.message),
-        cause: sendCause(message.message, to),
-        peerId: to,
-        messageType: type,
-        messageId,
-      }))
-      return { message: { ...message, followed: traced.map(toMark), messageId }, stages }
-    }
-    if (type === 'MsgAppResp' && !reject && index > this.#acknowledgedIndex) {
-      const acknowledged = this.#probe.entries(this.#regionId, this.#acknowledgedIndex + 1, index)
-      this.#acknowledgedIndex = index
-      if (acknowledged.length === 0) return this.#sendingOther(message)
-      const stages = this.#enter(acknowledged, 'raft.ack', () => ({
-        before: messageData(message.message),
-        cause: text('causes.raft.ack', { to, index }),
-        peerId: to,
-        messageType: type,
-      }))
-      return { message, stages }
-    }
-    return this.#sendingOther(message)
+  /** Undefined unless the message is the first to acknowledge a traced entry. */
+  #enterAck(message: Message, to: NodeId): OpenStage | undefined {
+    const { type, reject, index } = message
+    if (type !== 'MsgAppResp' || reject || index <= this.#acknowledgedIndex) return undefined
+    const acknowledged = this.#entriesWithin(this.#acknowledgedIndex + 1, index)
+    this.#acknowledgedIndex = index
+    return acknowledged?.enter('raft.ack', () => describeMessage(message, to, text('causes.raft.ack', { to, index })))
   }
 
-  /** Traces an incoming message, and its entries on this node; undefined if nothing matches. */
-  #receiving(from: NodeId, { message, followed, messageId }: RaftPeerMessage): OpenStages | undefined {
-    if (followed !== undefined) {
-      const entries = followed.map((mark) => this.#toEntry(mark))
-      this.#probe.follow(entries)
-      // A truncated log acknowledges the same indexes again.
-      const first = entries[0]?.index ?? 0
-      this.#acknowledgedIndex = Math.min(this.#acknowledgedIndex, first - 1)
-      return this.#enter(entries, 'raft.receive', () => ({
-        before: messageData(message),
-        cause: receiveCause(message, from),
-        peerId: from,
-        messageType: message.type,
-        ...(messageId !== undefined && { messageId }),
-      }))
-    }
-    if (!this.#probe.isOn || !this.#probe.wantsMessage(message.type)) return undefined
-    return combined([
-      this.#probe.enterMessage(this.#regionId, 'raft.receive', () => ({
-        before: messageData(message),
-        cause: text('causes.raft.message', { type: message.type, peer: from }),
-        peerId: from,
-        messageType: message.type,
-      })),
-    ])
+  /** For a message without traced entries. Undefined unless a debugger wants to see its type. */
+  #enterMessage(stage: 'raft.send' | 'raft.receive', message: Message, peer: NodeId): OpenStage | undefined {
+    const { type } = message
+    if (!this.#probe.isOn || !this.#probe.wantsMessage(type)) return undefined
+    const describe = () => describeMessage(message, peer, text('causes.raft.message', { type, peer }))
+    return this.#probe.enterMessage(this.#regionId, stage, describe)
   }
 
   /** Undefined if none of the entries is traced. */
@@ -241,40 +204,6 @@ export class ReplicationTracer {
     this.#probe.applied(this.#regionId, index)
   }
 
-  #sendingOther(message: RaftPeerMessage): TracedMessage | undefined {
-    const { type } = message.message
-    const to = nodeOfMember(message.message.to)
-    if (!this.#probe.wantsMessage(type)) return undefined
-    const stage = this.#probe.enterMessage(this.#regionId, 'raft.send', () => ({
-      before: messageData(message.message),
-      cause: text('causes.raft.message', { type, peer: to }),
-      peerId: to,
-      messageType: type,
-    }))
-    return { message, stages: combined([stage]) }
-  }
-
-  #tracedAmong(entries: readonly Entry[]): readonly TracedEntry[] {
-    const first = entries[0]
-    const last = entries.at(-1)
-    if (first === undefined || last === undefined) return []
-    return this.#probe.entries(this.#regionId, first.index, last.index)
-  }
-
-  /** Its last entry represents the snapshot. */
-  #lastOf(snapshot: Message['snapshot']): readonly TracedEntry[] {
-    if (snapshot === null || this.membershipTrace === undefined) return []
-    const { index, term } = snapshot
-    this.membershipTrace.follows({ regionId: this.#regionId, index, term })
-    return this.#probe.entries(this.#regionId, index, index)
-  }
-
-  /** The entry with which a traced transfer of leadership ends. */
-  #firstOfTerm(term: number): readonly TracedEntry[] {
-    if (!this.#probe.isOn) return []
-    return this.#probe.entries(this.#regionId, 0, Infinity).filter((entry) => entry.term === term)
-  }
-
   #enter(
     traced: readonly TracedEntry[],
     stage: StageName,
@@ -282,7 +211,7 @@ export class ReplicationTracer {
   ): OpenEntryStages {
     const stages = traced.map((entry) => this.#probe.enterEntry(entry, stage, () => describe(entry)))
     return {
-      held: combined(stages).held,
+      held: strictestAction(stages),
       leave: (outcome) => {
         for (const [position, entry] of traced.entries()) stages[position]?.leave(outcome && (() => outcome(entry)))
       },
@@ -300,19 +229,16 @@ function toMark({ index, term, traceId, operation, key }: TracedEntry): TracedEn
 
 const severity: Readonly<Record<MessageAction['kind'], number>> = { deliver: 0, duplicate: 1, delay: 2, drop: 3 }
 
-function combined(stages: readonly OpenStage[]): OpenStages {
+function strictestAction(stages: readonly OpenStage[]): Promise<MessageAction> | undefined {
   const pauses = stages.flatMap(({ held }) => (held === undefined ? [] : [held]))
-  return {
-    held:
-      pauses.length === 0
-        ? undefined
-        : Promise.all(pauses).then((actions) =>
-            actions.reduce((worst, action) => (severity[action.kind] > severity[worst.kind] ? action : worst)),
-          ),
-    leave: (outcome) => {
-      for (const stage of stages) stage.leave(outcome)
-    },
-  }
+  if (pauses.length === 0) return undefined
+  return Promise.all(pauses).then((actions) =>
+    actions.reduce((worst, action) => (severity[action.kind] > severity[worst.kind] ? action : worst)),
+  )
+}
+
+function describeMessage(message: Message, peerId: NodeId, cause: StageDescription['cause']): StageDescription {
+  return { before: messageData(message), cause, peerId, messageType: message.type }
 }
 
 function sendCause({ type }: Message, to: NodeId) {
