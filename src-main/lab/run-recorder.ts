@@ -33,7 +33,7 @@ interface ReplicaTrack {
   /** The last entries of its log. */
   entries: readonly Entry[]
   /** Undefined until the running store appends to it. Until then, all of it is on disk. */
-  log: Pick<RaftLogStore, 'durableIndex'> | undefined
+  log: Pick<RaftLogStore, 'savedIndex'> | undefined
   /** Raft has replaced entries, and the log still has the old ones. */
   isReplacing: boolean
   /** The last recorded state, as JSON. */
@@ -137,7 +137,7 @@ export class RunRecorder implements RunObserver {
     nodeId: NodeId,
     regionId: number,
     { reset, entries = [] }: LogUpdate,
-    log: Pick<RaftLogStore, 'durableIndex'>,
+    log: Pick<RaftLogStore, 'savedIndex'>,
   ): void {
     if (regionId === META_REGION_ID) return
     const track = this.#track(nodeId, regionId)
@@ -255,7 +255,7 @@ export class RunRecorder implements RunObserver {
     if (event?.kind === 'entries-replaced') track.isReplacing = true
     // After a change of its term, Raft learns late that entries are on disk.
     const most = track.isReplacing || track.log === undefined ? claimed.savedIndex : claimed.lastIndex
-    const savedIndex = Math.min(most, track.log?.durableIndex ?? Infinity)
+    const savedIndex = Math.min(most, track.log?.savedIndex ?? Infinity)
     const claimedIndex = savedIndex < claimed.savedIndex ? claimed.savedIndex : undefined
     if (savedIndex < claimed.lastIndex) this.#unsynced.add(track)
     const voterIds = status.configuration.voters.incoming.map(nodeOfMember)

@@ -22,8 +22,8 @@ export class ForwardingLog implements RaftLogStore {
     return this.#inner.lastIndex
   }
 
-  get durableIndex(): number {
-    return this.#inner.durableIndex
+  get savedIndex(): number {
+    return this.#inner.savedIndex
   }
 
   get hardState(): HardState {

@@ -199,7 +199,7 @@ class UnsyncedChanges {
       if (hardState !== undefined && hardState.term >= node.durableHardState.term) node.durableHardState = hardState
       this.#touched = this.#touched.filter((change) => change.sequence > sequence)
       node.unsyncedFrom = this.#touched.reduce((lowest, { from }) => Math.min(lowest, from), Number.POSITIVE_INFINITY)
-      node.durableLastIndex = log.durableIndex
+      node.durableLastIndex = log.savedIndex
     }
   }
 }

@@ -53,7 +53,7 @@ export class NodeRecord {
 
   /** Also on disks that were lost; 0 if there was none. */
   get greatestDurableIndex(): number {
-    return Math.max(this.durableLastIndex, ...this.#lostLogs.map(({ durableIndex }) => durableIndex))
+    return Math.max(this.durableLastIndex, ...this.#lostLogs.map(({ savedIndex }) => savedIndex))
   }
 
   /** 0 if there is none. */
@@ -76,6 +76,6 @@ export class NodeRecord {
 }
 
 function holdsDurably(log: RaftLogStore | undefined, index: number, term: number): boolean {
-  if (log === undefined || index > log.durableIndex) return false
+  if (log === undefined || index > log.savedIndex) return false
   return index < log.mark.index || log.term(index) === term
 }

@@ -36,7 +36,7 @@ export interface RaftConfig {
    */
   readonly sleepAfterHeartbeats?: number
   /** The last index that the state machine has already applied, for a restart. Default 0. */
-  readonly applied?: number
+  readonly appliedIndex?: number
   /** Whether storage threads write and apply, and acknowledge each order with a message. Default false. */
   readonly asyncStorageWrites?: boolean
   /** Bytes of entries in one append message; one entry is always sent. Default NO_LIMIT. */
@@ -91,7 +91,7 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
     electionTicks: config.electionTicks,
     heartbeatTicks: config.heartbeatTicks,
     sleepAfterHeartbeats: config.sleepAfterHeartbeats ?? Infinity,
-    applied: config.applied ?? 0,
+    appliedIndex: config.appliedIndex ?? 0,
     asyncStorageWrites: config.asyncStorageWrites ?? false,
     maxMessageBytes,
     maxApplyingBytes: config.maxApplyingBytes ?? Math.max(1, maxMessageBytes),
@@ -117,7 +117,7 @@ function check(config: ResolvedConfig): void {
   demandWhole('heartbeatTicks', config.heartbeatTicks, 1)
   demandWhole('electionTicks', config.electionTicks, 1)
   demand(config.electionTicks > config.heartbeatTicks, 'electionTicks must be greater than heartbeatTicks')
-  demandWhole('applied', config.applied, 0)
+  demandWhole('appliedIndex', config.appliedIndex, 0)
   demandBytes('maxMessageBytes', config.maxMessageBytes, 0)
   demandBytes('maxApplyingBytes', config.maxApplyingBytes, 1)
   demandBytes('maxUncommittedBytes', config.maxUncommittedBytes, 1)

@@ -289,12 +289,12 @@ export class RawNode {
 
   /** The last entry that this node knows to be committed. */
   get committedIndex(): number {
-    return this.#raft.log.committed
+    return this.#raft.log.committedIndex
   }
 
   /** The last entry acknowledged as applied. The core may still read all later ones. */
-  get applied(): number {
-    return this.#raft.log.applied
+  get appliedIndex(): number {
+    return this.#raft.log.appliedIndex
   }
 
   /** Ticks, at least 1, until this node campaigns if it hears from no leader; Infinity if it leads. */

@@ -128,6 +128,6 @@ export class ReadySource {
 
   #hardStateChanged(): boolean {
     const { term, vote, commit } = this.#previousHardState
-    return this.#raft.term !== term || this.#raft.vote !== vote || this.#raft.log.committed !== commit
+    return this.#raft.term !== term || this.#raft.vote !== vote || this.#raft.log.committedIndex !== commit
   }
 }

@@ -25,13 +25,13 @@ export interface LogStatus {
   readonly firstIndex: number
   readonly lastIndex: number
   /** Passed to the storage. */
-  readonly written: number
-  /** Durable on this node. */
-  readonly durable: number
-  readonly committed: number
+  readonly writtenIndex: number
+  /** On this node's disk. */
+  readonly savedIndex: number
+  readonly committedIndex: number
   /** Passed to the state machine. */
-  readonly applying: number
-  readonly applied: number
+  readonly applyingIndex: number
+  readonly appliedIndex: number
 }
 
 export interface RaftStatus {
@@ -80,11 +80,11 @@ export function statusOf(raft: RaftState): RaftStatus {
     log: {
       firstIndex: log.firstIndex(),
       lastIndex: log.lastIndex(),
-      written: log.unstable.offsetInProgress - 1,
-      durable: log.unstable.offset - 1,
-      committed: log.committed,
-      applying: log.applying,
-      applied: log.applied,
+      writtenIndex: log.unstable.offsetInProgress - 1,
+      savedIndex: log.unstable.offset - 1,
+      committedIndex: log.committedIndex,
+      applyingIndex: log.applyingIndex,
+      appliedIndex: log.appliedIndex,
     },
     configuration: tracker.configuration,
     pendingConfIndex: raft.pendingConfIndex,

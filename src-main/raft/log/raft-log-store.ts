@@ -38,7 +38,7 @@ export interface RaftLogStore {
   /** `mark.index` if the log is empty. */
   readonly lastIndex: number
   /** Entries up to here are durable. */
-  readonly durableIndex: number
+  readonly savedIndex: number
   readonly hardState: HardState
 
   /** @param index from `mark.index` to `lastIndex`. @throws SandboxError RAFT_LOG_COMPACTED, RAFT_LOG_OUT_OF_RANGE */
@@ -59,7 +59,7 @@ export interface RaftLogStore {
    */
   readEntries(low: number, high: number, maxBytes: number): Promise<readonly Entry[]>
 
-  /** Undefined for a log without files. Readable up to {@link durableIndex}. @throws as {@link term} */
+  /** Undefined for a log without files. Readable up to {@link savedIndex}. @throws as {@link term} */
   place(index: number): EntryPlace | undefined
 
   /** The files that contain entries, oldest first; none for a log in memory. */
@@ -113,5 +113,5 @@ export interface RaftLogStore {
 /** Can be used next to the log's writer. */
 export type LogReader = Pick<
   RaftLogStore,
-  'firstIndex' | 'lastIndex' | 'durableIndex' | 'term' | 'readEntries' | 'place' | 'segments'
+  'firstIndex' | 'lastIndex' | 'savedIndex' | 'term' | 'readEntries' | 'place' | 'segments'
 >

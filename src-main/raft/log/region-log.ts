@@ -42,7 +42,7 @@ export class RegionLog implements RaftLogStore {
   readonly #replica: ReplicaState
   readonly #positions: LogPositions
   readonly #cache: EntryCache
-  #durableIndex: number
+  #savedIndex: number
   #releasedIndex: number
   /** At the beginning of the batch that is being written. */
   #lastIndexOfBatch = 0
@@ -55,7 +55,7 @@ export class RegionLog implements RaftLogStore {
     this.#replica = replica
     this.#positions = replica.positions
     this.#cache = new EntryCache(cacheBytes)
-    this.#durableIndex = this.lastIndex
+    this.#savedIndex = this.lastIndex
     this.#releasedIndex = appliedIndex
   }
 
@@ -71,8 +71,8 @@ export class RegionLog implements RaftLogStore {
     return this.#positions.lastIndex
   }
 
-  get durableIndex(): number {
-    return this.#durableIndex
+  get savedIndex(): number {
+    return this.#savedIndex
   }
 
   get hardState(): HardState {
@@ -224,9 +224,9 @@ export class RegionLog implements RaftLogStore {
   }
 
   batchDone(): void {
-    this.#durableIndex = Math.max(Math.min(this.#lastIndexOfBatch, this.#lowestSinceBatch), this.mark.index)
-    assert(this.#durableIndex <= this.lastIndex, 'durable entries are in the log', {
-      durableIndex: this.#durableIndex,
+    this.#savedIndex = Math.max(Math.min(this.#lastIndexOfBatch, this.#lowestSinceBatch), this.mark.index)
+    assert(this.#savedIndex <= this.lastIndex, 'durable entries are in the log', {
+      savedIndex: this.#savedIndex,
       lastIndex: this.lastIndex,
     })
     this.#evict()
@@ -260,19 +260,19 @@ export class RegionLog implements RaftLogStore {
     this.#positions.reset(mark)
     this.#cache.clear()
     this.#replaced(mark.index)
-    this.#durableIndex = mark.index
+    this.#savedIndex = mark.index
     this.#shared.record(this.#replica, [])
     this.#shared.encoderFor(this)
   }
 
   #replaced(lastIndexToKeep: number): void {
-    this.#durableIndex = Math.min(this.#durableIndex, lastIndexToKeep)
+    this.#savedIndex = Math.min(this.#savedIndex, lastIndexToKeep)
     this.#lowestSinceBatch = Math.min(this.#lowestSinceBatch, lastIndexToKeep)
     this.#replica.replacements += 1
   }
 
   #evict(): void {
-    this.#cache.evict(Math.min(this.#durableIndex, this.#releasedIndex))
+    this.#cache.evict(Math.min(this.#savedIndex, this.#releasedIndex))
   }
 
   async #readStored(low: number, high: number, maxBytes: number): Promise<readonly Entry[]> {

@@ -33,7 +33,7 @@ type SnapshotContext = Pick<
 }
 
 interface SnapshotParts {
-  readonly core: Pick<RawNode, 'id' | 'committedIndex' | 'applied'>
+  readonly core: Pick<RawNode, 'id' | 'committedIndex' | 'appliedIndex'>
   readonly applyQueue: Pick<ApplyQueue<unknown>, 'confState' | 'createSnapshot' | 'restore'>
   readonly outbox: Pick<Outbox, 'send' | 'sendRaft'>
 }
@@ -317,7 +317,7 @@ export class GroupSnapshots {
     const { keepLogEntries, snapshotLogBytes } = this.#context.settings
     const keptAfter = Math.max(index - keepLogEntries, log.startOfNewest(snapshotLogBytes, index))
     // The core needs entries until the whole apply order is applied.
-    const lastIndexToDrop = Math.min(keptAfter, this.#parts.core.applied)
+    const lastIndexToDrop = Math.min(keptAfter, this.#parts.core.appliedIndex)
     if (lastIndexToDrop <= log.mark.index) return
     await log.cutPrefix(lastIndexToDrop).catch(this.#context.fail)
   }

@@ -64,15 +64,15 @@ export class RaftLoop<Result> {
   #advance(responses: readonly Message[]): void {
     const { core, time, snapshots } = this.#parts
     time.wake()
-    const appliedBefore = core.applied
+    const appliedBefore = core.appliedIndex
     for (const response of responses) {
       if (response.to !== core.id) this.#sendToMember(response)
       else if (response.type === 'MsgSnapStatus') core.reportSnapshot(response.from, !response.reject)
       else core.step(response)
     }
-    if (core.applied === appliedBefore) return
-    this.#context.log.releaseUpTo(core.applied)
-    snapshots.cutLogIfDue(core.applied)
+    if (core.appliedIndex === appliedBefore) return
+    this.#context.log.releaseUpTo(core.appliedIndex)
+    snapshots.cutLogIfDue(core.appliedIndex)
   }
 
   /** Asks the quorum whether this node still leads, once for all reads that wait. */

@@ -190,7 +190,7 @@ export function createCore<Result>(options: NodeContext<Result>, storage: RaftSt
     ...(logger !== undefined && { logger }),
     onEvent: (event) => options.onEvent?.(event, core.status()),
     markCovered,
-    applied: appliedIndex,
+    appliedIndex,
     asyncStorageWrites: true,
     ...{ readMode, leaseMs, mayOweLease, preVote, checkQuorum, electionTicks, heartbeatTicks, sleepAfterHeartbeats },
     ...{ maxMessageBytes, maxApplyingBytes, maxUncommittedBytes, maxInflightMessages, maxInflightBytes },

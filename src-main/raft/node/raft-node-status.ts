@@ -36,7 +36,7 @@ export interface RaftNodeStatus {
   readonly readonly: boolean
   readonly term: number
   readonly committedIndex: number
-  readonly knownAppliedIndex: number
+  readonly appliedIndex: number
   /** First uncommitted index; 0 if none. */
   readonly pendingIndex: number
   /** Unanswered proposals. */
@@ -45,8 +45,8 @@ export interface RaftNodeStatus {
   readonly applyingIndex: number
   readonly firstIndex: number
   readonly lastIndex: number
-  /** Last durable index. */
-  readonly diskIndex: number
+  /** The last entry on this node's disk, `disk_index` in BRaftStatus. */
+  readonly savedIndex: number
   /** Followers that replicate normally; empty unless this node leads. */
   readonly stableFollowers: ReadonlyMap<NodeId, RaftPeerStatus>
   /** Followers that are probed, receive a snapshot or do not respond. */
@@ -61,7 +61,7 @@ export interface StatusSources {
   readonly electionTicks: number
   readonly pendingProposals: number
   readonly applyingIndex: number
-  readonly durableIndex: number
+  readonly savedIndex: number
   readonly contacts: PeerContacts
 }
 
@@ -85,14 +85,14 @@ export function toRaftNodeStatus(sources: StatusSources): RaftNodeStatus {
     // This program has no command for braft's read-only mode.
     readonly: false,
     term: core.term,
-    committedIndex: log.committed,
-    knownAppliedIndex: log.applied,
-    pendingIndex: leads && log.lastIndex > log.committed ? log.committed + 1 : 0,
+    committedIndex: log.committedIndex,
+    appliedIndex: log.appliedIndex,
+    pendingIndex: leads && log.lastIndex > log.committedIndex ? log.committedIndex + 1 : 0,
     pendingQueueSize: sources.pendingProposals,
     applyingIndex: sources.applyingIndex,
     firstIndex: log.firstIndex,
     lastIndex: log.lastIndex,
-    diskIndex: sources.durableIndex,
+    savedIndex: sources.savedIndex,
     stableFollowers: stable,
     unstableFollowers: unstable,
   }

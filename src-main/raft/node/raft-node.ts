@@ -372,7 +372,7 @@ export class RaftNode<Result> {
       electionTicks: this.#context.settings.electionTicks,
       pendingProposals: this.#parts.requests.proposals.count,
       applyingIndex: this.#parts.applyQueue.applyingIndex,
-      durableIndex: this.#context.log.durableIndex,
+      savedIndex: this.#context.log.savedIndex,
       contacts: this.#parts.outbox.contacts,
     })
   }

@@ -190,7 +190,7 @@ export class ReplicationTracer {
 
   /** Empty if the record is not durable. */
   async readRecord(index: number, log: LogReader): Promise<readonly StageDatum[]> {
-    const isThere = index >= log.firstIndex && index <= log.durableIndex
+    const isThere = index >= log.firstIndex && index <= log.savedIndex
     const place = isThere ? log.place(index) : undefined
     const bytes = place === undefined ? undefined : await this.#readRecord(place)
     return place === undefined || bytes === undefined ? [] : [recordDatum(place, bytes)]

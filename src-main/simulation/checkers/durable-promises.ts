@@ -49,8 +49,8 @@ export class DurablePromises implements GroupChecker {
     if (log === undefined || log.hardState.term > term) return
     if (durableHardState.term < term) {
       this.#report(node, text('violations.termNotDurable', { node: node.id, term, durable: durableHardState.term }))
-    } else if (log.durableIndex < index) {
-      this.#report(node, text('violations.indexNotDurable', { node: node.id, index, durable: log.durableIndex }))
+    } else if (log.savedIndex < index) {
+      this.#report(node, text('violations.indexNotDurable', { node: node.id, index, durable: log.savedIndex }))
     }
   }
 

@@ -12,7 +12,7 @@ export interface RunObserver {
   /** Called for a node that has lost its disk, after it has ended. */
   diskLost(nodeId: NodeId): void
   /** @param log knows what is really on disk, even if a planted bug claims more */
-  appended(nodeId: NodeId, regionId: number, update: LogUpdate, log: Pick<RaftLogStore, 'durableIndex'>): void
+  appended(nodeId: NodeId, regionId: number, update: LogUpdate, log: Pick<RaftLogStore, 'savedIndex'>): void
   /** Called when a message is sent. It may still get lost. */
   sent(from: NodeId, to: NodeId, message: PeerMessage): void
   received(from: NodeId, to: NodeId, message: PeerMessage): void

@@ -125,7 +125,7 @@ export class RegionFiguresCollector {
     const { env, meta, storage, rawEngine } = this.#context
     const status = storage.statusOf(region)
     if (status === undefined || !isCollected(region, meta)) return 0
-    const appliedIndex = status.knownAppliedIndex
+    const appliedIndex = status.appliedIndex
     const epochVersion = region.epoch.version
     const known = this.#figures.get(region.id)
     if (known?.appliedIndex === appliedIndex && known.epochVersion === epochVersion) return 0

@@ -168,7 +168,7 @@ export async function sameEverywhere(context: ConformanceContext, region: TestRe
     if (leader === undefined) return false
     const goal = context.engine(leader).status(region.id)?.lastIndex ?? Infinity
     return context.fixture.storeIds.every(
-      (storeId) => (context.engine(storeId).status(region.id)?.knownAppliedIndex ?? 0) >= goal,
+      (storeId) => (context.engine(storeId).status(region.id)?.appliedIndex ?? 0) >= goal,
     )
   })
 }

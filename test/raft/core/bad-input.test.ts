@@ -155,7 +155,7 @@ describe('invalid messages', () => {
           Object.assign(draftMessage(type, 1), { from: 2, term: value, index: value, logTerm: value, commit: 0 }),
         )
         raw.tick()
-        expect(raw.status().log.committed).toBe(2)
+        expect(raw.status().log.committedIndex).toBe(2)
       }
     }
   })
@@ -227,7 +227,7 @@ describe('invalid configurations and calls', () => {
     [{ heartbeatTicks: 0 }, /heartbeatTicks must be a whole number of at least 1/],
     [{ electionTicks: 1 }, /electionTicks must be greater than heartbeatTicks/],
     [{ electionTicks: 2.5 }, /electionTicks must be a whole number/],
-    [{ applied: -1 }, /applied must be/],
+    [{ appliedIndex: -1 }, /appliedIndex must be/],
     [{ maxMessageBytes: -1 }, /maxMessageBytes must be/],
     [{ maxApplyingBytes: 0 }, /maxApplyingBytes must be/],
     [{ maxUncommittedBytes: 0 }, /maxUncommittedBytes must be/],
@@ -269,7 +269,7 @@ function edgeNode(hardState: { term: number; vote: number; commit: number }, las
     heartbeatTicks: 1,
     preVote: false,
     random: { integer: (low) => low },
-    applied: lastIndex,
+    appliedIndex: lastIndex,
     logger: {
       debug: write('DEBUG'),
       info: write('INFO'),

@@ -6,14 +6,14 @@ import { Cluster, entriesOfTerms } from './support/cluster'
 
 const confState = { voters: [1, 2], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
 
-function start(storage: MemoryStorage, applied = 0): RawNode {
+function start(storage: MemoryStorage, appliedIndex = 0): RawNode {
   return new RawNode({
     id: 1,
     storage,
     electionTicks: 10,
     heartbeatTicks: 1,
     random: { integer: (low) => low },
-    applied,
+    appliedIndex,
   })
 }
 
@@ -29,7 +29,7 @@ describe('a restarted node', () => {
       term: 3,
       vote: 2,
       leader: 0,
-      log: { firstIndex: 2, lastIndex: 4, durable: 4, committed: 3, applied: 1 },
+      log: { firstIndex: 2, lastIndex: 4, savedIndex: 4, committedIndex: 3, appliedIndex: 1 },
     })
     const ready = node.ready()
     expect(ready).toMatchObject({ hardState: undefined, softState: undefined, entries: [], mustSync: false })
@@ -62,9 +62,9 @@ describe('a restarted node', () => {
     storage.applySnapshot({ index: 1, term: 1, confState, data: NO_BYTES })
     storage.append(entriesOfTerms([1, 1, 1]))
     storage.setHardState({ term: 1, vote: 0, commit: 1 })
-    expect(start(storage, 3).status().log).toMatchObject({ committed: 3, applied: 3 })
+    expect(start(storage, 3).status().log).toMatchObject({ committedIndex: 3, appliedIndex: 3 })
     storage.compact(2)
-    expect(start(storage).status().log).toMatchObject({ committed: 2, applied: 2 })
+    expect(start(storage).status().log).toMatchObject({ committedIndex: 2, appliedIndex: 2 })
   })
 
   it('a node refuses to start with an applied index beyond the log or before its first entry', () => {

@@ -165,7 +165,7 @@ describe('group commit', () => {
     }
     await Promise.all(Array.from({ length: 256 }, propose))
     expect(operations).toEqual(['write segment', 'sync segment', 'write segment', 'sync segment'])
-    expect(log.durableIndex).toBe(512)
+    expect(log.savedIndex).toBe(512)
     await log.close()
   })
 
@@ -183,7 +183,7 @@ describe('group commit', () => {
     // The message must include the reason, because the program's log does not print the cause.
     await expect(second).rejects.toThrow(/cannot be written.*sync.*log_/)
     await expect(log.sync()).rejects.toMatchObject({ code: 'RAFT_LOG_FAILED' })
-    expect(log.durableIndex).toBe(2)
+    expect(log.savedIndex).toBe(2)
     expect(() => {
       log.append({ entries: entries(4, 4, 1) })
     }).toThrow(expect.objectContaining({ code: 'RAFT_LOG_FAILED' }))

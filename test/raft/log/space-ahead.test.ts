@@ -118,7 +118,7 @@ describe('preallocated space', () => {
     })
     while (fault.hits === 0) await put(log)
     await put(log)
-    expect(log.durableIndex).toBe(log.lastIndex)
+    expect(log.savedIndex).toBe(log.lastIndex)
     const closed = log.close().then(() => 'closed')
     expect(await Promise.race([closed, settled(disk).then(() => 'waits')])).toBe('waits')
   })
@@ -156,7 +156,7 @@ describe('preallocated space', () => {
     await settled(disk)
     expect(refused).toBe(1)
     expect(await sizeOf(disk)).toBe(await recordBytesOf(disk))
-    expect(log.durableIndex).toBe(10)
+    expect(log.savedIndex).toBe(10)
     await log.close()
   })
 
@@ -208,10 +208,10 @@ describe('preallocated space', () => {
         for (let entry = 0; entry < 50; entry += 1) await put(log)
       }
       await expect(puts()).rejects.toMatchObject({ code: 'RAFT_LOG_FAILED' })
-      const { durableIndex } = log
+      const { savedIndex } = log
       disk.crash({ writes: 'none' })
       const again = await openLog(disk)
-      expect(again.lastIndex).toBeGreaterThanOrEqual(durableIndex)
+      expect(again.lastIndex).toBeGreaterThanOrEqual(savedIndex)
       await again.close()
     },
   )

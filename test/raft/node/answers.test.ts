@@ -187,7 +187,7 @@ describe('a failed node', () => {
     const leader = await group.leader()
     // No real leader makes a member commit an entry that it lacks.
     const { log } = follower!.node.coreStatus()
-    const message = { ...heartbeatOf(leader, follower!), commit: log.committed + 100 }
+    const message = { ...heartbeatOf(leader, follower!), commit: log.committedIndex + 100 }
     follower!.node.receive(leader.id, { kind: 'raft', regionId: 7, message })
     expect(follower!.failures).toMatchObject([{ code: 'RAFT_INVARIANT_VIOLATED' }])
     expect(follower!.node.status().raftState).toBe('STATE_ERROR')

@@ -132,7 +132,7 @@ describe('the life of an entry', () => {
     for (const { id } of followers) turnsOf.get(id)?.close()
     await group.put('second', '1')
     const { index } = (await group.leader()).node.applied
-    const know = () => followers.every(({ node }) => node.coreStatus().log.committed === index)
+    const know = () => followers.every(({ node }) => node.coreStatus().log.committedIndex === index)
     await group.until(know, 'the followers know that it is committed')
     expect(followers.map(({ node }) => node.applied.index)).toEqual([index - 1, index - 1])
     for (const gate of turnsOf.values()) gate.open()
@@ -156,17 +156,17 @@ describe('the life of an entry', () => {
     void leader.node.propose(put('k')).then((result) => {
       answer = result
     })
-    await group.until(() => followers.every(({ node }) => node.status().diskIndex >= index), 'followers have it')
-    expect(leader.node.status()).toMatchObject({ lastIndex: index, diskIndex: index - 1 })
+    await group.until(() => followers.every(({ node }) => node.status().savedIndex >= index), 'followers have it')
+    expect(leader.node.status()).toMatchObject({ lastIndex: index, savedIndex: index - 1 })
     // Two of three members have it durably, so it is committed. But it is answered only when this node has applied it,
     // too.
     await group.until(() => leader.node.status().committedIndex >= index, 'it is committed')
     await group.clock.advance(200)
-    expect(leader.node.status()).toMatchObject({ diskIndex: index - 1, knownAppliedIndex: index - 1 })
+    expect(leader.node.status()).toMatchObject({ savedIndex: index - 1, appliedIndex: index - 1 })
     expect(answer).toBeUndefined()
     await group.until(() => answer !== undefined, 'it is answered')
     expect(answer).toMatchObject({ kind: 'applied', index })
-    expect(leader.node.status().diskIndex).toBe(index)
+    expect(leader.node.status().savedIndex).toBe(index)
   })
 
   test('the observer is called for each step of an entry', async () => {
@@ -194,7 +194,7 @@ describe('the life of an entry', () => {
     group.network.trace = ({ kind, from, message }) => {
       if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'MsgAppResp') return
       const { index, reject } = message.message
-      if (!reject) promises.push(group.member(from).node.status().diskIndex >= index)
+      if (!reject) promises.push(group.member(from).node.status().savedIndex >= index)
     }
     for (const { machine } of group.running) {
       machine.disk.faults.add({ fault: { kind: 'delay', delayMs: 7 }, operations: ['sync'], path: LOG_DIRECTORY })

@@ -49,7 +49,7 @@ test('a snapshot being installed is not replaced by the next one', async () => {
         fail: () => undefined,
       },
       {
-        core: { id: 1, committedIndex: 10, applied: 10 },
+        core: { id: 1, committedIndex: 10, appliedIndex: 10 },
         applyQueue: {
           confState,
           createSnapshot: () => Promise.reject(new Error('This test saves no snapshot.')),

@@ -84,7 +84,7 @@ describe('sleeping groups', () => {
     expect(areAsleep()).toBe(true)
     simulation.node('1').crash({ writes: 'none', names: 'none' })
     const restarted = await start(1)
-    expect(restarted.find(1)?.status().knownAppliedIndex).toBeGreaterThan(0)
+    expect(restarted.find(1)?.status().appliedIndex).toBeGreaterThan(0)
   })
 
   it('look healthy', async () => {

@@ -24,7 +24,7 @@ test('resets the log durably before restoring a snapshot that ends beyond it', a
   const durableAtRestore: number[] = []
   const stateMachine = withOther(machine, {
     restoreSnapshot: (applied, bytes) => {
-      durableAtRestore.push(log.durableIndex)
+      durableAtRestore.push(log.savedIndex)
       return machine.restoreSnapshot(applied, bytes)
     },
   })

@@ -103,8 +103,8 @@ describe('reads of a node', () => {
     applying.begin()
     let read: { readonly applied: number; readonly value: string | undefined } | undefined
     void node.propose(encodeCommand({ kind: 'put', key: 'k', value: 'new' }))
-    await group.until(() => node.coreStatus().log.committed > node.applied.index, 'the put is committed')
-    const { committed } = node.coreStatus().log
+    await group.until(() => node.coreStatus().log.committedIndex > node.applied.index, 'the put is committed')
+    const { committedIndex: committed } = node.coreStatus().log
     void node.readBarrier().then(() => {
       read = { applied: node.applied.index, value: state.pairs.get('k') }
     })

@@ -404,7 +404,7 @@ describe('a member that lacks removed entries', () => {
     const { node, failures } = await group.restart(id)
     const applied = node.applied.index
     expect((await group.wait(node.saveSnapshot()))!.index).toBeGreaterThan(applied)
-    expect(node.status()).toMatchObject({ knownAppliedIndex: applied, firstIndex: applied + 1 })
+    expect(node.status()).toMatchObject({ appliedIndex: applied, firstIndex: applied + 1 })
     expect(failures).toEqual([])
     group.network.reconnectAll()
     expect((await group.converge()).size).toBe(21)
@@ -456,7 +456,7 @@ describe('a member that lacks removed entries', () => {
     await group.clock.advance(500)
     expect(sent.slice(sent.indexOf('MsgSnap'))).toContain('MsgApp')
     expect(Math.max(0, ...acknowledged)).toBe(0)
-    expect(group.member(4).node.status().knownAppliedIndex).toBe(0)
+    expect(group.member(4).node.status().appliedIndex).toBe(0)
     release()
     await group.converge()
     expect(group.member(4).state.pairs.get('after')).toBe('4')

@@ -24,13 +24,13 @@ describe('the status of a node', () => {
       readonly: false,
       term: node.term,
       committedIndex: 3,
-      knownAppliedIndex: 3,
+      appliedIndex: 3,
       applyingIndex: 3,
       pendingIndex: 0,
       pendingQueueSize: 0,
       firstIndex: 2,
       lastIndex: 3,
-      diskIndex: 3,
+      savedIndex: 3,
     })
     expect([...status.stableFollowers.keys()]).toEqual(others)
     expect(status.unstableFollowers.size).toBe(0)
@@ -52,7 +52,7 @@ describe('the status of a node', () => {
     const leader = await group.leader()
     const [follower] = await group.followers()
     const status = follower!.node.status()
-    expect(status).toMatchObject({ raftState: 'STATE_FOLLOWER', leaderPeerId: leader.id, lastIndex: 3, diskIndex: 3 })
+    expect(status).toMatchObject({ raftState: 'STATE_FOLLOWER', leaderPeerId: leader.id, lastIndex: 3, savedIndex: 3 })
     expect(status.stableFollowers.size + status.unstableFollowers.size).toBe(0)
   })
 
@@ -76,7 +76,7 @@ describe('the status of a node', () => {
       pendingIndex: 4,
       pendingQueueSize: 2,
       lastIndex: 4,
-      diskIndex: 3,
+      savedIndex: 3,
       committedIndex: 3,
     })
     const [peer] = status.stableFollowers.values()

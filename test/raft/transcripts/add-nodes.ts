@@ -57,7 +57,7 @@ export function readNodeOptions(options: readonly TranscriptArgument[]): {
   if (index <= 1) throw new Error('index must be specified as > 1 due to bootstrap')
   const confState = { voters, votersOutgoing: [], learners, learnersNext: [], autoLeave: false }
   const initial: Snapshot = { index, term: 1, confState, data: new TextEncoder().encode(content) }
-  return { config: { ...config, applied: index }, initial }
+  return { config: { ...config, appliedIndex: index }, initial }
 }
 
 function readOption(key: string, value: string): Partial<NodeConfig> {

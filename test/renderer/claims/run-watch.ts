@@ -189,8 +189,8 @@ function replicaOf({ lastStatus, log: stored }: ManagedNode, life: number): True
     voters: [...configuration.voters.incoming].map(nodeOfMember),
     first: log.firstIndex,
     last: log.lastIndex,
-    committed: log.committed,
-    applied: log.applied,
-    durable: stored.durableIndex,
+    committed: log.committedIndex,
+    applied: log.appliedIndex,
+    durable: stored.savedIndex,
   }
 }

@@ -61,7 +61,7 @@ class AppliesBeforeCommit extends RawNode {
 
   constructor(config: RaftConfig) {
     super(config)
-    this.#handedOut = config.applied ?? 0
+    this.#handedOut = config.appliedIndex ?? 0
   }
 
   override ready(): Ready {
@@ -89,7 +89,7 @@ class ReadsWithoutAsking extends RawNode {
   #readStates: ReadState[] = []
 
   override readIndex(context: Uint8Array): void {
-    if (this.isLeader) this.#readStates.push({ context, index: this.status().log.committed })
+    if (this.isLeader) this.#readStates.push({ context, index: this.status().log.committedIndex })
     else super.readIndex(context)
   }
 

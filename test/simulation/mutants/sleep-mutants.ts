@@ -39,7 +39,7 @@ class SleepsTooEarly extends RawNode {
 /** A sleeping leader answers reads as if its lease had not ended. */
 class TrustsOldLease extends RawNode {
   override leasedReadIndex(): number | undefined {
-    return this.isAsleep && this.isLeader ? this.status().log.committed : super.leasedReadIndex()
+    return this.isAsleep && this.isLeader ? this.status().log.committedIndex : super.leasedReadIndex()
   }
 }
 

@@ -66,7 +66,7 @@ test('a leader with a full disk reports it, the others continue, and it recovers
   expect(await put(first, 'refused')).toBe(Errno.ESYSTEM_DISK_CAPACITY_FULL)
 
   full.remove()
-  await until(() => first.engine.status(1)?.knownAppliedIndex === next.engine.status(1)?.lastIndex && leads(next))
+  await until(() => first.engine.status(1)?.appliedIndex === next.engine.status(1)?.lastIndex && leads(next))
   for (const name of ['before', 'meanwhile']) expect(await localValue(first, name)).toEqual(bytes(name))
   expect(await localValue(first, 'refused')).toBeUndefined()
   expect(await localValue(first, 'at the edge')).toEqual(await localValue(next, 'at the edge'))

@@ -104,7 +104,7 @@ test.each([
   await write(world, 10)
   const blank = await world.startBlank(lost, lostFolders)
   const lastIndex = () => world.leader()?.engine.status(REGION)?.lastIndex ?? Infinity
-  await world.until(() => (blank.engine.status(REGION)?.knownAppliedIndex ?? 0) >= lastIndex())
+  await world.until(() => (blank.engine.status(REGION)?.appliedIndex ?? 0) >= lastIndex())
   const reader = await blank.engine.newReader({ ...context, readMode: 'local' })
   for (let index = 0; index <= 10; index++) expect(await reader.kvGet(keyOf(index))).toEqual(Uint8Array.of(index))
   expect([blank.failures, blank.warnings]).toEqual([[], []])
@@ -123,7 +123,7 @@ test('a store that lost its disk restores replicas of regions that are being mer
   const [lost = 0] = PEERS
   world.kill(lost)
   const blank = await world.startBlank(lost, ['/data', '/store'])
-  await world.until(() => (blank.engine.status(REGION)?.knownAppliedIndex ?? 0) > 1)
+  await world.until(() => (blank.engine.status(REGION)?.appliedIndex ?? 0) > 1)
   expect(blank.node.regions.find(REGION)?.lostBeforeTerm).toBeGreaterThan(0)
 })
 
@@ -137,7 +137,7 @@ test('a store that lost its disk just after a split gets the new region from the
   await world.simulation.clock.advance(3_000)
   expect(blank.node.regions.list()).toEqual([])
   for (const { node } of others) await node.controller.take([createCommand(REGION, child)])
-  await world.until(() => (blank.engine.status(REGION)?.knownAppliedIndex ?? 0) > 1)
+  await world.until(() => (blank.engine.status(REGION)?.appliedIndex ?? 0) > 1)
   expect(blank.node.regions.find(REGION)?.lostBeforeTerm).toBeGreaterThan(0)
 })
 
@@ -151,12 +151,12 @@ test('a lost replica is not restored from a snapshot that is older than a merge 
   const blank = await world.startBlank(lost, ['/data', '/store'])
   await world.until(() => blank.engine.status(REGION) !== undefined)
   await world.simulation.clock.advance(10_000)
-  expect(blank.engine.status(REGION)?.knownAppliedIndex).toBe(0)
+  expect(blank.engine.status(REGION)?.appliedIndex).toBe(0)
 
   // Any change of the range leads to the next version.
   const split = { kind: 'split', jobId: 9, childId: 5, key: keyOf(0) } as const
   await world.settle(world.leader()?.engine.changeRegion(context, split) ?? Promise.reject(new Error('none')))
-  await world.until(() => (blank.engine.status(REGION)?.knownAppliedIndex ?? 0) > 1)
+  await world.until(() => (blank.engine.status(REGION)?.appliedIndex ?? 0) > 1)
 })
 
 test('a store that restarts during the recovery still restores its other lost replicas', async () => {
@@ -177,7 +177,7 @@ test('a store that restarts during the recovery still restores its other lost re
   await world.start(other)
 
   const again = await world.startBlank(lost, [])
-  await world.until(() => (again.engine.status(REGION)?.knownAppliedIndex ?? 0) > 1)
+  await world.until(() => (again.engine.status(REGION)?.appliedIndex ?? 0) > 1)
   expect(await (await again.engine.newReader({ ...context, readMode: 'local' })).kvGet(keyOf(0))).toEqual(
     Uint8Array.of(0),
   )

@@ -69,7 +69,7 @@ test('a replica that is still being created misses no committed entries of its g
   await settle(
     leader.engine.writesOf(context.regionId).write(context, [{ kind: 'put', entries: [{ key, value: key }] }]),
   )
-  await until(() => late.engine.status(1)?.knownAppliedIndex === leader.engine.status(1)?.lastIndex)
+  await until(() => late.engine.status(1)?.appliedIndex === leader.engine.status(1)?.lastIndex)
   expect(late.node.regions.find(1)?.state).toBe('NEW')
   goOn()
   await until(() => late.node.controller.pending.length === 0)

@@ -136,7 +136,7 @@ export class RaftInspection {
 }
 
 function stateOf(node: ManagedNode) {
-  const { raftState, term, leaderPeerId, firstIndex, lastIndex, diskIndex, committedIndex, knownAppliedIndex } =
+  const { raftState, term, leaderPeerId, firstIndex, lastIndex, savedIndex, committedIndex, appliedIndex } =
     node.status()
   return {
     raftState,
@@ -145,9 +145,9 @@ function stateOf(node: ManagedNode) {
     leaderId: nodeOfMember(leaderPeerId),
     firstIndex,
     lastIndex,
-    savedIndex: diskIndex,
+    savedIndex,
     committedIndex,
-    appliedIndex: knownAppliedIndex,
+    appliedIndex,
   } satisfies RaftState
 }
 
@@ -167,7 +167,7 @@ export async function readExisting(
 }
 
 function durablePlace({ log }: ManagedNode, index: number): EntryPlace | undefined {
-  return index >= log.firstIndex && index <= log.durableIndex ? log.place(index) : undefined
+  return index >= log.firstIndex && index <= log.savedIndex ? log.place(index) : undefined
 }
 
 /** Describes an entry, and its place on disk if it is saved. */

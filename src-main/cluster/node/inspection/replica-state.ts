@@ -12,9 +12,9 @@ export function replicaState(status: RaftStatus) {
     votes: votes.map(({ voter, isGranted }) => ({ storeId: nodeOfMember(voter), granted: isGranted })),
     firstIndex: log.firstIndex,
     lastIndex: log.lastIndex,
-    savedIndex: log.durable,
-    committedIndex: log.committed,
-    appliedIndex: log.applied,
+    savedIndex: log.savedIndex,
+    committedIndex: log.committedIndex,
+    appliedIndex: log.appliedIndex,
     followers: members
       .filter((member) => member.id !== id)
       .map((member) => ({ storeId: nodeOfMember(member.id), savedIndex: member.match })),

@@ -23,9 +23,9 @@ export class RaftLog {
   readonly #maxApplyingBytes: number
   readonly #onReplaced: (from: number, to: number) => void
   readonly unstable: UnstableLog
-  #committed: number
-  #applying: number
-  #applied: number
+  #committedIndex: number
+  #applyingIndex: number
+  #appliedIndex: number
   #applyingBytes = 0
   #applyingPaused = false
 
@@ -45,23 +45,23 @@ export class RaftLog {
     this.#onReplaced = onReplaced
     this.unstable = new UnstableLog(storage.lastIndex() + 1, logger)
     // Removed entries are committed and applied. The caller sets anything beyond that.
-    this.#committed = storage.firstIndex() - 1
-    this.#applying = this.#committed
-    this.#applied = this.#committed
+    this.#committedIndex = storage.firstIndex() - 1
+    this.#applyingIndex = this.#committedIndex
+    this.#appliedIndex = this.#committedIndex
   }
 
-  get committed(): number {
-    return this.#committed
+  get committedIndex(): number {
+    return this.#committedIndex
   }
 
   /** The highest index that was handed out for applying. */
-  get applying(): number {
-    return this.#applying
+  get applyingIndex(): number {
+    return this.#applyingIndex
   }
 
   /** The highest index whose application was acknowledged. */
-  get applied(): number {
-    return this.#applied
+  get appliedIndex(): number {
+    return this.#appliedIndex
   }
 
   firstIndex(): number {
@@ -107,8 +107,8 @@ export class RaftLog {
     const lastNew = slice.previous.index + slice.entries.length
     const conflict = this.#findConflict(slice.entries)
     if (conflict !== 0) {
-      if (conflict <= this.#committed) {
-        violated(this.#logger, `entry ${conflict} conflict with committed entry [committed(${this.#committed})]`)
+      if (conflict <= this.#committedIndex) {
+        violated(this.#logger, `entry ${conflict} conflict with committed entry [committed(${this.#committedIndex})]`)
       }
       const last = this.lastIndex()
       this.append(slice.entries, conflict - slice.previous.index - 1)
@@ -122,8 +122,8 @@ export class RaftLog {
   append(entries: readonly Entry[], from = 0): void {
     const first = entries[from]
     if (first === undefined) return
-    if (first.index <= this.#committed) {
-      violated(this.#logger, `after(${first.index - 1}) is out of range [committed(${this.#committed})]`)
+    if (first.index <= this.#committedIndex) {
+      violated(this.#logger, `after(${first.index - 1}) is out of range [committed(${this.#committedIndex})]`)
     }
     this.unstable.truncateAndAppend(entries, from)
   }
@@ -160,7 +160,7 @@ export class RaftLog {
   }
 
   commitTo(index: number): void {
-    if (index <= this.#committed) return
+    if (index <= this.#committedIndex) return
     const last = this.lastIndex()
     if (index > last) {
       violated(
@@ -168,7 +168,7 @@ export class RaftLog {
         `tocommit(${index}) is out of range [lastIndex(${last})]. Was the raft log corrupted, truncated, or lost?`,
       )
     }
-    this.#committed = index
+    this.#committedIndex = index
   }
 
   /**
@@ -178,34 +178,34 @@ export class RaftLog {
    * @returns whether the commit index changed
    */
   maybeCommit(index: number, term: number): boolean {
-    if (index <= this.#committed || term === 0 || this.term(index) !== term) return false
+    if (index <= this.#committedIndex || term === 0 || this.term(index) !== term) return false
     this.commitTo(index)
     return true
   }
 
   /** Application up to an index is acknowledged. @param bytes the size of the entries acknowledged */
   appliedTo(index: number, bytes: number): void {
-    if (index > this.#committed || index < this.#applied) {
+    if (index > this.#committedIndex || index < this.#appliedIndex) {
       violated(
         this.#logger,
-        `applied(${index}) is out of range [prevApplied(${this.#applied}), committed(${this.#committed})]`,
+        `applied(${index}) is out of range [prevApplied(${this.#appliedIndex}), committed(${this.#committedIndex})]`,
       )
     }
-    this.#applied = index
-    this.#applying = Math.max(this.#applying, index)
+    this.#appliedIndex = index
+    this.#applyingIndex = Math.max(this.#applyingIndex, index)
     this.#applyingBytes = Math.max(0, this.#applyingBytes - bytes)
     this.#applyingPaused = this.#applyingBytes >= this.#maxApplyingBytes
   }
 
   /** Entries up to an index were handed out for applying. */
   acceptApplying(index: number, bytes: number, allowUnstable: boolean): void {
-    if (index > this.#committed) {
+    if (index > this.#committedIndex) {
       violated(
         this.#logger,
-        `applying(${index}) is out of range [prevApplying(${this.#applying}), committed(${this.#committed})]`,
+        `applying(${index}) is out of range [prevApplying(${this.#applyingIndex}), committed(${this.#committedIndex})]`,
       )
     }
-    this.#applying = index
+    this.#applyingIndex = index
     this.#applyingBytes += bytes
     // Pause also if the limit cut the entries off: then the next one would go beyond it.
     this.#applyingPaused =
@@ -221,7 +221,7 @@ export class RaftLog {
    */
   hasNextCommittedEntries(allowUnstable: boolean): boolean {
     if (this.#applyingPaused || this.unstable.snapshot !== undefined) return false
-    return this.#applying < this.#maxAppliableIndex(allowUnstable)
+    return this.#applyingIndex < this.#maxAppliableIndex(allowUnstable)
   }
 
   nextCommittedEntries(allowUnstable: boolean): readonly Entry[] {
@@ -233,13 +233,13 @@ export class RaftLog {
         `applying entry size (${this.#maxApplyingBytes}-${this.#applyingBytes})=${bytesLeft} not positive`,
       )
     }
-    const entries = this.#slice(this.#applying + 1, this.#maxAppliableIndex(allowUnstable) + 1, bytesLeft)
+    const entries = this.#slice(this.#applyingIndex + 1, this.#maxAppliableIndex(allowUnstable) + 1, bytesLeft)
     if (entries === undefined) violated(this.#logger, 'unexpected error when getting unapplied entries (compacted)')
     return entries
   }
 
   #maxAppliableIndex(allowUnstable: boolean): number {
-    return allowUnstable ? this.#committed : Math.min(this.#committed, this.unstable.offset - 1)
+    return allowUnstable ? this.#committedIndex : Math.min(this.#committedIndex, this.unstable.offset - 1)
   }
 
   /** Returns the entries from an index on, within the size limit but at least one. Undefined if they were removed. */
@@ -302,13 +302,13 @@ export class RaftLog {
     this.#logger.info(
       `log [${this.describe()}] starts to restore snapshot [index: ${snapshot.index}, term: ${snapshot.term}]`,
     )
-    this.#committed = snapshot.index
+    this.#committedIndex = snapshot.index
     this.unstable.restore(snapshot)
   }
 
   describe(): string {
     return (
-      `committed=${this.#committed}, applied=${this.#applied}, applying=${this.#applying}, ` +
+      `committed=${this.#committedIndex}, applied=${this.#appliedIndex}, applying=${this.#applyingIndex}, ` +
       `unstable.offset=${this.unstable.offset}, unstable.offsetInProgress=${this.unstable.offsetInProgress}, ` +
       `len(unstable.Entries)=${this.unstable.length}`
     )

@@ -63,7 +63,7 @@ function campaign(raft: RaftState, kind: CampaignKind): void {
   const term = isPreVote ? raft.term + 1 : raft.term
   raft.config.onEvent({ kind: 'votes-requested', term, isPreVote })
   const last = raft.log.lastEntryId()
-  const asksForCommit = hasConfChangeBehind(raft, raft.log.committed, last.index)
+  const asksForCommit = hasConfChangeBehind(raft, raft.log.committedIndex, last.index)
   for (const id of voterIds(raft.tracker.configuration)) {
     if (id === raft.id) {
       // This node's own vote counts only when it is durable, like any other.
@@ -81,7 +81,7 @@ function campaign(raft: RaftState, kind: CampaignKind): void {
     request.index = last.index
     request.logTerm = last.term
     request.context = kind === 'transfer' ? TRANSFER_MARK : NO_BYTES
-    if (asksForCommit) request.commit = raft.log.committed
+    if (asksForCommit) request.commit = raft.log.committedIndex
     send(raft, request)
   }
 }
@@ -126,7 +126,7 @@ export function handleVoteResponse(raft: RaftState, response: Message): void {
  */
 function learnCommit(raft: RaftState, { commit, logTerm }: Message): void {
   const { log } = raft
-  if (commit > log.committed && commit <= log.lastIndex() && log.term(commit) === logTerm) {
+  if (commit > log.committedIndex && commit <= log.lastIndex() && log.term(commit) === logTerm) {
     raft.config.markCovered('a candidate learns from a voter that an entry is committed')
     log.commitTo(commit)
   }
@@ -196,9 +196,9 @@ export function handleVoteRequest(raft: RaftState, request: Message): void {
   // A granted pre-vote has the candidate's next term; with the current one, the candidate would ignore it as outdated.
   response.term = granted ? request.term : raft.term
   response.reject = !granted
-  if (request.commit > 0 && request.commit < raft.log.committed) {
-    response.commit = raft.log.committed
-    response.logTerm = raft.log.term(raft.log.committed) ?? 0
+  if (request.commit > 0 && request.commit < raft.log.committedIndex) {
+    response.commit = raft.log.committedIndex
+    response.logTerm = raft.log.term(raft.log.committedIndex) ?? 0
   }
   send(raft, response)
   if (granted && request.type === 'MsgVote') {
@@ -229,7 +229,7 @@ export function rejectOutdatedPreVote(raft: RaftState, request: Message): void {
 }
 
 function hasUnappliedConfChange(raft: RaftState): boolean {
-  return hasConfChangeBehind(raft, raft.log.applied, raft.log.committed)
+  return hasConfChangeBehind(raft, raft.log.appliedIndex, raft.log.committedIndex)
 }
 
 function hasConfChangeBehind({ log, config }: RaftState, from: number, to: number): boolean {

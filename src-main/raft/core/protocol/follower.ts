@@ -62,9 +62,9 @@ export function forgetLeader(raft: RaftState): void {
 function handleAppend(raft: RaftState, message: Message): void {
   const { log } = raft
   const response = draftMessage('MsgAppResp', message.from)
-  if (message.index < log.committed) {
+  if (message.index < log.committedIndex) {
     // An outdated message. The committed entries are certain to match the leader's log.
-    response.index = log.committed
+    response.index = log.committedIndex
     send(raft, response)
     return
   }

@@ -125,7 +125,7 @@ function handleAcknowledgement(raft: RaftState, message: Message, progress: Prog
   if (maybeCommit(raft)) {
     releasePendingReads(raft)
     broadcastAppend(raft)
-  } else if (from !== raft.id && progress.canBumpCommit(raft.log.committed)) {
+  } else if (from !== raft.id && progress.canBumpCommit(raft.log.committedIndex)) {
     // The next heartbeat would carry the commit index, but later.
     sendAppend(raft, from)
   }

@@ -67,7 +67,7 @@ export function acceptHeartbeat(
   maySleep: boolean,
 ): boolean {
   const isPlain =
-    raft.role === 'StateFollower' && raft.term === term && raft.leader === from && commit <= raft.log.committed
+    raft.role === 'StateFollower' && raft.term === term && raft.leader === from && commit <= raft.log.committedIndex
   if (!isPlain) return false
   raft.electionElapsed = 0
   if (grantsLeases(raft.config)) promiseLease(raft)

@@ -130,9 +130,9 @@ function checkConfChanges(raft: RaftState, entries: readonly Entry[]): readonly 
 
 /** Why a change would be refused when applied. That would stop every member, so it must not be logged. */
 function misfit(raft: RaftState, change: ConfChange): string | undefined {
-  const { applied } = raft.log
-  if (raft.pendingConfIndex > applied) {
-    return `possible unapplied conf change at index ${raft.pendingConfIndex} (applied to ${applied})`
+  const { appliedIndex } = raft.log
+  if (raft.pendingConfIndex > appliedIndex) {
+    return `possible unapplied conf change at index ${raft.pendingConfIndex} (applied to ${appliedIndex})`
   }
   const logged = toConfChangeV2(change)
   const joint = isJoint(raft.tracker.configuration)

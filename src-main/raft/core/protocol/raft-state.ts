@@ -109,7 +109,7 @@ export function newRaftState(config: ResolvedConfig): RaftState {
 }
 
 export function hardStateOf(raft: RaftState): HardState {
-  return { term: raft.term, vote: raft.vote, commit: raft.log.committed }
+  return { term: raft.term, vote: raft.vote, commit: raft.log.committedIndex }
 }
 
 /** Whether this node may become leader: it must be a voter and not wait for a snapshot to be stored. */
@@ -120,7 +120,7 @@ export function isPromotable(raft: RaftState): boolean {
 
 /** Before that, a leader does not know everything that is committed. */
 export function hasCommittedInTerm(raft: RaftState): boolean {
-  return raft.log.term(raft.log.committed) === raft.term
+  return raft.log.term(raft.log.committedIndex) === raft.term
 }
 
 /** Becomes a follower in a term; `leader` is 0 if unknown. */

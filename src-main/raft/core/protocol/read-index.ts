@@ -28,7 +28,7 @@ export function handleReadIndex(raft: RaftState, request: Message, proof: ReadOn
 /** Undefined without a lease, or if earlier leaders may have committed more than this one knows. */
 export function leasedReadIndex(raft: RaftState): number | undefined {
   if (raft.config.readMode !== 'lease' || !holdsLease(raft) || !hasCommittedInTerm(raft)) return undefined
-  return raft.log.committed
+  return raft.log.committedIndex
 }
 
 /** These reads ask the quorum, because the lease clock was set before they waited. */
@@ -70,15 +70,15 @@ export function handleReadIndexResponse(raft: RaftState, response: Message): voi
 
 function confirmAndAnswer(raft: RaftState, request: Message, proof: ReadOnlyOption): void {
   if (raft.tracker.isSingleton && raft.tracker.configuration.voters.incoming[0] === raft.id) {
-    answer(raft, request, raft.log.committed)
+    answer(raft, request, raft.log.committedIndex)
     return
   }
   if (proof === 'lease' && holdsLease(raft)) {
-    answer(raft, request, raft.log.committed)
+    answer(raft, request, raft.log.committedIndex)
     return
   }
   raft.config.markCovered('a leader without a lease asks its followers before a read')
-  raft.readQueue.add(request, raft.log.committed)
+  raft.readQueue.add(request, raft.log.committedIndex)
   raft.readQueue.acknowledge(raft.id, request.context)
   broadcastHeartbeat(raft, request.context)
 }

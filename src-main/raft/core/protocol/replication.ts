@@ -35,10 +35,10 @@ export function maybeSendAppend(raft: RaftState, to: NodeId, sendIfEmpty: boolea
   message.index = previousIndex
   message.logTerm = previousTerm
   message.entries = entries
-  message.commit = raft.log.committed
+  message.commit = raft.log.committedIndex
   send(raft, message)
   progress.sentEntries(entries.length, payloadSize(entries))
-  progress.sentCommit(raft.log.committed)
+  progress.sentCommit(raft.log.committedIndex)
   return true
 }
 
@@ -57,7 +57,7 @@ function maybeSendSnapshot(raft: RaftState, to: NodeId, progress: Progress): boo
   if (isEmptySnapshot(snapshot)) violated(logger, 'need non-empty snapshot')
   const { index, term } = snapshot
   logger.debug(
-    `${from} [firstindex: ${raft.log.firstIndex()}, commit: ${raft.log.committed}] ` +
+    `${from} [firstindex: ${raft.log.firstIndex()}, commit: ${raft.log.committedIndex}] ` +
       `sent snapshot[index: ${index}, term: ${term}] to ${target} [${describeProgress(progress)}]`,
   )
   raft.config.markCovered('a leader has cut the entries that a member needs')
@@ -114,7 +114,7 @@ function sendHeartbeat(
   maySleep: boolean,
 ): void {
   // Limit the commit index to entries that the member is known to share, or it could commit others.
-  const commit = Math.min(progress.match, raft.log.committed)
+  const commit = Math.min(progress.match, raft.log.committedIndex)
   if (sendPlain !== undefined) sendPlain(to, raft.term, commit, raft.leaseTime, maySleep)
   else {
     const message = draftMessage('MsgHeartbeat', to)

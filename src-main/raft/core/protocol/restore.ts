@@ -20,7 +20,7 @@ export function startRaft(config: ResolvedConfig): RaftState {
   const { log, logger } = raft
   const self = describeId(raft.id)
   const last = log.lastEntryId()
-  restoreConfState(raft, confState, Math.max(config.applied, log.applied))
+  restoreConfState(raft, confState, Math.max(config.appliedIndex, log.appliedIndex))
   if (!isEmptyHardState(hardState)) {
     raft.term = hardState.term
     raft.vote = hardState.vote
@@ -28,11 +28,11 @@ export function startRaft(config: ResolvedConfig): RaftState {
     if (config.readMode === 'lease' && config.mayOweLease) promiseLease(raft)
   }
   restoreCommitted(raft, hardState.commit)
-  if (config.applied > 0) log.appliedTo(config.applied, 0)
+  if (config.appliedIndex > 0) log.appliedTo(config.appliedIndex, 0)
   becomeFollower(raft, raft.term, NO_NODE)
   const peers = voterIds(raft.tracker.configuration).map(describeId).join(',')
   logger.info(
-    `newRaft ${self} [peers: [${peers}], term: ${raft.term}, commit: ${log.committed}, applied: ${log.applied}, ` +
+    `newRaft ${self} [peers: [${peers}], term: ${raft.term}, commit: ${log.committedIndex}, applied: ${log.appliedIndex}, ` +
       `lastindex: ${last.index}, lastterm: ${last.term}]`,
   )
   return raft
@@ -42,11 +42,11 @@ export function startRaft(config: ResolvedConfig): RaftState {
 function restoreCommitted(raft: RaftState, stored: number): void {
   const { log, config } = raft
   const last = log.lastIndex()
-  const committed = Math.max(stored, log.committed, config.applied)
+  const committed = Math.max(stored, log.committedIndex, config.appliedIndex)
   if (committed > last) {
     violated(
       raft.logger,
-      `${describeId(raft.id)} state.commit ${committed} is out of range [${log.committed}, ${last}]`,
+      `${describeId(raft.id)} state.commit ${committed} is out of range [${log.committedIndex}, ${last}]`,
     )
   }
   log.commitTo(committed)
@@ -56,11 +56,11 @@ export function handleSnapshot(raft: RaftState, message: Message): void {
   const snapshot = message.snapshot ?? EMPTY_SNAPSHOT
   const restored = restore(raft, snapshot)
   raft.logger.info(
-    `${describeId(raft.id)} [commit: ${raft.log.committed}] ${restored ? 'restored' : 'ignored'} ` +
+    `${describeId(raft.id)} [commit: ${raft.log.committedIndex}] ${restored ? 'restored' : 'ignored'} ` +
       `snapshot [index: ${snapshot.index}, term: ${snapshot.term}]`,
   )
   const response = draftMessage('MsgAppResp', message.from)
-  response.index = restored ? raft.log.lastIndex() : raft.log.committed
+  response.index = restored ? raft.log.lastIndex() : raft.log.committedIndex
   send(raft, response)
 }
 
@@ -69,7 +69,7 @@ function restore(raft: RaftState, snapshot: Snapshot): boolean {
   const { log, logger } = raft
   const self = describeId(raft.id)
   const { confState, index, term } = snapshot
-  if (index <= log.committed) return false
+  if (index <= log.committedIndex) return false
   if (raft.role !== 'StateFollower') {
     // Should never happen. If it does, moving to another term limits the damage.
     logger.warning(`${self} attempted to restore snapshot as leader; should never happen`)
@@ -86,7 +86,7 @@ function restore(raft: RaftState, snapshot: Snapshot): boolean {
   }
   const describeEnd = () => {
     const last = log.lastEntryId()
-    return `${self} [commit: ${log.committed}, lastindex: ${last.index}, lastterm: ${last.term}]`
+    return `${self} [commit: ${log.committedIndex}, lastindex: ${last.index}, lastterm: ${last.term}]`
   }
   if (log.matchTerm({ index, term })) {
     // The log already has these entries; the only news is that they are committed.

@@ -17,7 +17,7 @@ export function isIdle(raft: RaftState): boolean {
   const { log, tracker, config } = raft
   if (raft.idleHeartbeats < config.sleepAfterHeartbeats) return false
   const last = log.lastIndex()
-  const isWaiting = log.applied < last || raft.readQueue.size > 0 || raft.leadTransferee !== NO_NODE
+  const isWaiting = log.appliedIndex < last || raft.readQueue.size > 0 || raft.leadTransferee !== NO_NODE
   if (isWaiting || isJoint(tracker.configuration)) return false
   return everyOther(
     raft,
@@ -32,7 +32,7 @@ export function sleepIfAllDo(raft: RaftState): void {
 
 /** Follows the leader's proposal, unless this member lacks entries or has not applied them. */
 export function sleepIfDone(raft: RaftState, commit: number): void {
-  if (raft.log.lastIndex() === commit && raft.log.applied === commit) raft.isAsleep = true
+  if (raft.log.lastIndex() === commit && raft.log.appliedIndex === commit) raft.isAsleep = true
 }
 
 /** @param silentTicks see {@link RawNode.sleepOn} */

@@ -117,7 +117,7 @@ function acceptSnapshot(raft: RaftState, response: Message): void {
 }
 
 function appliedTo(raft: RaftState, index: number, bytes: number): void {
-  raft.log.appliedTo(Math.max(index, raft.log.applied), bytes)
+  raft.log.appliedTo(Math.max(index, raft.log.appliedIndex), bytes)
   leaveJointIfDue(raft)
 }
 
@@ -127,7 +127,7 @@ function appliedTo(raft: RaftState, index: number, bytes: number): void {
  */
 export function leaveJointIfDue(raft: RaftState): void {
   const { configuration } = raft.tracker
-  if (!configuration.autoLeave || raft.log.applied < raft.pendingConfIndex || raft.role !== 'StateLeader') return
+  if (!configuration.autoLeave || raft.log.appliedIndex < raft.pendingConfIndex || raft.role !== 'StateLeader') return
   const entry = { term: 0, index: 0, type: confChangeEntryType(LEAVE_JOINT), data: encodeConfChange(LEAVE_JOINT) }
   const refusal = proposeAsLeader(raft, [entry])
   const described = describeConfiguration(configuration)

@@ -15,9 +15,9 @@ describe('section 5.3: log replication', () => {
       ['MsgApp', 2, 1],
       ['MsgApp', 3, 1],
     ])
-    expect(member.raw.status().log.committed).toBe(2)
+    expect(member.raw.status().log.committedIndex).toBe(2)
     exchange(member, 'MsgAppResp', 2, { term: 1, index: 3 })
-    expect(member.raw.status().log.committed).toBe(3)
+    expect(member.raw.status().log.committedIndex).toBe(3)
     expect(member.commands).toEqual(['a'])
   })
 
@@ -39,7 +39,7 @@ describe('section 5.3: log replication', () => {
     member.raw.propose(bytesOf('a'))
     member.process()
     for (const from of acknowledging) exchange(member, 'MsgAppResp', from, { term: 1, index: lastIndex + 1 })
-    expect(member.raw.status().log.committed === lastIndex + 1).toBe(committed)
+    expect(member.raw.status().log.committedIndex === lastIndex + 1).toBe(committed)
   })
 
   it('entries of earlier leaders are committed along with an entry of the current one', () => {
@@ -99,7 +99,7 @@ describe('section 5.3: log replication', () => {
     exchange(member, 'MsgApp', 2, { term: 2, index: 1, logTerm: 1, entries: entriesOfTerms([2, 2, 2]) })
     const { sent } = exchange(member, 'MsgApp', 2, { term: 3, index: 2, logTerm: 2, commit: 4 })
     expect(sent).toMatchObject([{ type: 'MsgAppResp', index: 2, reject: false }])
-    expect(member.raw.status().log.committed).toBe(2)
+    expect(member.raw.status().log.committedIndex).toBe(2)
   })
 
   // Figure 7: possible followers of a new leader in term 8.

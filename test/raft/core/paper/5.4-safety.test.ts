@@ -51,10 +51,10 @@ describe('section 5.4: safety', () => {
     expect(member.raw.isLeader).toBe(true)
     // A majority has all entries up to index 3, the last one of term 2.
     exchange(member, 'MsgAppResp', 2, { term: 3, index: 3 })
-    expect(member.raw.status().log.committed).toBe(1)
+    expect(member.raw.status().log.committedIndex).toBe(1)
     // Index 4 is the first entry of the leader's own term.
     exchange(member, 'MsgAppResp', 2, { term: 3, index: 4 })
-    expect(member.raw.status().log.committed).toBe(4)
+    expect(member.raw.status().log.committedIndex).toBe(4)
   })
 
   it('a new leader appends one empty entry of its own term', () => {

@@ -60,14 +60,17 @@ class LogModel {
         this.#write()
         break
       case 'commit':
-        this.log.commitTo(Math.min(this.log.committed + act.to, this.log.lastIndex()))
+        this.log.commitTo(Math.min(this.log.committedIndex + act.to, this.log.lastIndex()))
         break
       case 'apply':
         this.#apply()
         break
       case 'compact':
-        if (this.log.applied > this.storage.firstIndex() - 1 && this.log.applied <= this.storage.lastIndex()) {
-          this.storage.compact(this.log.applied)
+        if (
+          this.log.appliedIndex > this.storage.firstIndex() - 1 &&
+          this.log.appliedIndex <= this.storage.lastIndex()
+        ) {
+          this.storage.compact(this.log.appliedIndex)
         }
         break
     }
@@ -77,7 +80,7 @@ class LogModel {
   /** A leader of a new term replaces the log from any uncommitted entry on. */
   #append(at: number, count: number): void {
     this.#term += 1
-    const first = Math.min(this.log.committed + 1 + at, this.log.lastIndex() + 1)
+    const first = Math.min(this.log.committedIndex + 1 + at, this.log.lastIndex() + 1)
     const entries = Array.from({ length: count }, (_, position) => entry(first + position, this.#term))
     const previous = { index: first - 1, term: this.log.term(first - 1) ?? 0 }
     expect(this.log.maybeAppend({ previous, entries }, 0)).toBe(first + count - 1)
@@ -97,8 +100,8 @@ class LogModel {
     const entries = this.log.nextCommittedEntries(false)
     const last = entries.at(-1)
     if (last === undefined) return
-    expect(entries[0]?.index).toBe(this.log.applied + 1)
-    expect(entries).toEqual(this.expected.slice(this.log.applied, last.index))
+    expect(entries[0]?.index).toBe(this.log.appliedIndex + 1)
+    expect(entries).toEqual(this.expected.slice(this.log.appliedIndex, last.index))
     // Only stored entries may be applied: they must still exist after a crash.
     expect(last.index).toBeLessThanOrEqual(this.storage.lastIndex())
     this.log.acceptApplying(last.index, entriesSize(entries), false)
@@ -108,10 +111,10 @@ class LogModel {
   check(): void {
     const { log } = this
     const first = log.firstIndex()
-    expect(first - 1).toBeLessThanOrEqual(log.applied)
-    expect(log.applied).toBeLessThanOrEqual(log.applying)
-    expect(log.applying).toBeLessThanOrEqual(log.committed)
-    expect(log.committed).toBeLessThanOrEqual(log.lastIndex())
+    expect(first - 1).toBeLessThanOrEqual(log.appliedIndex)
+    expect(log.appliedIndex).toBeLessThanOrEqual(log.applyingIndex)
+    expect(log.applyingIndex).toBeLessThanOrEqual(log.committedIndex)
+    expect(log.committedIndex).toBeLessThanOrEqual(log.lastIndex())
     expect(log.unstable.offset).toBeLessThanOrEqual(log.unstable.offsetInProgress)
     expect(log.unstable.offsetInProgress).toBeLessThanOrEqual(log.unstable.offset + log.unstable.length)
     expect(log.lastIndex()).toBe(this.expected.length)

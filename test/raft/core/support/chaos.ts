@@ -78,7 +78,7 @@ function check(condition: boolean, sentence: string): void {
 class ChaosNode {
   readonly id: NodeId
   readonly storage = new MemoryStorage()
-  readonly #config: Omit<RaftConfig, 'storage' | 'applied'>
+  readonly #config: Omit<RaftConfig, 'storage' | 'appliedIndex'>
   readonly #watcher: Watcher
   #appendWork: Message[] = []
   #applyWork: Message[] = []
@@ -86,7 +86,7 @@ class ChaosNode {
   #applied = 0
   raw: RawNode | undefined
 
-  constructor(config: Omit<RaftConfig, 'storage' | 'applied'>, watcher: Watcher, confState: ConfState | undefined) {
+  constructor(config: Omit<RaftConfig, 'storage' | 'appliedIndex'>, watcher: Watcher, confState: ConfState | undefined) {
     this.id = config.id
     this.#config = config
     this.#watcher = watcher
@@ -100,7 +100,7 @@ class ChaosNode {
     this.#applied = snapshot?.index ?? 0
     this.#appendWork = []
     this.#applyWork = []
-    this.raw = new RawNode({ ...this.#config, storage: this.storage, applied: this.#applied })
+    this.raw = new RawNode({ ...this.#config, storage: this.storage, appliedIndex: this.#applied })
   }
 
   crash(): void {
@@ -123,7 +123,7 @@ class ChaosNode {
     if (raw !== undefined) {
       const { role, term, log } = raw.status()
       if (role === 'StateLeader') this.#watcher.leads(this.id, term)
-      this.#watcher.commits(log.committed)
+      this.#watcher.commits(log.committedIndex)
     }
     return sent
   }
@@ -325,8 +325,8 @@ export class Chaos {
     const [leader] = leaders
     if (leader?.raw === undefined || leaders.length > 1) return false
     const { log, configuration, members } = leader.raw.status()
-    if (log.applied !== log.lastIndex || configuration.voters.outgoing.length > 0) return false
-    return members.every(({ id }) => this.#nodes[id - 1]?.raw?.status().log.applied === log.lastIndex)
+    if (log.appliedIndex !== log.lastIndex || configuration.voters.outgoing.length > 0) return false
+    return members.every(({ id }) => this.#nodes[id - 1]?.raw?.status().log.appliedIndex === log.lastIndex)
   }
 
   /** Checks that two logs with the same (index, term) have the same entries up to there. */

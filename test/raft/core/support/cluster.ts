@@ -65,7 +65,7 @@ export class Member {
       logger: this.logger,
       // Different, repeatable timeouts for each node.
       random: { integer: (low, high) => Math.min(high, low + (this.id % ELECTION_TICKS)) },
-      applied: this.appliedIndex,
+      appliedIndex: this.appliedIndex,
     })
   }
 

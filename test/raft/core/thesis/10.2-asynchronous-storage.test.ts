@@ -100,10 +100,10 @@ describe('thesis section 10.2.1: writing to the leader’s disk in parallel, wit
     const follower = new AsyncMember(2)
     follower.receive('MsgApp', 1, { term: 1, index: 1, logTerm: 1, entries: entriesOfTerms([1]) })
     expect(follower.takeSent()).toEqual([])
-    expect(follower.raw.status().log).toMatchObject({ lastIndex: 2, written: 2, durable: 1 })
+    expect(follower.raw.status().log).toMatchObject({ lastIndex: 2, writtenIndex: 2, savedIndex: 1 })
     follower.append()
     expect(follower.takeSent()).toEqual(['MsgAppResp to 1 at 2'])
-    expect(follower.raw.status().log).toMatchObject({ written: 2, durable: 2 })
+    expect(follower.raw.status().log).toMatchObject({ writtenIndex: 2, savedIndex: 2 })
   })
 
   it('a rejection also waits for earlier writes', () => {
@@ -121,11 +121,11 @@ describe('thesis section 10.2.1: writing to the leader’s disk in parallel, wit
     leader.raw.propose(bytesOf('a'))
     leader.handOut()
     expect(leader.takeSent()).toEqual(['MsgApp to 2 at 2'])
-    expect(leader.raw.status().log).toMatchObject({ lastIndex: 3, durable: 1, committed: 1 })
+    expect(leader.raw.status().log).toMatchObject({ lastIndex: 3, savedIndex: 1, committedIndex: 1 })
     leader.receive('MsgAppResp', 2, { term: 1, index: 3 })
-    expect(leader.raw.status().log.committed).toBe(1)
+    expect(leader.raw.status().log.committedIndex).toBe(1)
     leader.receive('MsgAppResp', 3, { term: 1, index: 3 })
-    expect(leader.raw.status().log).toMatchObject({ committed: 3, durable: 1 })
+    expect(leader.raw.status().log).toMatchObject({ committedIndex: 3, savedIndex: 1 })
   })
 
   it('an entry is first written, then durable, then applied', () => {
@@ -133,24 +133,24 @@ describe('thesis section 10.2.1: writing to the leader’s disk in parallel, wit
     leader.raw.propose(bytesOf('a'))
     leader.handOut()
     const moments = () => {
-      const { written, durable, committed, applying, applied } = leader.raw.status().log
-      return { written, durable, committed, applying, applied }
+      const { writtenIndex, savedIndex, committedIndex, applyingIndex, appliedIndex } = leader.raw.status().log
+      return { writtenIndex, savedIndex, committedIndex, applyingIndex, appliedIndex }
     }
-    expect(moments()).toEqual({ written: 3, durable: 1, committed: 1, applying: 1, applied: 1 })
+    expect(moments()).toEqual({ writtenIndex: 3, savedIndex: 1, committedIndex: 1, applyingIndex: 1, appliedIndex: 1 })
     leader.append()
     leader.append()
-    expect(moments()).toMatchObject({ durable: 3, committed: 1 })
+    expect(moments()).toMatchObject({ savedIndex: 3, committedIndex: 1 })
     leader.receive('MsgAppResp', 2, { term: 1, index: 3 })
-    expect(moments()).toMatchObject({ committed: 3, applying: 3, applied: 1 })
+    expect(moments()).toMatchObject({ committedIndex: 3, applyingIndex: 3, appliedIndex: 1 })
     leader.applyOldest()
-    expect(moments()).toEqual({ written: 3, durable: 3, committed: 3, applying: 3, applied: 3 })
+    expect(moments()).toEqual({ writtenIndex: 3, savedIndex: 3, committedIndex: 3, applyingIndex: 3, appliedIndex: 3 })
   })
 
   it('committed entries are not applied before they are durable on this node', () => {
     const leader = electedLeader()
     leader.receive('MsgAppResp', 2, { term: 1, index: 2 })
     leader.receive('MsgAppResp', 3, { term: 1, index: 2 })
-    expect(leader.raw.status().log).toMatchObject({ committed: 2, durable: 1 })
+    expect(leader.raw.status().log).toMatchObject({ committedIndex: 2, savedIndex: 1 })
     expect(leader.applyWork).toEqual([])
     leader.append()
     expect(leader.applyWork.flatMap(({ entries }) => entries.map(({ index }) => index))).toEqual([2])
@@ -168,11 +168,11 @@ describe('thesis section 10.2.1: writing to the leader’s disk in parallel, wit
     expect(follower.logger.lines).toContain(
       'INFO 2 [term: 3] ignored entry appends from a MsgStorageAppendResp message with lower term [term: 1]',
     )
-    expect(follower.raw.status().log.durable).toBe(1)
+    expect(follower.raw.status().log.savedIndex).toBe(1)
     follower.append()
-    expect(follower.raw.status().log.durable).toBe(1)
+    expect(follower.raw.status().log.savedIndex).toBe(1)
     follower.append()
-    expect(follower.raw.status().log.durable).toBe(2)
+    expect(follower.raw.status().log.savedIndex).toBe(2)
     expect(follower.storedTerms).toEqual([1])
   })
 
@@ -181,9 +181,9 @@ describe('thesis section 10.2.1: writing to the leader’s disk in parallel, wit
     follower.receive('MsgApp', 1, { term: 1, index: 1, logTerm: 1, entries: entriesOfTerms([1, 1]) })
     follower.append()
     follower.receive('MsgApp', 3, { term: 2, index: 1, logTerm: 1, entries: entriesOfTerms([2]) })
-    expect(follower.raw.status().log).toMatchObject({ lastIndex: 2, durable: 1 })
+    expect(follower.raw.status().log).toMatchObject({ lastIndex: 2, savedIndex: 1 })
     follower.append()
-    expect(follower.raw.status().log.durable).toBe(2)
+    expect(follower.raw.status().log.savedIndex).toBe(2)
     expect(follower.storedTerms).toEqual([2])
   })
 
@@ -193,7 +193,7 @@ describe('thesis section 10.2.1: writing to the leader’s disk in parallel, wit
     follower.receive('MsgSnap', 1, { term: 1, snapshot })
     follower.receive('MsgHeartbeat', 3, { term: 2, commit: 9 })
     follower.append()
-    expect(follower.raw.status().log).toMatchObject({ firstIndex: 10, durable: 9, applied: 9 })
+    expect(follower.raw.status().log).toMatchObject({ firstIndex: 10, savedIndex: 9, appliedIndex: 9 })
   })
 
   it('advance() is refused with asynchronous storage', () => {

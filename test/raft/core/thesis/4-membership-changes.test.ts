@@ -78,8 +78,8 @@ describe('thesis section 4: membership changes', () => {
     )
     cluster.settle()
     expect(cluster.leaders).toEqual([])
-    expect(cluster.raw(1).status().log.committed).toBe(changeIndex)
-    expect(cluster.raw(2).status().log).toMatchObject({ lastIndex: changeIndex, committed: changeIndex - 1 })
+    expect(cluster.raw(1).status().log.committedIndex).toBe(changeIndex)
+    expect(cluster.raw(2).status().log).toMatchObject({ lastIndex: changeIndex, committedIndex: changeIndex - 1 })
     // Node 1 has a longer log, so it grants no vote, and it does not campaign because it is no longer a member.
     cluster.heal()
     cluster.tickAll(100)

@@ -80,7 +80,7 @@ describe('thesis section 5: snapshots and compaction', () => {
     const logger = new RecordingLogger()
     const confState = { ...NO_MEMBERS, voters: [1, 2] }
     storage.applySnapshot({ index: 9, term: 1, confState, data: NO_BYTES })
-    const config = { id: 1, storage, logger, electionTicks: 10, heartbeatTicks: 1, preVote: false, applied: 9 }
+    const config = { id: 1, storage, logger, electionTicks: 10, heartbeatTicks: 1, preVote: false, appliedIndex: 9 }
     const node = new RawNode({ ...config, random: { integer: (low) => low } })
     const answer = (type: MessageType, fields: Partial<MessageDraft>) =>
       node.step(Object.assign(draftMessage(type, 1), { from: 2, term: 1 }, fields))
@@ -100,7 +100,7 @@ describe('thesis section 5: snapshots and compaction', () => {
     const snapshot = { index: 3, term: 2, confState: member.confState, data: NO_BYTES }
     const { sent } = exchange(member, 'MsgSnap', 2, { term: 2, snapshot })
     expect(sent).toMatchObject([{ type: 'MsgAppResp', index: 3, reject: false }])
-    expect(member.raw.status().log).toMatchObject({ committed: 3, lastIndex: 4, firstIndex: 2 })
+    expect(member.raw.status().log).toMatchObject({ committedIndex: 3, lastIndex: 4, firstIndex: 2 })
   })
 
   it('a follower responds to an outdated snapshot with its commit index', () => {
@@ -117,7 +117,7 @@ describe('thesis section 5: snapshots and compaction', () => {
     const member = cluster.member(1)
     const confState = { ...member.confState, voters: [2, 3] }
     exchange(member, 'MsgSnap', 2, { term: 2, snapshot: { index: 9, term: 2, confState, data: bytesOf('x') } })
-    expect(member.raw.status().log).toMatchObject({ lastIndex: 1, committed: 1 })
+    expect(member.raw.status().log).toMatchObject({ lastIndex: 1, committedIndex: 1 })
     expect(member.logger.lines.join('\n')).toContain('it is not in the ConfState')
   })
 

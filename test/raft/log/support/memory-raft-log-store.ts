@@ -20,7 +20,7 @@ export class MemoryRaftLogStore implements RaftLogStore {
   #mark: EntryId = { index: 0, term: 0 }
   #entries: Entry[] = []
   #hardState: HardState = { term: 0, vote: 0, commit: 0 }
-  #durableIndex = 0
+  #savedIndex = 0
   #isClosed = false
 
   get mark(): EntryId {
@@ -35,8 +35,8 @@ export class MemoryRaftLogStore implements RaftLogStore {
     return this.#mark.index + this.#entries.length
   }
 
-  get durableIndex(): number {
-    return this.#durableIndex
+  get savedIndex(): number {
+    return this.#savedIndex
   }
 
   get hardState(): HardState {
@@ -84,7 +84,7 @@ export class MemoryRaftLogStore implements RaftLogStore {
     if (reset !== undefined) {
       this.#mark = reset
       this.#entries = []
-      this.#durableIndex = reset.index
+      this.#savedIndex = reset.index
     }
     const [first] = entries
     if (first !== undefined) this.#forgetSuffix(first.index - 1)
@@ -105,7 +105,7 @@ export class MemoryRaftLogStore implements RaftLogStore {
       const mark = { index: lastIndexToDrop, term: this.term(lastIndexToDrop) }
       this.#entries = this.#entries.slice(lastIndexToDrop - this.#mark.index)
       this.#mark = mark
-      this.#durableIndex = this.lastIndex
+      this.#savedIndex = this.lastIndex
     })
   }
 
@@ -113,7 +113,7 @@ export class MemoryRaftLogStore implements RaftLogStore {
     return this.#promise(() => {
       const { lastIndex } = this
       onWritten?.()
-      this.#durableIndex = lastIndex
+      this.#savedIndex = lastIndex
     })
   }
 
@@ -128,7 +128,7 @@ export class MemoryRaftLogStore implements RaftLogStore {
 
   #forgetSuffix(lastIndexToKeep: number): void {
     this.#entries.length = Math.min(this.#entries.length, lastIndexToKeep - this.#mark.index)
-    this.#durableIndex = Math.min(this.#durableIndex, lastIndexToKeep)
+    this.#savedIndex = Math.min(this.#savedIndex, lastIndexToKeep)
   }
 
   /** Converts exceptions to rejections. */

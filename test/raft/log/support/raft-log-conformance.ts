@@ -27,7 +27,7 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
   describe(`${name} conformance`, () => {
     test('starts an empty log at index 1 with an empty hard state', async () => {
       const log = await factory.create()
-      expect(log).toMatchObject({ firstIndex: 1, lastIndex: 0, durableIndex: 0, mark: { index: 0, term: 0 } })
+      expect(log).toMatchObject({ firstIndex: 1, lastIndex: 0, savedIndex: 0, mark: { index: 0, term: 0 } })
       expect(log.hardState).toEqual({ term: 0, vote: 0, commit: 0 })
       expect(log.term(0)).toBe(0)
       expect(await log.readEntries(1, 1, NO_LIMIT)).toEqual([])
@@ -53,15 +53,15 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
     test('shows appended entries at once and reports them as durable after a sync', async () => {
       const log = await factory.create()
       log.append({ hardState: { term: 1, vote: 2, commit: 0 }, entries: entries(1, 3, 1) })
-      expect(log).toMatchObject({ lastIndex: 3, durableIndex: 0, hardState: { term: 1, vote: 2, commit: 0 } })
+      expect(log).toMatchObject({ lastIndex: 3, savedIndex: 0, hardState: { term: 1, vote: 2, commit: 0 } })
       expect(textOf(await log.readEntries(1, 4, NO_LIMIT))).toEqual(['1@1', '2@1', '3@1'])
       let written = false
       await log.sync(() => {
         written = true
-        expect(log.durableIndex).toBe(0)
+        expect(log.savedIndex).toBe(0)
       })
       expect(written).toBe(true)
-      expect(log.durableIndex).toBe(3)
+      expect(log.savedIndex).toBe(3)
       await log.close()
     })
 
@@ -71,7 +71,7 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
       await log.sync(() => {
         log.append({ entries: entries(3, 3, 1) })
       })
-      expect([log.lastIndex, log.durableIndex]).toEqual([3, 2])
+      expect([log.lastIndex, log.savedIndex]).toEqual([3, 2])
       await log.close()
     })
 
@@ -109,11 +109,11 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
       log.append({ entries: entries(1, 5, 1) })
       await log.sync()
       log.append({ hardState: { term: 2, vote: 0, commit: 0 }, entries: entries(3, 4, 2) })
-      expect(log).toMatchObject({ lastIndex: 4, durableIndex: 2 })
+      expect(log).toMatchObject({ lastIndex: 4, savedIndex: 2 })
       expect(textOf(await log.readEntries(1, 5, NO_LIMIT))).toEqual(['1@1', '2@1', '3@2', '4@2'])
       expect([log.term(2), log.term(3)]).toEqual([1, 2])
       await log.sync()
-      expect(log.durableIndex).toBe(4)
+      expect(log.savedIndex).toBe(4)
       await log.close()
     })
 
@@ -124,9 +124,9 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
       await Promise.resolve()
       log.append({ entries: entries(3, 3, 2) })
       await first
-      expect(log.durableIndex).toBeLessThanOrEqual(3)
+      expect(log.savedIndex).toBeLessThanOrEqual(3)
       await log.sync()
-      expect(log.durableIndex).toBe(3)
+      expect(log.savedIndex).toBe(3)
       await log.close()
     })
 
@@ -147,7 +147,7 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
       const log = await factory.create()
       log.append({ entries: [...entries(1, 3, 1), ...entries(4, 6, 2)] })
       await log.cutPrefix(4)
-      expect(log).toMatchObject({ mark: { index: 4, term: 2 }, firstIndex: 5, lastIndex: 6, durableIndex: 6 })
+      expect(log).toMatchObject({ mark: { index: 4, term: 2 }, firstIndex: 5, lastIndex: 6, savedIndex: 6 })
       expect(log.term(4)).toBe(2)
       expect(() => log.term(3)).toThrow(expect.objectContaining({ code: 'RAFT_LOG_COMPACTED' }))
       await expect(log.readEntries(4, 6, NO_LIMIT)).rejects.toMatchObject({ code: 'RAFT_LOG_COMPACTED' })
@@ -189,7 +189,7 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
         hardState: { term: 3, commit: 9 },
       })
       await log.sync()
-      expect(log.durableIndex).toBe(11)
+      expect(log.savedIndex).toBe(11)
       expect(textOf(await log.readEntries(10, 12, NO_LIMIT))).toEqual(['10@3', '11@3'])
       await log.close()
     })
@@ -253,7 +253,7 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
       expect(again).toMatchObject({
         mark: { index: 3, term: 4 },
         lastIndex: 8,
-        durableIndex: 8,
+        savedIndex: 8,
         hardState: { term: 5, vote: 1, commit: 5 },
       })
       expect(textOf(await again.readEntries(4, 9, NO_LIMIT))).toEqual(['4@4', '5@4', '6@5', '7@5', '8@5'])

@@ -141,7 +141,9 @@ export class ProgramWatch {
         const { role, term, vote, log } = lastStatus
         state +=
           role +
-          String(term + vote + log.firstIndex + log.lastIndex + log.committed + log.applied + stored.durableIndex)
+          String(
+            term + vote + log.firstIndex + log.lastIndex + log.committedIndex + log.appliedIndex + stored.savedIndex,
+          )
       }
     }
     if (state !== this.#state || this.#now <= this.#writtenAt + AFTER_WRITE_US) this.look()
