@@ -158,7 +158,7 @@ export class HeartbeatBatches {
   }
 }
 
-/** Unpacks a batch that the node `from` has sent to the node `to` into the messages that it stands for. */
+/** Unpacks a batch that the node `from` has sent to the node `to` into single messages. */
 export function* messagesOf(
   from: NodeId,
   to: NodeId,

@@ -113,7 +113,7 @@ export class ReplicationTracer {
     })
   }
 
-  /** The traced entries that a message carries or stands for. */
+  /** The traced entries that a message carries or represents. */
   #tracedIn({ type, term, entries, snapshot }: Message): readonly TracedEntry[] {
     const regionId = this.#regionId
     const first = entries[0]?.index

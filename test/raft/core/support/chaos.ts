@@ -86,7 +86,11 @@ class ChaosNode {
   #applied = 0
   raw: RawNode | undefined
 
-  constructor(config: Omit<RaftConfig, 'storage' | 'appliedIndex'>, watcher: Watcher, confState: ConfState | undefined) {
+  constructor(
+    config: Omit<RaftConfig, 'storage' | 'appliedIndex'>,
+    watcher: Watcher,
+    confState: ConfState | undefined,
+  ) {
     this.id = config.id
     this.#config = config
     this.#watcher = watcher
