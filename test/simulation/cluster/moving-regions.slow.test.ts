@@ -269,7 +269,7 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
   },
   {
     name: 'a store that lost its disk during a merge gets the merged region',
-    cluster: 'seed 710193\ncluster 3+4\nnetwork delay=0.2..2ms\ndisk sync=0.5ms',
+    cluster: 'seed 710194\ncluster 3+4\nnetwork delay=0.2..2ms\ndisk sync=0.5ms',
     done: { MergeRegion: 1 },
     actions: `
 @0/135.705ms      schedulers
