@@ -5,8 +5,6 @@ import type { Tunnel } from '../env'
 import { AddressMap, canBeMapped } from '../rpc/address-map'
 import type { ClusterClient } from '../client/cluster-client'
 import { ClusterReader } from '../inspection/cluster-reader'
-import { lenient } from '../rpc/messages/lenient'
-import { storeOf } from '../rpc/messages/store'
 import { fingerprintOf, mayBeSame } from '../session/connections/cluster-fingerprint'
 import { openTunnel } from '../session/connections/cluster-route'
 import { isSandboxVersion } from '../client/inspection-client'
@@ -136,7 +134,7 @@ async function savedConnection(world: CommandWorld, options: ParsedOptions, name
 /** A tunnel or an address can lead to another cluster than last time. @throws SandboxError CLUSTER_NOT_THE_SAME */
 async function checkFingerprint({ inspection }: ClusterClient, { name, fingerprint }: KnownConnection): Promise<void> {
   if (fingerprint.length === 0) return
-  const stores = ((await inspection.storeMap())?.stores ?? []).map(lenient(storeOf))
+  const stores = await inspection.stores()
   if (!mayBeSame(fingerprint, fingerprintOf(stores))) throw differentCluster(name)
 }
 

@@ -4,7 +4,6 @@ import { cancelJob, planCancel } from '../inspection/cancel-job'
 import { readStores } from '../inspection/read-stores'
 import type { JobDetail } from '../inspection/region-jobs'
 import { awaitedStores, jobDetail, missingStores } from '../inspection/region-jobs'
-import { listJobs } from '../inspection/read-job'
 import { isUnknownMethod } from '../rpc/dingo-error'
 import { wallTimeText } from '../shared/timestamp'
 import { printableLine } from '../shared/visible-text'
@@ -22,7 +21,7 @@ const listCommand: Command = {
     const finished = options.flag('finished')
     return withClient(world, options, 'reads', async (client, { reader }) => {
       const [found, stores] = await Promise.all([
-        listJobs(client, { finished, signal: world.signal }).catch((thrown: unknown) => {
+        client.inspection.jobs({ finished, signal: world.signal }).catch((thrown: unknown) => {
           throw isUnknownMethod(thrown) ? jobsNotReadable(thrown) : thrown
         }),
         readStores(client, reader.nowMs, { signal: world.signal }),
@@ -55,7 +54,7 @@ DingoDB undoes nothing. If something would be left behind, the command says what
     }
     const { signal } = world
     return withClient(world, options, 'writes', async (client, { reader }) => {
-      const [job] = await listJobs(client, { jobId, signal })
+      const [job] = await client.inspection.jobs({ jobId, signal })
       if (job === undefined || job.finishedAtMs !== undefined) {
         const what = job === undefined ? `The cluster has no job ${word}` : `Job ${word} has ended`
         throw new SandboxError('CLIENT_NOT_FOUND', `${what}. See "jobs".`, { details: { jobId } })

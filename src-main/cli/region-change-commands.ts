@@ -4,10 +4,7 @@ import { english } from '../shared/words/text'
 import { bytesJson } from '../shared/row-files/row-json'
 import type { Region } from '../shared/model/region'
 import { storeIdsOf } from '../shared/model/region'
-import { storeOf } from '../rpc/messages/store'
-import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
-import { jobOf } from '../rpc/messages/job'
-import { lenient } from '../rpc/messages/lenient'
+import type { Job } from '../shared/model/job'
 import type { ClusterClient } from '../client/cluster-client'
 import type { RegionChangeStep } from '../inspection/region-change'
 import { middleKeyOf, neighboursOf, regionChangeOf } from '../inspection/region-change'
@@ -162,7 +159,7 @@ const begun = (options: ParsedOptions, done: string, running: string): string =>
 function waiting(options: ParsedOptions, { output, signal }: CommandWorld) {
   let printed = 0
   const onProgress = (job: Job): void => {
-    const { steps, error } = regionChangeOf(lenient(jobOf)(job))
+    const { steps, error } = regionChangeOf(job)
     const reached = steps.filter(({ state }) => state !== 'waiting')
     // With JSON, standard error is for errors.
     if (!options.flag('json')) {
@@ -171,7 +168,7 @@ function waiting(options: ParsedOptions, { output, signal }: CommandWorld) {
       }
     }
     printed = reached.length
-    if (job.finishTime === '')
+    if (job.finishedAtMs === undefined)
       output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${english(error)}`)
   }
   const timeoutMs = givenTimeoutMs(options)
@@ -210,8 +207,8 @@ const namedStore = (typed: string): NamedStore => ({ id: parseStore(typed), name
 const capitalized = (name: string): string => name.replace(/^store (?=\d)/, 'Store ')
 
 async function storesOfCluster(client: ClusterClient, signal: AbortSignal): Promise<readonly number[]> {
-  const { stores = [] } = (await client.inspection.storeMap({ signal })) ?? {}
-  return stores.map(storeOf).flatMap(({ id, type }) => (type === 'NODE_TYPE_STORE' ? [id] : []))
+  const stores = await client.inspection.stores({ signal })
+  return stores.flatMap(({ id, type }) => (type === 'NODE_TYPE_STORE' ? [id] : []))
 }
 
 async function neighbourOf(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<number> {

@@ -3,7 +3,6 @@ import type { RegionHistory, RegionHistoryEvent } from '../inspection/region-his
 import { historyOf } from '../inspection/region-history'
 import { schedulingView } from '../inspection/scheduling-view'
 import type { SchedulingView } from '../inspection/scheduling-view'
-import { listJobs } from '../inspection/read-job'
 import { errnoOf } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { Decision } from '../rpc/generated/sandbox/scheduling_pb'
@@ -97,7 +96,7 @@ const schedulersCommand: Command = {
       const names = await reader.catalogue()
       const view = schedulingView(answer, names)
       if (regionId === undefined) return printResult(world, options, view, () => viewText(view))
-      const history = historyOf(await listJobs({ inspection }, { finished: true, signal }), regionId, names)
+      const history = historyOf(await inspection.jobs({ finished: true, signal }), regionId, names)
       const userChanges = userChangesOf(history, regionId, view)
       return printResult(world, options, { ...view, userChanges }, () => regionText(regionId, view, userChanges))
     })

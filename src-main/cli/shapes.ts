@@ -1,6 +1,5 @@
 import stringWidth from 'string-width'
-import type { Store } from '../rpc/generated/dingodb/common_pb'
-import { StoreState } from '../rpc/generated/dingodb/common_pb'
+import type { Store } from '../shared/model/store'
 import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { addressOf } from '../client/cluster-client'
 import type { TableNames } from '../inspection/key-view'
@@ -60,9 +59,7 @@ export function withLivingTableLeaders(
   stores: readonly Store[],
 ): readonly RangeDistribution[] {
   const running = new Set(
-    stores
-      .filter(({ state }) => state === StoreState.STORE_NORMAL)
-      .map(({ serverLocation }) => addressOf(serverLocation)),
+    stores.filter(({ state }) => state === 'STORE_NORMAL').map(({ serverLocation }) => addressOf(serverLocation)),
   )
   return regions.map(({ leader, ...region }) =>
     leader !== undefined && running.has(addressOf(leader)) ? { ...region, leader } : region,

@@ -7,7 +7,6 @@ import { addressOf } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import { readConditions } from '../inspection/read-conditions'
 import { missingStores } from '../inspection/region-jobs'
-import { listJobs } from '../inspection/read-job'
 import { isUnknownMethod } from '../rpc/dingo-error'
 import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
@@ -36,7 +35,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
     client.inspection.coordinatorMap({ signal }).then((map) => coordinatorStatus(client, map, signal)),
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read.
-    listJobs(client, { signal }).catch((thrown: unknown) => {
+    client.inspection.jobs({ signal }).catch((thrown: unknown) => {
       if (isUnknownMethod(thrown)) return []
       throw thrown
     }),

@@ -153,12 +153,12 @@ const showCommand: Command = {
     const [name = ''] = options.expectWords('NAME')
     return withClient(world, options, 'reads', async (client, { reader }) => {
       const table = await findTable(reader, name, options.text('schema'), world.signal)
-      const [listed, storeMap, names] = await Promise.all([
+      const [listed, stores, names] = await Promise.all([
         readTableRanges(client, table, world.signal),
-        client.inspection.storeMap({ signal: world.signal }),
+        client.inspection.stores({ signal: world.signal }),
         reader.catalogue(),
       ])
-      const regions = withLivingTableLeaders(listed, storeMap?.stores ?? [])
+      const regions = withLivingTableLeaders(listed, stores)
       const indexes = table.indexes.map((index) => ({
         id: String(index.tableId),
         name: index.name,

@@ -3,7 +3,6 @@ import type {
   ClusterState,
   GetCoordinatorMapResponse,
   GetGCSafePointResponse,
-  Job,
 } from '../rpc/generated/dingodb/coordinator_pb'
 import { ClusterStateSchema, CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import type { TsoResponse } from '../rpc/generated/dingodb/meta_pb'
@@ -19,6 +18,10 @@ import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/proto
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { SandboxError } from '../shared/sandbox-error'
 import { wireRangeOf } from '../rpc/messages/region'
+import type { Job } from '../shared/model/job'
+import type { Store } from '../shared/model/store'
+import { lenient } from '../rpc/messages/lenient'
+import { storeOf } from '../rpc/messages/store'
 import type { KeyRange } from '../shared/model/key-range'
 import type { DebugResponse, DebugType, DumpRegionResponse } from '../rpc/generated/dingodb/debug_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
@@ -51,7 +54,8 @@ const ofSmallAnswer = (options: NodeCallOptions): NodeCallOptions => ({
 })
 
 /**
- * Reads the state of the cluster. Returns protocol messages, unknown fields included.
+ * Reads the state of the cluster. Stores and jobs are records of the model; the other answers are protocol messages,
+ * unknown fields included.
  *
  * Every method throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CANCELLED, CLIENT_CLOSED, CLIENT_TOO_LARGE, DINGODB_ERROR.
  */
@@ -67,6 +71,12 @@ export class InspectionClient {
     return this.#core.ask(method, { getCoordinatorMap: true }, this.#core.deadline(options))
   }
 
+  /** The stores as the coordinators describe them. Numbers above 2^53 become the largest safe integer. */
+  async stores(options: OperationOptions = {}): Promise<Store[]> {
+    return ((await this.storeMap(options))?.stores ?? []).map(lenient(storeOf))
+  }
+
+  /** The message behind {@link stores}; undefined if the answer is empty. */
   async storeMap(options: OperationOptions = {}): Promise<StoreMap | undefined> {
     const method = CoordinatorService.method.getStoreMap
     return (await this.#core.ask(method, { epoch: 0n }, this.#core.deadline(options))).storemap

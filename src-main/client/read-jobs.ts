@@ -1,6 +1,9 @@
 import { Budget } from '../shared/budget'
-import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
+import type { Job } from '../shared/model/job'
+import type { Job as JobMessage } from '../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { jobOf } from '../rpc/messages/job'
+import { lenient } from '../rpc/messages/lenient'
 import type { ClientCore } from './client-core'
 import type { Deadline } from './deadline'
 
@@ -10,7 +13,7 @@ const MOST_IDS = 1_000_000
 const MOST_PARTS = 500_000
 
 /**
- * The coordinators' jobs in the form of this program, which differs from DingoDB's in the status and the place of store ids.
+ * The coordinators' jobs in the form of this program, which differs from DingoDB's in the status and the next step.
  *
  * @param finished how many finished ones to read as well, the newest
  * @throws SandboxError CLIENT_TOO_LARGE, and the errors of the coordinators
@@ -40,15 +43,12 @@ export async function findJob(core: ClientCore, jobId: number, deadline: Deadlin
   return job === undefined || job.id === 0n ? undefined : ownForm(job)
 }
 
-function ownForm(job: Job): Job {
-  for (const { storeId, regionCmds } of job.tasks.flatMap(({ storeOperations }) => storeOperations)) {
-    for (const command of regionCmds) if (command.storeId === 0n) command.storeId = storeId
-  }
-  const given = job.status === '' && job.finishTime === '' ? 'running' : job.status
-  // DingoDB archives a cancelled job as a success, too. Only the tasks that are left show it.
-  const ended = job.nextStep < job.tasks.length ? 'CANCELLED' : 'DONE'
+function ownForm(message: JobMessage): Job {
+  const job = lenient(jobOf)(message)
+  const given = job.status === '' && job.finishedAtMs === undefined ? 'running' : job.status
+  // DingoDB archives a cancelled job as a success, too. Only the steps that are left show it.
+  const ended = job.nextStep < job.steps.length ? 'CANCELLED' : 'DONE'
   const status = given === 'success' ? ended : given.toUpperCase()
   // At the end, the next step is one that does not exist.
-  const lastStep = BigInt(Math.max(0, job.tasks.length - 1))
-  return { ...job, status, nextStep: job.nextStep > lastStep ? lastStep : job.nextStep }
+  return { ...job, status, nextStep: Math.min(job.nextStep, Math.max(0, job.steps.length - 1)) }
 }

@@ -2,11 +2,12 @@ import { SandboxError } from '../shared/sandbox-error'
 import { dingoError, fromErrorMessage } from '../rpc/dingo-error'
 import type { TextValue } from '../shared/words/text'
 import { text } from '../shared/words/text'
-import type { Job } from '../rpc/generated/dingodb/coordinator_pb'
-import { RegionCmdType } from '../rpc/generated/dingodb/coordinator_pb'
+import type { Job } from '../shared/model/job'
+import { commandsOf } from '../shared/model/job'
+import type { CommandType } from '../shared/model/region-command'
 import type { Error as ErrorMessage } from '../rpc/generated/dingodb/error_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
-import { toNumber } from '../rpc/int64'
+import { commandErrorMessage } from '../rpc/messages/region-command'
 import type { ClientCore } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { PollPace } from './deadline'
@@ -23,8 +24,7 @@ export interface ChangeRegionOptions extends OperationOptions {
 const WAIT_MS = 300_000
 const MOST_FINISHED_JOBS = 1_000
 
-const { CMD_SPLIT, CMD_MERGE, CMD_CHANGE_PEER, CMD_TRANSFER_LEADER } = RegionCmdType
-const changes: ReadonlySet<RegionCmdType> = new Set([CMD_SPLIT, CMD_MERGE, CMD_CHANGE_PEER, CMD_TRANSFER_LEADER])
+const changes: ReadonlySet<CommandType> = new Set(['CMD_SPLIT', 'CMD_MERGE', 'CMD_CHANGE_PEER', 'CMD_TRANSFER_LEADER'])
 
 /**
  * Waits until the newest job that changes the range or the replicas of a region has ended.
@@ -40,11 +40,11 @@ export async function awaitRegionChange(
   const deadline = core.deadline(options, WAIT_MS)
   const pace = new PollPace(deadline, text('requestErrors.waitingForChange', { region: regionId }))
   let job = await findRegionChange(core, regionId, deadline)
-  const jobId = toNumber(job.id, 'The id of a job')
+  const jobId = job.id
   try {
     for (;;) {
       options.onProgress?.(job)
-      if (job.finishTime !== '') break
+      if (job.finishedAtMs !== undefined) break
       await pace.pause()
       job = (await findJob(core, jobId, deadline)) ?? job
     }
@@ -68,11 +68,8 @@ export async function awaitRegionChange(
 
 /** The newest job that changes the range or the replicas of a region. @throws SandboxError CLIENT_NOT_FOUND */
 export async function findRegionChange(core: ClientCore, regionId: number, deadline: Deadline): Promise<Job> {
-  const isWanted = ({ tasks }: Job): boolean =>
-    tasks
-      .flatMap(({ storeOperations }) => storeOperations)
-      .flatMap(({ regionCmds }) => regionCmds)
-      .some((command) => changes.has(command.regionCmdType) && command.regionId === BigInt(regionId))
+  const isWanted = (job: Job): boolean =>
+    commandsOf(job).some((command) => changes.has(command.type) && command.regionId === regionId)
   // A short job has already ended.
   for (const finished of [0, MOST_FINISHED_JOBS]) {
     const found = (await readJobs(core, finished, deadline)).filter(isWanted)
@@ -84,9 +81,10 @@ export async function findRegionChange(core: ClientCore, regionId: number, deadl
 }
 
 /** What last went wrong in a job. */
-export function lastErrorOf({ tasks }: Job): ErrorMessage | undefined {
-  const errors = tasks.flatMap(({ storeOperations }) => storeOperations).flatMap((operation) => operation.errors)
-  return errors.findLast(({ errcode }) => errcode !== Errno.OK)
+export function lastErrorOf({ steps }: Job): ErrorMessage | undefined {
+  const errors = steps.flat().flatMap((operation) => operation.errors)
+  const last = errors.findLast(({ errno }) => errno !== 0)
+  return last && commandErrorMessage(last)
 }
 
 function reasonOf(job: Job): readonly TextValue[] {

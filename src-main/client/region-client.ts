@@ -8,10 +8,12 @@ import { storeKeyText } from '../shared/store-key'
 import type { StorageEngineName } from '../shared/table-description'
 import { text } from '../shared/words/text'
 import { dingoError, errnoOf } from '../rpc/dingo-error'
+import type { Job } from '../shared/model/job'
+import { commandsOf } from '../shared/model/job'
 import type { Region } from '../shared/model/region'
 import type { Region as RegionMessage } from '../rpc/generated/dingodb/common_pb'
 import { RegionState, StoreInState, StoreType } from '../rpc/generated/dingodb/common_pb'
-import type { Job, ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'
+import type { ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
@@ -240,13 +242,10 @@ export class RegionClient {
       if (SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) return undefined
       throw thrown
     })
-    const commands = job?.tasks
-      .flatMap(({ storeOperations }) => storeOperations)
-      .flatMap(({ regionCmds }) => regionCmds)
-    for (const { Request } of commands ?? []) {
-      if (Request.case !== 'splitRequest' || compareBytes(Request.value.splitWatershedKey, key) !== 0) continue
-      const newRegionId = toNumber(Request.value.splitToRegionId, 'The id of a region')
-      return { newRegionId, hasFailed: job?.status === 'FAILED' || job?.status === 'CANCELLED' }
+    if (job === undefined) return undefined
+    for (const command of commandsOf(job)) {
+      if (command.type !== 'CMD_SPLIT' || compareBytes(command.key, key) !== 0) continue
+      return { newRegionId: command.childId, hasFailed: job.status === 'FAILED' || job.status === 'CANCELLED' }
     }
     return undefined
   }

@@ -7,7 +7,6 @@ import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import { isSandboxVersion } from '../client/inspection-client'
 import { dropOrphan } from './orphan-regions'
 import { regionChangeOf } from './region-change'
-import { listJobs } from './read-job'
 
 /** The effects of cancelling a job. */
 export interface CancelPlan {
@@ -60,7 +59,7 @@ export async function cancelJob(
   try {
     await clock.sleep(IN_FLIGHT_MS, signal)
     // The job may have advanced since it was planned.
-    const [job] = await listJobs(client, { jobId, signal })
+    const [job] = await client.inspection.jobs({ jobId, signal })
     const split = job && splitOf(job)
     if (split !== undefined && split.state !== 'waiting') {
       throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.remains.split', { region: split.regionId }))

@@ -4,8 +4,6 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { OperationName } from '../shared/stages'
 import { peerOperation } from '../shared/stages'
 import { text } from '../shared/words/text'
-import { jobOf } from '../rpc/messages/job'
-import { lenient } from '../rpc/messages/lenient'
 import type { ClusterClient } from '../client/cluster-client'
 import type { CancelPlan } from './cancel-job'
 import { cancelJob, planCancel } from './cancel-job'
@@ -142,7 +140,7 @@ export class ClusterRegionChanges {
   }
 
   async #begun(regionId: number): Promise<RegionJob> {
-    return regionChangeOf(lenient(jobOf)(await this.#reader.client().regions.latestChange(regionId)))
+    return regionChangeOf(await this.#reader.client().regions.latestChange(regionId))
   }
 
   async #splitKey(regionId: number, typed: TypedBytes | undefined): Promise<Uint8Array> {

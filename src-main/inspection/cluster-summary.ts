@@ -1,6 +1,5 @@
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
-import { readStoreMap } from './read-stores'
 
 /** The nodes of a cluster, and the number of its regions. All addresses are `host:port`. */
 export interface ClusterSummary {
@@ -20,7 +19,7 @@ export interface ClusterSummary {
 export async function readSummary({ inspection }: Pick<ClusterClient, 'inspection'>): Promise<ClusterSummary> {
   const [coordinators, stores, regionCount] = await Promise.all([
     inspection.coordinatorMap(),
-    readStoreMap({ inspection }),
+    inspection.stores(),
     inspection.regionCount(),
   ])
   return {

@@ -10,8 +10,6 @@ import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import { unanswered } from './read-conditions'
 import { contactStore } from './store-identity'
 import { isPlanned, readRegion } from './region-map'
-import { readStoreMap } from './read-stores'
-import { listJobs } from './read-job'
 
 const STORE_TIMEOUT_MS = 3_000
 
@@ -21,7 +19,7 @@ export async function runningSplits(
   options: OperationOptions = {},
 ): Promise<ReadonlyMap<number, number>> {
   const splits = new Map<number, number>()
-  for (const job of await listJobs(client, options)) {
+  for (const job of await client.inspection.jobs(options)) {
     for (const command of commandsOf(job)) if (command.type === 'CMD_SPLIT') splits.set(command.childId, job.id)
   }
   return splits
@@ -63,7 +61,7 @@ export async function dropOrphan(
 
 /** For each peer, whether its replica has keys; undefined if its store does not answer. */
 export async function askStores(client: ClusterClient, { id, peers }: Region, { signal }: OperationOptions) {
-  const stores = await readStoreMap(client, { signal })
+  const stores = await client.inspection.stores({ signal })
   const options = { signal, timeoutMs: STORE_TIMEOUT_MS }
   return Promise.all(
     peers.map(async ({ storeId }): Promise<boolean | undefined> => {

@@ -1,6 +1,4 @@
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
-import { lenient } from '../rpc/messages/lenient'
-import { storeOf } from '../rpc/messages/store'
 import { TIMESTAMP_EPOCH_MS } from '../shared/timestamp'
 import type { Store } from '../shared/model/store'
 import { contactStore } from './store-identity'
@@ -22,7 +20,7 @@ export async function readStores(
   nowMs: number,
   options: OperationOptions = {},
 ): Promise<Store[]> {
-  const stores = await readStoreMap(client, options)
+  const stores = await client.inspection.stores(options)
   const limited = { ...options, timeoutMs: TIMEOUT_MS }
   const corrected = new Map<Store, Store['state']>()
   const silent: Store[] = []
@@ -46,14 +44,6 @@ export async function readStores(
   return stores
     .map((store) => ({ ...store, state: corrected.get(store) ?? store.state }))
     .sort((left, right) => left.id - right.id)
-}
-
-/** Reads the stores as the coordinators describe them. @throws the errors of the client */
-export async function readStoreMap(
-  { inspection }: Pick<ClusterClient, 'inspection'>,
-  options: OperationOptions = {},
-): Promise<Store[]> {
-  return ((await inspection.storeMap(options))?.stores ?? []).map(lenient(storeOf))
 }
 
 /** The ids of the stores that count as running. */

@@ -6,7 +6,7 @@ import { storeIdsOf } from '../shared/model/region'
 import type { TableNames } from './key-view'
 import { keyViewOf } from './key-view'
 import type { ClusterReader } from './cluster-reader'
-import { lastFailureOf, listJobs } from './read-job'
+import { lastFailureOf } from './read-job'
 
 const MAX_EVENTS = 50
 
@@ -114,6 +114,6 @@ function changeOf(job: Job, names: TableNames): Change | undefined {
 
 /** Reads all jobs of the last days, so call it only to show the history. @throws the errors of the client */
 export async function readRegionHistory(reader: ClusterReader, regionId: number): Promise<RegionHistory> {
-  const [jobs, names] = await Promise.all([listJobs(reader.client(), { finished: true }), reader.catalogue()])
+  const [jobs, names] = await Promise.all([reader.client().inspection.jobs({ finished: true }), reader.catalogue()])
   return historyOf(jobs, regionId, names)
 }

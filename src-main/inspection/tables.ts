@@ -31,7 +31,7 @@ import { listedSchemaOf } from './catalogue'
 import type { TableNames, TableSource } from './key-view'
 import { boundaryText, keyViewOf, NO_TABLES } from './key-view'
 import { messageJson } from './plain-message'
-import { readStoreMap, readStores, runningStoreIds } from './read-stores'
+import { readStores, runningStoreIds } from './read-stores'
 import { runningLeader } from './region-facts'
 import type {
   DropPreview,
@@ -282,7 +282,7 @@ export async function previewTable(client: ClusterClient, description: TableDesc
   const [schemas, known, allStores, usualReplicas] = await Promise.all([
     client.tables.schemas(),
     name === '' || schema === '' ? undefined : client.tables.get(name, { schema }).catch(undefinedIfMissing),
-    readStoreMap(client),
+    client.inspection.stores(),
     client.regions.defaultReplicas(engine),
   ])
   const stores = allStores.filter(

@@ -2,7 +2,6 @@ import type { ClusterClient, DefinedTable } from '../client/cluster-client'
 import type { ClusterControl } from '../cluster/cluster-control'
 import type { Clock } from '../env'
 import { regionEntryOf } from '../rpc/messages/region'
-import { storeOf } from '../rpc/messages/store'
 import { storeIdsOf } from '../shared/model/region'
 import { LESSON_TABLE } from '../shared/lesson-table'
 import { storeNumber } from '../shared/node-number'
@@ -88,7 +87,7 @@ export class LessonCluster {
     await stopSchedulersUntil(client, clock.wallTimeMs() + LONGEST_LESSON_MS)
     // After a long silence, a store takes no replica until the coordinators hear from it again.
     await this.until('notCaughtUp', COPIES_WITHIN_MS, async () => {
-      const known = ((await client.inspection.storeMap())?.stores ?? []).map(storeOf)
+      const known = await client.inspection.stores()
       const online = new Set(known.flatMap(({ id, state }) => (state === 'STORE_NORMAL' ? id : [])))
       return running().every(({ nodeId }) => online.has(nodeId))
     })

@@ -1,8 +1,8 @@
+import { mappedRegionOf } from '../rpc/messages/mapped-region'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { RegionRoute } from '../client/region-route'
 import type { Clock } from '../env'
-import { regionEntryOf } from '../rpc/messages/region'
 
 /** The replicas of a region. */
 export interface RegionPlace {
@@ -49,12 +49,12 @@ export class RegionLocations {
   async #lookUp(regionId: number): Promise<void> {
     keepNewest(this.#lookedUpAtMs, regionId, Infinity)
     try {
-      const answer = await this.#client.regions.get(regionId)
-      const { peers, epoch } = regionEntryOf(answer)
+      const { entry, status } = mappedRegionOf(await this.#client.regions.get(regionId))
+      const { peers, epoch } = entry
       const voters = peers.filter(({ role }) => role === 'voter')
       const voterIds = this.#nodesAt(voters.map((peer) => addressOf(peer.serverLocation)))
       // The client asks the leader that it knows.
-      const leaderId = [this.#places.get(regionId)?.leaderId, Number(answer.leaderStoreId)].find((id) =>
+      const leaderId = [this.#places.get(regionId)?.leaderId, status.lastLeaderId].find((id) =>
         voterIds.includes(id ?? 0),
       )
       this.#keep(regionId, { leaderId, voterIds, confVersion: epoch.confVersion })

@@ -43,7 +43,9 @@ async function call(procedure: string, input: unknown): Promise<RegionJob> {
 }
 
 const end = (change: RegionJob): Promise<void> =>
-  cluster.until(async () => (await cluster.client.inspection.jobs({ jobId: change.jobId }))[0]?.finishTime !== '')
+  cluster.until(
+    async () => (await cluster.client.inspection.jobs({ jobId: change.jobId }))[0]?.finishedAtMs !== undefined,
+  )
 const regions = async () => (await cluster.run(cluster.client.regions.list())).map(({ id }) => Number(id))
 
 it('splits a region at a key of its table, reports the steps, and merges both parts again', async () => {

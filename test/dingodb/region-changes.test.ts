@@ -3,7 +3,6 @@ import { NO_TABLES } from '../../src-main/inspection/key-view'
 import { regionChangeOf } from '../../src-main/inspection/region-change'
 import { historyOf } from '../../src-main/inspection/region-history'
 import { jobDetail } from '../../src-main/inspection/region-jobs'
-import { jobOf } from '../../src-main/rpc/messages/job'
 import { RecordedCluster } from './recorded-cluster'
 
 describe('changes of regions in a real DingoDB', () => {
@@ -18,8 +17,8 @@ describe('changes of regions in a real DingoDB', () => {
     const cluster = new RecordedCluster('split', 'a region', 500)
     const [job] = await cluster.clock.finish(cluster.client().inspection.jobs())
     if (job === undefined) throw new Error('The split has no job.')
-    expect(jobDetail(jobOf(job))).toMatchObject({ status: 'RUNNING' })
-    expect(regionChangeOf(jobOf(job)).steps[0]).toMatchObject({
+    expect(jobDetail(job)).toMatchObject({ status: 'RUNNING' })
+    expect(regionChangeOf(job).steps[0]).toMatchObject({
       kind: 'create',
       regionId: 80_008,
       storeIds: [20_003, 20_001, 20_002],
@@ -29,7 +28,7 @@ describe('changes of regions in a real DingoDB', () => {
   it('merge in one step, without freezing the source first', async () => {
     const cluster = new RecordedCluster('merge', 'the merge', 60_000)
     const jobs = await cluster.clock.finish(cluster.client().inspection.jobs({ finished: true }))
-    const kinds = jobs.flatMap((job) => regionChangeOf(jobOf(job)).steps).map(({ kind }) => kind)
+    const kinds = jobs.flatMap((job) => regionChangeOf(job).steps).map(({ kind }) => kind)
     expect(kinds).toContain('merge')
     expect(kinds).not.toContain('freeze')
   })
@@ -41,7 +40,7 @@ describe('changes of regions in a real DingoDB', () => {
   ] as const)('are in the history of the region (%s) with their outcome', async (file, state, regionId, newest) => {
     const cluster = new RecordedCluster(file, state, 60_000)
     const jobs = await cluster.clock.finish(cluster.client().inspection.jobs({ finished: true }))
-    const [event] = historyOf(jobs.map(jobOf), regionId, NO_TABLES)
+    const [event] = historyOf(jobs, regionId, NO_TABLES)
     expect([event?.kind, event?.state]).toEqual(newest)
   })
 })

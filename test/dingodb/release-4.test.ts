@@ -135,6 +135,6 @@ describe('the recorded answers of DingoDB 4.0.0', () => {
   it('show a cancelled job as cancelled, although the archive calls it a success', async () => {
     const { clock, cluster } = await replay('split-cancelled', {})
     const jobs = await clock.finish(cluster.client().inspection.jobs({ finished: true }))
-    expect(jobs.filter(({ status }) => status === 'CANCELLED').map(({ id }) => id)).toEqual([1_101n])
+    expect(jobs.filter(({ status }) => status === 'CANCELLED').map(({ id }) => id)).toEqual([1_101])
   })
 })

@@ -1,4 +1,5 @@
 import { create } from '@bufbuild/protobuf'
+import { storeOf } from '../../src-main/rpc/messages/store'
 import { describe, expect, it, vi } from 'vitest'
 import type { ClusterClient } from '../../src-main/client/cluster-client'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
@@ -19,7 +20,7 @@ function someCluster() {
   const client = {
     inspection: {
       coordinatorMap: answer(create(GetCoordinatorMapResponseSchema)),
-      storeMap: answer({ stores: [] }),
+      stores: answer([]),
       regionMap: answer({ regions: [create(RegionSchema, { id: 80_001n })] }),
       storeMetrics: answer([]),
     },
@@ -50,7 +51,7 @@ describe('cached data of a cluster', () => {
     )
     const storeMetrics = vi.fn(() => Promise.resolve([create(StoreMetricsSchema, { id: 7n })]))
     Object.assign(client.inspection, {
-      storeMap: () => Promise.resolve({ stores: [create(StoreSchema, { id: 7n })] }),
+      stores: () => Promise.resolve([storeOf(create(StoreSchema, { id: 7n }))]),
       regionMap: () => Promise.resolve({ regions: [...regions] }),
       storeMetrics,
     })

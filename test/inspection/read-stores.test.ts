@@ -1,4 +1,5 @@
 import { create } from '@bufbuild/protobuf'
+import { storeOf } from '../../src-main/rpc/messages/store'
 import { expect, it } from 'vitest'
 import { readStores } from '../../src-main/inspection/read-stores'
 import { StoreMapSchema, StoreState } from '../../src-main/rpc/generated/dingodb/common_pb'
@@ -12,7 +13,7 @@ async function stateOf(ageMs: number, clockAheadMs: number, currentTimeMs: () =>
   const serverLocation = { host: 'store', port: 1 }
   const stores = [{ id: 1n, state: StoreState.STORE_NORMAL, lastSeenTimestamp, serverLocation }]
   const inspection = {
-    storeMap: () => Promise.resolve(create(StoreMapSchema, { stores })),
+    stores: () => Promise.resolve(create(StoreMapSchema, { stores }).stores.map(storeOf)),
     node: () => ({ nodeInfo: () => Promise.reject(new Error('It is out of reach.')) }),
   }
   const client = { inspection, transactionalReads: { currentTimeMs } }

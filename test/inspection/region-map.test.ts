@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf'
 import { describe, expect, it } from 'vitest'
 import { readRegionMap, RegionMapConverter } from '../../src-main/inspection/region-map'
-import { readStoreMap } from '../../src-main/inspection/read-stores'
+import { InspectionClient } from '../../src-main/client/inspection-client'
 import type { Region } from '../../src-main/rpc/generated/dingodb/common_pb'
 import {
   PeerRole,
@@ -69,13 +69,17 @@ describe('the map of regions', () => {
     const inspection = {
       regionMap: () =>
         Promise.resolve(create(RegionMapSchema, { regions: [{ ...regionOf(1), id: absurd }, regionOf(2)] })),
-      storeMap: () => Promise.resolve(create(StoreMapSchema, { stores: [{ id: absurd }, { id: 7n }] })),
     }
     const regions = await readRegionMap({ inspection } as never)
     expect(regions.map(({ entry }) => [entry.id, entry.name])).toEqual([
       [2, 'region-2'],
       [Number.MAX_SAFE_INTEGER, 'region-1'],
     ])
-    expect((await readStoreMap({ inspection } as never)).map(({ id }) => id)).toEqual([Number.MAX_SAFE_INTEGER, 7])
+    const storemap = create(StoreMapSchema, { stores: [{ id: absurd }, { id: 7n }] })
+    const core = { ask: () => Promise.resolve({ storemap }), deadline: () => undefined }
+    expect((await new InspectionClient(core as never).stores()).map(({ id }) => id)).toEqual([
+      Number.MAX_SAFE_INTEGER,
+      7,
+    ])
   })
 })

@@ -145,13 +145,13 @@ function statusOf(state: string): number {
 
 /** Running nodes, coordinators first, by id. */
 async function nodesOf(client: ClusterClient, signal: AbortSignal): Promise<readonly RemoteNodeAddress[]> {
-  const [coordinatorMap, storeMap] = await Promise.all([
+  const [coordinatorMap, allStores] = await Promise.all([
     client.inspection.coordinatorMap({ signal }),
-    client.inspection.storeMap({ signal }),
+    client.inspection.stores({ signal }),
   ])
-  const stores = (storeMap?.stores ?? []).flatMap(({ id, serverLocation }) => {
+  const stores = allStores.flatMap(({ id, serverLocation }) => {
     const serverAddress = addressOf(serverLocation)
-    return serverAddress === undefined ? [] : [{ nodeId: Number(id), serverAddress }]
+    return serverAddress === undefined ? [] : [{ nodeId: id, serverAddress }]
   })
   const addresses = coordinatorMap.coordinatorLocations.flatMap((location) => addressOf(location) ?? [])
   const coordinators = await Promise.all(addresses.map((address) => coordinatorAt(client, address, signal)))

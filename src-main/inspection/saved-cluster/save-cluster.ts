@@ -26,7 +26,6 @@ import { scanPairs } from '../scan-pairs'
 import { readCataloguePairs } from '../sql-catalogue'
 import { DEFINITIONS, decodeCatalogueKey, SCHEMA_VERSIONS } from '../sql-catalogue-keys'
 import { readRegionMap } from '../region-map'
-import { readStoreMap } from '../read-stores'
 import { AnswerRecorder } from './answer-recorder'
 import { KeyOrder } from './key-order'
 import { pack } from './packed'
@@ -158,7 +157,7 @@ function checkWanted(signal: AbortSignal | undefined): void {
 async function readCoordinators(client: ClusterClient, options: { readonly signal: AbortSignal | undefined }) {
   const { inspection, tables } = client
   const { coordinatorMap } = await inspection.coordinatorMap(options)
-  const stores = await readStoreMap(client, options)
+  const stores = await inspection.stores(options)
   const regions = (await inspection.regionMap(options))?.regions ?? []
   await inspection.regionCount(options)
   // Old releases lack them.

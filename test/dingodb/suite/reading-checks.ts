@@ -128,7 +128,7 @@ export const readingChecks: readonly Check[] = [
           `The status of job ${String(jobId)} is unknown.`,
         )
         const [job] = await cluster.client.inspection.jobs({ jobId, signal: cluster.signal })
-        assert.equal(Number(job?.id), jobId, `Job ${String(jobId)} is only in the list.`)
+        assert.equal(job?.id, jobId, `Job ${String(jobId)} is only in the list.`)
       }
       return counted(jobs.length, 'job')
     },
