@@ -220,10 +220,10 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
 @656/4489.706ms start coordinator-1
 @656/4489.706ms start coordinator-2
 @704/4796.826ms pause coordinator-1
-@704/12654ms move t1/2-2 to store-3
 @704/13467ms lose-disk store-3
+@704/13500ms move t1/2-2 to store-3
+@704/16000ms cancel-changes
 @704/18797ms start store-3
-@704/19191ms cancel-changes
 @704/31609ms finish`,
   },
   {
