@@ -72,7 +72,7 @@ export function routeOfHint(
 }
 
 /** What each request to a region carries, so that its store can refuse one that was meant for other keys. */
-export const requestContextOf = ({ id, epoch }: RegionRoute) => ({
+export const requestContextOf = ({ id, epoch }: Pick<RegionRoute, 'id' | 'epoch'>) => ({
   regionId: BigInt(id),
   regionEpoch: epochMessage(epoch),
 })

@@ -2,6 +2,7 @@ import { errnoOf } from './dingo-error'
 import { RaftNodeState } from './generated/dingodb/common_pb'
 import { Errno } from './generated/dingodb/error_pb'
 import { NodeService } from './generated/dingodb/node_pb'
+import { messageOf, plainOf } from './messages/plain'
 import { throwIfError } from './response-error'
 import type { CallOptions, RpcChannel } from './rpc-channel'
 
@@ -26,18 +27,14 @@ export async function askRaftPosition(
   options: CallOptions,
 ): Promise<RaftPosition | undefined> {
   try {
-    const regionIds = regionId === undefined ? [] : [BigInt(regionId)]
-    const answer = await channel.unary(NodeService.method.getRaftStatus, { regionIds }, options)
+    const method = NodeService.method.getRaftStatus
+    const request = messageOf(method.input, { regionIds: regionId === undefined ? [] : [regionId] })
+    const answer = await channel.unary(method, request, options)
     throwIfError(answer)
     const status = answer.entries[0]?.raftStatus
-    return (
-      status && {
-        term: Number(status.term),
-        isLeader: status.raftState === RaftNodeState.STATE_LEADER,
-        lastIndex: Number(status.lastIndex),
-        committedIndex: Number(status.committedIndex),
-      }
-    )
+    if (status === undefined) return undefined
+    const { term, raftState, lastIndex, committedIndex } = plainOf(status)
+    return { term, isLeader: raftState === RaftNodeState.STATE_LEADER, lastIndex, committedIndex }
   } catch (thrown) {
     if (errnoOf(thrown) === Errno.EREGION_NOT_FOUND) return NO_MEMBER
     // The caller decides whether enough others answer.

@@ -1,4 +1,3 @@
-import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { Engine, TimestampProvider } from '../engine/engine'
 import type { EngineListener } from '../engine/engine-listener'
 import type { RawEngine } from '../raw-engines/raw-engine'
@@ -6,7 +5,8 @@ import type { ReplicaRecords } from '../engine/replica-records'
 
 import type { Env } from '../env'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
-import type { StoreOwnMetricsSchema } from '../rpc/generated/dingodb/common_pb'
+import type { StoreOwnMetrics } from '../rpc/generated/dingodb/common_pb'
+import type { Plain } from '../rpc/messages/plain'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import type { SandboxError } from '../shared/sandbox-error'
 import type { TraceProbe } from '../tracing/trace-probe'
@@ -15,7 +15,7 @@ import type { Replica } from '../shared/model/replica'
 import type { Storage } from './storage'
 
 /** Metrics of the machine and the process; unknown ones are missing. */
-export type HostMetrics = Omit<MessageInitShape<typeof StoreOwnMetricsSchema>, '$typeName' | 'id'>
+export type HostMetrics = Partial<Omit<Plain<StoreOwnMetrics>, 'id'>>
 
 /** Calls the leading coordinator. */
 export type CoordinatorCalls = Pick<CoordinatorChannel, 'call'> & Partial<Pick<CoordinatorChannel, 'leaderAddress'>>

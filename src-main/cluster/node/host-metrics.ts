@@ -10,11 +10,11 @@ export async function hostMetrics(
   const { totalBytes, freeBytes, peakResidentBytes } = memory()
   return {
     ...(await capacityOf(disk, directory)),
-    systemTotalMemory: BigInt(totalBytes),
-    systemFreeMemory: BigInt(freeBytes),
-    systemAvailableMemory: BigInt(freeBytes),
+    systemTotalMemory: totalBytes,
+    systemFreeMemory: freeBytes,
+    systemAvailableMemory: freeBytes,
     // Only this one is in KiB, and the highest so far (DingoDB's GetProcessMemoryInfo).
-    processUsedMemory: BigInt(Math.round(peakResidentBytes / 1024)),
+    processUsedMemory: Math.round(peakResidentBytes / 1024),
   }
 }
 
@@ -22,7 +22,7 @@ async function capacityOf(disk: Pick<Env['disk'], 'capacity'>, directory: string
   try {
     const space = await disk.capacity(directory)
     if (space === undefined) return {}
-    return { systemTotalCapacity: BigInt(space.totalBytes), systemFreeCapacity: BigInt(space.freeBytes) }
+    return { systemTotalCapacity: space.totalBytes, systemFreeCapacity: space.freeBytes }
   } catch (thrown) {
     // Without a heartbeat the store would count as dead.
     if (!SandboxError.is(thrown)) throw thrown

@@ -1,12 +1,11 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import { requestContextOf } from '../../client/region-route'
 import { reactionTo } from '../../client/retry-policy'
 import type { OpenNode } from '../../cluster/node/node-surroundings'
 import { META_REGION_ID } from '../../coordinator/meta/meta-table'
 import type { NodeId } from '../../raft/core/model/node-id'
 import { MetaService, TsoOpType } from '../../rpc/generated/dingodb/meta_pb'
-import type { ContextSchema } from '../../rpc/generated/dingodb/store_pb'
 import { StoreService } from '../../rpc/generated/dingodb/store_pb'
-import { epochMessage } from '../../rpc/messages/region'
 import { errnoOf } from '../../rpc/dingo-error'
 import { throwIfError } from '../../rpc/response-error'
 import type { FallibleResponse } from '../../rpc/response-error'
@@ -90,7 +89,7 @@ export class EagerClient {
     const { table, key } = written
     const asked = this.#leadersOf(table.encode(key)).map(({ address, region }) =>
       this.#keyValues.record(NAME, { table, key, input: (name) => ({ kind: 'get', key: name }) }, async (encoded) => {
-        const request = { context: contextOf(region), keys: [encoded] }
+        const request = { context: requestContextOf(region), keys: [encoded] }
         const { kvs } = await this.#ask(address, StoreService.method.kvBatchGet, request)
         return { output: kvs[0] === undefined ? null : decodeClientValue(kvs[0].value), from: address }
       }),
@@ -111,7 +110,7 @@ export class EagerClient {
       NAME,
       { table, key, input: (name) => ({ kind: 'put', key: name, value }) },
       async (encoded) => {
-        const request = { context: contextOf(region), kv: { key: encoded, value: encodeClientValue(value) } }
+        const request = { context: requestContextOf(region), kv: { key: encoded, value: encodeClientValue(value) } }
         const { ts: timestamp } = await this.#ask(address, StoreService.method.kvPut, request)
         return { output: true, from: address, timestamp }
       },
@@ -192,8 +191,3 @@ export class EagerClient {
     })
   }
 }
-
-const contextOf = ({ id, epoch }: Leader['region']): MessageInitShape<typeof ContextSchema> => ({
-  regionId: BigInt(id),
-  regionEpoch: epochMessage(epoch),
-})

@@ -1,4 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
+import { requestContextOf } from '../../client/region-route'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ContextSchema } from '../../rpc/generated/dingodb/store_pb'
 import { IsolationLevel, Op, StoreService } from '../../rpc/generated/dingodb/store_pb'
@@ -27,7 +28,7 @@ export async function checkRequests(watch: ClusterWatch, cluster: SimulatedClust
       const channel = channels.to(serverAddress)
       for (const { id, range, epoch, leaderStoreId } of role.regions.list()) {
         if (leaderStoreId !== nodeId) continue
-        const context = { regionId: BigInt(id), regionEpoch: epochMessage(epoch) }
+        const context = requestContextOf({ id, epoch })
         const otherEpochs = {
           'an old epoch': epochMessage({ ...epoch, version: epoch.version - 1 }),
           'a future epoch': epochMessage({ ...epoch, version: epoch.version + 1 }),

@@ -1,8 +1,9 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { reportedRaftStatus } from '../../engine/raft-status-message'
-import type { RegionMetrics, StoreOwnMetricsSchema } from '../../rpc/generated/dingodb/common_pb'
+import type { RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
 import {
   RegionMetricsSchema,
+  StoreOwnMetricsSchema,
   StoreInState,
   StoreRegionState,
   StoreState,
@@ -70,12 +71,12 @@ export class StoreReporter {
   /** The figures of the store's machine, as measured for the last heartbeat. */
   storeOwnMetrics(): MessageInitShape<typeof StoreOwnMetricsSchema> {
     const { meta } = this.#context
-    return {
+    return messageOf(StoreOwnMetricsSchema, {
       ...this.#hostMetrics,
-      id: BigInt(meta.server.storeId),
+      id: meta.server.storeId,
       isReadyOnly: meta.server.isClusterReadOnly,
       readOnlyReason: meta.server.readOnlyReason,
-    }
+    })
   }
 
   /** Undefined if the store never had the region. */

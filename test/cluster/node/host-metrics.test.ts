@@ -14,16 +14,16 @@ const withCapacity = (capacity: Disk['capacity']) => {
 describe('hostMetrics', () => {
   it('reports the memory of the machine and the space of its file system', async () => {
     const metrics = await hostMetrics(hostEnv(), toDiskPath(tmpdir()))
-    const { systemTotalCapacity = 0n, systemFreeCapacity = 0n } = metrics
-    expect(systemFreeCapacity).toBeGreaterThan(0n)
+    const { systemTotalCapacity = 0, systemFreeCapacity = 0 } = metrics
+    expect(systemFreeCapacity).toBeGreaterThan(0)
     expect(systemTotalCapacity).toBeGreaterThanOrEqual(systemFreeCapacity)
-    expect(metrics.systemTotalMemory).toBeGreaterThan(metrics.processUsedMemory ?? 0n)
+    expect(metrics.systemTotalMemory).toBeGreaterThan(metrics.processUsedMemory ?? 0)
   })
 
   it('reports the highest memory use of the process in KiB, as DingoDB does', async () => {
     const env = hostEnv()
     const memory = () => ({ ...env.memory(), residentBytes: 1024, peakResidentBytes: 3 * 1024 * 1024 })
-    expect((await hostMetrics({ ...env, memory }, '/store')).processUsedMemory).toBe(3072n)
+    expect((await hostMetrics({ ...env, memory }, '/store')).processUsedMemory).toBe(3072)
   })
 
   it('omits the disk space if it is unknown or the folder is gone', async () => {
@@ -34,7 +34,7 @@ describe('hostMetrics', () => {
     const gone = await hostMetrics(hostEnv(), toDiskPath(`${tmpdir()}/there-is-no-such-folder`))
     for (const metrics of [unlimited, gone]) {
       expect(metrics).not.toHaveProperty('systemFreeCapacity')
-      expect(metrics.processUsedMemory).toBeGreaterThan(0n)
+      expect(metrics.processUsedMemory).toBeGreaterThan(0)
     }
   })
 

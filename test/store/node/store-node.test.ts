@@ -86,7 +86,7 @@ describe('calls of coordinators to a store', () => {
 
 describe('heartbeats of a store', () => {
   test('heartbeats report when a region is created, gets a leader and is deleted', async () => {
-    const store = await started({}, { hostMetrics: () => ({ processUsedMemory: 123n }) })
+    const store = await started({}, { hostMetrics: () => ({ processUsedMemory: 123 }) })
     await store.simulation.clock.advance(10)
     await store.node.controller.take([createCommand(7)])
     await allDone(store)
