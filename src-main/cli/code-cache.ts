@@ -2,13 +2,24 @@
  * Keeps what V8 has compiled for a command, so that the next command starts a quarter faster. Node's own cache
  * (`module.enableCompileCache`) is missing in Node 20, and saved less than half as much in Node 26.
  */
-import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { Script } from 'node:vm'
 
-/** V8 compares only the length of the source. The name of a chunk has a hash of its content. */
 const chunkName = /-[\w-]{8}\.cjs$/
+
+/** Each file of the cache begins with a checksum of this length. */
+const CHECKSUM_BYTES = 20
+
+interface Chunk {
+  readonly source: Buffer
+  readonly script: Script
+}
+
+/** V8 compares only the lengths of source and code. It would run the code of another source, and crashes on damaged code. */
+const checksumOf = (source: Buffer, code: Buffer): Buffer => createHash('sha1').update(source).update(code).digest()
 
 /**
  * From now on, `require` loads the chunks of the built program with their compiled code, and saves that at the first exit.
@@ -17,52 +28,59 @@ const chunkName = /-[\w-]{8}\.cjs$/
  * @param folder contains the chunks
  */
 export function useCodeCache(folder: string): void {
-  const cacheFolder = join(folder, 'code-cache', `${process.versions.v8}-${process.arch}`)
-  const unsaved = new Map<string, Script>()
+  const cacheFolder = join(folder, 'code-cache', `${process.version}-${process.versions.v8}-${process.arch}`)
+  const unsaved = new Map<string, Chunk>()
   // Deprecated, but Node 20 has no other hook for `require`.
   const { extensions } = createRequire(join(folder, 'any.cjs'))
   const loadAsUsual = extensions['.js']
   extensions['.js'] = (module, path): unknown => {
     if (dirname(path) !== folder || !chunkName.test(path)) return loadAsUsual(module, path)
-    const source = readFileSync(path, 'utf8')
+    const source = readFileSync(path)
+    const text = source.toString()
     // A script cannot import ES modules, such as the engines of users.
-    if (source.includes('import(')) return loadAsUsual(module, path)
+    if (text.includes('import(')) return loadAsUsual(module, path)
     const cachePath = join(cacheFolder, `${basename(path)}.bin`)
-    const cachedData = readIfPresent(cachePath)
-    const wrapped = `(function (exports, require, module, __filename, __dirname) {${source}\n})`
+    const cachedData = readCode(cachePath, source)
+    const wrapped = `(function (exports, require, module, __filename, __dirname) {${text}\n})`
     const script = new Script(wrapped, { filename: path, ...(cachedData !== undefined && { cachedData }) })
-    if (script.cachedDataRejected !== false) unsaved.set(cachePath, script)
+    if (script.cachedDataRejected !== false) unsaved.set(cachePath, { source, script })
     const run = script.runInThisContext() as (...parameters: unknown[]) => unknown
     return run.call(module.exports, module.exports, createRequire(path), module, path, folder)
   }
   // By then, V8 has also compiled the functions that the command called.
   process.once('exit', () => {
-    if (unsaved.size > 0) save(cacheFolder, unsaved)
+    if (unsaved.size > 0) save(folder, cacheFolder, unsaved)
   })
 }
 
-function readIfPresent(path: string): Buffer | undefined {
+/** Undefined if the file is missing, damaged, or for another source. */
+function readCode(path: string, source: Buffer): Buffer | undefined {
   try {
-    return readFileSync(path)
+    const saved = readFileSync(path)
+    const code = saved.subarray(CHECKSUM_BYTES)
+    return checksumOf(source, code).equals(saved.subarray(0, CHECKSUM_BYTES)) ? code : undefined
   } catch {
     // Without it, V8 compiles the source.
     return undefined
   }
 }
 
-function save(cacheFolder: string, scripts: ReadonlyMap<string, Script>): void {
+function save(folder: string, cacheFolder: string, chunks: ReadonlyMap<string, Chunk>): void {
   // Other commands may read the files meanwhile.
   const partial = join(cacheFolder, `${String(process.pid)}.partial`)
   try {
-    mkdirSync(cacheFolder, { recursive: true })
+    // After a command with sudo, the owner's next build could not remove the cache.
+    if (process.getuid !== undefined && process.getuid() !== statSync(folder).uid) return
+    mkdirSync(cacheFolder, { recursive: true, mode: 0o755 })
     accessSync(cacheFolder, constants.W_OK)
   } catch {
     // The program is installed where this account cannot write. Its commands work without a cache.
     return
   }
   try {
-    for (const [path, script] of scripts) {
-      writeFileSync(partial, script.createCachedData())
+    for (const [path, { source, script }] of chunks) {
+      const code = script.createCachedData()
+      writeFileSync(partial, Buffer.concat([checksumOf(source, code), code]), { mode: 0o644 })
       renameSync(partial, path)
     }
   } catch {
