@@ -13,6 +13,8 @@ files:
   - resources/{engines,lab,lessons}/**
   - resources/icon.png
   - '!**/*.map'
+  # Compiled by commands that ran on the building machine.
+  - '!out/main/code-cache'
   # They run a cluster in a browser tab.
   - '!out/renderer/assets/*worker-*.js'
   - '!node_modules/{classic-level,rocksdb-native}/{deps,prebuilds}/**'
