@@ -4,6 +4,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { Clock, Random } from '../env'
 import { callCancelled, deadlineExceeded, methodName } from './call-errors'
 import { dingoErrorHints, errnoOf } from './dingo-error'
+import type { GetCoordinatorMapResponse } from './generated/dingodb/coordinator_pb'
 import { CoordinatorService } from './generated/dingodb/coordinator_pb'
 import { Errno } from './generated/dingodb/error_pb'
 import { LeaderReports } from './leader-reports'
@@ -180,14 +181,28 @@ export class CoordinatorChannel {
   async #askForLeader(address: string, timeoutMs: number): Promise<string> {
     const { getCoordinatorMap } = CoordinatorService.method
     try {
-      await this.#send(address, getCoordinatorMap, { getCoordinatorMap: true }, { timeoutMs })
-      return address
+      const map = await this.#send(address, getCoordinatorMap, { getCoordinatorMap: true }, { timeoutMs })
+      // Slow calls must go on at the leader's announced address, and at DingoDB's separate leaders for timestamps and the like.
+      const inUse = this.#leader
+      const isAlsoLeading = inUse !== undefined && inUse !== address && leadersIn(map).includes(inUse)
+      return isAlsoLeading && (await this.#answers(inUse, timeoutMs)) ? inUse : address
     } catch (thrown) {
       const failure = SandboxError.from(thrown)
       if (failure.code === 'RPC_DEADLINE_EXCEEDED') this.#reports.isAway(address)
       const named = leaderOf(failure)
       if (named === undefined || this.#addresses.includes(named) || !this.#addresses.includes(address)) throw failure
       return this.#askForLeader(named, timeoutMs)
+    }
+  }
+
+  /** An announced address may be unreachable from here. Followers answer this request, too. */
+  async #answers(address: string, timeoutMs: number): Promise<boolean> {
+    try {
+      await this.#channels.to(address).unary(CoordinatorService.method.getCoordinatorMap, {}, { timeoutMs })
+      return true
+    } catch {
+      // The reason does not matter, because the caller has another address.
+      return false
     }
   }
 
@@ -208,6 +223,12 @@ export class CoordinatorChannel {
     if (signal?.aborted !== true) await this.#clock.sleep(Math.min(pauseMs, remainingMs), signal)
   }
 }
+
+/** The announced addresses of the leaders of DingoDB's four groups of coordinators. */
+const leadersIn = (map: GetCoordinatorMapResponse): readonly string[] =>
+  [map.leaderLocation, map.kvLeaderLocation, map.tsoLeaderLocation, map.autoIncrementLeaderLocation]
+    .filter((location) => location !== undefined)
+    .map(nodeAddress)
 
 function leaderOf(error: SandboxError | undefined): string | undefined {
   const { leaderLocation } = dingoErrorHints(error)

@@ -367,6 +367,28 @@ describe('CoordinatorChannel', () => {
     }
   })
 
+  test.each([
+    ['under another name than the user gave', { leaderLocation: { host: 'c', port: 9 } }],
+    ['for timestamps only, as in DingoDB', { tsoLeaderLocation: { host: 'c', port: 9 } }],
+  ])('sends a slow call only once to a coordinator that leads %s', async (_case, map) => {
+    const { clock, network, calls, serve, coordinators } = cluster()
+    serve(1, notLeader(9), () => map)
+    serve(9, () => ({}))
+    network.setLink('c:9', 'client', { delayMs: 1_500 })
+    await over(clock, coordinators.call(hello, {}))
+    expect(calls).toEqual(['1', '9'])
+  })
+
+  test('calls the leader at the given address if its announced one is silent', async () => {
+    const { clock, network, calls, serve, coordinators } = cluster()
+    serve(1, notLeader(9))
+    serve(2, () => ({ leaderLocation: { host: 'c', port: 9 } }))
+    serve(9, () => ({}))
+    network.setLink('client', 'c:9', { delayMs: 3_600_000 })
+    await over(clock, coordinators.call(hello, {}))
+    expect(calls).toEqual(['1', '2'])
+  })
+
   test('reports the reason for each coordinator if none was ever reached', async () => {
     const { clock, coordinators } = cluster()
     await expect(over(clock, coordinators.call(hello, {}))).rejects.toMatchObject({
