@@ -174,7 +174,7 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   const leader = unreachedLeaderOf(thrown)
   if (leader !== undefined) return reworded(`${message} ${adviceForLeader(leader)}`)
   if (grpcCode === 'UNIMPLEMENTED' && String(method).startsWith('dingodb.sandbox.')) {
-    return reworded(onlyForOwnClusters)
+    return reworded(`${onlyForOwnClusters} If another version of this program runs the cluster, use that version.`)
   }
   if (grpcCode === 'UNIMPLEMENTED' && isOfCoordinators) {
     return reworded(`${String(address)} is not a coordinator. Name the coordinators with --coordinators.`)

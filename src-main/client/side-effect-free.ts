@@ -17,7 +17,7 @@ const methods: ReadonlySet<string> = new Set(
       'GetTableRange',
     ],
     'dingodb.pb.node.NodeService': ['GetNodeInfo', 'GetRegionInfo', 'GetRaftStatus'],
-    'dingodb.sandbox.inspection.InspectionService': [
+    'dingodb.sandbox.inspection.v2.InspectionService': [
       ...['GetRaftState', 'ReadRaftLog', 'ReadRaftLogEntry', 'GetRegionRecord', 'GetEngine', 'LocateKey'],
     ],
     'dingodb.pb.debug.DebugService': ['Debug', 'DumpRegion'],

@@ -1,4 +1,5 @@
 import { ControlService } from '../rpc/generated/sandbox/control_pb'
+import { toNumber } from '../rpc/int64'
 import type { ClientCore } from './client-core'
 import type { OperationOptions } from './deadline'
 
@@ -29,7 +30,7 @@ export class StoreClient {
   async add(options: OperationOptions = {}): Promise<AddedStore> {
     const deadline = this.#core.deadline(options, CHANGE_TIMEOUT_MS)
     const { storeId, name, serverAddress } = await this.#core.changeOnce(ControlService.method.addStore, {}, deadline)
-    return { storeId, name, serverAddress }
+    return { storeId: toNumber(storeId, 'The id of the store'), name, serverAddress }
   }
 
   /**
@@ -40,7 +41,7 @@ export class StoreClient {
    */
   async remove(storeId: number, options: OperationOptions & { readonly force?: boolean } = {}): Promise<void> {
     const deadline = this.#core.deadline(options, CHANGE_TIMEOUT_MS)
-    const request = { storeId, force: options.force ?? false }
+    const request = { storeId: BigInt(storeId), force: options.force ?? false }
     await this.#core.changeOnce(ControlService.method.removeStore, request, deadline)
   }
 }

@@ -139,7 +139,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
   'dingodb.pb.cluster.store_operation': page,
   'dingodb.pb.cluster.archive_job': page,
   'dingodb.sandbox.scheduling.SchedulingService': { reads: ['GetScheduling'] },
-  'dingodb.sandbox.inspection.InspectionService': {
+  'dingodb.sandbox.inspection.v2.InspectionService': {
     reads: names(`
       GetRaftState ReadRaftLog ReadRaftLogEntry WatchReplica WatchEngineCalls
       GetRegionRecord GetEngine LocateKey GetLockWaits GetMetrics`),

@@ -4,14 +4,14 @@ import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
 import { CommandLine } from './support'
 
 let commands: CommandLine
-let removed: Array<readonly [storeId: number, force: boolean]>
+let removed: Array<readonly [storeId: bigint, force: boolean]>
 beforeEach(() => {
   commands = new CommandLine()
   removed = []
   const { control } = commands.cluster
-  control.addStore = () => ({ storeId: 20_004, name: 'store-4', serverAddress: '127.0.0.1:20004' })
+  control.addStore = () => ({ storeId: 20_004n, name: 'store-4', serverAddress: '127.0.0.1:20004' })
   control.removeStore = ({ storeId, force }) => {
-    if (storeId === 20_001 && !force) throw dingoError(Errno.ESTORE_IN_USE, 'store-1 has replicas of 2 regions.')
+    if (storeId === 20_001n && !force) throw dingoError(Errno.ESTORE_IN_USE, 'store-1 has replicas of 2 regions.')
     removed.push([storeId, force])
     return {}
   }
@@ -41,14 +41,14 @@ describe('store remove', () => {
     ['20004', 'store 20004'],
   ])('takes the store as %s', async (store, name) => {
     expect(await commands.run('store', 'remove', store)).toMatchObject({ status: 0, stdout: `Removed ${name}.\n` })
-    expect(removed).toEqual([[20_004, false]])
+    expect(removed).toEqual([[20_004n, false]])
   })
 
   it('fails while regions have replicas there, except with --force', async () => {
     const refusal = await commands.run('store', 'remove', 'store-1')
     expect(refusal).toMatchObject({ status: 1, stderr: 'DINGODB_ERROR: store-1 has replicas of 2 regions.' })
     expect(await commands.run('store', 'remove', 'store-1', '--force')).toMatchObject({ status: 0 })
-    expect(removed).toEqual([[20_001, true]])
+    expect(removed).toEqual([[20_001n, true]])
   })
 
   it.each([[[]], [['coordinator-1']], [['store-0']], [['0']]])('refuses the arguments %j', async (words) => {

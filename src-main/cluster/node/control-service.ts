@@ -6,7 +6,7 @@ import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlService, GetStatusResponseSchema, Link } from '../../rpc/generated/sandbox/control_pb'
 import * as control from '../../rpc/generated/sandbox/control_pb'
-import { checkWhole } from '../../rpc/int64'
+import { toNumber } from '../../rpc/int64'
 import type { LinkRule } from './node-link'
 import type { NodeStatus } from './node-status'
 import type { OnStoreRequest, StoreAnswer, StoreRequest } from './store-request'
@@ -39,10 +39,10 @@ export function controlHandlers(node: ControlledNode): ServiceHandlers<typeof Co
     },
     listLinks() {
       const links = node.links().map(({ peer, direction, cut, delayMs }) => ({
-        peerNodeId: peer,
+        peerNodeId: BigInt(peer),
         direction: direction === 'outgoing' ? control.LinkDirection.OUTGOING : control.LinkDirection.INCOMING,
         cut,
-        delayMs: Math.round(delayMs),
+        delayMs: BigInt(Math.round(delayMs)),
       }))
       return { links }
     },
@@ -54,10 +54,10 @@ export function controlHandlers(node: ControlledNode): ServiceHandlers<typeof Co
       const added = await changeStores(node, { kind: 'add' })
       if (added === undefined) return {}
       const { nodeId, name, serverAddress } = added
-      return { storeId: nodeId, name, serverAddress }
+      return { storeId: BigInt(nodeId), name, serverAddress }
     },
     async removeStore({ storeId, force }) {
-      await changeStores(node, { kind: 'remove', storeId: checkWhole(storeId, 'store_id'), force })
+      await changeStores(node, { kind: 'remove', storeId: toNumber(storeId, 'store_id'), force })
       return {}
     },
   }
@@ -78,11 +78,17 @@ function toLinkRule(link: Link | undefined): LinkRule {
     const message = 'SetLink needs a link with a direction. Give LINK_DIRECTION_OUTGOING or LINK_DIRECTION_INCOMING.'
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
+  if (link.delayMs < 0n) {
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      `SetLink does not accept delay_ms ${String(link.delayMs)}. Give 0 or more.`,
+    )
+  }
   return {
-    peer: checkWhole(link.peerNodeId, 'peer_node_id'),
+    peer: toNumber(link.peerNodeId, 'peer_node_id'),
     direction: link.direction === control.LinkDirection.OUTGOING ? 'outgoing' : 'incoming',
     cut: link.cut,
-    delayMs: checkWhole(link.delayMs, 'delay_ms'),
+    delayMs: toNumber(link.delayMs, 'delay_ms'),
   }
 }
 
@@ -95,17 +101,17 @@ const STATES = {
 function toStatusResponse(status: NodeStatus): MessageInitShape<typeof GetStatusResponseSchema> {
   const { eventLoopDelay, memory, lastError } = status
   return {
-    nodeId: status.nodeId,
+    nodeId: BigInt(status.nodeId),
     role: status.role === 'store' ? control.NodeRole.STORE : control.NodeRole.COORDINATOR,
     state: STATES[status.state],
-    uptimeMs: Math.round(status.uptimeMs),
-    regionCount: status.regionCount,
-    leaderCount: status.leaderCount,
+    uptimeMs: BigInt(Math.round(status.uptimeMs)),
+    regionCount: BigInt(status.regionCount),
+    leaderCount: BigInt(status.leaderCount),
     eventLoopDelayMeanMs: eventLoopDelay.meanMs,
     eventLoopDelayMaxMs: eventLoopDelay.maxMs,
-    heapUsedBytes: memory.heapUsedBytes,
-    externalBytes: memory.externalBytes,
-    processResidentBytes: memory.processResidentBytes,
+    heapUsedBytes: BigInt(memory.heapUsedBytes),
+    externalBytes: BigInt(memory.externalBytes),
+    processResidentBytes: BigInt(memory.processResidentBytes),
     lastError: lastError === undefined ? '' : `${lastError.code}: ${SandboxError.deserialize(lastError).message}`,
   }
 }

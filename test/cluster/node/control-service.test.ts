@@ -46,24 +46,24 @@ describe('ControlService', () => {
     const request = toBinary(getStatus.input, create(getStatus.input))
     const response = fromBinary(getStatus.output, await unary.answer(request, call, new SimulatedClock()))
     expect(response).toMatchObject({
-      nodeId: 20_001,
+      nodeId: 20_001n,
       role: NodeRole.STORE,
       state: NodeState.FAILED,
-      uptimeMs: 13,
+      uptimeMs: 13n,
       lastError: 'RAFT_LOG_FAILED: The log failed.',
     })
   })
 
   it('reports why a store cannot be removed', async () => {
     const { input } = ControlService.method.removeStore
-    const removal = Promise.resolve(handlers.removeStore?.(create(input, { storeId: 20_004 }), call))
+    const removal = Promise.resolve(handlers.removeStore?.(create(input, { storeId: 20_004n }), call))
     expect(await removal.catch(errnoOf)).toBe(Errno.ESTORE_IN_USE)
   })
 
   it('rejects a link rule without direction or with a negative delay', () => {
     const { input } = ControlService.method.setLink
-    const link = { peerNodeId: 2, direction: LinkDirection.INCOMING, cut: true, delayMs: 5 }
-    const setLink = (direction: LinkDirection, delayMs = 5) =>
+    const link = { peerNodeId: 2n, direction: LinkDirection.INCOMING, cut: true, delayMs: 5n }
+    const setLink = (direction: LinkDirection, delayMs = 5n) =>
       handlers.setLink?.(create(input, { link: { ...link, direction, delayMs } }), call)
     void setLink(LinkDirection.INCOMING)
     expect(rules).toEqual([{ peer: 2, direction: 'incoming', cut: true, delayMs: 5 }])
@@ -76,7 +76,6 @@ describe('ControlService', () => {
       return undefined
     }
     expect(refusalOf(() => setLink(LinkDirection.UNSPECIFIED))).toBe(Errno.EILLEGAL_PARAMTETERS)
-    expect(refusalOf(() => setLink(LinkDirection.INCOMING, -5))).toBe(Errno.EILLEGAL_PARAMTETERS)
-    expect(refusalOf(() => setLink(LinkDirection.INCOMING, NaN))).toBe(Errno.EILLEGAL_PARAMTETERS)
+    expect(refusalOf(() => setLink(LinkDirection.INCOMING, -5n))).toBe(Errno.EILLEGAL_PARAMTETERS)
   })
 })

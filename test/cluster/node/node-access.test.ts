@@ -139,7 +139,7 @@ describe('access to a node', () => {
   })
 
   it('accepts programs of its own account, which can read its secret', async () => {
-    expect(await call(ControlService.method.getStatus, env.secrets)).toMatchObject({ nodeId: 22_001 })
+    expect(await call(ControlService.method.getStatus, env.secrets)).toMatchObject({ nodeId: 22_001n })
   })
 
   it('accepts the program that runs it, even if the account has no folder for secrets', async () => {
@@ -155,7 +155,7 @@ describe('access to a node', () => {
     try {
       const secrets = nodeFolderSecrets(env.disk, () => [{ serverAddress: formatHostPort(server), directory }])
       const status = await call(ControlService.method.getStatus, secrets, formatHostPort(server))
-      expect(status).toMatchObject({ nodeId: 22_001 })
+      expect(status).toMatchObject({ nodeId: 22_001n })
     } finally {
       await other.stop({ handOver: false })
     }
