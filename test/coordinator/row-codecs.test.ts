@@ -1,12 +1,21 @@
 import { create, toBinary } from '@bufbuild/protobuf'
 import { expect, it } from 'vitest'
-import { autoIncrements, deletedRegions, deletedTables, leases } from '../../src-main/coordinator/meta/meta-table'
+import {
+  autoIncrements,
+  deletedRegions,
+  deletedTables,
+  leases,
+  regions,
+  schemas,
+  tables,
+} from '../../src-main/coordinator/meta/meta-table'
 import type { RowCodec } from '../../src-main/coordinator/meta/row-codecs'
 import { requestFields } from '../../src-main/coordinator/service/request-fields'
 import { RegionState } from '../../src-main/rpc/generated/dingodb/common_pb'
 import {
   IdEpochInternalSchema,
   RegionInternalSchema,
+  SchemaInternalSchema,
   TableInternalSchema,
 } from '../../src-main/rpc/generated/dingodb/coordinator_internal_pb'
 import { QueryRegionRequestSchema } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
@@ -54,6 +63,16 @@ it.each<readonly [string, RowCodec<unknown>, Uint8Array, object]>([
   const row = codec.decode(bytes)
   expect(row).toMatchObject(expected)
   expect(codec.encode(row)).toEqual(bytes)
+})
+
+it('reads rows in which 1.0.0 has stored ids above 2^53 without a check', () => {
+  const largest = Number.MAX_SAFE_INTEGER
+  const region = create(RegionInternalSchema, { id: 7n, definition: { ...definition, partId: LARGE } })
+  expect(regions.decode(toBinary(RegionInternalSchema, region))).toMatchObject({ id: 7, partitionId: largest })
+  const schema = create(SchemaInternalSchema, { id: 2n, tenantId: LARGE })
+  expect(schemas.decode(toBinary(SchemaInternalSchema, schema))).toMatchObject({ id: 2, tenantId: largest })
+  const ofTenant = toBinary(TableInternalSchema, { ...table, tenantId: LARGE })
+  expect(tables.decode(ofTenant)).toMatchObject({ id: 1, tenantId: largest })
 })
 
 it('accepts a request whose request id has 63 bits', () => {

@@ -416,3 +416,12 @@ it('refuses to merge regions that are not neighbours', async () => {
   await world.untilNoJob()
   expect(await merge(first, last)).toBe('EMERGE_RANGE_NOT_MATCH')
 })
+
+it('refuses a region for which no id is left, and keeps running', async () => {
+  world = await new MovingRegions().start(3)
+  const regionId = await world.createRegion()
+  expect(await split(regionId, 10, Number.MAX_SAFE_INTEGER)).toBe('OK')
+  await world.untilNoJob()
+  expect(await split(regionId, 20)).toBe('EILLEGAL_PARAMTETERS')
+  expect(await split(regionId, 20, 5_000)).toBe('OK')
+})

@@ -13,6 +13,7 @@ import { RegionHistorySchema } from '../../rpc/generated/sandbox/coordinator_met
 import type { Decision as DecisionMessage } from '../../rpc/generated/sandbox/scheduling_pb'
 import { DecisionSchema } from '../../rpc/generated/sandbox/scheduling_pb'
 import { jobMessage, jobOf } from '../../rpc/messages/job'
+import { lenient } from '../../rpc/messages/lenient'
 import type { Plain } from '../../rpc/messages/plain'
 import { messageOf, plainOf } from '../../rpc/messages/plain'
 import { regionEntryMessage, regionEntryOf } from '../../rpc/messages/region'
@@ -32,7 +33,9 @@ function codec<Desc extends DescMessage, Row>(
   toRow: (message: MessageShape<Desc>) => Row,
   toMessage: (row: Row) => MessageShape<Desc>,
 ): RowCodec<Row> {
-  return { encode: (row) => toBinary(schema, toMessage(row)), decode: (bytes) => toRow(fromBinary(schema, bytes)) }
+  // Release 1.0.0 stored some ids of clients unchecked. Refusing a committed row would stop all coordinators at each start.
+  const read = lenient(toRow)
+  return { encode: (row) => toBinary(schema, toMessage(row)), decode: (bytes) => read(fromBinary(schema, bytes)) }
 }
 
 /** For rows that the coordinators mostly pass on to clients as they are. */

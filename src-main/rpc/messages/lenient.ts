@@ -5,7 +5,7 @@ const LARGEST = 2n ** 53n - 1n
 
 /**
  * Makes a converter accept numbers above 2^53, which then become the largest safe integer. Use it for answers that are only
- * shown: one absurd number from another machine must not hide all other regions and stores.
+ * shown, where one absurd number must not hide all other regions and stores, and for rows that are already stored.
  */
 export function lenient<Message, Result>(convert: (message: Message) => Result): (message: Message) => Result {
   return (message) => {
