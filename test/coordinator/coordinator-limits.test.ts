@@ -50,3 +50,12 @@ describe('a region that would use up the descriptors of the process', () => {
     expect(await cluster.errno(coordinator.createRegion, request)).toBe('OK')
   })
 })
+
+describe('a list of jobs', () => {
+  it('may begin at any id of 63 bits', async () => {
+    cluster = new SimulatedCoordinators(1)
+    await cluster.startAll()
+    const request = { includeArchive: true, archiveStartId: 2n ** 63n - 1n }
+    expect(await cluster.errno(coordinator.getJobList, request)).toBe('OK')
+  })
+})

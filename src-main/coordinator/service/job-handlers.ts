@@ -30,7 +30,9 @@ const ARCHIVE_PAGE = 1000
 export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {
   return {
     getJobList(request) {
-      const { jobId, archiveStartId } = requestFields(request)
+      // The start stays a bigint: it is a bound, which a client may set to 2^63-1.
+      const { archiveStartId, ...others } = request
+      const { jobId } = requestFields(others)
       return service().control.read((state) => {
         const open = state.list(jobs)
         const archived =
@@ -123,7 +125,7 @@ function failureOf(error: CommandError | undefined): CommandError {
   return { ...NO_ERROR, errno: Errno.EINTERNAL, message: 'The store did not report the reason.' }
 }
 
-function archivePage(view: MetaView, startId: number, limit: number): readonly Job[] {
+function archivePage(view: MetaView, startId: bigint, limit: number): readonly Job[] {
   return view
     .list(archivedJobs)
     .filter(({ id }) => id >= startId)
