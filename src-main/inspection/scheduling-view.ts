@@ -37,7 +37,7 @@ export function schedulingView(message: GetSchedulingResponse, names: TableNames
     ...schedulingChoice(settings),
     settings,
     isResting: answer.isResting,
-    stores: [...answer.stores],
+    stores: answer.stores.map(({ storeId, replicas, isLeaving }) => ({ storeId, replicas, isLeaving })),
     latest: answer.latest.map((decision) => decisionView(decision, names)),
     decisions: answer.decisions.map((decision) => decisionView(decision, names)).reverse(),
   }
