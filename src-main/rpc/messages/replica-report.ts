@@ -2,13 +2,12 @@ import { noBytes } from '../../shared/bytes'
 import type { DingoName } from '../../shared/model/dingo-name'
 import type { Region } from '../../shared/model/region'
 import type { Freeze, ReplicaStateName } from '../../shared/model/replica'
-import type { BRaftStatus, RegionMetrics } from '../generated/dingodb/common_pb'
-import { RaftPeerStatusSchema, RegionMetricsSchema, StoreRegionState } from '../generated/dingodb/common_pb'
+import type { BRaftStatus, RaftPeerStatus, RegionMetrics } from '../generated/dingodb/common_pb'
+import { RegionMetricsSchema, StoreRegionState } from '../generated/dingodb/common_pb'
 import { toNumber } from '../int64'
 import { enumName, enumValue } from './enums'
 import { freezeMessage, freezeOf } from './freeze'
 import type { Plain } from './plain'
-import { messageOf, plainOf } from './plain'
 import { definitionMessage, regionOf } from './region'
 import { create } from '@bufbuild/protobuf'
 
@@ -70,28 +69,61 @@ export function replicaReportOf(message: RegionMetrics): ReplicaReport {
     region: regionDefinition && regionOf(regionDefinition),
     frozen: sandbox?.frozen && freezeOf(sandbox.frozen),
     isClosed: sandbox?.isClosed === true,
-    raft: braftStatus && plainOf(braftStatus),
+    raft: braftStatus && braftStatusOf(braftStatus),
     snapshotVersion:
       message.snapshotEpochVersion === ANY_EPOCH_VERSION ? undefined : Number(message.snapshotEpochVersion),
     figures: figuresOf(message),
   }
 }
 
+const figureOf = (value: bigint): number => toNumber(value, 'A figure in the report of a replica')
+
 function figuresOf(message: RegionMetrics): ReplicaFigures | undefined {
   const { regionSize, rowCount, minKey, maxKey, lastUpdateMetricsTimestamp, sandbox } = message
   const hasFigures = regionSize !== 0n || rowCount !== 0n || lastUpdateMetricsTimestamp !== 0n
   if (!hasFigures && sandbox?.currentSize === undefined) return undefined
-  return plainOf({
-    sizeBytes: regionSize,
-    currentBytes: sandbox?.currentSize ?? regionSize,
-    keyCount: rowCount,
+  return {
+    sizeBytes: figureOf(regionSize),
+    currentBytes: figureOf(sandbox?.currentSize ?? regionSize),
+    keyCount: figureOf(rowCount),
     minKey: minKey.length === 0 ? undefined : minKey,
     maxKey: maxKey.length === 0 ? undefined : maxKey,
-    appliedIndex: message.lastUpdateMetricsLogIndex,
-    epochVersion: message.lastUpdateMetricsVersion,
-    collectedAtMs: lastUpdateMetricsTimestamp,
-  })
+    appliedIndex: figureOf(message.lastUpdateMetricsLogIndex),
+    epochVersion: figureOf(message.lastUpdateMetricsVersion),
+    collectedAtMs: figureOf(lastUpdateMetricsTimestamp),
+  }
 }
+
+/** Without `plainOf`, which takes several times as long: a full heartbeat has ten thousand of these. */
+function braftStatusOf(status: BRaftStatus): Plain<BRaftStatus> {
+  return {
+    raftState: status.raftState,
+    peerId: status.peerId,
+    leaderPeerId: status.leaderPeerId,
+    readonly: status.readonly,
+    term: figureOf(status.term),
+    committedIndex: figureOf(status.committedIndex),
+    knownAppliedIndex: figureOf(status.knownAppliedIndex),
+    pendingIndex: figureOf(status.pendingIndex),
+    pendingQueueSize: figureOf(status.pendingQueueSize),
+    applyingIndex: figureOf(status.applyingIndex),
+    firstIndex: figureOf(status.firstIndex),
+    lastIndex: figureOf(status.lastIndex),
+    diskIndex: figureOf(status.diskIndex),
+    stableFollowers: eachFollower(status.stableFollowers, followerOf),
+    unstableFollowers: eachFollower(status.unstableFollowers, followerOf),
+  }
+}
+
+const followerOf = (status: RaftPeerStatus): Plain<RaftPeerStatus> => ({
+  valid: status.valid,
+  installingSnapshot: status.installingSnapshot,
+  nextIndex: figureOf(status.nextIndex),
+  lastRpcSendTimestamp: figureOf(status.lastRpcSendTimestamp),
+  flyingAppendEntriesSize: figureOf(status.flyingAppendEntriesSize),
+  readonlyIndex: figureOf(status.readonlyIndex),
+  consecutiveErrorTimes: status.consecutiveErrorTimes,
+})
 
 /** The reverse of {@link replicaReportOf}. Of a removed replica, the message has only the id and the state. */
 export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
@@ -142,13 +174,24 @@ function braftStatusMessage(status: Plain<BRaftStatus>): BRaftStatus {
     firstIndex: BigInt(status.firstIndex),
     lastIndex: BigInt(status.lastIndex),
     diskIndex: BigInt(status.diskIndex),
-    stableFollowers: followerMessages(status.stableFollowers),
-    unstableFollowers: followerMessages(status.unstableFollowers),
+    stableFollowers: eachFollower(status.stableFollowers, followerMessage),
+    unstableFollowers: eachFollower(status.unstableFollowers, followerMessage),
   }
 }
 
-function followerMessages(followers: Plain<BRaftStatus>['stableFollowers']): BRaftStatus['stableFollowers'] {
-  const messages: BRaftStatus['stableFollowers'] = {}
-  for (const [name, status] of Object.entries(followers)) messages[name] = messageOf(RaftPeerStatusSchema, status)
-  return messages
+const followerMessage = (status: Plain<RaftPeerStatus>): RaftPeerStatus => ({
+  $typeName: 'dingodb.pb.common.RaftPeerStatus',
+  valid: status.valid,
+  installingSnapshot: status.installingSnapshot,
+  nextIndex: whole(status.nextIndex),
+  lastRpcSendTimestamp: whole(status.lastRpcSendTimestamp),
+  flyingAppendEntriesSize: whole(status.flyingAppendEntriesSize),
+  readonlyIndex: whole(status.readonlyIndex),
+  consecutiveErrorTimes: status.consecutiveErrorTimes,
+})
+
+function eachFollower<From, To>(followers: Readonly<Record<string, From>>, convert: (status: From) => To) {
+  const converted: Record<string, To> = {}
+  for (const [name, status] of Object.entries(followers)) converted[name] = convert(status)
+  return converted
 }
