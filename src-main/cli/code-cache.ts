@@ -18,12 +18,12 @@ interface Chunk {
   readonly script: Script
 }
 
-/** V8 compares only the lengths of source and code. It would run the code of another source, and crashes on damaged code. */
+/** V8 checks only lengths: it would run code that was compiled from another source, and it crashes on damaged code. */
 const checksumOf = (source: Buffer, code: Buffer): Buffer => createHash('sha1').update(source).update(code).digest()
 
 /**
- * From now on, `require` loads the chunks of the built program with their compiled code, and saves that at the first exit.
- * The cache is inside the folder of the program: only who may change the program can change it, and a build removes it.
+ * From now on, `require` loads the chunks of the built program with their cached code. Missing code is saved at exit.
+ * The cache is in the program's folder, so only users who may change the program can change it, and a build removes it.
  *
  * @param folder contains the chunks
  */
@@ -53,7 +53,7 @@ export function useCodeCache(folder: string): void {
   })
 }
 
-/** Undefined if the file is missing, damaged, or for another source. */
+/** Reads cached code. Returns undefined if the file is missing, damaged, or for another source. */
 function readCode(path: string, source: Buffer): Buffer | undefined {
   try {
     const saved = readFileSync(path)

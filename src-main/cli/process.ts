@@ -172,6 +172,6 @@ export function startProgram(args: readonly string[], signal: AbortSignal): Prom
   })
 }
 
-/** Writes a file atomically. A relative path starts at the working directory. @param path may be relative */
+/** Writes a file atomically. A relative path starts at the working directory. */
 export const replaceFile = (disk: Pick<Disk, 'replaceFile'>, path: string, bytes: Uint8Array): Promise<void> =>
   disk.replaceFile(toDiskPath(resolve(path)), bytes)

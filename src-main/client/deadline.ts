@@ -11,7 +11,7 @@ export interface OperationOptions {
   /** Cancels the operation: CANCELLED. */
   readonly signal?: AbortSignal | undefined
   readonly traceId?: string | undefined
-  /** Is informed of each call. Its trace id applies unless `traceId` is set. */
+  /** Observes each call. Its trace id applies unless `traceId` is set. */
   readonly observer?: CallObserver | undefined
   /** Whether the user has asked for this operation, which allows expensive calls. */
   readonly isRequested?: boolean | undefined

@@ -78,7 +78,7 @@ export class ClusterStores {
     })
   }
 
-  /** Removes a store, or continues a removal that was interrupted. @param force although regions lose a replica */
+  /** Removes a store, or continues a removal that was interrupted. @param force even if regions lose a replica */
   remove(storeId: NodeId, force: boolean): Promise<void> {
     return this.#changes.run(async () => {
       const { workspace, ending, find, dropNode } = this.#parts

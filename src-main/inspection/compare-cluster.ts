@@ -62,7 +62,7 @@ export interface ComparisonOptions {
   /** Checks only the coordinators' map, which costs little: leaders, holes and overlaps. */
   readonly onlyMap?: boolean | undefined
   readonly signal?: AbortSignal | undefined
-  /** Called with the number of differences, before they are checked a second time. @param count of differences so far */
+  /** Called with the number of differences, before they are checked a second time. */
   readonly onRepeat?: ((count: number) => void) | undefined
 }
 

@@ -65,7 +65,7 @@ export class LessonRunner {
     return this.#active?.progress
   }
 
-  /** Reports each change of the progress, and undefined when the lesson ends. @returns unsubscribes */
+  /** Reports each change of the progress, and undefined when the lesson ends. @returns a function that unsubscribes */
   onProgress(listener: (progress: LessonProgress | undefined) => void): () => void {
     return this.#changes.event(() => listener(this.progress))
   }

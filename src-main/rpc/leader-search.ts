@@ -9,7 +9,7 @@ import { Errno } from './generated/dingodb/error_pb'
 const ROUND_MS = 1_000
 /** A voter that is silent for longer is down, paused or cut off. */
 const SILENCE_MS = 2_000
-/** Between two questions to one voter. The pause doubles while the group has no leader. */
+/** The pause between two questions to one voter. It doubles while the group has no leader. */
 const FIRST_PAUSE_MS = 20
 const LONGEST_PAUSE_MS = 350
 
@@ -21,7 +21,7 @@ export interface VoterGroup {
   /**
    * Asks one voter, and returns the address of the leader.
    *
-   * @throws SandboxError ERAFT_NOTLEADER, RPC_UNAVAILABLE or RPC_DEADLINE_EXCEEDED to be asked again; any other if that is useless
+   * @throws SandboxError ERAFT_NOTLEADER, RPC_UNAVAILABLE or RPC_DEADLINE_EXCEEDED if asking again may help; any other error if not
    */
   ask(voter: string, timeoutMs: number): Promise<string>
   /** Called after each round without a leader. */
@@ -31,7 +31,7 @@ export interface VoterGroup {
 export interface LeaderAnswer {
   /** `host:port`; undefined if no voter leads. */
   readonly leader?: string | undefined
-  /** Why no voter leads, as far as they have answered. */
+  /** Why no voter leads, according to the answers so far. */
   readonly failure?: SandboxError | undefined
   /** Whether every voter has failed in a way that waiting does not change. */
   readonly isHopeless?: boolean
@@ -66,8 +66,8 @@ export class LeaderSearch {
   }
 
   /**
-   * Waits for a call as long as no other voter leads, and checks that every second. A slow answer alone is no reason to give up,
-   * because repeating the call would only add to the load.
+   * Sends a call, and cancels it if another voter takes over, which it checks every second. A slow answer alone is no reason to
+   * give up, because repeating the call would only add to the load.
    *
    * @param send must end when its signal aborts
    * @throws what `send` throws; SandboxError RPC_UNAVAILABLE if another voter leads
@@ -131,7 +131,7 @@ export class LeaderSearch {
     for (let pauseMs = round.pauseMs; !round.isOver; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
       try {
         const leader = await group.ask(voter, SILENCE_MS)
-        // Over a slow line, the answer arrives during a later round.
+        // Over a slow link, the answer arrives during a later round.
         this.#rounds.get(group.id)?.end({ leader })
         return
       } catch (thrown) {
@@ -151,7 +151,7 @@ const isTemporary = (failure: SandboxError): boolean =>
 
 /** One second of asking the voters of a group, and the calls that wait for its answer. */
 class Round {
-  /** Before a voter is asked for the second time. */
+  /** The pause before a voter is asked for the second time. */
   readonly pauseMs: number
   readonly #clock: Clock
   readonly #startedMs: number
@@ -160,7 +160,7 @@ class Round {
   #failure: SandboxError | undefined
   #result: Omit<LeaderAnswer, 'failure'> | undefined
 
-  /** @param before the round before, if it has found no leader */
+  /** @param before the previous round, if it found no leader */
   constructor(clock: Clock, group: VoterGroup, before: Round | undefined) {
     this.pauseMs = before === undefined ? FIRST_PAUSE_MS : LONGEST_PAUSE_MS
     this.#clock = clock
@@ -188,19 +188,19 @@ class Round {
     return !this.isOver || (this.leader !== undefined && this.ageMs < ROUND_MS)
   }
 
-  /** A voter that follows says more about the group than one that cannot be reached. */
+  /** Records a failure, but keeps a follower's answer, which says more about the group than an unreachable voter. */
   failed(failure: SandboxError): void {
     if (!follows(this.#failure)) this.#failure = failure
   }
 
-  /** Only the first result counts. */
+  /** Ends the round and wakes the waiting calls. Only the first result counts. */
   end(result: Omit<LeaderAnswer, 'failure'>): void {
     this.#result ??= result
     this.#timer.cancel()
     for (const wake of [...this.#waiting]) wake()
   }
 
-  /** Waits for the end of the round, the time, or the signal. */
+  /** Waits until the round ends, `waitMs` has passed, or the signal aborts. */
   async answer(waitMs: number, signal?: AbortSignal): Promise<LeaderAnswer> {
     if (!this.isOver && signal?.aborted !== true) {
       await new Promise<void>((resolve) => {

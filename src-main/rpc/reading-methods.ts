@@ -19,7 +19,7 @@ import {
 
 /** The methods of a service that change nothing, of DingoDB as of April 2026. All others may change something. */
 export interface ReadingMethods {
-  /** The methods that only read, and are cheap for every request. */
+  /** The methods that only read, and are cheap with any arguments. */
   readonly reads: readonly string[]
   /** Cheap and without side effects if the request meets the condition. */
   readonly readsIf?: Readonly<Record<string, ReadCondition>>

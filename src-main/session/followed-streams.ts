@@ -33,7 +33,7 @@ export class FollowedStreams<Stream extends { close(): void }> {
     return [...this.#streams.values()].flatMap((each) => (each.subject === subject ? each.stream : []))
   }
 
-  /** Follows a subject on behalf of one page. @returns ends it; call it once */
+  /** Follows a subject on behalf of one page. @returns a function that stops following; call it once */
   follow(subject: number): () => void {
     this.#count(subject, 1)
     return () => {

@@ -53,7 +53,7 @@ export class SessionStepping {
     }
   }
 
-  /** Ends the tracing, and resumes all paused requests. */
+  /** Stops tracing and resumes all paused requests. */
   async close(): Promise<void> {
     this.#stopSession()
     await this.#end()

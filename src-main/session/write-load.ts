@@ -133,7 +133,7 @@ class LoadRun {
     }
   }
 
-  /** Replaces the writers by new ones, spread over the regions that begin at `starts`. @param starts the first key of each region */
+  /** Replaces the writers by new ones, spread over the regions that begin at the keys in `starts`. */
   #spreadOver(starts: readonly Uint8Array[]): void {
     this.#starts = starts
     for (const start of starts) this.#used.set(bytesToHex(start), start)

@@ -1,6 +1,6 @@
 import type { Message } from '../core/model/message'
 
-/** The way back to the loop of a node: background work leaves its responses here, and the loop takes them. */
+/** A queue of responses from a node's background work, which the loop takes in its next round. */
 export class Inbox {
   readonly #runLoop: () => void
   #messages: Message[] = []

@@ -25,7 +25,11 @@ export interface NodeParts<Result> {
   readonly time: MemberTime<Result>
 }
 
-/** Each part uses only earlier ones, except that the core asks for snapshots. @throws RaftError for an inconsistent log */
+/**
+ * Creates the parts of a node. Each uses only those created before it, except that the core asks `snapshots` for the newest one.
+ *
+ * @throws RaftError for an inconsistent log
+ */
 export function createNodeParts<Result>(
   context: NodeContext<Result>,
   store: SnapshotStore,

@@ -13,7 +13,7 @@ import type { NodeContext } from './raft-node-options'
 export class RaftLoop<Result> {
   readonly #context: NodeContext<Result>
   readonly #parts: NodeParts<Result>
-  /** As of the last Ready. */
+  /** The commit index as of the last Ready. */
   #committedIndex: number
   /** The term in which this node led at the last Ready; 0 if it did not lead. */
   #ledTerm = 0
@@ -84,7 +84,7 @@ export class RaftLoop<Result> {
     core.readIndex(requests.reads.beginRound(), 'safe')
   }
 
-  /** Shows new entries and commits to tracer and observer. */
+  /** Reports new entries and commits to the tracer and the observer. */
   #noteProgress({ entries, hardState }: Ready): void {
     const { core, applyQueue } = this.#parts
     const { tracer, observer } = this.#context
@@ -129,7 +129,7 @@ export class RaftLoop<Result> {
     })
   }
 
-  /** Gives up the entries that a snapshot from the leader replaces. */
+  /** Drops the entries that a snapshot from the leader replaces. */
   #giveWayTo(snapshot: Snapshot): void {
     const { core, requests, applyQueue, snapshots, catchUpReader } = this.#parts
     snapshots.beginInstalling(snapshot)
@@ -169,7 +169,7 @@ export class RaftLoop<Result> {
   }
 }
 
-/** These wait until the candidate's own vote is saved. Otherwise, after a power loss, it could win the same term twice. */
+/** Vote requests wait until the candidate's own vote is saved. Otherwise, after a power loss, it could win the same term twice. */
 function isVoteRequest({ type }: Message): boolean {
   return type === 'MsgVote'
 }

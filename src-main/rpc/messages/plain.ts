@@ -1,5 +1,5 @@
-// For messages that only carry figures, where a converter written by hand would repeat every field. Not for messages with
-// timestamps of versions, which need all 63 bits, and not for puts and gets: walking a message is slower than naming its fields.
+// Converts messages that only carry figures, where a hand-written converter would repeat every field. Do not use it for
+// timestamps of versions, which need all 63 bits, or for puts and gets: walking a message is slower than naming its fields.
 import type { DescField, DescMessage, MessageShape } from '@bufbuild/protobuf'
 import { create, ScalarType } from '@bufbuild/protobuf'
 import { toNumber } from '../int64'

@@ -94,7 +94,7 @@ function figuresOf(message: RegionMetrics): ReplicaFigures | undefined {
   }
 }
 
-/** Without `plainOf`, which takes several times as long: a full heartbeat has ten thousand of these. */
+/** Avoids `plainOf`, which takes several times as long: a full heartbeat has ten thousand of these. */
 function braftStatusOf(status: BRaftStatus): Plain<BRaftStatus> {
   return {
     raftState: status.raftState,
@@ -125,14 +125,14 @@ const followerOf = (status: RaftPeerStatus): Plain<RaftPeerStatus> => ({
   consecutiveErrorTimes: status.consecutiveErrorTimes,
 })
 
-/** The reverse of {@link replicaReportOf}. Of a removed replica, the message has only the id and the state. */
+/** The reverse of {@link replicaReportOf}. For a removed replica, the message has only the id and the state. */
 export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
   const { region, frozen, raft, snapshotVersion, figures } = report
   const message = create(RegionMetricsSchema)
   message.id = BigInt(report.regionId)
   message.storeRegionState = enumValue(StoreRegionState, report.state)
   if (region === undefined) return message
-  // Without `messageOf`, which would double the time of an answer with ten thousand reports.
+  // Avoids `messageOf`, which would double the time of an answer with ten thousand reports.
   message.leaderStoreId = BigInt(report.leaderStoreId)
   message.regionDefinition = definitionMessage(region)
   message.braftStatus = raft && braftStatusMessage(raft)

@@ -63,7 +63,7 @@ export async function readVersion(route: ClusterRoute, address: string): Promise
   return versionOf(tag)
 }
 
-/** Whether a version tag is that of a DingoDB before 0.8. @param tag such as `v0.7.0` */
+/** Whether a version tag names a release of DingoDB before 0.8. @param tag such as `v0.7.0` */
 export const isTooOld = (tag: string): boolean => /^v?0\.[0-7]\./.test(tag)
 
 /** @param tag `v4.0.0`, or of this program `dingodb-store-sandbox-v0.1.0` */

@@ -2,8 +2,8 @@
  * The version of a region (`RegionEpoch` in DingoDB's common.proto). A new region begins at 1-1.
  *
  * Two functions change it, both in engine/apply/decide-change.ts: `decideChange` for splits and merges, and `decidePeerChange`
- * for peers. Each replica calls them when it applies the log entry. All others only copy the result: a replica that lags
- * from a snapshot, and the coordinators from heartbeats.
+ * for peers. Each replica calls them when it applies the log entry. All other code only copies the result: a lagging replica
+ * gets it from a snapshot, and the coordinators get it from heartbeats.
  */
 export interface Epoch {
   /** Increases with each change of peers. Splits, merges and moves compare it, requests for keys do not. */
@@ -15,6 +15,6 @@ export interface Epoch {
 export const isSameEpoch = (one: Epoch, other: Epoch): boolean =>
   one.confVersion === other.confVersion && one.version === other.version
 
-/** Such as `1-4`: changes of the peers, then splits and merges. `0-0` without an epoch. */
+/** Formats an epoch as `confVersion-version`, such as `1-4`. A missing epoch is `0-0`. */
 export const epochText = (epoch: Record<keyof Epoch, number | bigint> | undefined): string =>
   `${String(epoch?.confVersion ?? 0)}-${String(epoch?.version ?? 0)}`

@@ -24,7 +24,7 @@ export function isEmptyRange({ start, end }: KeyRange): boolean {
   return compareBytes(start, end) >= 0
 }
 
-/** The range of a replica without keys, which joins its group or was merged. As in DingoDB, it ends before it starts. */
+/** The range of a replica without keys, one that is joining or was merged. As in DingoDB, it ends before it starts. */
 export const PLACEHOLDER: KeyRange = { start: new Uint8Array(9).fill(0xff), end: noBytes }
 
 export const isPlaceholder = ({ start, end }: KeyRange): boolean => compareBytes(start, end) > 0
@@ -41,7 +41,7 @@ export function rangeCovers(outer: KeyBounds, inner: KeyBounds): boolean {
   return outer.end === undefined || (inner.end !== undefined && compareBytes(inner.end, outer.end) <= 0)
 }
 
-/** Whether two ranges that are not empty share a key. */
+/** Whether two non-empty ranges share a key. */
 export function rangesOverlap(left: KeyBounds, right: KeyBounds): boolean {
   return startsBeforeEnd(left, right) && startsBeforeEnd(right, left)
 }
@@ -55,5 +55,5 @@ export function intersectRanges(left: KeyRange, right: KeyRange): KeyRange | und
   return isEmptyRange(shared) ? undefined : shared
 }
 
-/** In bytes, with namespace and partition id. Stores refuse longer keys (store/service/request-checks.ts). */
+/** The maximum length of a key in bytes, with namespace and partition id. Stores refuse longer keys. */
 export const LONGEST_KEY = 58_239

@@ -14,7 +14,7 @@ export interface ReportedStatus {
   readonly raftStatus: DingoName<`REGION_RAFT_${'NONE' | 'HEALTHY' | 'LAGGY' | 'RECOVERING' | 'CONSECUTIVE_ERROR'}`>
   /** Wall time; undefined before the first report. */
   readonly updatedAtMs: number | undefined
-  /** Only the answer about a single region has it, not the map. */
+  /** Set only in the answer about a single region, not in the map. */
   readonly size: MeasuredSize | undefined
 }
 

@@ -6,9 +6,9 @@ export interface Peer {
   readonly storeId: number
   /** A learner gets the log, but does not vote. */
   readonly role: 'voter' | 'learner'
-  /** For clients. The host is empty and the port is 0 if it is unknown. */
+  /** The address for clients. The host is empty and the port is 0 if it is unknown. */
   readonly serverLocation: NodeLocation
-  /** For the other replicas. */
+  /** The address for the other replicas. */
   readonly raftLocation: NodeLocation
   /** 0 for the region's first replica on this store, more for one that returned. On the wire, `raft_location.index`. */
   readonly incarnation: number

@@ -11,13 +11,13 @@ export interface Region {
   readonly id: number
   readonly name: string
   readonly epoch: Epoch
-  /** As clients write keys, not as the engine encodes them. */
+  /** Its keys are in the form that clients use, not in the encoding of the engine. */
   readonly range: KeyRange
   readonly peers: readonly Peer[]
   readonly storeEngine: DingoName<'STORE_ENG_RAFT_STORE' | 'STORE_ENG_MONO_STORE' | 'STORE_ENG_MEMORY'>
   readonly rawEngine: DingoName<'RAW_ENG_ROCKSDB' | 'RAW_ENG_BDB' | 'RAW_ENG_XDPROCKS'>
   readonly tenantId: number
-  /** This and the next three ids are 0 if the region belongs to no such thing. */
+  /** This and the next three ids are 0 if the region belongs to no schema, table, index or partition. */
   readonly schemaId: number
   readonly tableId: number
   readonly indexId: number

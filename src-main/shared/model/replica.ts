@@ -4,8 +4,8 @@ import type { Region } from './region'
 
 /**
  * The copy of a region on one store. The fields of {@link Region} are as this replica has applied them, so they can be older or
- * newer than the coordinators'. A store has one object per replica and changes it in place: after an `await`, it may say
- * something else.
+ * newer than the coordinators'. A store has one object per replica and changes it in place: after an `await`, its fields may
+ * have changed.
  */
 export interface Replica extends Region {
   readonly state: ReplicaStateName
@@ -13,7 +13,7 @@ export interface Replica extends Region {
   readonly earlierStates: readonly ReplicaStateName[]
   /** 0 for the region's first replica on this store, more for one that returned. See `memberIdOf`. */
   readonly incarnation: number
-  /** True until a replica that joins a running group has got keys and members from it. */
+  /** True until a replica that joins a running group has received keys and members from it. */
   readonly isJoining: boolean
   /**
    * Only for a replica that was lost with its disk: no leader was elected in this or a later term before the loss. 0 if the
@@ -52,7 +52,7 @@ export const replicaStateMoves: Readonly<Record<ReplicaStateName, readonly Repli
   TOMBSTONE: [],
 }
 
-/** In these states, the replica is not served and cannot be again. */
+/** In these states, a replica serves no requests and may be removed. */
 export const removableStates: ReadonlySet<ReplicaStateName> = new Set(['NEW', 'DELETED', 'ORPHAN', 'TOMBSTONE'])
 
 /** Limits of the timestamps of all versions in a region. */
@@ -71,7 +71,7 @@ export interface Freeze extends VersionBounds {
   readonly logIndex: number
 }
 
-/** A replica of which nothing is known but its region. */
+/** A replica of a region in the state NEW, with defaults for all other fields. */
 export const replicaOfRegion = (region: Region): Replica => ({
   ...region,
   state: 'NEW',
@@ -87,14 +87,14 @@ export const replicaOfRegion = (region: Region): Replica => ({
 })
 
 /**
- * The members that found the group. Undefined for a replica that gets them from a group that runs already. They matter
+ * The members that found the group. Undefined for a replica that gets them from a running group. They matter
  * only until the replica has applied an entry, so later changes do no harm.
  */
 export const foundingMembers = (replica: Replica): Members | undefined =>
   replica.isJoining ? undefined : membersOf(replica)
 
 /**
- * Whether the replica applies commands. All replicas must decide the same, but stores create and delete theirs at different
+ * Whether the replica applies commands. All replicas must agree on that, but stores create and delete theirs at different
  * times, so NEW and DELETING count.
  */
 export const appliesCommands = ({ state }: Pick<Replica, 'state'>): boolean =>

@@ -10,9 +10,9 @@ export interface Store {
   readonly state: DingoName<'STORE_NEW' | 'STORE_NORMAL' | 'STORE_OFFLINE'>
   /** An operator sets `STORE_OUT` so that the store gets no new replicas. */
   readonly inState: DingoName<'STORE_IN' | 'STORE_OUT'>
-  /** For clients. The host is empty and the port is 0 if it is unknown. */
+  /** The address for clients. The host is empty and the port is 0 if it is unknown. */
   readonly serverLocation: NodeLocation
-  /** For the replicas on other stores. */
+  /** The address for the replicas on other stores. */
   readonly raftLocation: NodeLocation
   /** A new region can ask for stores with a certain tag. Empty for none. */
   readonly resourceTag: string

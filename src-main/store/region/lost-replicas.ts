@@ -164,11 +164,7 @@ export class LostReplicas {
     return this.#context.meta.storage.write([{ key: lostRegionsKey, value }])
   }
 
-  /**
-   * Repeats work until it succeeds. Resolves to undefined if the store closes first, and never rejects.
-   *
-   * @returns undefined if the store stops first
-   */
+  /** Repeats work until it succeeds. Resolves to undefined if the store closes first, and never rejects. */
   async #retry<Result>(maxPauseMs: number, work: () => Promise<Result>): Promise<Result | undefined> {
     const { env, onWarning } = this.#context
     const { signal } = this.#closing

@@ -5,7 +5,7 @@ import { MachineMeter } from './machine-meter'
 import type { Measurements } from './resources'
 import { watchProcess } from './watch-process'
 
-/** Measures with the means of the operating system and of Node. */
+/** Takes real measurements from the operating system and from Node. */
 export const thisMachine: Measurements = {
   meter: (disk, directory) => new MachineMeter(disk, directory),
   findMemoryLeak: (context) => (context.isExecutable ? watchProcess(context) : findKeptMemory(context)),

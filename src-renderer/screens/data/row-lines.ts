@@ -24,7 +24,7 @@ export function linesOf(regions: readonly RegionRows[], isFiltered: boolean): Li
 
 export interface RowCount {
   readonly count: number
-  /** False if the count is an estimate of the stores. */
+  /** False if the count is the stores' estimate. */
   readonly isExact: boolean
 }
 

@@ -19,7 +19,7 @@ const { stores, tableId } = defineProps<{
     readonly isRunning: boolean
     readonly isLeader: boolean
   }>
-  /** The table to which the write load writes. */
+  /** The table that receives the write load. */
   tableId: number | undefined
 }>()
 const isSplitting = defineModel<boolean>('splitting', { required: true })
