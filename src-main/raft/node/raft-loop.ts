@@ -42,6 +42,8 @@ export class RaftLoop<Result> {
         // Sending comes first, so that the followers' disks work at the same time as the leader's.
         this.#send(ready)
         this.#save(ready)
+        // The log may have refused the update, and the owner of a failed node must not hear of a new role.
+        if (inbox.isClosed) break
         this.#apply(ready)
         this.#answer(ready)
       }

@@ -1,4 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import type { LogUpdate } from '../../../src-main/raft/log/raft-log-store'
+import { GROUP_START } from '../../../src-main/raft/node/node-recovery'
+import { ForwardingLog } from '../../../src-main/simulation/forwarding-log'
 import { MAX_PAYLOAD_BYTES } from '../../../src-main/raft/log/log-record'
 import type { ProposalResult } from '../../../src-main/raft/node/outcome'
 import type { KeyValueResult } from '../../simulation/group/key-value-state-machine'
@@ -177,6 +180,23 @@ describe('a failed node', () => {
     await group.until(() => answers.length > 0, 'it is answered')
     expect(answers).toMatchObject([{ kind: 'unknown' }])
     expect(member.failures).toMatchObject([{ code }])
+  })
+
+  test('a node that cannot append its first entry as leader does not report that it leads after its failure', async () => {
+    class RefusingLog extends ForwardingLog {
+      override append(update: LogUpdate): void {
+        if (update.entries?.some(({ term }) => term > GROUP_START.term) === true) throw new Error('No more entries.')
+        super.append(update)
+      }
+    }
+    const moments: string[] = []
+    const group = await TestGroup.start([1], {
+      wrapLog: (log) => new RefusingLog(log),
+      observer: () => ({ roleChanged: ({ role }) => moments.push(role), failed: () => moments.push('failed') }),
+    })
+    await group.until(() => group.member(1).node.hasFailed, 'it fails')
+    await group.clock.settle()
+    expect(moments.at(-1)).toBe('failed')
   })
 
   test('a failure of the core stops the node', async () => {
