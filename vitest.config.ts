@@ -15,8 +15,7 @@ const registerHooks = 'test/support/register-typescript-hooks.mjs'
  */
 const loadedByNode = [
   // `browser` and `electron` need Vite. `cli` imports its commands late, and simulated time would not wait for Node's hooks.
-  // Tests of `cli` mock `simulate-cluster`, which `coverage` and `shrink` call.
-  /\/src-main\/(?!browser\/|electron\/|cli\/|simulation\/cluster\/(simulate-cluster|coverage|shrink)\.ts)/,
+  /\/src-main\/(?!browser\/|electron\/|cli\/)/,
   /register-typescript-hooks/,
 ]
 

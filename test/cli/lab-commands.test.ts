@@ -1,8 +1,6 @@
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { addressOfRun } from '../../src-main/shared/links'
 import { parseRun } from '../../src-main/simulation/cluster/run-file'
-import type { SimulationRun } from '../../src-main/simulation/cluster/run-file'
-import * as simulation from '../../src-main/simulation/cluster/simulate-cluster'
 import { CommandLine } from './support'
 
 const head = 'dingo-lab 1\nseed 1\ncluster 1+1\n'
@@ -12,38 +10,6 @@ function commandLine(run: string): CommandLine {
   commands.files.set('run.lab', new TextEncoder().encode(run))
   return commands
 }
-
-/** As if a check failed in all runs with this action. */
-function reportOf(run: SimulationRun, culprit: string) {
-  const isFailing = run.actions.some(({ action }) => action.form.startsWith(culprit))
-  const violation = isFailing
-    ? {
-        check: 'liveness',
-        message: 'No leader',
-        text: 'No leader',
-        nodeId: 0,
-        regionId: undefined,
-        event: 900,
-        atMs: 9000,
-      }
-    : undefined
-  const { settings, actions, notes, branches } = run
-  return {
-    ...{ run: { settings, actions, notes, branches, ...(violation !== undefined && { violation }) }, violation },
-    ...{
-      events: 900,
-      virtualMs: 9000,
-      done: {},
-      traceHash: '0123456789abcdef',
-      differsBetween: undefined,
-      ignored: [],
-    },
-  }
-}
-
-afterEach(() => {
-  vi.restoreAllMocks()
-})
 
 describe('lab run', () => {
   it('ends with status 2 for an invalid file, because 1 means that a check failed', async () => {
@@ -72,22 +38,32 @@ describe('lab run', () => {
 
 describe('lab search', () => {
   it('ends with status 1 and includes the run in its JSON if a check fails', async () => {
-    const run = parseRun(`${head}@0/3000ms kill store-1`)
-    vi.spyOn(simulation, 'simulateCluster').mockResolvedValue(reportOf(run, 'kill'))
-    const { status, stdout } = await new CommandLine().run('lab', 'search', '--json')
+    const { status, stdout } = await new CommandLine().run('lab', 'search', '--bug', 'double-writes', '--json')
     expect(status).toBe(1)
-    const found = JSON.parse(stdout) as { readonly run: string }
-    expect(parseRun(found.run)).toMatchObject({ actions: run.actions, violation: { check: 'liveness' } })
+    const found = JSON.parse(stdout) as { readonly run: string; readonly violation: { readonly check: string } }
+    expect(parseRun(found.run)).toMatchObject({
+      settings: { bug: 'double-writes' },
+      violation: { check: found.violation.check },
+    })
   })
 })
 
 describe('lab shrink', () => {
   it('uses the violation of this version, not the one in the file', async () => {
-    vi.spyOn(simulation, 'replayRun').mockImplementation((run) => Promise.resolve(reportOf(run, 'kill')))
-    const run = `${head}@100/3000ms get t/k\n@200/4000ms kill store-1\n@150/3500ms violation linearizability "Old"`
+    const run = `dingo-lab 1
+seed 1
+cluster 1+3
+bug double-writes
+@0/1000ms table t
+@0/3000ms get t/k
+@0/3100ms insert t/k 1
+@0/3200ms finish
+@0/3050ms violation liveness "Old"`
     const { status, stdout } = await commandLine(run).run('lab', 'shrink', 'run.lab')
     expect(status).toBe(0)
-    expect(parseRun(stdout).actions.map(({ action }) => action.form)).toEqual(['kill NODE'])
+    const { actions, violation } = parseRun(stdout)
+    expect(actions.map(({ action }) => action.form)).toEqual(['table NAME REGIONS?', 'insert KEY VALUE', 'finish'])
+    expect(violation?.check).toBe('state-machine-safety')
   })
 })
 
