@@ -1,5 +1,4 @@
-// The shape of a region in the API. To add a column to Regions, add a field to `RegionRow` and `regionRow`, and the column to
-// src-renderer/screens/regions/table/region-columns.ts.
+// The shape of a region in the API. CONTRIBUTING.md says how to add a column to Regions.
 import { bytesToHex } from '../shared/hex'
 import type { Epoch } from '../shared/model/epoch'
 import type { MeasuredSize } from '../shared/model/mapped-region'

@@ -9,6 +9,9 @@ import type { NodeContext } from './raft-node-options'
 /**
  * The loop around the Raft core of one replica; see {@link run}. It never waits: the disk and the state machine work in
  * the background, and put their responses into the inbox, where a later round finds them.
+ *
+ * A {@link Ready} is the work that the core has for the loop. `APPEND_THREAD` and `APPLY_THREAD` are not threads: as in etcd, they
+ * are the addresses of the core's messages for the log and for the state machine.
  */
 export class RaftLoop<Result> {
   readonly #context: NodeContext<Result>
@@ -80,13 +83,13 @@ export class RaftLoop<Result> {
   /** Asks the quorum whether this node still leads, once for all reads that wait. */
   #beginReads(): void {
     const { core, time, requests, applyQueue } = this.#parts
-    // Before applying an entry of its own term, a leader may not know all committed entries (thesis, section 6.4).
+    // Before applying an entry of its own term, a leader may not know all committed entries (Ongaro's thesis, 6.4).
     if (!requests.reads.wantsRound || !core.isLeader || applyQueue.applied.term !== core.term) return
     time.updateLeaseTime()
     core.readIndex(requests.reads.beginRound(), 'safe')
   }
 
-  /** Reports new entries and commits to the tracer and the observer. */
+  /** Tells tracer and observer of new entries and commits. A breakpoint on a commit pauses the apply queue. */
   #noteProgress({ entries, hardState }: Ready): void {
     const { core, applyQueue } = this.#parts
     const { tracer, observer } = this.#context

@@ -1,9 +1,10 @@
 /**
- * The version of a region (`RegionEpoch` in DingoDB's common.proto). A new region begins at 1-1.
+ * The version of a region (`RegionEpoch` in DingoDB's common.proto). A table's regions begin at 1-1; after a split, both halves
+ * have the next version.
  *
  * Two functions change it, both in engine/apply/decide-change.ts: `decideChange` for splits and merges, and `decidePeerChange`
- * for peers. Each replica calls them when it applies the log entry. All other code only copies the result: a lagging replica
- * gets it from a snapshot, and the coordinators get it from heartbeats.
+ * for peers. Each replica calls them when it applies the log entry. The others follow: a replica that lags gets the epoch with a
+ * snapshot, and the coordinators update their map when a heartbeat shows the change (coordinator/model/apply-region-change.ts).
  */
 export interface Epoch {
   /** Increases with each change of peers. Splits, merges and moves compare it, requests for keys do not. */
