@@ -20,7 +20,7 @@ export default typescript.config(
     },
     rules: {
       ...commonRules,
-      // Prettier formats templates.
+      // oxfmt formats templates.
       'vue/max-attributes-per-line': 'off',
       'vue/singleline-html-element-content-newline': 'off',
       'vue/html-self-closing': 'off',

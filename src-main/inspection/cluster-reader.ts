@@ -107,7 +107,8 @@ export class ClusterReader {
   /** Tables of regions that no list has, for instance because they were dropped. */
   #unlisted: ReadonlySet<number> = new Set()
   #maps:
-    { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number } | undefined
+    | { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number }
+    | undefined
   #lastMaps: Cached<ClusterMaps> | undefined
   #coordinators: Cached<CoordinatorList> | undefined
   /** The cached reports of the stores. `leaders` is a hash of who led the regions then. */

@@ -26,7 +26,8 @@ export interface EngineView {
   readonly openIterators: number
   readonly columnFamilies: ColumnFamilyView[]
   readonly writeAheadLog:
-    { readonly bytes: number; readonly files: Array<{ readonly name: string; readonly bytes: number }> } | undefined
+    | { readonly bytes: number; readonly files: Array<{ readonly name: string; readonly bytes: number }> }
+    | undefined
   readonly runningCompactions: number | undefined
   readonly runningFlushes: number | undefined
   /** Undefined for a coordinator. */

@@ -10,7 +10,9 @@ import { boundaryText } from './key-view'
  * table does not say.
  */
 export type RegionKeys =
-  { readonly from: string; readonly to: string } | { readonly hashPart: number; readonly hashParts: number } | undefined
+  | { readonly from: string; readonly to: string }
+  | { readonly hashPart: number; readonly hashParts: number }
+  | undefined
 
 /** By partition id. Tables are objects of a cache, so their keys are decoded once. */
 const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>>()

@@ -54,7 +54,8 @@ export interface RegionGroup {
 export class RegionRowsReader {
   readonly #clock: Pick<Clock, 'atEndOfTurn'>
   #selected:
-    { readonly of: FactsOfMaps; readonly key: string; readonly selection: Promise<SelectedRegions> } | undefined
+    | { readonly of: FactsOfMaps; readonly key: string; readonly selection: Promise<SelectedRegions> }
+    | undefined
 
   constructor(clock: Pick<Clock, 'atEndOfTurn'>) {
     this.#clock = clock

@@ -21,7 +21,13 @@ export function methodName(method: Pick<DescMethodUnary, 'parent' | 'name'>): st
  * `own-limit`: this machine has no file descriptors, ports or memory left.
  */
 export type ConnectionFailure =
-  'unknown-name' | 'refused' | 'unreachable' | 'no-answer' | 'closed' | 'other-protocol' | 'own-limit'
+  | 'unknown-name'
+  | 'refused'
+  | 'unreachable'
+  | 'no-answer'
+  | 'closed'
+  | 'other-protocol'
+  | 'own-limit'
 
 /** @param sent whether the call may have reached the node @param failure in the details, if it is known */
 export function nodeUnavailable(

@@ -7,7 +7,10 @@ export const readPhases = ['find-leader', 'check', 'prove', 'read', 'answer'] as
 /** A transaction consists of several calls, each with the steps of a write. */
 export const transactionPhases = ['read-rows', 'lock', 'commit-rows', 'answer', 'unlock'] as const
 export type RequestPhase =
-  (typeof writePhases)[number] | (typeof readPhases)[number] | (typeof transactionPhases)[number] | ChangePhase
+  | (typeof writePhases)[number]
+  | (typeof readPhases)[number]
+  | (typeof transactionPhases)[number]
+  | ChangePhase
 
 export const isRead = (operation: string | undefined): boolean => /^(Kv|KvBatch|Txn)Get$/.test(operation ?? '')
 

@@ -6,7 +6,13 @@ import { english, readSentences } from './words/text'
 
 /** Plain data, which survives serialization. */
 export type ErrorDetail =
-  string | number | bigint | boolean | null | readonly ErrorDetail[] | { readonly [name: string]: ErrorDetail }
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | readonly ErrorDetail[]
+  | { readonly [name: string]: ErrorDetail }
 
 export type ErrorDetails = Readonly<Record<string, ErrorDetail>>
 

@@ -89,9 +89,7 @@ const card = computed(() => {
 <template>
   <!-- Screen readers find the same in the inspector. -->
   <div v-if="card" :key="card.name" class="hover-card" :style="card.style" aria-hidden="true">
-    <p>
-      {{ card.kind }} <strong class="mono">{{ card.name }}</strong>
-    </p>
+    <p>{{ card.kind }} <strong class="mono">{{ card.name }}</strong></p>
     <dl>
       <div v-for="[term, value] in card.facts" :key="term" class="stack gap-2">
         <dt class="small quiet">{{ term }}</dt>

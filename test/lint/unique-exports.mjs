@@ -1,5 +1,5 @@
 // Fails if two files of the program export the same name. `npm run lint` runs it in the project's folder.
-// Reads lines instead of syntax trees, which would take seconds: Prettier starts each export on a line of its own.
+// Reads lines instead of syntax trees, which would take seconds: oxfmt starts each export on a line of its own.
 import { readdirSync, readFileSync } from 'node:fs'
 
 const FOLDERS = ['src-main', 'src-renderer']

@@ -2,7 +2,8 @@ import type { NodeId } from '../../raft/core/model/node-id'
 
 /** A node passes it on to the program that runs the cluster. */
 export type StoreRequest =
-  { readonly kind: 'add' } | { readonly kind: 'remove'; readonly storeId: NodeId; readonly force: boolean }
+  | { readonly kind: 'add' }
+  | { readonly kind: 'remove'; readonly storeId: NodeId; readonly force: boolean }
 
 export interface AddedStoreNode {
   readonly nodeId: NodeId

@@ -63,7 +63,8 @@ export class SavedChannels implements RpcChannels {
     request: MessageInitShape<Input>,
     options: CallOptions = {},
   ): Promise<MessageShape<Output>> {
-    const isForState = method.name === 'Hello' && !('isJustVersionInfo' in request && request.isJustVersionInfo === true)
+    const isForState =
+      method.name === 'Hello' && !('isJustVersionInfo' in request && request.isJustVersionInfo === true)
     const composed = isForState ? undefined : this.#composed.get(method.name)
     if (composed !== undefined) {
       const answer = await composed(create(method.input, request) as never)

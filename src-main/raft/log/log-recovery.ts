@@ -25,7 +25,8 @@ export interface RecoveredLog {
   readonly obsolete: readonly Segment[]
   /** The removed interrupted write, and the file with its bytes. */
   readonly cut:
-    { readonly segment: string; readonly offset: number; readonly bytes: number; readonly keptAs: string } | undefined
+    | { readonly segment: string; readonly offset: number; readonly bytes: number; readonly keptAs: string }
+    | undefined
   /** Whether a record proves that the directory is durable. */
   readonly hasDurableData: boolean
 }

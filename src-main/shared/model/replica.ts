@@ -34,7 +34,15 @@ export interface Replica extends Region {
 
 /** `StoreRegionState` in DingoDB's common.proto. docs/regions.md explains the states. */
 export type ReplicaStateName =
-  'NEW' | 'NORMAL' | 'STANDBY' | 'SPLITTING' | 'MERGING' | 'DELETING' | 'DELETED' | 'ORPHAN' | 'TOMBSTONE'
+  | 'NEW'
+  | 'NORMAL'
+  | 'STANDBY'
+  | 'SPLITTING'
+  | 'MERGING'
+  | 'DELETING'
+  | 'DELETED'
+  | 'ORPHAN'
+  | 'TOMBSTONE'
 
 /**
  * The allowed state changes. DingoDB has the same table (meta/store_meta_manager.cc, UpdateState), without the deletion of

@@ -25,7 +25,17 @@ export const isShown = ({ isHidden, keyPosition }: RowColumn): boolean => !isHid
 
 /** How a value is stored. `time` counts ms of the day, `date` and `timestamp` ms since 1970. */
 export type ValueKind =
-  'boolean' | 'int' | 'long' | 'float' | 'double' | 'decimal' | 'text' | 'bytes' | 'date' | 'time' | 'timestamp'
+  | 'boolean'
+  | 'int'
+  | 'long'
+  | 'float'
+  | 'double'
+  | 'decimal'
+  | 'text'
+  | 'bytes'
+  | 'date'
+  | 'time'
+  | 'timestamp'
 
 export interface ColumnType {
   /** For a list, the kind of its elements. */

@@ -53,9 +53,7 @@ const figure = (count: number | undefined) => (count === undefined ? '' : format
     <div class="scrolled" tabindex="0" role="region" :aria-label="t('cluster.column.node')">
       <table>
         <caption>
-          {{
-            t('cluster.column.node')
-          }}
+          {{ t('cluster.column.node') }}
           <span>{{ nodes.length }}</span>
         </caption>
         <thead>
@@ -74,9 +72,7 @@ const figure = (count: number | undefined) => (count === undefined ? '' : format
         </thead>
         <tbody>
           <tr v-for="node in nodes" :key="node.nodeId">
-            <th scope="row">
-              <EntityChip :entity="nodeEntity(node)" /> <span class="mono">{{ node.nodeId }}</span>
-            </th>
+            <th scope="row"><EntityChip :entity="nodeEntity(node)" /> <span class="mono">{{ node.nodeId }}</span></th>
             <td><NodeConditionBadge :condition="node.condition" /></td>
             <td>{{ raftOf(node) }}</td>
             <td class="mono figure">{{ heartbeatOf(node) }}</td>
@@ -95,9 +91,7 @@ const figure = (count: number | undefined) => (count === undefined ? '' : format
 
     <table v-if="cutLinks.length > 0">
       <caption>
-        {{
-          t('cluster.links')
-        }}
+        {{ t('cluster.links') }}
         <span>{{ t('cluster.linksCount', { count: cutLinks.length }) }}</span>
       </caption>
       <thead>
@@ -116,9 +110,7 @@ const figure = (count: number | undefined) => (count === undefined ? '' : format
 
     <table v-if="delayedLinks.length > 0">
       <caption>
-        {{
-          t('cluster.delayedLinks')
-        }}
+        {{ t('cluster.delayedLinks') }}
         <span>{{ t('cluster.delayedLinksCount', { count: delayedLinks.length }) }}</span>
       </caption>
       <thead>
@@ -145,9 +137,7 @@ const figure = (count: number | undefined) => (count === undefined ? '' : format
     >
       <table>
         <caption>
-          {{
-            t('cluster.column.replicas')
-          }}
+          {{ t('cluster.column.replicas') }}
           <span>{{ t('cluster.regionCount', { count: formatCount(picture.regions.length, locale) }) }}</span>
         </caption>
         <thead>

@@ -4,7 +4,14 @@ import type { NodeCondition } from './cluster-picture'
 
 /** Why an action is disabled. */
 export type ActionRefusal =
-  'notOurs' | 'noPause' | 'runsAlready' | 'notRunning' | 'isPaused' | 'notPaused' | 'isStarting' | 'isStopping'
+  | 'notOurs'
+  | 'noPause'
+  | 'runsAlready'
+  | 'notRunning'
+  | 'isPaused'
+  | 'notPaused'
+  | 'isStarting'
+  | 'isStopping'
 
 /** Returns why the server would refuse an action; must match src-main/cluster/cluster-node.ts. */
 export function actionRefusalOf(

@@ -146,9 +146,7 @@ function useAddress(): void {
         <div>
           <strong>{{ what }}</strong>
           <p v-if="details.text || details.address">
-            <template v-if="details.address"
-              ><span class="mono small">{{ details.address }}</span
-              >, </template
+            <template v-if="details.address"><span class="mono small">{{ details.address }}</span>, </template
             >{{ details.text }}
           </p>
           <template v-if="name === 'stores' && step">

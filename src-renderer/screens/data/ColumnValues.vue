@@ -43,9 +43,7 @@ const unreadBytes = computed(() => row.unread.reduce((sum, { start, end }) => su
   <div class="values">
     <dl class="stack">
       <div v-for="column in columns" :key="column.name">
-        <dt class="flex wrap small breaks medium">
-          {{ column.name }}<small class="quiet">{{ column.type }}</small>
-        </dt>
+        <dt class="flex wrap small breaks medium">{{ column.name }}<small class="quiet">{{ column.type }}</small></dt>
         <dd class="mono small breaks copyable" :class="{ quiet: column.isQuiet }">{{ column.text }}</dd>
         <dd v-if="column.problem" class="note small">{{ column.problem }}</dd>
       </div>

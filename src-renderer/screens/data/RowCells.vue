@@ -35,8 +35,7 @@ const cells = computed(() =>
     >
   </template>
   <span v-else role="gridcell" class="cell pair mono clipped small"
-    ><span class="key">{{ keyName(pair.key) }}</span
-    >{{ previewOf(pair.value) }}</span
+    ><span class="key">{{ keyName(pair.key) }}</span>{{ previewOf(pair.value) }}</span
   >
 </template>
 

@@ -56,9 +56,8 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
         :tabindex="item.tableId === focusable ? 0 : -1"
         :title="item.name"
       >
-        <span class="name clipped">{{ item.name }}</span><span class="count at-end small numbers">{{
-          item.count
-        }}</span>
+        <span class="name clipped">{{ item.name }}</span
+        ><span class="count at-end small numbers">{{ item.count }}</span>
       </RouterLink>
     </template>
     <p v-for="job in running" :key="job.jobId" class="job small quiet" role="status">

@@ -101,10 +101,7 @@ const widths = computed(() => columns.map(({ isThin }) => (isThin ? '12px' : 'mi
           ]"
           ><span class="one-line"
             >{{ tile.text
-            }}<template v-if="tile.value !== undefined"
-              ><i>{{ ' = ' }}</i
-              >{{ tile.value }}</template
-            ></span
+            }}<template v-if="tile.value !== undefined"><i>{{ ' = ' }}</i>{{ tile.value }}</template></span
           ></span
         >
       </Tooltip>

@@ -125,9 +125,7 @@ watch(
         :data-moment="id"
         :class="{ now: id === marks[at]?.id, passed: id <= (live.shown?.id ?? 0), fault: news?.kind === 'fault' }"
       />
-      <small
-        ><b>{{ group.label }}</b> {{ ageOf(group) }}</small
-      >
+      <small><b>{{ group.label }}</b> {{ ageOf(group) }}</small>
     </div>
     <span v-if="groups.length < FEW_GROUPS" class="note small quiet">{{ t('live.clickMark') }}</span>
   </div>

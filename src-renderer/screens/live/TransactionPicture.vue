@@ -69,9 +69,7 @@ const hasSum = computed(() => columns.some(({ sum }) => sum !== undefined))
     <YouCard v-if="second" class="second" :name="t('live.program.second')" v-bind="second" />
     <table v-if="columns.length > 0" class="numbers">
       <caption>
-        <Eye :size="15" aria-hidden="true" />{{
-          t('live.transaction.others')
-        }}
+        <Eye :size="15" aria-hidden="true" />{{ t('live.transaction.others') }}
       </caption>
       <thead>
         <tr>

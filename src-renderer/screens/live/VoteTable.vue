@@ -13,9 +13,7 @@ const { t } = useI18n()
 <template>
   <table>
     <caption>
-      {{
-        title
-      }}
+      {{ title }}
     </caption>
     <tbody>
       <tr

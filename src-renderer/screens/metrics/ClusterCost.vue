@@ -93,9 +93,7 @@ const about = computed(() => {
       <dl class="flex wrap">
         <div v-for="{ id, title, writes, slowest } in phases" :key="id" :class="id">
           <dt class="small">{{ title }}</dt>
-          <dd>
-            {{ writes }}<small class="small">{{ slowest }}</small>
-          </dd>
+          <dd>{{ writes }}<small class="small">{{ slowest }}</small></dd>
         </div>
       </dl>
       <div class="faults row wrap" role="toolbar" :aria-label="t('live.tools')">

@@ -90,9 +90,8 @@ function onKey(event: KeyboardEvent, at: number): void {
             <strong v-if="!row.answers" class="medium">{{ t('overview.stores.silent') }}</strong>
           </td>
           <td>
-            <span class="figure leads">{{ row.leads }}</span><span class="meter"
-              ><i :style="{ width: `${row.leadsPart}%` }"
-            /></span>
+            <span class="figure leads">{{ row.leads }}</span
+            ><span class="meter"><i :style="{ width: `${row.leadsPart}%` }" /></span>
           </td>
           <td>
             <span v-if="row.used !== undefined && !row.isNormal" class="quiet">{{

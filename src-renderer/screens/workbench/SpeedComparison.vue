@@ -120,9 +120,8 @@ function start(): void {
                 <span class="small quiet">{{ t('workbench.speed.unsupported') }}</span>
               </template>
               <template v-else>
-                <strong>{{ cell.text }}</strong><span v-if="cell.times" class="small quiet"
-                  >{{ formatFigure(cell.times, locale) }} ×</span
-                >
+                <strong>{{ cell.text }}</strong
+                ><span v-if="cell.times" class="small quiet">{{ formatFigure(cell.times, locale) }} ×</span>
               </template>
             </td>
             <td><SpeedChart :ratios="row.cells.slice(0, -1)" :most="rows[0]?.most ?? 2" /></td>

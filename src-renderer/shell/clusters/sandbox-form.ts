@@ -29,7 +29,13 @@ export const MOST_STORES = 9
 const LONGEST_DIRECTORY = 4096
 
 export type SandboxFormProblem =
-  'coordinators' | 'stores' | 'engine' | 'name' | 'directoryEmpty' | 'directoryRelative' | 'directoryLong'
+  | 'coordinators'
+  | 'stores'
+  | 'engine'
+  | 'name'
+  | 'directoryEmpty'
+  | 'directoryRelative'
+  | 'directoryLong'
 
 /** Invalid fields only. */
 export interface SandboxFormProblems {

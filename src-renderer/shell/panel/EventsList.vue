@@ -32,9 +32,7 @@ const columns = computed<ReadonlyArray<GridColumn<LoggedEvent>>>(() => [
     :row-key="({ number }) => number"
     :label="t('panel.events')"
   >
-    <template #cell-sentence="{ row }"
-      ><span :class="row.tone">{{ sentence(row) }}</span></template
-    >
+    <template #cell-sentence="{ row }"><span :class="row.tone">{{ sentence(row) }}</span></template>
     <template #cell-entity="{ row }"><EntityChip v-if="row.entity" :entity="row.entity" /></template>
   </DataGrid>
 </template>

@@ -43,9 +43,7 @@ const columns = computed<ReadonlyArray<GridColumn<TableJob>>>(() => [
 <template>
   <p v-if="jobs.jobs.length === 0" class="panel-note">{{ t('panel.noJobs') }}</p>
   <DataGrid v-else :rows="jobs.jobs" :columns :row-height="24" :row-key="({ jobId }) => jobId" :label="t('panel.jobs')">
-    <template #cell-state="{ row }"
-      ><span :class="row.state">{{ t(`panel.jobState.${row.state}`) }}</span></template
-    >
+    <template #cell-state="{ row }"><span :class="row.state">{{ t(`panel.jobState.${row.state}`) }}</span></template>
     <template #cell-progress="{ row }">
       <progress :value="row.ready" :max="Math.max(1, row.total)" aria-hidden="true" /> {{ progress(row) }}
     </template>

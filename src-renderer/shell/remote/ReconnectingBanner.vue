@@ -19,9 +19,7 @@ const age = useDataAge(() => overview.overview)
 
 <template>
   <div v-if="session.remote?.state === 'reconnecting'" class="banner flex gap-4 spread rigid">
-    <p role="alert">
-      <strong>{{ t('remote.lost', { name: session.remote.name }) }}</strong> {{ why }}
-    </p>
+    <p role="alert"><strong>{{ t('remote.lost', { name: session.remote.name }) }}</strong> {{ why }}</p>
     <span v-if="overview.overview" class="rigid numbers quiet">{{ t('remote.lostFor', { age }) }}</span>
   </div>
 </template>

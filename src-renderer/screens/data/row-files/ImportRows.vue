@@ -92,9 +92,7 @@ async function start(): Promise<void> {
       <div v-if="preview.length > 0 && state === 'preview'" class="scroll" tabindex="0">
         <table class="small">
           <caption class="quiet">
-            {{
-              t('data.files.preview')
-            }}
+            {{ t('data.files.preview') }}
           </caption>
           <thead>
             <tr>

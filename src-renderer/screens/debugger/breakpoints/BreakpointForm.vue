@@ -180,8 +180,7 @@ async function save(): Promise<void> {
           :error="conditionError"
         />
         <p v-if="marked" class="place mono small breaks" aria-hidden="true">
-          {{ marked.before }}<mark class="alarm">{{ marked.at }}</mark
-          >{{ marked.after }}
+          {{ marked.before }}<mark class="alarm">{{ marked.at }}</mark>{{ marked.after }}
         </p>
       </div>
       <NumberField

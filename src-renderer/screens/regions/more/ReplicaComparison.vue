@@ -30,9 +30,7 @@ const silent = computed(() => detail.replicas.filter((each) => each.fields === u
     <div class="scroll" tabindex="0" role="group" :aria-label="t('regions.more.replicas.label')">
       <table class="full-width">
         <caption class="unseen">
-          {{
-            t('regions.more.replicas.label')
-          }}
+          {{ t('regions.more.replicas.label') }}
         </caption>
         <thead>
           <tr>

@@ -4,7 +4,8 @@ import type { RegionRow } from '../../../../src-main/inspection/region-row'
 
 /** A region or a group heading. */
 export type RegionLine =
-  { readonly kind: 'region'; readonly row: RegionRow } | { readonly kind: 'group'; readonly group: RegionGroup }
+  | { readonly kind: 'region'; readonly row: RegionRow }
+  | { readonly kind: 'group'; readonly group: RegionGroup }
 
 /** Converts between grid lines and region rows, which differ by group headings. */
 export class RegionLines {
