@@ -1,12 +1,10 @@
 import { Budget } from '../shared/budget'
 import type { KeyValue } from '../shared/bytes'
-import { compareBytes, noBytes } from '../shared/bytes'
+import { compareBytes } from '../shared/bytes'
 import type { KeyRange } from '../shared/model/key-range'
 import { intersectRanges } from '../shared/model/key-range'
 import { SandboxError } from '../shared/sandbox-error'
-import { keyRangeOf } from '../rpc/messages/region'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
-import { addressOf } from '../client/cluster-client'
 import type { Catalogue } from '../inspection/catalogue'
 import type { RegionFailure } from '../inspection/region-reads'
 import { RegionReads } from '../inspection/region-reads'
@@ -66,12 +64,12 @@ async function partsOf(
   const parts: RegionPart[] = []
   for (const wanted of ranges) {
     const regions = await client.regions.scan(wanted, options)
-    regions.sort((left, right) => compareBytes(left.range?.startKey ?? noBytes, right.range?.startKey ?? noBytes))
+    regions.sort((left, right) => compareBytes(left.range.start, right.range.start))
     let { start } = wanted
-    for (const { regionId, leader, range: own } of regions) {
-      const range = own && intersectRanges({ start, end: wanted.end }, keyRangeOf(own))
+    for (const { id: regionId, leader, range: own } of regions) {
+      const range = intersectRanges({ start, end: wanted.end }, own)
       if (range === undefined) continue
-      parts.push({ regionId: Number(regionId), leader: addressOf(leader), range })
+      parts.push({ regionId, leader, range })
       // If regions overlap, their rows would be read twice.
       start = range.end
     }

@@ -1,11 +1,9 @@
-import { RegionState } from '../rpc/generated/dingodb/common_pb'
-import { enumName } from '../rpc/messages/enums'
 import type { ClusterClient } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import type { TableNames } from '../inspection/key-view'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../inspection/orphan-regions'
 import type { RegionFacts } from '../inspection/region-facts'
-import { isPlanned, readRegion } from '../inspection/region-map'
+import { isPlanned } from '../inspection/region-map'
 import { epochText } from '../shared/model/epoch'
 import type { Region, RegionEntry } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
@@ -102,8 +100,8 @@ dingo-sandbox region create mine w0000001 w0000002`,
         wait: !options.flag('no-wait'),
         signal: world.signal,
         timeoutMs: givenTimeoutMs(options) ?? 30_000,
-        onProgress: (region) => {
-          world.output.progress(`Region ${String(region.id)} is ${stateName(enumName(RegionState, region.state))}`)
+        onProgress: ({ entry }) => {
+          world.output.progress(`Region ${String(entry.id)} is ${stateName(entry.state)}`)
         },
       })
       const json = { id: String(regionId), name, replicas, created: true }
@@ -166,7 +164,7 @@ export function readRegionId(options: ParsedOptions): number {
 /** @throws SandboxError CLIENT_NOT_FOUND, saying how to list the regions */
 export async function findRegion(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<MappedRegion> {
   try {
-    return await readRegion(client, regionId, { signal })
+    return await client.regions.get(regionId, { signal })
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
     throw regionNotFound(regionId, thrown)

@@ -20,7 +20,7 @@ export async function readTableRanges(
   const slots = new Slots(PARALLEL_READS)
   const budget = new Budget('regions')
   const regions = partitions.map(async ({ id, range }) => {
-    const found = range && (await slots.run(() => client.regions.scan(keyRangeOf(range), { signal, budget })))
+    const found = range && (await slots.run(() => client.inspection.scanRegions(keyRangeOf(range), { signal, budget })))
     return (found ?? []).map(({ regionId, leader, regionEpoch, status, voters, range: own }) =>
       create(RangeDistributionSchema, {
         id: { entityId: regionId, parentEntityId: id?.entityId ?? 0n },

@@ -3,6 +3,7 @@ import type {
   ClusterState,
   GetCoordinatorMapResponse,
   GetGCSafePointResponse,
+  ScanRegionInfo,
 } from '../rpc/generated/dingodb/coordinator_pb'
 import { ClusterStateSchema, CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import type { TsoResponse } from '../rpc/generated/dingodb/meta_pb'
@@ -42,6 +43,7 @@ import type {
   ReadRaftLogResponse,
 } from '../rpc/generated/sandbox/inspection_pb'
 import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
+import { askForRegionsIn } from './region-client'
 
 /** The protocol's value for all tenants. */
 const ALL_TENANTS = -1
@@ -87,6 +89,11 @@ export class InspectionClient {
     const method = CoordinatorService.method.getRegionMap
     const request = { epoch: 0n, tenantId: ALL_TENANTS }
     return (await this.#core.askForMap(method, request, options)).regionmap
+  }
+
+  /** Like `regions.scan`, but with all that the coordinators say about each region. */
+  async scanRegions(range: KeyRange, options: OperationOptions = {}): Promise<ScanRegionInfo[]> {
+    return askForRegionsIn(this.#core, range, options)
   }
 
   async regionCount(options: OperationOptions = {}): Promise<number> {

@@ -11,14 +11,15 @@ import { dingoError, errnoOf } from '../rpc/dingo-error'
 import type { Job } from '../shared/model/job'
 import { commandsOf } from '../shared/model/job'
 import type { Region } from '../shared/model/region'
-import type { Region as RegionMessage } from '../rpc/generated/dingodb/common_pb'
-import { RegionState, StoreInState, StoreType } from '../rpc/generated/dingodb/common_pb'
+import { StoreInState, StoreType } from '../rpc/generated/dingodb/common_pb'
 import type { ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { toNumber } from '../rpc/int64'
+import { mappedRegionOf } from '../rpc/messages/mapped-region'
 import { messageOf } from '../rpc/messages/plain'
+import type { MappedRegion } from '../shared/model/mapped-region'
 import type { ClientCore, MapOptions } from './client-core'
 import { checkClientRange } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
@@ -26,6 +27,8 @@ import type { ChangeRegionOptions } from './region-changes'
 import { awaitRegionChange, findRegionChange } from './region-changes'
 import type { LeaderWait } from './region-creations'
 import { awaitLeaders, awaitStores } from './region-creations'
+import type { RegionRoute } from './region-route'
+import { listedRouteOf } from './region-route'
 import { storageEngineOf } from './table-description'
 
 /** Both keys of its range start with the same namespace byte (`r`, `t`, `w` or `x`) and have at least 8 bytes. */
@@ -40,7 +43,7 @@ export interface RegionToCreate extends Pick<Region, 'name' | 'range'> {
 export interface CreateRegionOptions extends OperationOptions {
   /** Waits for a leader. Default true. */
   readonly wait?: boolean | undefined
-  readonly onProgress?: ((region: RegionMessage) => void) | undefined
+  readonly onProgress?: ((region: MappedRegion) => void) | undefined
 }
 
 const CREATE_TIMEOUT_MS = 30_000
@@ -60,26 +63,24 @@ export class RegionClient {
     this.#core = core
   }
 
-  /** Without metrics, and without merged regions, which keep an empty range for a while. */
-  async list(options: MapOptions = {}): Promise<RegionMessage[]> {
+  /** Without sizes, and without merged regions, which keep an empty range for a while. */
+  async list(options: MapOptions = {}): Promise<MappedRegion[]> {
     const method = CoordinatorService.method.getRegionMap
     const request = { epoch: 0n, tenantId: ALL_TENANTS }
     const { regionmap } = await this.#core.askForMap(method, request, options)
-    return (regionmap?.regions ?? []).filter(({ definition }) => {
-      return definition?.range === undefined || !isEmptyRange(keyRangeOf(definition.range))
-    })
+    return (regionmap?.regions ?? [])
+      .filter(({ definition }) => definition?.range === undefined || !isEmptyRange(keyRangeOf(definition.range)))
+      .map(mappedRegionOf)
   }
 
-  async get(regionId: number, options: OperationOptions = {}): Promise<RegionMessage> {
+  /** Reads one region, with its size. */
+  async get(regionId: number, options: OperationOptions = {}): Promise<MappedRegion> {
     return this.#query(regionId, this.#core.deadline(options))
   }
 
   /** The regions that overlap with the range, by key. */
-  async scan(range: KeyRange, options: OperationOptions = {}): Promise<ScanRegionInfo[]> {
-    checkClientRange(range)
-    const method = CoordinatorService.method.scanRegions
-    const request = { key: range.start, rangeEnd: range.end, limit: 0n }
-    return (await this.#core.ask(method, request, this.#core.deadline(options))).regions
+  async scan(range: KeyRange, options: OperationOptions = {}): Promise<RegionRoute[]> {
+    return (await askForRegionsIn(this.#core, range, options)).map(listedRouteOf)
   }
 
   /** 3 with Raft, but at most one per store that is not leaving; 1 with the other engines. */
@@ -139,7 +140,7 @@ export class RegionClient {
   }
 
   /** @throws SandboxError CLIENT_TIMED_OUT, CANCELLED, CLIENT_NOT_FOUND */
-  async waitUntilReady(regionId: number, options: Omit<CreateRegionOptions, 'wait'> = {}): Promise<RegionMessage> {
+  async waitUntilReady(regionId: number, options: Omit<CreateRegionOptions, 'wait'> = {}): Promise<MappedRegion> {
     return this.#waitForLeader(regionId, options, this.#core.deadline(options, CREATE_TIMEOUT_MS))
   }
 
@@ -151,11 +152,11 @@ export class RegionClient {
    */
   async transferLeadership(regionId: number, storeId: number, options: OperationOptions = {}): Promise<void> {
     const deadline = this.#core.deadline(options)
-    const { definition } = await this.#query(regionId, deadline)
+    const { entry } = await this.#query(regionId, deadline)
     await this.#core.caller.call(
       {
         method: DebugService.method.transferLeader,
-        key: definition?.range?.startKey ?? noBytes,
+        key: entry.range.start,
         // A repeated call finds that the store leads already.
         effect: 'read',
         request: () => messageOf(DebugService.method.transferLeader.input, { regionId, peer: { storeId } }),
@@ -296,8 +297,8 @@ export class RegionClient {
     regionId: number,
     { onProgress }: CreateRegionOptions,
     deadline: Deadline,
-  ): Promise<RegionMessage> {
-    let region = undefined as RegionMessage | undefined
+  ): Promise<MappedRegion> {
+    let region = undefined as MappedRegion | undefined
     await awaitLeaders(this.#core, deadline, {
       look: async () => {
         region = await this.#query(regionId, deadline)
@@ -306,10 +307,10 @@ export class RegionClient {
       },
       progress: () => text('regionErrors.withoutLeader', { region: regionId }),
     })
-    return region as RegionMessage
+    return region as MappedRegion
   }
 
-  async #query(regionId: number, deadline: Deadline): Promise<RegionMessage> {
+  async #query(regionId: number, deadline: Deadline): Promise<MappedRegion> {
     const region = await this.#find(regionId, deadline)
     if (region !== undefined) return region
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
@@ -317,12 +318,12 @@ export class RegionClient {
     })
   }
 
-  async #find(regionId: number, deadline: Deadline): Promise<RegionMessage | undefined> {
+  async #find(regionId: number, deadline: Deadline): Promise<MappedRegion | undefined> {
     try {
       const request = { regionId }
       const { region } = await this.#core.ask(CoordinatorService.method.queryRegion, request, deadline)
       // Some coordinators return an empty region for an unknown id.
-      return region?.id === 0n ? undefined : region
+      return region === undefined || region.id === 0n ? undefined : mappedRegionOf(region)
     } catch (thrown) {
       if (errnoOf(thrown) === Errno.EREGION_NOT_FOUND) return undefined
       throw thrown
@@ -331,8 +332,19 @@ export class RegionClient {
 }
 
 /** Whether a new region can be used. */
-export const hasLeader = ({ state, leaderStoreId }: RegionMessage): boolean =>
-  state !== RegionState.REGION_NEW && leaderStoreId > 0n
+const hasLeader = ({ entry, status }: MappedRegion): boolean =>
+  entry.state !== 'REGION_NEW' && status.lastLeaderId !== undefined
+
+/** The coordinators' answer about the regions that overlap with the range, by key. */
+export async function askForRegionsIn(
+  core: ClientCore,
+  range: KeyRange,
+  options: OperationOptions,
+): Promise<ScanRegionInfo[]> {
+  checkClientRange(range)
+  const request = { key: range.start, rangeEnd: range.end, limit: 0n }
+  return (await core.ask(CoordinatorService.method.scanRegions, request, core.deadline(options))).regions
+}
 
 export async function defaultReplicas(
   core: ClientCore,

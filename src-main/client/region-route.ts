@@ -8,6 +8,7 @@ import { PeerRole, RegionType } from '../rpc/generated/dingodb/common_pb'
 import type { ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'
 import type { StoreRegionInfo } from '../rpc/generated/dingodb/error_pb'
 import { toNumber } from '../rpc/int64'
+import { lenient } from '../rpc/messages/lenient'
 
 /** A region as ScanRegions and the errors of stores describe it, with the addresses at which a client calls it. */
 export interface RegionRoute extends Pick<RegionEntry, 'id' | 'type' | 'epoch' | 'range'> {
@@ -39,19 +40,23 @@ const addressesOf = (locations: ReadonlyArray<Location | undefined>): string[] =
     .map(addressOf)
     .filter((address) => address !== undefined)
 
-/** Undefined for placeholders without a range or epoch. */
-export function routeOfScan(info: ScanRegionInfo): RegionRoute | undefined {
-  const { range, regionEpoch } = info
-  if (range === undefined || regionEpoch === undefined) return undefined
+function scannedRouteOf(info: ScanRegionInfo): RegionRoute {
   return {
     id: toNumber(info.regionId, 'The id of a region'),
     type: enumName(RegionType, info.status?.regionType ?? RegionType.STORE_REGION),
-    range: ownRange(keyRangeOf(range)),
-    epoch: epochOf(regionEpoch),
+    range: ownRange(keyRangeOf(info.range)),
+    epoch: epochOf(info.regionEpoch),
     leader: addressOf(info.leader),
     voters: addressesOf(info.voters),
   }
 }
+
+/** For sending requests. Undefined for placeholders without a range or epoch. */
+export const routeOfScan = (info: ScanRegionInfo): RegionRoute | undefined =>
+  info.range === undefined || info.regionEpoch === undefined ? undefined : scannedRouteOf(info)
+
+/** For lists. A placeholder has an empty range, and numbers above 2^53 become the largest safe integer. */
+export const listedRouteOf = lenient(scannedRouteOf)
 
 /** From an EREGION_VERSION error; undefined without a range or epoch. */
 export function routeOfHint(

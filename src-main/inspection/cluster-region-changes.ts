@@ -13,7 +13,6 @@ import { keyPrefixes, readTyped } from './keyspace'
 import { dropOrphan } from './orphan-regions'
 import type { RegionJob } from './region-change'
 import { middleKeyOf, regionChangeOf } from './region-change'
-import { readRegion } from './region-map'
 import { readJob } from './read-job'
 
 export type WantedChange = { readonly regionId: number } & (
@@ -62,7 +61,7 @@ export class ClusterRegionChanges {
       case 'merge':
         return 'MergeRegion'
       case 'stores': {
-        const { entry } = await readRegion(this.#reader.client(), change.regionId)
+        const { entry } = await this.#reader.client().regions.get(change.regionId)
         return peerOperation(entry.peers.length, change.storeIds.length)
       }
       case 'leader':
@@ -145,7 +144,7 @@ export class ClusterRegionChanges {
 
   async #splitKey(regionId: number, typed: TypedBytes | undefined): Promise<Uint8Array> {
     const client = this.#reader.client()
-    const { entry: region } = await readRegion(client, regionId)
+    const { entry: region } = await client.regions.get(regionId)
     if (typed !== undefined) return this.#keyIn(region, typed)
     return middleKeyOf(client, await this.#reader.catalogue(), region)
   }

@@ -28,7 +28,7 @@ import { runningSplits } from './orphan-regions'
 import { unanswered } from './read-conditions'
 import { readStores, runningStoreIds } from './read-stores'
 import { contactStore } from './store-identity'
-import { isPlanned, readRegion } from './region-map'
+import { isPlanned } from './region-map'
 import { storeIdLookup } from './replica-raft'
 import { isRemovedState, replicaAnswerOf } from './replica-answer'
 
@@ -152,7 +152,7 @@ async function readSuspects(
   const regions: MappedRegion[] = []
   for (const regionId of wanted) {
     try {
-      regions.push(await readRegion(client, regionId, { signal }))
+      regions.push(await client.regions.get(regionId, { signal }))
     } catch (thrown) {
       if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
     }

@@ -145,7 +145,7 @@ export class ClusterKeyspaceViews {
     return {
       key: view,
       value,
-      regionId: region && Number(region.regionId),
+      regionId: region?.id,
       row: value && rowView(table, key, value),
       table: table && rowTable(table),
     }

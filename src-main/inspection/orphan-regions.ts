@@ -9,7 +9,7 @@ import { keyRangeOf } from '../rpc/messages/region'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import { unanswered } from './read-conditions'
 import { contactStore } from './store-identity'
-import { isPlanned, readRegion } from './region-map'
+import { isPlanned } from './region-map'
 
 const STORE_TIMEOUT_MS = 3_000
 
@@ -47,7 +47,7 @@ export async function dropOrphan(
 ) {
   const details = { regionId }
   await expectNoSplit(client, regionId, options)
-  const { entry: region } = await readRegion(client, regionId, options)
+  const { entry: region } = await client.regions.get(regionId, options)
   const answers = isPlanned(region) ? await askStores(client, region, options) : [true]
   if (answers.includes(true)) {
     throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noOrphan', { region: regionId }), { details })

@@ -11,7 +11,7 @@ import type { RegionMap } from '../rpc/generated/dingodb/common_pb'
 import { RegionMapSchema } from '../rpc/generated/dingodb/common_pb'
 import { mappedRegionOf } from '../rpc/messages/mapped-region'
 import type { MapOptions } from '../client/client-core'
-import type { ClusterClient, OperationOptions } from '../client/cluster-client'
+import type { ClusterClient } from '../client/cluster-client'
 
 /** Reads all regions, in the order of their ids. @throws the errors of the client */
 export async function readRegionMap(
@@ -21,15 +21,6 @@ export async function readRegionMap(
   const converter = new RegionMapConverter()
   const regions = converter.regionsOf(await inspection.regionMap({ ...options, onSlice: converter.onSlice }))
   return regions.sort((left, right) => left.entry.id - right.entry.id)
-}
-
-/** Reads one region, with its size. @throws SandboxError CLIENT_NOT_FOUND; the errors of the client */
-export async function readRegion(
-  client: Pick<ClusterClient, 'regions'>,
-  regionId: number,
-  options: OperationOptions = {},
-): Promise<MappedRegion> {
-  return mappedRegionOf(await client.regions.get(regionId, options))
 }
 
 /**

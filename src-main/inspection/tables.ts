@@ -43,7 +43,6 @@ import type {
   TablePreview,
   TableSizeView,
 } from './table-answers'
-import { readRegion } from './region-map'
 
 /** The creation or deletion of a table. It continues even if no page is open. */
 export interface TableJob {
@@ -246,7 +245,7 @@ async function readRegionsByRange(
   const found = await Promise.all(
     ranges.map((range) => slots.run(() => client.regions.scan(keyRangeOf(range), limited))),
   )
-  return readRegionsById(client, [...new Set(found.flat().map(({ regionId }) => Number(regionId)))], options)
+  return readRegionsById(client, [...new Set(found.flat().map(({ id }) => id))], options)
 }
 
 /** Reads regions in the order of the ids, without missing ones. @throws the errors of the client */
@@ -260,7 +259,7 @@ export async function readRegionsById(
   const limited = { ...options, budget: new Budget('regions', { bytes: 256 * MEBIBYTE, entries: 5_000_000 }) }
   const readNext = async (): Promise<void> => {
     for (const [place, regionId] of waiting) {
-      regions[place] = await readRegion(client, regionId, limited).catch(undefinedIfMissing)
+      regions[place] = await client.regions.get(regionId, limited).catch(undefinedIfMissing)
     }
   }
   await Promise.all(Array.from({ length: PARALLEL_READS }, readNext))

@@ -1,7 +1,6 @@
 import type { ClusterClient, DefinedTable } from '../client/cluster-client'
 import type { ClusterControl } from '../cluster/cluster-control'
 import type { Clock } from '../env'
-import { regionEntryOf } from '../rpc/messages/region'
 import { storeIdsOf } from '../shared/model/region'
 import { LESSON_TABLE } from '../shared/lesson-table'
 import { storeNumber } from '../shared/node-number'
@@ -101,7 +100,8 @@ export class LessonCluster {
     this.#table = table
     const [region] = await client.tables.regions(table)
     this.#regionId = Number(region?.id?.entityId ?? 0)
-    this.#stores = storeIdsOf(regionEntryOf(await client.regions.get(this.#regionId))).sort((one, other) => one - other)
+    const { entry } = await client.regions.get(this.#regionId)
+    this.#stores = storeIdsOf(entry).sort((one, other) => one - other)
     this.#free = running().find(({ nodeId }) => !this.#stores.includes(nodeId))?.nodeId
     await this.waitLeader()
     this.engineStoreId = this.nodeOf('leader')
@@ -174,7 +174,7 @@ export class LessonCluster {
 
   async areApart(row: string, other: string): Promise<boolean> {
     const [one, two] = await Promise.all([this.#regionOf(row), this.#regionOf(other)])
-    return one?.regionId !== two?.regionId
+    return one?.id !== two?.id
   }
 
   nodeOf(role: StoreRole): number {

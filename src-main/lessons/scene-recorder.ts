@@ -1,5 +1,4 @@
 import { requestCalls } from '../shared/request-calls'
-import { regionEntryOf } from '../rpc/messages/region'
 import type { StageEvent } from '../tracing/stage-event'
 import type { LessonScene } from './lesson'
 import type { LessonCluster, LessonClusterParts } from './lesson-cluster'
@@ -38,8 +37,8 @@ export class SceneRecorder {
 
   async split(row: string): Promise<void> {
     await this.#cluster.split(row)
-    const { epoch } = regionEntryOf(await this.#client.regions.get(this.#cluster.regionId ?? 0))
-    this.scene = { ...this.scene, version: epoch.version }
+    const { entry } = await this.#client.regions.get(this.#cluster.regionId ?? 0)
+    this.scene = { ...this.scene, version: entry.epoch.version }
   }
 
   /** @returns the value that this store has applied */

@@ -189,7 +189,7 @@ async function startsOfRegions(client: ClusterClient, keys: TableKeys): Promise<
     start: partitions[0]?.start ?? noBytes,
     end: partitions.at(-1)?.end ?? noBytes,
   })
-  const splits = regions.flatMap(({ range }) => (range && keys.decode(range.startKey)?.length ? [range.startKey] : []))
+  const splits = regions.flatMap(({ range }) => (keys.decode(range.start)?.length ? [range.start] : []))
   return [...startsOfPartitions(keys), ...splits]
 }
 

@@ -1,4 +1,3 @@
-import { mappedRegionOf } from '../rpc/messages/mapped-region'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { RegionRoute } from '../client/region-route'
@@ -49,7 +48,7 @@ export class RegionLocations {
   async #lookUp(regionId: number): Promise<void> {
     keepNewest(this.#lookedUpAtMs, regionId, Infinity)
     try {
-      const { entry, status } = mappedRegionOf(await this.#client.regions.get(regionId))
+      const { entry, status } = await this.#client.regions.get(regionId)
       const { peers, epoch } = entry
       const voters = peers.filter(({ role }) => role === 'voter')
       const voterIds = this.#nodesAt(voters.map((peer) => addressOf(peer.serverLocation)))

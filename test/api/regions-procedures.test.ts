@@ -4,6 +4,7 @@ import type { Api } from '../../src-main/api/api'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
 import { ClusterRegionChanges } from '../../src-main/inspection/cluster-region-changes'
 import type { RegionJob } from '../../src-main/inspection/region-change'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { transformer } from '../../src-main/shared/transformer'
 import { TestCluster } from '../support/test-cluster'
 import { openTestSandbox } from '../support/test-sandbox'
@@ -21,7 +22,7 @@ beforeEach(async () => {
   api = createApi({ sandbox: { ...sandbox, regionChanges }, assets, report: () => undefined })
   const keys = client.tables.keys(await cluster.run(client.tables.create({ name: 'people' })))
   const [region] = await cluster.run(client.regions.list())
-  regionId = Number(region?.id)
+  regionId = region!.entry.id
   for (const name of ['ada', 'ben', 'cy', 'dan']) {
     await cluster.run(client.kv.put(keys.encode(new TextEncoder().encode(name)), new TextEncoder().encode(name)))
   }
@@ -46,7 +47,7 @@ const end = (change: RegionJob): Promise<void> =>
   cluster.until(
     async () => (await cluster.client.inspection.jobs({ jobId: change.jobId }))[0]?.finishedAtMs !== undefined,
   )
-const regions = async () => (await cluster.run(cluster.client.regions.list())).map(({ id }) => Number(id))
+const regions = async () => (await cluster.run(cluster.client.regions.list())).map(({ entry }) => entry.id)
 
 it('splits a region at a key of its table, reports the steps, and merges both parts again', async () => {
   const begun = await call('split', { regionId, key: 'c' })
@@ -67,7 +68,7 @@ it('splits a region at a key of its table, reports the steps, and merges both pa
 it('splits a region in the middle of its keys', async () => {
   await end(await call('split', { regionId }))
   const [region] = await cluster.run(cluster.client.regions.list())
-  expect(Buffer.from(region?.definition?.range?.startKey ?? []).toString()).toMatch(/cy$/)
+  expect(Buffer.from(region?.entry.range.start ?? []).toString()).toMatch(/cy$/)
 })
 
 it('refuses to split a region at a key of another one', async () => {
@@ -76,8 +77,8 @@ it('refuses to split a region at a key of another one', async () => {
 })
 
 it('moves a replica to another store', async () => {
-  const { definition } = await cluster.run(cluster.client.regions.get(regionId))
-  const present = (definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+  const { entry } = await cluster.run(cluster.client.regions.get(regionId))
+  const present = storeIdsOf(entry)
   const free = [20_001, 20_002, 20_003, 20_004].filter((storeId) => !present.includes(storeId))
   const move = await call('setStores', { regionId, storeIds: [...present.slice(1), ...free] })
   expect(move.steps.map(({ kind, storeIds }) => [kind, storeIds])).toEqual([

@@ -69,7 +69,9 @@ it('prints each row once if the coordinators list a region twice', async () => {
   const { cluster, clock, run } = await setUp({})
   const scan = ['scan', '--table', 'SHOP.ORDERS']
   const { stdout } = await run(...scan)
-  const all = await clock.finish(cluster.client().regions.scan({ start: Uint8Array.of(1), end: Uint8Array.of(255) }))
+  const all = await clock.finish(
+    cluster.client().inspection.scanRegions({ start: Uint8Array.of(1), end: Uint8Array.of(255) }),
+  )
   const own = all.filter(({ regionId }) => [1002n, 1001n, 1055n, 1056n, 1057n].includes(regionId))
   for (const node of cluster.coordinators) node.answers['ScanRegions'] = () => ({ regions: [...own, ...own] })
   expect(await run(...scan)).toMatchObject({ stdout })

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ClusterClient } from '../../src-main/client/cluster-client'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { TestCluster } from '../support/test-cluster'
 import type { Outcome } from './support'
 import { CommandLine } from './support'
@@ -23,10 +24,7 @@ async function start(stores: number): Promise<void> {
 
 const run = (...words: readonly string[]): Promise<Outcome> => cluster.run(line.run('region', ...words))
 const regions = async () =>
-  (await cluster.run(cluster.client.regions.list())).map(({ id, definition }) => ({
-    id: Number(id),
-    stores: (definition?.peers ?? []).map(({ storeId }) => Number(storeId)),
-  }))
+  (await cluster.run(cluster.client.regions.list())).map(({ entry }) => ({ id: entry.id, stores: storeIdsOf(entry) }))
 
 describe('with three stores', () => {
   beforeEach(() => start(3))

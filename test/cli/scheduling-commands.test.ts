@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { ClusterClient } from '../../src-main/client/cluster-client'
 import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { nodeAddress } from '../../src-main/rpc/node-address'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { TestCluster } from '../support/test-cluster'
 import { CommandLine } from './support'
 
@@ -23,7 +24,7 @@ async function start(stores: number, engine?: 'mono', coordinators = 1) {
 it('drains a store, and shows why the region has moved', async () => {
   const { cluster, regionId, run } = await start(4)
   const region = await cluster.run(cluster.client.regions.get(regionId))
-  const leaving = Number(region.definition?.peers[0]?.storeId ?? 0n)
+  const leaving = region.entry.peers[0]?.storeId ?? 0
   const drained = await run('drain', String(leaving))
   expect(drained).toEqual({
     status: 0,
@@ -61,7 +62,7 @@ it('says how to add a store if no other can take the replicas', async () => {
 it('names regions without a Raft group instead of waiting for them forever', async () => {
   const { cluster, regionId, run } = await start(3, 'mono')
   const region = await cluster.run(cluster.client.regions.get(regionId))
-  expect(await run('drain', String(region.leaderStoreId))).toMatchObject({
+  expect(await run('drain', String(region.status.lastLeaderId))).toMatchObject({
     status: 1,
     stderr: expect.stringMatching(
       new RegExp(
@@ -74,7 +75,7 @@ it('names regions without a Raft group instead of waiting for them forever', asy
 it('says that a store is not drained during a lesson', async () => {
   const { cluster, regionId, run } = await start(4)
   const region = await cluster.run(cluster.client.regions.get(regionId))
-  const leaving = String(region.definition?.peers[0]?.storeId)
+  const leaving = String(region.entry.peers[0]?.storeId)
   const until = String(Math.floor(cluster.env.clock.wallTimeMs() + 20_000))
   await cluster.run(cluster.client.scheduling.configure({ schedulers_rest_until_ms: until }))
   expect((await run('drain', leaving)).stderr.split('\n')).toEqual([
@@ -97,7 +98,7 @@ it('continues to drain a store when another coordinator becomes the leader', asy
     await host.killNode(leader!.nodeId)
   }
   const [drained] = await cluster.run(
-    Promise.all([line.run('drain', String(region.definition?.peers[0]?.storeId)), killLeader()]),
+    Promise.all([line.run('drain', String(region.entry.peers[0]?.storeId)), killLeader()]),
   )
   expect(drained).toMatchObject({ status: 0, stdout: expect.stringContaining('is empty.') as string })
 })
@@ -110,8 +111,8 @@ it('shows which changes of a region were made by a user', async () => {
   await cluster.put('c', 'c')
   const split = await run('region', 'split', 'r-test--c')
   const child = /Region (\d+) gets/.exec(split.stdout)?.[1] ?? ''
-  const { definition } = await cluster.run(cluster.client.regions.get(regionId))
-  const stores = (definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+  const { entry } = await cluster.run(cluster.client.regions.get(regionId))
+  const stores = storeIdsOf(entry)
   const from = String(stores[0])
   const to = String([20_001, 20_002, 20_003, 20_004].find((id) => !stores.includes(id)))
   await run('region', 'move', region, '--from', from, '--to', to)

@@ -34,7 +34,7 @@ async function slowDisks(role: 'store' | 'coordinator'): Promise<void> {
 async function leaderOf(key: Uint8Array): Promise<number> {
   const [region] = await cluster.run(client.regions.scan({ start: key, end: Uint8Array.of(...key, 0) }))
   const { stores } = cluster.host.addresses()
-  return nodesOf('store')[stores.indexOf(`${region?.leader?.host ?? ''}:${String(region?.leader?.port)}`)] ?? 0
+  return nodesOf('store')[stores.indexOf(region?.leader ?? '')] ?? 0
 }
 
 describe('a client that waits for a slow answer', () => {

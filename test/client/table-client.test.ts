@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { wireRangeOf } from '../../src-main/rpc/messages/region'
 import type { RegionProgress } from '../../src-main/client/cluster-client'
 import { bytes, FakeCluster, refusedCreations, text } from './support/fake-cluster'
 
@@ -187,10 +186,7 @@ describe('regions without a table', () => {
     const { cluster, client } = setUp()
     const range = { start: bytes('w0000000'), end: bytes('w9999999') }
     const regionId = await client.regions.create({ name: 'mine', range })
-    expect(await client.regions.get(regionId)).toMatchObject({
-      id: BigInt(regionId),
-      definition: { range: wireRangeOf(range) },
-    })
+    expect(await client.regions.get(regionId)).toMatchObject({ entry: { id: regionId, range } })
     expect(await client.regions.list()).toHaveLength(1)
     expect(await client.regions.scan({ start: bytes('w'), end: bytes('x') })).toHaveLength(1)
     await client.regions.drop(regionId)

@@ -377,7 +377,7 @@ describe('the locks of a lost client', () => {
     const { regions } = cluster.client
     await prewrite(more)
     const [region] = await cluster.run(regions.scan({ start: lost, end: keyAfter(lost) }))
-    await cluster.run(regions.drop(Number(region?.regionId)))
+    await cluster.run(regions.drop(region!.id))
     expect(await codeOf((await begin()).get(kept))).toBe('CLIENT_TIMED_OUT')
     await cluster.run(cluster.env.clock.sleep(20_000))
     expect(await read(kept)).toBe(value)

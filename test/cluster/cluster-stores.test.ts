@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { TestCluster } from '../support/test-cluster'
 
 const STORE_1 = 20_001
@@ -56,7 +57,7 @@ describe('a store that is added to a running cluster', () => {
     await restartAll()
     await cluster.until(async () => {
       await cluster.client.regions.transferLeadership(regionId, STORE_4).catch(() => undefined)
-      return Number((await cluster.client.regions.get(regionId)).leaderStoreId) === STORE_4
+      return (await cluster.client.regions.get(regionId)).status.lastLeaderId === STORE_4
     })
     expect(await cluster.get('a')).toBe('2')
   })
@@ -71,7 +72,7 @@ describe('a store that is added to a running cluster', () => {
     await expect(createRegion(1, 'w')).rejects.toMatchObject({ code: 'CLIENT_TIMED_OUT' })
     await cluster.run(cluster.host.faults.reconnectAll())
     await cluster.until(async () =>
-      (await cluster.client.regions.list()).some(({ leaderStoreId }) => Number(leaderStoreId) === STORE_4),
+      (await cluster.client.regions.list()).some(({ status }) => status.lastLeaderId === STORE_4),
     )
   })
 
@@ -128,7 +129,7 @@ describe('removing a store', () => {
     await cluster.run(cluster.host.removeStore(STORE_1, { force: true }))
     await cluster.run(cluster.client.tables.create({ name: 'people' }))
     const tableRegion = (await cluster.run(cluster.client.regions.list())).at(-1)
-    expect(tableRegion?.definition?.peers.map(({ storeId }) => Number(storeId)).sort()).toEqual([20_002, 20_003])
+    expect(storeIdsOf(tableRegion!.entry).sort()).toEqual([20_002, 20_003])
   })
 
   it('is refused for the last store, a coordinator and an unknown id', async () => {

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { ClusterClient } from '../../src-main/client/cluster-client'
 import { RegionHeartbeatState, ReplicaStatus } from '../../src-main/rpc/generated/dingodb/common_pb'
+import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { SequenceWriters } from '../soak/sequence-writers'
 import { keyOf, raftStates } from '../support/raft-region'
 import { TestCluster } from '../support/test-cluster'
@@ -9,7 +11,7 @@ const THREE_AND_THREE = { coordinators: 3, stores: 3 }
 
 const regionOf = (cluster: TestCluster, regionId: number) => cluster.run(cluster.client.regions.get(regionId))
 const leaderOf = async (cluster: TestCluster, regionId: number) =>
-  Number((await regionOf(cluster, regionId)).leaderStoreId)
+  (await regionOf(cluster, regionId)).status.lastLeaderId ?? 0
 /** Until all members of the region's group, or of the coordinators' own, have applied the same entries. */
 const agreement = (cluster: TestCluster, regionId?: number) =>
   cluster.until(async () => {
@@ -85,7 +87,7 @@ test('elects another leader when one is disconnected, and agrees on all acknowle
   const others = host.nodes().filter(({ nodeId }) => nodeId !== cutOff)
   await cluster.run(Promise.all(others.map(({ nodeId }) => host.faults.disconnectLink(cutOff, nodeId))))
   await cluster.until(async () => {
-    const leader = Number((await cluster.client.regions.get(regionId)).leaderStoreId)
+    const leader = (await cluster.client.regions.get(regionId)).status.lastLeaderId ?? 0
     return ![0, cutOff].includes(leader)
   })
   await progress()
@@ -99,18 +101,20 @@ test('elects another leader when one is disconnected, and agrees on all acknowle
 
 test('reports an unreplicated region as down until its store is back', async () => {
   const cluster = await TestCluster.start({ coordinators: 1, stores: 2 })
-  const { client, host } = cluster
+  const { host } = cluster
   const regionId = await cluster.createRegion('mono')
   const leader = await leaderOf(cluster, regionId)
-  const peers = (await regionOf(cluster, regionId)).definition?.peers
-  expect(peers?.map(({ storeId }) => Number(storeId))).toEqual([leader])
+  expect(storeIdsOf((await regionOf(cluster, regionId)).entry)).toEqual([leader])
 
+  const coordinator = cluster.simulated.createChannels().to(host.addresses().coordinators[0] ?? '')
+  const status = async () =>
+    (await coordinator.unary(CoordinatorService.method.queryRegion, { regionId: BigInt(regionId) })).region?.status
   const reported = (state: RegionHeartbeatState) =>
-    cluster.until(async () => (await client.regions.get(regionId)).status?.heartbeatStatus === state)
+    cluster.until(async () => (await status())?.heartbeatStatus === state)
   await cluster.run(host.killNode(leader))
   await reported(RegionHeartbeatState.REGION_DOWN)
-  expect((await regionOf(cluster, regionId)).status?.replicaStatus).toBe(ReplicaStatus.REPLICA_UNAVAILABLE)
+  expect((await cluster.run(status()))?.replicaStatus).toBe(ReplicaStatus.REPLICA_UNAVAILABLE)
   await cluster.run(host.startNode(leader))
   await reported(RegionHeartbeatState.REGION_ONLINE)
-  expect((await regionOf(cluster, regionId)).status?.replicaStatus).toBe(ReplicaStatus.REPLICA_NORMAL)
+  expect((await cluster.run(status()))?.replicaStatus).toBe(ReplicaStatus.REPLICA_NORMAL)
 })

@@ -7,10 +7,10 @@ async function afterKill(delayMs: number): Promise<TestCluster> {
   const cluster = await TestCluster.start({ coordinators: 3, stores: 3 })
   const regionId = await cluster.createRegion()
   await cluster.put('a', 'before')
-  const { leaderStoreId } = await cluster.run(cluster.client.regions.get(regionId))
+  const { status } = await cluster.run(cluster.client.regions.get(regionId))
   const ids = cluster.host.nodes().map(({ nodeId }) => nodeId)
   for (const from of ids) for (const to of ids) if (from < to) await cluster.host.faults.delayLink(from, to, delayMs)
-  await cluster.run(cluster.host.killNode(Number(leaderStoreId)))
+  await cluster.run(cluster.host.killNode(status.lastLeaderId!))
   return cluster
 }
 

@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { StorageEngine } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { requireCapabilityOfAll } from '../support/capabilities'
 import { RealCluster, until } from './real-cluster'
 
@@ -19,11 +18,8 @@ describe('a region with a single replica on a store in its own process', () => {
     const monoId = await cluster.createRegion('mono')
     const replicated = { start: new TextEncoder().encode('r-raft-a'), end: new TextEncoder().encode('r-raft-z') }
     const raftId = await client.regions.create({ name: 'replicated', range: replicated, replicas: 1 })
-    const engineOf = async (regionId: number) => (await client.regions.get(regionId)).definition?.storeEngine
-    expect([await engineOf(monoId), await engineOf(raftId)]).toEqual([
-      StorageEngine.STORE_ENG_MONO_STORE,
-      StorageEngine.STORE_ENG_RAFT_STORE,
-    ])
+    const engineOf = async (regionId: number) => (await client.regions.get(regionId)).entry.storeEngine
+    expect([await engineOf(monoId), await engineOf(raftId)]).toEqual(['STORE_ENG_MONO_STORE', 'STORE_ENG_RAFT_STORE'])
     expect(await host.nodeStatus(STORE_1)).toMatchObject({ regionCount: 2, leaderCount: 2 })
     const inside = client.inspection.node(host.addresses().stores[0] ?? '')
     expect(await inside.metrics()).toMatchObject({ regionCount: 2, leaderCount: 2 })

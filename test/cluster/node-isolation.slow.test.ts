@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
+import { requestContextOf } from '../../src-main/client/region-route'
 import type { NodeIsolation } from '../../src-main/cluster/node/node-handle'
 import { errnoOf } from '../../src-main/rpc/dingo-error'
 import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
@@ -178,12 +179,12 @@ describe.each<NodeIsolation>(['worker', 'process'])('a paused leader on a node o
     // Served by the lease, so that only its expiry can prevent this read later.
     expect(await cluster.get('k')).toBe('old')
     const leader = await cluster.leaderOf(regionId)
-    const { definition } = await cluster.client.regions.get(regionId)
+    const { entry } = await cluster.client.regions.get(regionId)
     await host.pauseNode(leader)
     const channels = new GrpcChannels({ env: cluster.env, timeoutMs: 60_000 })
     try {
       const address = host.nodes().find(({ nodeId }) => nodeId === leader)?.serverAddress ?? ''
-      const context = { regionId: BigInt(regionId), regionEpoch: definition!.epoch! }
+      const context = requestContextOf(entry)
       const held = channels.to(address).unary(StoreService.method.kvGet, { context, key: keyOf('k') })
       held.catch(() => undefined)
       // Accepted by the new leader.

@@ -101,7 +101,7 @@ export class RealCluster {
   }
 
   async leaderOf(regionId: number): Promise<number> {
-    return Number((await this.client.regions.get(regionId)).leaderStoreId)
+    return (await this.client.regions.get(regionId)).status.lastLeaderId ?? 0
   }
 
   /** Until all members of the group have the same state. A node that was just started may not answer yet. */

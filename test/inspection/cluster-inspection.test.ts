@@ -141,7 +141,7 @@ describe('inspection of a cluster', () => {
   })
 
   it('decodes the Raft log of a replica down to the bytes on disk', async () => {
-    const storeId = Number((await cluster.run(client.regions.get(regionId))).leaderStoreId)
+    const storeId = (await cluster.run(client.regions.get(regionId))).status.lastLeaderId!
     const log = await cluster.run(readLogPage(reader, { regionId, storeId, fromIndex: 0, limit: 500 }))
     const put = log.entries.find(({ commands }) => commands.some(({ type }) => type === 'PUT'))
     expect(put).toMatchObject({ kind: 'put', key: 'r-test--a', value: 'one', commands: [{ type: 'PUT' }] })

@@ -17,9 +17,9 @@ it('balances no leaders while a user watches, but splits, and balances by itself
     await cluster.put(`${name}/key`, name)
   }
   const busy = cluster.host.nodes().find(({ role }) => role === 'store')?.nodeId ?? 0
-  for (const { id } of await cluster.run(client.regions.list())) {
+  for (const { entry } of await cluster.run(client.regions.list())) {
     // It may lead already.
-    await cluster.run(client.regions.transferLeadership(Number(id), busy)).catch(() => undefined)
+    await cluster.run(client.regions.transferLeadership(entry.id, busy)).catch(() => undefined)
   }
   for (let row = 0; row < 7; row += 1) await cluster.put(`0/${String(row)}`, 'v')
   // Regions rest for a minute after a transfer.

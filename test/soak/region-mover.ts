@@ -1,6 +1,7 @@
 import type { ClusterClient } from '../../src-main/client/cluster-client'
-import type { Region } from '../../src-main/rpc/generated/dingodb/common_pb'
-import { compareBytes, noBytes } from '../../src-main/shared/bytes'
+import type { Region } from '../../src-main/shared/model/region'
+import { compareBytes } from '../../src-main/shared/bytes'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 
 const changes = ['split', 'merge', 'move', 'transfer'] as const
 
@@ -34,12 +35,12 @@ export class RegionMover {
 
   async #make(change: (typeof changes)[number], client: ClusterClient, signal: AbortSignal): Promise<void> {
     const options = { wait: true, signal }
-    const regions = (await client.regions.list(options)).sort((left, right) =>
-      compareBytes(startOf(left), startOf(right)),
-    )
+    const regions = (await client.regions.list(options))
+      .map(({ entry }) => entry)
+      .sort((left, right) => compareBytes(left.range.start, right.range.start))
     const place = Math.floor(this.#random() * (regions.length - 1))
     const region = regions[place] as Region
-    const regionId = Number(region.id)
+    const regionId = region.id
     const storeIds = storesOf(region)
     if (change === 'split' && regions.length < MANY_REGIONS) await client.regions.split(this.#pick(this.#keys), options)
     else if (change === 'split' || change === 'merge') {
@@ -48,7 +49,7 @@ export class RegionMover {
       if (storesOf(neighbour).join() !== storeIds.join()) {
         await client.regions.setStores(regionId, storesOf(neighbour), options)
       }
-      await client.regions.merge(regionId, Number(neighbour.id), options)
+      await client.regions.merge(regionId, neighbour.id, options)
     } else if (change === 'transfer') {
       await client.regions.transferLeadership(regionId, this.#pick(storeIds), options)
     } else {
@@ -64,7 +65,4 @@ export class RegionMover {
   }
 }
 
-const startOf = ({ definition }: Region): Uint8Array => definition?.range?.startKey ?? noBytes
-
-const storesOf = ({ definition }: Region): readonly number[] =>
-  (definition?.peers ?? []).map(({ storeId }) => Number(storeId)).sort((left, right) => left - right)
+const storesOf = (region: Region): readonly number[] => storeIdsOf(region).sort((left, right) => left - right)

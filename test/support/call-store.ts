@@ -1,6 +1,6 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape } from '@bufbuild/protobuf'
 import { checked } from '../../src-main/client/region-caller'
-import { requestContextOf, routeOfScan } from '../../src-main/client/region-route'
+import { requestContextOf } from '../../src-main/client/region-route'
 import { Op, StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
 import { keyAfter } from '../../src-main/shared/bytes'
 import type { TestCluster } from './test-cluster'
@@ -12,8 +12,7 @@ export async function callStore<Input extends DescMessage, Output extends DescMe
   row: Uint8Array,
   request: object,
 ): Promise<void> {
-  const [region] = await cluster.run(cluster.client.regions.scan({ start: row, end: keyAfter(row) }))
-  const route = region && routeOfScan(region)
+  const [route] = await cluster.run(cluster.client.regions.scan({ start: row, end: keyAfter(row) }))
   const context = route && requestContextOf(route)
   const channel = cluster.simulated.createChannels().to(route?.leader ?? '')
   checked(await cluster.run(channel.unary(method, { ...request, context } as object as MessageInitShape<Input>)))

@@ -1,4 +1,5 @@
 import { create } from '@bufbuild/protobuf'
+import { requestContextOf } from '../../src-main/client/region-route'
 import { ContextSchema, StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
 import type { SimulatedCluster } from '../../src-main/simulation/cluster/simulated-cluster'
 import { ClusterStepping } from '../../src-main/stepping/cluster-stepping'
@@ -80,11 +81,8 @@ export class SteppedCluster extends TestCluster {
 
   /** The request context with the region's current epoch. */
   async context() {
-    const { definition } = await this.client.regions.get(this.regionId)
-    return create(ContextSchema, {
-      regionId: BigInt(this.regionId),
-      ...(definition?.epoch !== undefined && { regionEpoch: definition.epoch }),
-    })
+    const { entry } = await this.client.regions.get(this.regionId)
+    return create(ContextSchema, requestContextOf(entry))
   }
 
   /** Sends a traced put directly to the leader; time passes elsewhere. */

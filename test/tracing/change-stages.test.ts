@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { keyOf } from '../support/raft-region'
 import { SteppedCluster } from '../support/stepped-cluster'
 import { expectKnownStages, stageOf, stagesOf } from './known-stages'
@@ -77,11 +78,12 @@ describe('stages of changes of a region', () => {
     const four = await SteppedCluster.start({ coordinators: 1, stores: 4 })
     const regionId = await four.createRegion()
     const traceId = four.newTraceId()
-    const { definition, leaderStoreId } = await four.run(four.client.regions.get(regionId))
-    const storeIds = (definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+    const { entry, status } = await four.run(four.client.regions.get(regionId))
+    const storeIds = storeIdsOf(entry)
+    const leaderId = status.lastLeaderId!
     const stores = four.host.nodes().filter(({ role }) => role === 'store')
     const free = stores.find((store) => !storeIds.includes(store.nodeId))!.nodeId
-    const old = storeIds.find((storeId) => storeId !== Number(leaderStoreId))!
+    const old = storeIds.find((storeId) => storeId !== leaderId)!
     const peers = [...storeIds.filter((storeId) => storeId !== old), free].map((id) => ({ storeId: BigInt(id) }))
     const request = { changePeerRequest: { regionDefinition: { id: BigInt(regionId), peers } } }
     const { serverAddress, nodeId } = four.host.nodes().find(({ role }) => role === 'coordinator')!
@@ -97,21 +99,19 @@ describe('stages of changes of a region', () => {
       expect.arrayContaining(['region.saveMeta', 'snapshot.install', 'region.peersChanged']),
     )
     expect(stagesOf(trace, old)).toContain('region.reportDeleted')
-    const onLeader = stagesOf(trace, Number(leaderStoreId)).filter((stage) =>
-      /^raft.(add|catch|change|confirm|remove)/.test(stage),
-    )
+    const onLeader = stagesOf(trace, leaderId).filter((stage) => /^raft.(add|catch|change|confirm|remove)/.test(stage))
     expect(onLeader).toEqual(['raft.addLearner', 'raft.catchUp', 'raft.changeVoters', 'raft.confirmMembers'])
-    const afterwards = stagesOf(trace, Number(leaderStoreId))
+    const afterwards = stagesOf(trace, leaderId)
     expect(afterwards.indexOf('snapshot.save')).toBeGreaterThan(afterwards.indexOf('raft.addLearner'))
     expect(afterwards.indexOf('raft.leaveJoint')).toBeGreaterThan(afterwards.indexOf('raft.changeVoters'))
     // The learner, both groups of voters, only the new ones, and the end of the removed member.
     expect(afterwards.filter((stage) => stage === 'region.peersChanged')).toHaveLength(4)
-    expect(stageOf(trace, 'region.validatePeers', Number(leaderStoreId)).operation).toBe('MigratePeer')
+    expect(stageOf(trace, 'region.validatePeers', leaderId).operation).toBe('MigratePeer')
   })
 
   it('removing and adding a replica have names of their own', async () => {
-    const { definition } = await cluster.run(cluster.client.regions.get(cluster.regionId))
-    const storeIds = (definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+    const { entry } = await cluster.run(cluster.client.regions.get(cluster.regionId))
+    const storeIds = storeIdsOf(entry)
     const without = storeIds.filter((storeId) => storeId !== cluster.followers[0])
     for (const [operation, after] of [
       ['RemovePeer', without],
@@ -130,7 +130,7 @@ describe('stages of changes of a region', () => {
     const traceId = cluster.newTraceId()
     const sourceRegionId = BigInt(await cluster.run(cluster.client.regions.split(keyOf('f'), { wait: true })))
     const target = (await cluster.run(cluster.client.regions.scan({ start: keyOf('f'), end: keyOf('g') })))[0]!
-    const mergeRequest = { sourceRegionId, targetRegionId: target.regionId }
+    const mergeRequest = { sourceRegionId, targetRegionId: BigInt(target.id) }
     await cluster.run(channel().unary(mergeRegion, { mergeRequest }, { traceId, untimed: true }))
     await cluster.until(() => isDone(traceId))
     const trace = await cluster.traceWith(traceId, 'region.removeSource', 3)

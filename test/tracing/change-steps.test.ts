@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { nextStep } from '../../src-main/shared/request-steps'
 import type { OperationName } from '../../src-main/shared/stages'
 import { keyOf } from '../support/raft-region'
@@ -72,8 +73,8 @@ describe('steps through changes of a region', () => {
   })
 
   it('a new replica gets the data before it is a member with a vote', async () => {
-    const { definition } = await cluster.run(client.regions.get(cluster.regionId))
-    const storeIds = (definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+    const { entry } = await cluster.run(client.regions.get(cluster.regionId))
+    const storeIds = storeIdsOf(entry)
     await cluster.run(client.regions.setStores(cluster.regionId, storeIds.slice(0, 2), { wait: true }))
     const steps = await stepsOf('AddPeer', (options) => client.regions.setStores(cluster.regionId, storeIds, options))
     expect(steps.indexOf('create-replica')).toBeLessThan(steps.indexOf('catch-up'))
@@ -83,10 +84,10 @@ describe('steps through changes of a region', () => {
   it('merges and transfers succeed if the user reads each step for 20 seconds', async () => {
     const source = await cluster.run(client.regions.split(keyOf('p'), { wait: true }))
     await stepsOf('MergeRegion', (options) => client.regions.merge(source, cluster.regionId, options), 20_000)
-    const { leaderStoreId, definition } = await cluster.run(client.regions.get(cluster.regionId))
-    const next = definition!.peers.find(({ storeId }) => storeId !== leaderStoreId)!.storeId
+    const { entry, status } = await cluster.run(client.regions.get(cluster.regionId))
+    const next = entry.peers.find(({ storeId }) => storeId !== status.lastLeaderId)!.storeId
     const transfer = (options: { traceId: string; wait: true }) =>
-      client.regions.planTransfer(cluster.regionId, Number(next), options)
+      client.regions.planTransfer(cluster.regionId, next, options)
     await stepsOf('TransferLeaderRegion', transfer, 20_000)
   })
 })

@@ -81,9 +81,9 @@ it('does not call a row locked if a store that no longer leads has refused the l
   const rows = () => textOf(transactionRows(trace().stages))
   while (rows() !== 'anna 100 70 open, ben 50 - open') await cluster.run(controller.advance(traceId, []))
   const [anna] = transactionRows(trace().stages).rows
-  const { definition } = await cluster.run(client.regions.get(anna!.regionId!))
-  const next = definition!.peers.find(({ storeId }) => Number(storeId) !== anna!.leaderId)
-  await cluster.run(client.regions.transferLeadership(anna!.regionId!, Number(next!.storeId)))
+  const { entry } = await cluster.run(client.regions.get(anna!.regionId!))
+  const next = entry.peers.find(({ storeId }) => storeId !== anna!.leaderId)
+  await cluster.run(client.regions.transferLeadership(anna!.regionId!, next!.storeId))
   const isRefused = () => trace().stages.some(({ stage, error }) => stage === 'service.respond' && error !== undefined)
   while (!isRefused()) await cluster.run(controller.advance(traceId, []))
   expect(rows()).toMatch(/^anna 100 70 open/)

@@ -46,18 +46,17 @@ export async function createRegions(client: ClusterClient, numbers: readonly num
 
 /** Waits for the heartbeat that reports the leader. */
 export async function targetOf(client: ClusterClient, regionId: number): Promise<LoadPlace> {
-  const { definition, leaderStoreId } = await client.regions.waitUntilReady(regionId)
-  const leader = definition?.peers.find(({ storeId }) => storeId === leaderStoreId)
+  const { entry, status } = await client.regions.waitUntilReady(regionId)
+  const leader = entry.peers.find(({ storeId }) => storeId === status.lastLeaderId)
   const address = addressOf(leader?.serverLocation)
-  if (address === undefined || definition?.range === undefined)
-    throw new Error(`Region ${String(regionId)} has a leader without an address.`)
+  if (address === undefined) throw new Error(`Region ${String(regionId)} has a leader without an address.`)
   return {
     address,
     target: {
       regionId: String(regionId),
-      confVersion: String(definition.epoch?.confVersion ?? 1n),
-      version: String(definition.epoch?.version ?? 1n),
-      prefix: Buffer.from(definition.range.startKey).toString('hex'),
+      confVersion: String(entry.epoch.confVersion),
+      version: String(entry.epoch.version),
+      prefix: Buffer.from(entry.range.start).toString('hex'),
     },
   }
 }

@@ -97,7 +97,7 @@ async function createRegions(client: ClusterClient, regions: number): Promise<bo
 /** @returns the time until the coordinators name a store for each region, in ms */
 async function untilAllCanBeUsed(client: ClusterClient, regions: number): Promise<number> {
   const begun = performance.now()
-  while ((await client.regions.list()).filter(({ leaderStoreId }) => leaderStoreId !== 0n).length < regions)
+  while ((await client.regions.list()).filter(({ status }) => status.lastLeaderId !== undefined).length < regions)
     await sleep(250)
   return performance.now() - begun
 }
@@ -110,7 +110,7 @@ async function firstWriteMs(client: ClusterClient): Promise<number> {
     const region = regions[Math.floor((position / FIRST_WRITES) * regions.length)]
     if (region === undefined) continue
     const begun = performance.now()
-    await client.kv.put(region.definition?.range?.startKey ?? new Uint8Array(), new Uint8Array(100))
+    await client.kv.put(region.entry.range.start, new Uint8Array(100))
     times.push(performance.now() - begun)
   }
   console.log(`First writes: ${times.map((ms) => ms.toFixed(0)).join(', ')} ms`)

@@ -8,7 +8,8 @@ async function start(stores: number) {
   const cluster = await TestCluster.start({ coordinators: 3, stores })
   const regionId = await cluster.createRegion()
   for (const name of names) await cluster.put(name, name)
-  const regions = async () => (await cluster.client.regions.list()).filter(({ definition }) => definition !== undefined)
+  const regions = async () =>
+    (await cluster.client.regions.list()).map(({ entry }) => entry).filter(({ peers }) => peers.length > 0)
   const readAll = async () => {
     for (const name of names) expect(await cluster.get(name)).toBe(name)
   }
@@ -21,7 +22,7 @@ it('splits a region at a key and merges both again, and all records stay readabl
   await readAll()
   await cluster.until(async () => (await regions()).length === 2)
   await cluster.run(cluster.client.regions.waitUntilReady(childId))
-  expect((await cluster.run(regions())).map(({ id }) => Number(id)).sort()).toEqual([regionId, childId].sort())
+  expect((await cluster.run(regions())).map(({ id }) => id).sort()).toEqual([regionId, childId].sort())
   await cluster.until(async () => {
     const error = await cluster.client.regions.merge(childId, regionId).then(
       () => undefined,
@@ -38,7 +39,7 @@ it('moves a region to other stores one by one, and all records stay readable', a
   const { cluster, regionId, regions, readAll } = await start(5)
   const storesOf = async () => {
     const [region] = await regions()
-    return (region?.definition?.peers ?? []).map(({ storeId }) => Number(storeId)).sort()
+    return (region?.peers ?? []).map(({ storeId }) => storeId).sort()
   }
   const all = cluster.host.nodes().filter(({ role }) => role === 'store')
   const before = await cluster.run(storesOf())

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { storeIdsOf } from '../../../src-main/shared/model/region'
 import { keyOf } from '../../support/raft-region'
 import { SteppedCluster } from '../../support/stepped-cluster'
 import { TestCluster } from '../../support/test-cluster'
@@ -204,8 +205,8 @@ it('does not mistake a change of the clock for time that has passed', async () =
   await pass(20_000)
   expect((await cluster.run(loads())).get(silent)?.replicas).toBe(3)
   await cluster.run(cluster.host.startNode(silent))
-  for (const { id } of await cluster.run(client.regions.list())) {
-    await cluster.run(client.regions.transferLeadership(Number(id), silent)).catch(() => undefined)
+  for (const { entry } of await cluster.run(client.regions.list())) {
+    await cluster.run(client.regions.transferLeadership(entry.id, silent)).catch(() => undefined)
   }
   clock.setWallOffset(0)
   await cluster.until(async () => (await loads()).get(silent)?.leaders === 1)
@@ -248,8 +249,8 @@ it('runs a scheduler that is off when the user asks for it', async () => {
   const { cluster, client, storeIds, loads } = await start(3, 3)
   await cluster.run(client.scheduling.configure({ enable_balance_leader: 'off' }))
   const [busy = 0] = storeIds
-  for (const { id } of await cluster.run(client.regions.list())) {
-    await cluster.run(client.regions.transferLeadership(Number(id), busy)).catch(() => undefined)
+  for (const { entry } of await cluster.run(client.regions.list())) {
+    await cluster.run(client.regions.transferLeadership(entry.id, busy)).catch(() => undefined)
   }
   await cluster.until(async () => (await loads()).get(busy)?.leaders === 3)
   const run = (isDryRun: boolean) => cluster.run(client.scheduling.run('balance-leaders', { isDryRun }))
@@ -274,6 +275,6 @@ it('moves nothing while a user has breakpoints', async () => {
 })
 
 async function storesOf({ client }: TestCluster, regionId: number): Promise<readonly number[]> {
-  const region = (await client.regions.list()).find(({ id }) => Number(id) === regionId)
-  return (region?.definition?.peers ?? []).map(({ storeId }) => Number(storeId))
+  const region = (await client.regions.list()).find(({ entry }) => entry.id === regionId)
+  return region === undefined ? [] : storeIdsOf(region.entry)
 }

@@ -141,8 +141,8 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
         const store = (await cluster.stores()).find(({ serverLocation }) => addressOf(serverLocation) === follower)
         await cluster.json('region', 'transfer', regionId, String(store?.id))
         await cluster.until(async () => {
-          const { leaderStoreId } = await cluster.client.regions.get(Number(regionId), { signal: cluster.signal })
-          return leaderStoreId === store?.id ? undefined : 'The coordinators still name the old leader'
+          const { status } = await cluster.client.regions.get(Number(regionId), { signal: cluster.signal })
+          return status.lastLeaderId === Number(store?.id) ? undefined : 'The coordinators still name the old leader'
         })
         await expectRows(cluster)
         return `store ${String(store?.id)}`
@@ -165,11 +165,11 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
   const drop: Check = {
     promise: 'Tables can be dropped, and their regions go',
     async run(cluster) {
-      const ids = [await tableOf(cluster), await tableOf(cluster, accounts)].map(({ tableId }) => BigInt(tableId))
+      const ids = [await tableOf(cluster), await tableOf(cluster, accounts)].map(({ tableId }) => tableId)
       for (const name of [rows, accounts]) await cluster.json('table', 'drop', name)
       await cluster.until(async () => {
         const regions = await cluster.client.regions.list({ signal: cluster.signal })
-        const left = regions.filter(({ definition }) => ids.includes(definition?.tableId ?? 0n))
+        const left = regions.filter(({ entry }) => ids.includes(entry.tableId))
         return left.length === 0 ? undefined : `${counted(left.length, 'region')} of dropped tables are still there`
       })
       return 'two tables'

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict'
 import type { CatalogueTable } from '../../../src-main/inspection/catalogue'
 import { ClusterReader } from '../../../src-main/inspection/cluster-reader'
 import { scanPairs } from '../../../src-main/inspection/scan-pairs'
-import { RaftNodeState, RegionState } from '../../../src-main/rpc/generated/dingodb/common_pb'
-import { keyRangeOf } from '../../../src-main/rpc/messages/region'
+import { RaftNodeState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { counted } from '../../../src-main/shared/counted'
 import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import type { CheckedCluster } from './checked-cluster'
@@ -108,8 +107,8 @@ export const readingChecks: readonly Check[] = [
       const { status, stdout, stderr } = await cluster.run(['lock', 'list', '--json'])
       const { transactions } = JSON.parse(stdout) as { readonly transactions: readonly unknown[] }
       const regions = await cluster.client.regions.list({ signal: cluster.signal })
-      const isWhole = regions.every(({ state, leaderStoreId }) => {
-        return state === RegionState.REGION_NORMAL && leaderStoreId !== 0n
+      const isWhole = regions.every((region) => {
+        return region.entry.state === 'REGION_NORMAL' && region.status.lastLeaderId !== undefined
       })
       if (isWhole) assert.equal(status, 0, `Some regions could not be read: ${stderr}`)
       return counted(transactions.length, 'transaction')
@@ -198,18 +197,17 @@ async function tablesWithRows(cluster: CheckedCluster): Promise<readonly Catalog
   const names = await reader.catalogue()
   const running = await cluster.runningStores()
   const found: CatalogueTable[] = []
-  for (const { definition, leaderStoreId } of await client.regions.list({ signal })) {
-    const table = names.table(Number(definition?.tableId ?? 0n))
+  for (const { entry, status } of await client.regions.list({ signal })) {
+    const table = names.table(entry.tableId)
     if (found.length === MOST_TABLES) break
     if (
-      definition?.range === undefined ||
+      entry.range.end.length === 0 ||
       table === undefined ||
       found.includes(table) ||
-      !running.has(String(leaderStoreId))
+      !running.has(String(status.lastLeaderId))
     )
       continue
-    const range = keyRangeOf(definition.range)
-    const first = await scanPairs(client, names, range, { limit: 1, signal }).next()
+    const first = await scanPairs(client, names, entry.range, { limit: 1, signal }).next()
     if (first.done !== true) found.push(table)
   }
   return found

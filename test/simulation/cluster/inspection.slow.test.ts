@@ -85,9 +85,8 @@ async function useCluster(cluster: SimulatedCluster, place: Place): Promise<void
   }
   await put()
   const [region] = await client.regions.scan({ start: key, end: keyAfter(key) })
-  const port = region?.leader?.port ?? 0
-  const storeId = host.nodes().find(({ serverAddress }) => serverAddress.endsWith(`:${String(port)}`))?.nodeId ?? 0
-  Object.assign(place, { tableId: table.tableId, regionId: Number(region?.regionId), storeId })
+  const storeId = host.nodes().find(({ serverAddress }) => serverAddress === region?.leader)?.nodeId ?? 0
+  Object.assign(place, { tableId: table.tableId, regionId: region?.id, storeId })
   const [first = 0, second = 0] = host.nodes().flatMap(({ role, nodeId }) => (role === 'coordinator' ? [nodeId] : []))
   await host.killNode(storeId)
   await host.faults.disconnectLink(first, second)

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { requestContextOf } from '../../../src-main/client/region-route'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { TestCluster } from '../../support/test-cluster'
@@ -29,12 +30,9 @@ it('refuses to remove records on a store that does not lead the region', async (
   const { client, simulated } = cluster
   await cluster.run(client.regions.create({ name: 'accounts', range }))
   const [region] = await cluster.run(client.regions.scan(range))
-  const { regionId = 0n, regionEpoch, voters = [] } = region ?? {}
-  const request = { context: { regionId, regionEpoch }, safePointTs: 5n }
+  const request = { context: requestContextOf(region!), safePointTs: 5n }
   const channels = simulated.createChannels()
-  const answers = voters.map(({ host, port }) =>
-    channels.to(`${host}:${String(port)}`).unary(StoreService.method.txnGc, request),
-  )
+  const answers = region!.voters.map((voter) => channels.to(voter).unary(StoreService.method.txnGc, request))
   const errors = (await cluster.run(Promise.all(answers))).map(({ error }) => Errno[error?.errcode ?? Errno.OK])
   expect(errors.sort()).toEqual(['ERAFT_NOTLEADER', 'ERAFT_NOTLEADER', 'OK'])
 })

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { h, nextTick } from 'vue'
 import { traceForPage } from '../../../../src-main/api/stage-shape'
 import type { ReplicaMoment } from '../../../../src-main/inspection/live-region'
+import { storeIdsOf } from '../../../../src-main/shared/model/region'
 import LiveStage from '../../../../src-renderer/screens/live/LiveStage.vue'
 import { useLiveRegion } from '../../../../src-renderer/screens/live/use-live-region'
 import { useStageView } from '../../../../src-renderer/screens/live/use-stage-view'
@@ -67,8 +68,8 @@ async function play<Seen>(lessonId: string, look: (page: ReturnType<typeof mount
   const room = await Classroom.open()
   await room.start(lessonId)
   const { regionId = 0 } = await room.settle()
-  const { definition } = await room.cluster.run(room.cluster.client.regions.get(regionId))
-  const storeIds = definition?.peers.map(({ storeId }) => Number(storeId)) ?? []
+  const { entry } = await room.cluster.run(room.cluster.client.regions.get(regionId))
+  const storeIds = storeIdsOf(entry)
   const page = mountStage(regionId, storeIds)
   const seen: Seen[] = []
   for (let progress = await room.settle(); progress.state === 'waiting'; progress = await room.settle()) {
