@@ -26,7 +26,7 @@ import { storeOf } from '../rpc/messages/store'
 import type { KeyRange } from '../shared/model/key-range'
 import type { DebugResponse, DebugType, DumpRegionResponse } from '../rpc/generated/dingodb/debug_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
-import type { NodeInfo, RaftStatusEntry } from '../rpc/generated/dingodb/node_pb'
+import type { RaftStatusEntry } from '../rpc/generated/dingodb/node_pb'
 import { NodeService } from '../rpc/generated/dingodb/node_pb'
 import { StoreService } from '../rpc/generated/dingodb/store_pb'
 import type { Region as StoreRegion } from '../rpc/generated/dingodb/store_internal_pb'
@@ -43,6 +43,8 @@ import type {
   ReadRaftLogResponse,
 } from '../rpc/generated/sandbox/inspection_pb'
 import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
+import type { NodeIdentity } from '../rpc/messages/node-identity'
+import { nodeIdentityOf } from '../rpc/messages/node-identity'
 import { askForRegionsIn } from './region-client'
 
 /** The protocol's value for all tenants. */
@@ -168,8 +170,8 @@ export class NodeInspection {
     this.address = address
   }
 
-  async nodeInfo(options: NodeCallOptions = {}): Promise<NodeInfo | undefined> {
-    return (await this.#call(NodeService.method.getNodeInfo, {}, ofSmallAnswer(options))).nodeInfo
+  async nodeInfo(options: NodeCallOptions = {}): Promise<NodeIdentity | undefined> {
+    return nodeIdentityOf(await this.#call(NodeService.method.getNodeInfo, {}, ofSmallAnswer(options)))
   }
 
   /** Such as `v4.0.0`; empty for a build without a version. */

@@ -149,7 +149,7 @@ export async function checkNodes(
     ...maps.coordinators.nodes.map(async ({ id, address }) => {
       const node = inspection.node(address)
       // DingoDB's map has no ids of coordinators.
-      const nodeId = id === 0 ? Number((await node.nodeInfo(options))?.id ?? 0n) : id
+      const nodeId = id === 0 ? ((await node.nodeInfo(options))?.id ?? 0) : id
       coordinators.set(address, { nodeId, raft: undefined })
       const statuses = await node.raftStatus([COORDINATOR_GROUP], options).catch((thrown: unknown) => {
         // It answers, but does not have this call.

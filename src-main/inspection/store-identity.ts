@@ -1,21 +1,20 @@
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { Store } from '../shared/model/store'
-import { ClusterRole } from '../rpc/generated/dingodb/common_pb'
-import type { NodeInfo } from '../rpc/generated/dingodb/node_pb'
 import type { ClusterClient, NodeInspection, OperationOptions } from '../client/cluster-client'
+import type { NodeIdentity } from '../rpc/messages/node-identity'
 import { formatLocation } from '../client/region-route'
 
 /** Nodes of different roles can have the same id. */
-const roles: Partial<Record<Store['type'], ClusterRole>> = {
-  NODE_TYPE_STORE: ClusterRole.STORE,
-  NODE_TYPE_INDEX: ClusterRole.INDEX,
-  NODE_TYPE_DOCUMENT: ClusterRole.DOCUMENT,
+const roles: Partial<Record<Store['type'], NodeIdentity['role']>> = {
+  NODE_TYPE_STORE: 'STORE',
+  NODE_TYPE_INDEX: 'INDEX',
+  NODE_TYPE_DOCUMENT: 'DOCUMENT',
 }
 
 /** Whether a node that answers is the one that the coordinators describe. */
-export const isSameStore = ({ id, type }: Store, found: NodeInfo | undefined): boolean =>
-  found !== undefined && Number(found.id) === id && found.role === roles[type]
+export const isSameStore = ({ id, type }: Store, found: NodeIdentity | undefined): boolean =>
+  found?.id === id && found.role === roles[type]
 
 /**
  * Asks a store who it is, because another node can answer at its address.

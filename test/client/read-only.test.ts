@@ -31,7 +31,7 @@ describe('inspection', () => {
     const { inspection } = cluster.client({ readOnly: true })
     expect((await inspection.storeMap())?.stores.map(({ id }) => id)).toEqual([20_001n, 20_002n, 20_003n])
     expect((await inspection.coordinatorMap()).coordinatorLocations).toHaveLength(2)
-    expect((await inspection.node('store-1:1').nodeInfo())?.id).toBe(20_002n)
+    expect((await inspection.node('store-1:1').nodeInfo())?.id).toBe(20_002)
     await expect(inspection.node('store-1:1').raftStatus([1])).rejects.toMatchObject({ code: 'DINGODB_ERROR' })
   })
 })

@@ -72,7 +72,7 @@ describe('the fake DingoDB', () => {
     if (store === undefined) throw new Error('There is no store.')
     const node = cluster.client().inspection.node(store.address)
     store.identity = { ...store.identity, id: 7 }
-    expect((await node.nodeInfo())?.id).toBe(7n)
+    expect((await node.nodeInfo())?.id).toBe(7)
     store.behaviour = 'empty-answers'
     expect(await node.nodeInfo()).toBeUndefined()
     store.behaviour = 'silent'

@@ -161,7 +161,7 @@ async function nodesOf(client: ClusterClient, signal: AbortSignal): Promise<read
 async function coordinatorAt(client: ClusterClient, serverAddress: string, signal: AbortSignal) {
   try {
     const info = await client.inspection.node(serverAddress).nodeInfo({ signal, timeoutMs: COORDINATOR_WITHIN_MS })
-    return info === undefined ? undefined : { nodeId: Number(info.id), serverAddress }
+    return info === undefined ? undefined : { nodeId: info.id, serverAddress }
   } catch {
     // The coordinator is down.
     return undefined

@@ -4,6 +4,7 @@ import type { AddressRule } from '../../rpc/address-map'
 import { canBeMapped, hostForRule, isLocal } from '../../rpc/address-map'
 import type { Store } from '../../shared/model/store'
 import { NodeService } from '../../rpc/generated/dingodb/node_pb'
+import { nodeIdentityOf } from '../../rpc/messages/node-identity'
 import { leadsToSelf, parseHostPort } from '../../shared/host-port'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { ClusterRoute } from './cluster-route'
@@ -25,8 +26,8 @@ export async function checkNode(route: ClusterRoute, contact: Contact, store: St
   if (announced === '') return problem('no-answer')
   try {
     const channel = route.readingChannels().to(announced)
-    const { nodeInfo } = await channel.unary(NodeService.method.getNodeInfo, {}, { timeoutMs: TIMEOUT_MS })
-    return isSameStore(store, nodeInfo) ? undefined : problem('other-node')
+    const answer = await channel.unary(NodeService.method.getNodeInfo, {}, { timeoutMs: TIMEOUT_MS })
+    return isSameStore(store, nodeIdentityOf(answer)) ? undefined : problem('other-node')
   } catch (thrown) {
     const error = SandboxError.from(thrown)
     if (error.details['failure'] === 'local-address') return problem('local-address')

@@ -35,7 +35,7 @@ export async function readNodeRequests(
     // Only a node that runs can crash. This also finds the ids of coordinators.
     const info = await client.inspection.node(address).nodeInfo().catch(ignoreSandboxError)
     const answer = info === undefined ? 'no-answer' : await page(address)
-    const nodeId = node.nodeId || Number(info?.id ?? 0n)
+    const nodeId = node.nodeId || (info?.id ?? 0)
     const methods = typeof answer === 'string' || answer.status !== 200 ? undefined : readBrpcMetrics(answer.text)
     const failure = typeof answer === 'string' ? answer : answer.status === 200 ? 'other-page' : 'no-page'
     // The name of an unknown method keeps its whole page in memory.

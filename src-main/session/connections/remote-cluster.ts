@@ -4,7 +4,6 @@ import { formatLocation } from '../../client/region-route'
 import { methodName, nodeUnavailable } from '../../rpc/call-errors'
 import type { PageFailure, WebPage } from '../../env'
 import type { Store } from '../../shared/model/store'
-import { ClusterRole } from '../../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { NodeService } from '../../rpc/generated/dingodb/node_pb'
 import { needsSecret } from '../../rpc/node-access'
@@ -21,6 +20,7 @@ import { fingerprintOf, isSame, mayBeSame } from './cluster-fingerprint'
 import type { ClusterRoute, RouteParts } from './cluster-route'
 import type { ConnectionSettings, RemoteClusterView, ShownCluster } from './connection'
 import type { NodeRequests } from '../../inspection/brpc-metrics'
+import { nodeIdentityOf } from '../../rpc/messages/node-identity'
 import { METRICS_PATH, readNodeRequests } from './node-requests'
 import type { ReachedCluster } from './reach-cluster'
 import { differentCluster, reachCluster, requireStores } from './reach-cluster'
@@ -260,7 +260,7 @@ export class RemoteCluster implements ShownCluster {
   async #checkNode({ address, announced }: CalledNode, channels: RpcChannels): Promise<void> {
     const { name, coordinators } = this.#settings
     const method = NodeService.method.getNodeInfo
-    const { nodeInfo } = await channels.to(address).unary(method, {}, { timeoutMs: this.#route.timeoutMs })
+    const answer = await channels.to(address).unary(method, {}, { timeoutMs: this.#route.timeoutMs })
     // Over connections that are as new: older ones can still lead to the cluster that was here before.
     const stores = await requireStores(this.#route.openClient(coordinators, channels)).catch((thrown: unknown) => {
       throw nodeUnavailable(address, methodName(method), false, text('requestErrors.clusterSilent', { name }), thrown)
@@ -271,7 +271,8 @@ export class RemoteCluster implements ShownCluster {
       throw error
     }
     const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === announced)
-    if (store === undefined ? nodeInfo?.role !== ClusterRole.COORDINATOR : !isSameStore(store, nodeInfo)) {
+    const node = nodeIdentityOf(answer)
+    if (store === undefined ? node?.role !== 'COORDINATOR' : !isSameStore(store, node)) {
       throw anotherNode(announced)
     }
   }
