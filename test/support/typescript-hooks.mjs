@@ -1,6 +1,8 @@
 // Module hooks with which Node loads the TypeScript files of src-main itself; see `loadedByNode` in vitest.config.ts.
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+// Tests of the page replace the global one.
+import { URL } from 'node:url'
 
 const program = new URL('../../src-main/', import.meta.url).href
 /** Our imports take names from package.json, which Node does not offer for JSON. */
