@@ -63,7 +63,7 @@ bug double-writes
     expect(status).toBe(0)
     const { actions, violation } = parseRun(stdout)
     expect(actions.map(({ action }) => action.form)).toEqual(['table NAME REGIONS?', 'insert KEY VALUE', 'finish'])
-    expect(violation?.check).toBe('state-machine-safety')
+    expect(violation?.check).toBe('linearizability')
   })
 })
 
