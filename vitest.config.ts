@@ -7,23 +7,9 @@ import './src-main/launcher/generate.mjs'
 
 const slowTests = 'test/**/*.slow.test.ts'
 
-const registerHooks = 'test/support/register-typescript-hooks.mjs'
-
-/**
- * Vite needs a minute to transform the program for each project, and its modules run more slowly than those of Node. So
- * Node loads src-main itself. Tests cannot mock these modules, and watch mode does not see them change.
- */
-const loadedByNode = [
-  // `browser` and `electron` need Vite. `cli` imports its commands late, and simulated time would not wait for Node's hooks.
-  /\/src-main\/(?!browser\/|electron\/|cli\/)/,
-  /register-typescript-hooks/,
-]
-
 const shared = {
-  server: { deps: { external: loadedByNode } },
   // A process runs many files, because loading the modules for each takes longer than most tests.
   isolate: false,
-  sequence: { setupFiles: 'list' as const },
   // Generous, because other programs may load the machine.
   testTimeout: 120_000,
   hookTimeout: 120_000,
@@ -33,7 +19,6 @@ const shared = {
 const inNode = {
   ...shared,
   environment: 'node',
-  setupFiles: registerHooks,
   alias: { electron: join(import.meta.dirname, 'test/support/fake-electron.ts') },
   globalSetup: 'test/support/own-user-data.ts',
 } as const
@@ -41,7 +26,7 @@ const inNode = {
 const inPage = {
   ...shared,
   environment: 'happy-dom',
-  setupFiles: [registerHooks, 'test/renderer/support/clean-page.ts'],
+  setupFiles: 'test/renderer/support/clean-page.ts',
   // Node 25 and later have a `localStorage` of their own, which is undefined and hides that of the page.
   execArgv: 'localStorage' in globalThis ? ['--no-experimental-webstorage'] : [],
 }
