@@ -64,7 +64,7 @@ export const connectionsRouter = router({
   readOnly: procedure.mutation(({ ctx }) => {
     ctx.session.remote().readOnly()
   }),
-  /** What the nodes publish about their requests. `storeId`: only one store, as a trial; all after `readRequests`. */
+  /** The figures that the nodes publish about their requests. `storeId`: only one store, as a trial; all after `readRequests`. */
   requests: procedure
     .input(z.strictObject({ storeId: z.number().int().positive().optional() }))
     .query(({ ctx, input }) => ctx.connections.requests(input.storeId)),

@@ -30,7 +30,7 @@ export type Obstacle =
   /** No store can take another replica. */
   | 'no-other-store'
 
-/** What the schedulers know about a region beyond its entry. */
+/** The facts about a region that the schedulers need beyond its entry. */
 export interface RegionLoad {
   readonly region: RegionEntry
   /** The store that leads the region; 0 if it is unknown. */

@@ -89,7 +89,7 @@ export class RaftLoop<Result> {
     core.readIndex(requests.reads.beginRound(), 'safe')
   }
 
-  /** Tells tracer and observer of new entries and commits. A breakpoint on a commit pauses the apply queue. */
+  /** Reports new entries and commits to the tracer and the observer. A breakpoint on a commit pauses the apply queue. */
   #noteProgress({ entries, hardState }: Ready): void {
     const { core, applyQueue } = this.#parts
     const { tracer, observer } = this.#context
