@@ -13,6 +13,8 @@ const shared = {
   // Generous, because other programs may load the machine.
   testTimeout: 120_000,
   hookTimeout: 120_000,
+  // Later runs transform only the files that have changed.
+  experimental: { fsModuleCache: true },
   expect: { poll: { timeout: 30_000 } },
 }
 
