@@ -1,7 +1,7 @@
 import type { Random } from '../../env'
 import { drawExponential } from '../../env/simulated'
 import { LEADER_OF } from '../../shared/statements'
-import type { ClusterTopology } from '../../cluster/cluster-topology'
+import { leaseLengthMs } from '../../raft/node/lease-clock'
 import type { Action } from './actions'
 import { action } from './actions'
 import { ClockFaults } from './draw-clock-faults'
@@ -10,6 +10,8 @@ import type { DrawnAction } from './draw-load'
 import { LoadSource } from './draw-load'
 import { TransactionSource } from './draw-transactions'
 import { messageKinds } from './message-kind'
+import type { RunSettings } from './run-settings'
+import { nodeSettingsOf } from './setting-overrides'
 
 /** Mean time in ms between faults of a kind that a run has. Elections take about 2 s. */
 const MEAN_INTERVAL_MS = {
@@ -52,9 +54,8 @@ const ROLLING_FAULTS: ReadonlyArray<(node: string) => readonly [begin: Action, e
   (node: string) => [action('kill NODE', node), action('start NODE', node)],
   (node: string) => [action('disconnect NODE', node), action('reconnect')],
 ]
-const LONGEST_ELECTION_MS = 4_000
-/** Leases last up to 1,350 ms. */
-const MAX_LEASE_FAULT_MS = 1_500
+/** Faults that aim at a lease may last this much longer. */
+const AFTER_LEASE_MS = 150
 /** From the beginning of a change to such a fault: within a step, or some steps later. */
 const MAX_DELAYS_MS = [5, 30, 100, 400, 1_500] as const
 type ClusterFault = keyof typeof MEAN_INTERVAL_MS
@@ -79,6 +80,8 @@ export class ActionSource {
   readonly #stores: readonly string[]
   readonly #faults: readonly ClusterFault[]
   readonly #meanFaultMs: number
+  readonly #longestElectionMs: number
+  readonly #maxLeaseFaultMs: number
   readonly #weights: Weights
   /** In the order of their times. */
   readonly #planned: DrawnAction[] = []
@@ -91,9 +94,12 @@ export class ActionSource {
   readonly #tables: string[] = []
   #tableCount = 0
 
-  constructor({ coordinators, stores }: ClusterTopology, random: Random, startMs: number, weights: Weights) {
+  constructor({ coordinators, stores, overrides }: RunSettings, random: Random, startMs: number, weights: Weights) {
     this.#random = random
     this.#weights = weights
+    const { electionTimeoutMs, tickMs } = nodeSettingsOf(overrides).raft
+    this.#longestElectionMs = 2 * electionTimeoutMs
+    this.#maxLeaseFaultMs = leaseLengthMs(electionTimeoutMs / tickMs, tickMs) + AFTER_LEASE_MS
     const names = (role: string, count: number) =>
       Array.from({ length: count }, (_, place) => `${role}-${String(place + 1)}`)
     this.#stores = names('store', stores)
@@ -229,7 +235,7 @@ export class ActionSource {
     const survival = () => random.pick(['none', 'random', 'random'])
     switch (kind) {
       case 'kill':
-        this.#plan(atMs, action('kill NODE', node))
+        this.#plan(atMs, action(random.chance(0.25) ? 'stop NODE' : 'kill NODE', node))
         return this.#startAll(endMs)
       case 'power-loss':
         this.#plan(
@@ -325,7 +331,7 @@ export class ActionSource {
     const role = random.pick(['store', 'coordinator'])
     let startMs = atMs
     for (const node of this.#nodes.filter((each) => each.startsWith(role))) {
-      const endMs = startMs + LONGEST_ELECTION_MS * (0.5 + random.fraction())
+      const endMs = startMs + this.#longestElectionMs * (0.5 + random.fraction())
       const [begin, end] = fault(node)
       this.#plan(startMs, begin)
       this.#plan(endMs, end)
@@ -356,10 +362,10 @@ export class ActionSource {
     this.#plan(atMs, action('put KEY VALUE', key, this.#load.value(key)))
     this.#plan(atMs + random.fraction() * 3, action('transfer KEY', key))
     if (random.chance(0.5)) {
-      const forMs = String(random.integer(10, MAX_LEASE_FAULT_MS))
+      const forMs = String(random.integer(10, this.#maxLeaseFaultMs))
       this.#plan(atMs, action('pause NODE after MESSAGE for MS', leader, 'lead', forMs))
     } else this.#plan(cutMs, action('disconnect NODE', leader))
-    this.#plan(cutMs + random.fraction() * MAX_LEASE_FAULT_MS, action('reconnect'))
+    this.#plan(cutMs + random.fraction() * this.#maxLeaseFaultMs, action('reconnect'))
   }
 
   /** Random times would rarely place a fault within a change. */

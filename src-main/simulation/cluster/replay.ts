@@ -1,6 +1,7 @@
 import { SandboxError } from '../../shared/sandbox-error'
 import type { SerializedSandboxError } from '../../shared/sandbox-error'
 import { formatStatement } from '../../shared/statements'
+import type { NodeSettings } from '../../cluster/node/node-settings'
 import type { OpenNode } from '../../cluster/node/node-surroundings'
 import type { MetaView } from '../../coordinator/meta/meta-table'
 import type { SimulatedClock } from '../../env/simulated'
@@ -20,22 +21,21 @@ import { checkRequests } from './request-checks'
 import type { Position } from './run-file'
 import type { RunObserver } from './run-observer'
 import type { RunSettings } from './run-settings'
+import { nodeSettingsOf, schedulerSettingsOf, slownessOf } from './setting-overrides'
 import { SimulatedCluster } from './simulated-cluster'
 import { TimestampCheck } from './timestamp-check'
 import { Workload } from './workload'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 
-/** For a repaired cluster to recover. */
+/** For a repaired cluster to recover. This limit and the next two grow with {@link slownessOf}. */
 const RECOVERY_LIMIT_MS = 120_000
-/** For old versions to become old enough, for locks without a client to end, and for stores to remove both. */
-const COLLECTION_LIMIT_MS = 90_000
+/** For locks without a client to end, and for stores to remove them and the versions that have become old enough. */
+const COLLECTION_LIMIT_MS = 70_000
 /** For a repair, or for all last reads. Without a limit, a search would wait for ever for a node that never starts. */
 const WORK_LIMIT_MS = 300_000
 /** Comparing all regions at each event would take most of the time. */
 const EVENTS_BETWEEN_COMPARISONS = 50
-/** The shortest time that users can choose, so that runs collect garbage. */
-const KEEP_VERSIONS_MS = 10_000
 /** Of the event loop, which must turn for Node to handle signals. */
 export const EVENTS_PER_TURN = 1_000
 /** Of a run that may come from a stranger: more events, a few minutes of work, need the consent of the user. */
@@ -55,6 +55,7 @@ export interface ReplayOptions {
 
 interface ReplayParts {
   readonly options: ReplayOptions
+  readonly nodeSettings: NodeSettings
   readonly cluster: SimulatedCluster
   readonly watch: ClusterWatch
   readonly trace: RunTrace
@@ -72,6 +73,7 @@ export class Replay {
   readonly #runner: ActionRunner
   readonly #checks: MetadataChecks
   readonly #options: ReplayOptions
+  readonly #nodeSettings: NodeSettings
   /** Work that has begun, such as an action. */
   readonly #unfinished = new Set<{ readonly name: string }>()
   /** The event before which the event loop turns. */
@@ -82,7 +84,7 @@ export class Replay {
   #held: () => void = () => undefined
   #continue: () => void = () => undefined
 
-  private constructor({ cluster, watch, trace, workload, runner, checks, options }: ReplayParts) {
+  private constructor({ cluster, watch, trace, workload, runner, checks, options, nodeSettings }: ReplayParts) {
     this.cluster = cluster
     this.workload = workload
     this.#watch = watch
@@ -90,6 +92,7 @@ export class Replay {
     this.#runner = runner
     this.#checks = checks
     this.#options = options
+    this.#nodeSettings = nodeSettings
     cluster.host.subscribe((event) => {
       if (event.kind !== 'node' || event.node.state !== 'failed') return
       const { nodeId, name, lastError } = event.node
@@ -107,7 +110,9 @@ export class Replay {
 
   /** Resolves when the cluster is ready. @throws SandboxError CLUSTER_NOT_READY */
   static async start(settings: RunSettings, options: ReplayOptions = {}): Promise<Replay> {
-    const { seed, coordinators, stores, disk, network, messageBytes, engine, segmentBytes, bug } = settings
+    const { seed, coordinators, stores, disk, network, messageBytes, engine, segmentBytes, overrides, bug } = settings
+    const nodeSettings = nodeSettingsOf(overrides)
+    const replicas = overrides?.['replicas']
     const simulation = simulatedEnv({
       seed,
       diskLatency: { sync: { kind: 'uniform', minMs: disk.sync[0], maxMs: disk.sync[1] } },
@@ -131,7 +136,7 @@ export class Replay {
     const cluster = await SimulatedCluster.open(simulation, {
       topology: { coordinators, stores },
       engine,
-      settings: { keepVersionsMs: KEEP_VERSIONS_MS, openAtStart: 0 },
+      settings: nodeSettings,
       travelMs: network.delay,
       reorder: network.reorder,
       hooks: (nodeId, isCurrent) => {
@@ -163,6 +168,8 @@ export class Replay {
     }
     const checks = new MetadataChecks(watch)
     const workload = new Workload(cluster, {
+      replicas: replicas === undefined ? undefined : Math.min(Number(replicas), stores),
+      scheduling: schedulerSettingsOf(overrides),
       metadata: () => watch.metadata?.state,
       safePoint: () => checks.safePoint,
       report: ({ check, text: said, nodeId, regionId }) => {
@@ -175,7 +182,7 @@ export class Replay {
         watch.report('no-exception', SandboxError.from(thrown).words)
       },
     })
-    const replay = new Replay({ cluster, watch, trace, workload, runner, checks, options })
+    const replay = new Replay({ cluster, watch, trace, workload, runner, checks, options, nodeSettings })
     await cluster.run(cluster.host.start())
     return replay
   }
@@ -261,8 +268,13 @@ export class Replay {
     return this.cluster.simulation.clock
   }
 
+  #stretched(limitMs: number): number {
+    return 1000 * Math.ceil((limitMs * slownessOf(this.#nodeSettings)) / 1000)
+  }
+
   async #recovers(when: 'repaired' | 'restarted'): Promise<boolean> {
     await this.#do(this.#runner.repair())
+    const limitMs = this.#stretched(RECOVERY_LIMIT_MS)
     let reason: Text | undefined
     /** The event at which it was noticed. */
     let since = this.event
@@ -277,13 +289,13 @@ export class Replay {
           : text('violations.unfinished', { action: unfinished.name })
       if (before === undefined || reason === undefined || placeOf(before) !== placeOf(reason)) since = this.event
       return reason === undefined
-    }, RECOVERY_LIMIT_MS)
+    }, limitMs)
     if (recovered) {
       await this.#checkSettled()
       return this.violation === undefined
     }
     const said = text('violations.notRecovered', {
-      seconds: RECOVERY_LIMIT_MS / 1000,
+      seconds: limitMs / 1000,
       when: text(`violations.${when}`),
       reason: reason ?? text('violations.unsettled'),
       since,
@@ -295,15 +307,18 @@ export class Replay {
 
   /** Whether old versions and files are removed, so that what remains is certainly what reads need. */
   async #collects(): Promise<boolean> {
+    const { keepVersionsMs } = this.#nodeSettings
+    const keepsAll = keepVersionsMs === 0
+    const limitMs = this.#stretched(COLLECTION_LIMIT_MS) + 2 * keepVersionsMs
     const isCollected = () =>
       this.event % EVENTS_BETWEEN_COMPARISONS === 0 &&
-      findUncollected(this.#watch) === undefined &&
+      (keepsAll || findUncollected(this.#watch) === undefined) &&
       findPartialSnapshot(this.cluster) === undefined
-    if (await this.#runUntil(isCollected, COLLECTION_LIMIT_MS)) {
-      await checkGarbage(this.#watch)
+    if (await this.#runUntil(isCollected, limitMs)) {
+      if (!keepsAll) await checkGarbage(this.#watch)
       return this.violation === undefined
     }
-    reportUncollected(this.#watch, this.cluster, COLLECTION_LIMIT_MS)
+    reportUncollected(this.#watch, this.cluster, limitMs)
     return false
   }
 
@@ -320,6 +335,7 @@ export class Replay {
 
   /** Lets time pass until the work is done or a rule is violated. */
   async #do(work: Promise<unknown>): Promise<void> {
+    const limitMs = this.#stretched(WORK_LIMIT_MS)
     let isDone = false
     this.#begin(
       work.finally(() => {
@@ -327,9 +343,9 @@ export class Replay {
       }),
       'finish',
     )
-    if ((await this.#runUntil(() => isDone, WORK_LIMIT_MS)) || this.violation !== undefined) return
+    if ((await this.#runUntil(() => isDone, limitMs)) || this.violation !== undefined) return
     const [unfinished] = this.#unfinished
-    const said = { action: unfinished?.name ?? 'finish', seconds: WORK_LIMIT_MS / 1000 }
+    const said = { action: unfinished?.name ?? 'finish', seconds: limitMs / 1000 }
     this.#watch.report('recovery', text('violations.neverEnds', said))
   }
 

@@ -22,6 +22,7 @@ import {
   parseMs,
   runEngines,
 } from './run-settings'
+import { overrideRules } from './setting-overrides'
 
 /**
  * Reached when the run has reached both the event and the time. The same version of the program reaches both of a
@@ -95,6 +96,7 @@ const lineForms = [
   'messages BYTES',
   'engine ENGINE',
   'segments BYTES',
+  'set OPTION CHOICE',
   'bug BUG',
   'program VERSION',
   'branch BRANCH from POSITION',
@@ -114,6 +116,7 @@ const rules: Readonly<Record<string, ArgumentRule>> = {
   BYTES: { possible: '1 … 9999999', isValid: (text) => /^[1-9]\d{0,6}$/.test(text) },
   POSITION: positionRule,
   ENGINE: { possible: runEngines.join(', '), isValid: (text) => runEngines.some((engine) => engine === text) },
+  OPTION: { possible: [...overrideRules.keys()].join(', '), isValid: (text) => overrideRules.has(text) },
   BUG: { possible: Object.keys(plantedBugs).join(', '), isValid: isPlantedBug },
   HASH: { possible: '0123456789abcdef', isValid: (text) => /^[0-9a-f]{16}$/.test(text) },
 }
@@ -146,6 +149,7 @@ export function formatRun({ settings, branches, ...main }: SimulationRun): strin
     ...(messageBytes === undefined ? [] : [{ text: `messages ${String(messageBytes)}` }]),
     ...(engine === undefined ? [] : [{ text: `engine ${engine}` }]),
     ...(segmentBytes === undefined ? [] : [{ text: `segments ${String(segmentBytes)}` }]),
+    ...Object.entries(settings.overrides ?? {}).map(([name, value]) => ({ text: `set ${name} ${value}` })),
     ...(bug === undefined ? [] : [{ text: `bug ${bug}` }]),
     ...(program === undefined ? [] : [{ text: formatStatement({ form: 'program VERSION', values: [program] }) }]),
     ...timelineLines(main),
@@ -215,7 +219,7 @@ class RunParser {
   #timeline = this.#main
   /** The position of the last action. */
   #last: Position = { event: 0 }
-  /** The forms of the settings so far. */
+  /** The settings so far. */
   readonly #given = new Set<string>()
   #hasFirstLine = false
   #characters = 0
@@ -263,8 +267,9 @@ class RunParser {
       this.#openBranch(first, parsePosition(second) ?? { event: 0 }, third)
       return
     }
-    if (this.#given.has(form)) throw invalid(text('labErrors.repeated', { word }))
-    this.#given.add(form)
+    const setting = form === 'set OPTION CHOICE' ? `${word} ${first}` : word
+    if (this.#given.has(setting)) throw invalid(text('labErrors.repeated', { word: setting }))
+    this.#given.add(setting)
     if (this.#actions > 0) throw invalid(text('labErrors.lateSetting', { word }))
     switch (form) {
       case 'seed WORD':
@@ -291,6 +296,12 @@ class RunParser {
       case 'segments BYTES':
         Object.assign(this.#settings, { segmentBytes: Number(first) })
         return
+      case 'set OPTION CHOICE': {
+        const rule = overrideRules.get(first)
+        if (rule?.isValid(second) === false) throw invalidText(second, rule.possible)
+        Object.assign(this.#settings, { overrides: { ...this.#settings.overrides, [first]: second } })
+        return
+      }
       case 'bug BUG':
         Object.assign(this.#settings, { bug: first })
         return

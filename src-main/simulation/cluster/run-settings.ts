@@ -1,5 +1,6 @@
 import type { ArgumentRule } from '../../shared/statements'
 import type { PlantedBugName } from './planted-bugs'
+import type { SettingOverrides } from './setting-overrides'
 
 /** In ms. */
 type Range = readonly [least: number, most: number]
@@ -16,6 +17,8 @@ export interface RunSettings {
   readonly engine?: RunEngine | undefined
   /** Of the files of Raft logs, and of the entries that stay in memory. */
   readonly segmentBytes?: number | undefined
+  /** Undefined if all other settings have their defaults. */
+  readonly overrides?: SettingOverrides | undefined
   /** A deliberate defect of the stores. */
   readonly bug?: PlantedBugName | undefined
   /** The version of the program that wrote the run. */

@@ -56,8 +56,13 @@ export const programVersion = program.version
 export async function simulateCluster(seed: string, events: number, options: RunOptions = {}): Promise<ClusterReport> {
   const random = new SeededRandom(seed).fork('actions')
   const weights = new Weights(random, options.focus)
-  const settings = { ...drawSettings(seed, random, weights), bug: options.bug, program: programVersion }
   const bug: PlantedBug | undefined = options.bug && plantedBugs[options.bug]
+  const settings = {
+    ...drawSettings(seed, random, weights),
+    // An old leader needs leases, several replicas, and an election that ends while clients still wait.
+    ...(bug?.needsOldLeader === true && { overrides: undefined }),
+    ...{ bug: options.bug, program: programVersion },
+  }
   const replay = await Replay.start(settings, options)
   function* drawnActions(): Iterable<RunAction> {
     const source = new ActionSource(settings, random, replay.atMs, weights)

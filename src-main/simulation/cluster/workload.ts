@@ -6,7 +6,6 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { visibleText } from '../../shared/visible-text'
 import { regions } from '../../coordinator/meta/meta-table'
 import type { MetaView } from '../../coordinator/meta/meta-table'
-import { schedulingSettings } from '../../shared/scheduling'
 import type { KeyValueOperation } from '../client-history'
 import { unknownOutput } from '../linearizability/model'
 import { keyValueModel } from '../linearizability/models/key-value'
@@ -31,6 +30,10 @@ export interface WorkloadFault {
 }
 
 export interface WorkloadOptions {
+  /** Of each table. Default: as the client chooses. */
+  readonly replicas: number | undefined
+  /** See {@link Workload.turnSchedulersOn}. */
+  readonly scheduling: Readonly<Record<string, string>>
   /** The metadata as the coordinators have it. */
   readonly metadata: () => MetaView | undefined
   /** Reads before it may be refused, because old versions are removed. */
@@ -90,7 +93,12 @@ export class Workload {
     this.#tables.set(name, undefined)
     const { client } = this.#clients.next()
     try {
-      const table = await client.tables.create({ name, partitions, ...(isTransactional && { namespace: 'x' }) })
+      const table = await client.tables.create({
+        name,
+        partitions,
+        replicas: this.#options.replicas,
+        ...(isTransactional && { namespace: 'x' }),
+      })
       this.#tables.set(name, new UsedTable(name, table, client.tables.keys(table)))
     } catch (thrown) {
       // Whether the table exists is unknown, so no client uses it.
@@ -242,13 +250,7 @@ export class Workload {
   }
 
   async turnSchedulersOn(): Promise<void> {
-    await this.#clients.next().client.scheduling.configure({
-      ...schedulingSettings({ mode: 'on' }),
-      split_policy: 'KEYS',
-      split_keys_number: '10',
-      split_merge_interval: '10',
-      repair_after_s: '15',
-    })
+    await this.#clients.next().client.scheduling.configure(this.#options.scheduling)
   }
 
   async split(path: string): Promise<void> {
