@@ -1,12 +1,27 @@
 /** Users see groups of checks as rules. */
 const checksOf = {
-  writes: ['leader-completeness', 'committed-for-good', 'committed-on-quorum', 'durable-promises', 'durable-recovery'],
-  leaders: ['election-safety'],
+  writes: [
+    'leader-completeness',
+    'committed-for-good',
+    'committed-on-quorum',
+    'durable-promises',
+    'durable-recovery',
+    'durable-cuts',
+  ],
+  leaders: ['election-safety', 'one-lease'],
   logs: ['log-matching', 'caught-up-voters', 'leader-append-only', 'monotone-positions'],
   changes: ['state-machine-safety', 'same-state'],
-  reads: ['linearizability', 'complete-scans', 'repeatable-reads', 'honest-answers', 'misrouted-request'],
-  transactions: ['snapshot-isolation', 'no-needless-abort', 'timestamps-grow'],
-  regions: ['no-overlap', 'no-gap', 'epoch-grows', 'same-epoch', 'no-leftovers'],
+  reads: [
+    'linearizability',
+    'complete-scans',
+    'repeatable-reads',
+    'honest-answers',
+    'misrouted-request',
+    'current-reads',
+    'safe-points',
+  ],
+  transactions: ['snapshot-isolation', 'no-needless-abort', 'timestamps-grow', 'reserved-timestamps', 'one-outcome'],
+  regions: ['no-overlap', 'no-gap', 'epoch-grows', 'same-epoch', 'no-leftovers', 'writes-in-range', 'frozen-regions'],
   stores: ['node-failed', 'no-exception'],
   recovery: ['recovery', 'liveness'],
 } as const

@@ -167,6 +167,11 @@ export class SimulatedDisk extends ForwardingDisk {
     return this.#device.tree.files('durable')
   }
 
+  /** The names in a directory that survive any crash. Unlike {@link durableFiles}, it copies no content. */
+  durableNames(directory: string): readonly string[] {
+    return this.#device.tree.durableNames(directory)
+  }
+
   #newMount(clock: Clock): DiskMount {
     const mount = new DiskMount(this.#device, clock)
     this.#device.addMount(mount)

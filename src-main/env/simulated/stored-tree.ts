@@ -80,6 +80,17 @@ export class StoredTree {
     return found
   }
 
+  /** The names in a directory that survive any crash, together with the path to it. */
+  durableNames(path: string): readonly string[] {
+    let directory = this.root
+    for (const name of path.split('/').filter(Boolean)) {
+      const node = directory.durableEntries.get(name)
+      if (node?.kind !== 'directory') return []
+      directory = node
+    }
+    return [...directory.durableEntries.keys()]
+  }
+
   /** The files whose content or name a crash could change. */
   unsyncedFiles(): UnsyncedFile[] {
     const found: UnsyncedFile[] = []

@@ -21,6 +21,9 @@ import { delayReads } from './delay-reads'
 import type { ReadControl } from './delay-reads'
 import { DisturbedTransport } from './disturbed-transport'
 import type { PlantedBug } from './planted-bugs'
+import { promiseChecks } from './promises/promise-checks'
+import type { PromisingNode } from './promises/promise-watch'
+import { PromiseWatch } from './promises/promise-watch'
 import type { RunObserver } from './run-observer'
 import { english } from '../../shared/words/text'
 import type { TextValue } from '../../shared/words/text'
@@ -31,7 +34,11 @@ export interface ClusterViolation extends Violation {
   readonly regionId: number | undefined
 }
 
-interface NodeControl extends Omit<MessageControl, 'onSent' | 'onReceived' | 'receivers'>, ReadControl {
+interface NodeControl
+  extends
+    Omit<MessageControl, 'onSent' | 'onReceived' | 'receivers'>,
+    ReadControl,
+    Pick<PromisingNode, 'durableNames'> {
   /** How much later the node applies entries now, in ms. */
   readonly applyDelayMs: () => number
 }
@@ -41,6 +48,7 @@ export interface ClusterWatchOptions {
   readonly segmentBytes?: number | undefined
   readonly bug?: PlantedBug | undefined
   readonly observer?: RunObserver | undefined
+  readonly ignoredChecks?: readonly string[] | undefined
 }
 
 /** Observes all Raft groups of a cluster. At each event, the checks of that group run. */
@@ -52,6 +60,12 @@ export class ClusterWatch {
   readonly nodes = new Map<NodeId, OpenNode>()
   /** Right after a node has sent a Raft message. */
   onSent: ((from: NodeId, message: Message) => void) | undefined
+  /** Their violations are not reported. */
+  readonly ignoredChecks: Set<string>
+  readonly promises = new PromiseWatch(
+    (regionId) => this.#groups.get(regionId)?.group.history.lastIndex ?? 0,
+    this.report.bind(this),
+  )
   readonly #trace: RunTrace
   readonly #settings: Partial<RaftSettings>
   readonly #groups = new Map<number, GroupWatch>()
@@ -70,11 +84,14 @@ export class ClusterWatch {
   constructor(
     trace: RunTrace,
     settings: Partial<RaftSettings>,
-    { segmentBytes, bug, observer }: ClusterWatchOptions = {},
+    { segmentBytes, bug, observer, ignoredChecks = [] }: ClusterWatchOptions = {},
   ) {
     this.#trace = trace
     this.#settings = settings
     this.#bug = bug
+    // A planted bug runs until it does harm.
+    const unnoticedBy = bug === undefined ? [] : [...promiseChecks, ...(bug.unnoticedBy ?? [])]
+    this.ignoredChecks = new Set([...ignoredChecks, ...unnoticedBy])
     this.#observer = observer
     this.#segmentBytes = segmentBytes
   }
@@ -98,7 +115,7 @@ export class ClusterWatch {
   }
 
   report(check: string, said: TextValue, nodeId = 0, regionId?: number): void {
-    if (this.#bug?.unnoticedBy?.includes(check) === true) return
+    if (this.ignoredChecks.has(check)) return
     this.#violation ??= { check, message: english(said), text: said, nodeId, regionId }
   }
 
@@ -118,18 +135,27 @@ export class ClusterWatch {
       this.#observer?.received(from, nodeId, message)
     }
     const bytes = this.#segmentBytes
+    const promises = this.promises.hooks({
+      nodeId,
+      isCurrent,
+      clock: control.clock,
+      durableNames: control.durableNames,
+    })
     return {
       ...(bytes !== undefined && { log: { segmentBytes: bytes, cacheBytes: bytes } }),
       transport: (inner) =>
         new DisturbedTransport(inner, { ...control, receivers: this.#receivers, onSent, onReceived }),
       group: (options) => {
         delayApplying(options.stateMachine, control)
-        return this.#watchGroup(nodeId, options, isCurrent)
+        const watched = this.#watchGroup(nodeId, options, isCurrent)
+        const { createCore, observer } = promises.group(watched)
+        return { ...watched, createCore, observer: joined(observer, watched.observer) }
       },
       opened: (node) => {
         // A store with a damaged log begins again within the same run.
         if (this.nodes.has(nodeId)) this.onNodeEnded?.(nodeId)
         this.nodes.set(nodeId, node)
+        promises.opened(node)
         delayReads(node.rawEngine, control)
         this.#bug?.plant?.(node)
         this.#observer?.opened(nodeId, node)
@@ -249,7 +275,7 @@ export class ClusterWatch {
       const name = regionId === META_REGION_ID ? 'coordinators' : `region ${String(regionId)}`
       watch = new GroupWatch({
         start: GROUP_START,
-        ignoredChecks: this.#bug?.unnoticedBy,
+        ignoredChecks: [...this.ignoredChecks],
         describeResult,
         checkers: (group) => [
           new CaughtUpVoters(group),

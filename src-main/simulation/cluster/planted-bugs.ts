@@ -5,7 +5,7 @@ import { ForwardingLog } from '../forwarding-log'
 
 /** A defect that users can plant, to see how it shows and how a search finds it. */
 export interface PlantedBug {
-  /** Checks that would notice the defect itself. Without them, the run continues until it does harm. */
+  /** Checks that would notice the defect itself, besides the `promiseChecks`. Without them, the run continues until it does harm. */
   readonly unnoticedBy?: readonly string[]
   /** Whether it shows only if a leader wakes up after it was replaced. Random faults rarely do that, so each run begins with it. */
   readonly needsOldLeader?: boolean

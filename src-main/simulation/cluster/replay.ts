@@ -21,19 +21,14 @@ import { checkRequests } from './request-checks'
 import type { Position } from './run-file'
 import type { RunObserver } from './run-observer'
 import type { RunSettings } from './run-settings'
-import { nodeSettingsOf, schedulerSettingsOf, slownessOf } from './setting-overrides'
+import { nodeSettingsOf, schedulerSettingsOf } from './setting-overrides'
 import { SimulatedCluster } from './simulated-cluster'
+import { timeLimitsOf } from './time-limits'
 import { TimestampCheck } from './timestamp-check'
 import { Workload } from './workload'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 
-/** For a repaired cluster to recover. This limit and the next two grow with {@link slownessOf}. */
-const RECOVERY_LIMIT_MS = 120_000
-/** For locks without a client to end, and for stores to remove them and the versions that have become old enough. */
-const COLLECTION_LIMIT_MS = 70_000
-/** For a repair, or for all last reads. Without a limit, a search would wait for ever for a node that never starts. */
-const WORK_LIMIT_MS = 300_000
 /** Comparing all regions at each event would take most of the time. */
 const EVENTS_BETWEEN_COMPARISONS = 50
 /** Of the event loop, which must turn for Node to handle signals. */
@@ -47,6 +42,8 @@ export interface ReplayOptions {
   /** Called for each run of a node before it starts. Tests use it to inject defects. */
   readonly onOpen?: (node: OpenNode) => void
   readonly observer?: RunObserver
+  /** Lets a defect run on until another check notices it. */
+  readonly ignoredChecks?: readonly string[]
   /** Ends the run: its methods throw CANCELLED. */
   readonly signal?: Pick<AbortSignal, 'aborted'>
   /** Called every {@link EVENTS_PER_TURN} events. The run waits for it, and its methods throw its error. */
@@ -121,6 +118,7 @@ export class Replay {
       },
     })
     const { clock, random } = simulation
+    const { observer, ignoredChecks } = options
     const trace = new RunTrace(clock, options.print)
     const logs = random.fork('logs')
     // By default, the log of a short run is never cut.
@@ -131,7 +129,7 @@ export class Replay {
         snapshotLogBytes: logs.pick([2_000, 1_000_000]),
         ...(messageBytes !== undefined && { maxMessageBytes: messageBytes }),
       },
-      { segmentBytes, observer: options.observer, bug: bug && (plantedBugs[bug] as PlantedBug) },
+      { segmentBytes, observer, ignoredChecks, bug: bug && (plantedBugs[bug] as PlantedBug) },
     )
     const cluster = await SimulatedCluster.open(simulation, {
       topology: { coordinators, stores },
@@ -146,6 +144,7 @@ export class Replay {
           random: random.fork(`messages of ${String(nodeId)}`),
           faults: () => runner.network,
           planned: (to: number, regionId: number) => runner.takeFate(nodeId, to, regionId),
+          durableNames: (directory: string) => cluster.machine(nodeId).disk.durableNames(directory),
           applyDelayMs: () => runner.applyDelaysMs.get(nodeId) ?? 0,
           readDelayMs: () => runner.readDelaysMs.get(nodeId) ?? 0,
         }
@@ -157,7 +156,7 @@ export class Replay {
     })
     const timestamps = new TimestampCheck((check, message) => {
       watch.report(check, message)
-    })
+    }, watch.promises.coordinators.returned)
     cluster.network.onMessage = (message) => {
       trace.bytes(message)
       timestamps.onMessage(message)
@@ -268,13 +267,9 @@ export class Replay {
     return this.cluster.simulation.clock
   }
 
-  #stretched(limitMs: number): number {
-    return 1000 * Math.ceil((limitMs * slownessOf(this.#nodeSettings)) / 1000)
-  }
-
   async #recovers(when: 'repaired' | 'restarted'): Promise<boolean> {
     await this.#do(this.#runner.repair())
-    const limitMs = this.#stretched(RECOVERY_LIMIT_MS)
+    const limitMs = timeLimitsOf(this.#nodeSettings).recoveryMs
     let reason: Text | undefined
     /** The event at which it was noticed. */
     let since = this.event
@@ -307,9 +302,8 @@ export class Replay {
 
   /** Whether old versions and files are removed, so that what remains is certainly what reads need. */
   async #collects(): Promise<boolean> {
-    const { keepVersionsMs } = this.#nodeSettings
-    const keepsAll = keepVersionsMs === 0
-    const limitMs = this.#stretched(COLLECTION_LIMIT_MS) + 2 * keepVersionsMs
+    const keepsAll = this.#nodeSettings.keepVersionsMs === 0
+    const limitMs = timeLimitsOf(this.#nodeSettings).collectionMs
     const isCollected = () =>
       this.event % EVENTS_BETWEEN_COMPARISONS === 0 &&
       (keepsAll || findUncollected(this.#watch) === undefined) &&
@@ -335,7 +329,7 @@ export class Replay {
 
   /** Lets time pass until the work is done or a rule is violated. */
   async #do(work: Promise<unknown>): Promise<void> {
-    const limitMs = this.#stretched(WORK_LIMIT_MS)
+    const limitMs = timeLimitsOf(this.#nodeSettings).workMs
     let isDone = false
     this.#begin(
       work.finally(() => {

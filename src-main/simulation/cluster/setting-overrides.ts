@@ -102,15 +102,3 @@ export const schedulerSettingsOf = (overrides: SettingOverrides = {}): Readonly<
   repair_after_s: '15',
   ...Object.fromEntries(Object.entries(overrides).filter(([name]) => Object.hasOwn(drawnScheduling, name))),
 })
-
-/** How many times longer than by default a cluster with these settings may need to recover; at least 1. */
-export function slownessOf({ raft, storeHeartbeatMs, storeOfflineMs, jobIntervalMs }: NodeSettings): number {
-  return Math.max(
-    1,
-    Math.max(raft.electionTimeoutMs, raft.heartbeatMs + raft.tickMs, 2 * raft.tickMs) /
-      RUN_DEFAULTS.raft.electionTimeoutMs,
-    storeHeartbeatMs / RUN_DEFAULTS.storeHeartbeatMs,
-    storeOfflineMs / RUN_DEFAULTS.storeOfflineMs,
-    jobIntervalMs / RUN_DEFAULTS.jobIntervalMs,
-  )
-}

@@ -17,12 +17,14 @@ interface TimestampRange {
 /** Timestamps are unique, and above all that the coordinators had returned when they were requested. */
 export class TimestampCheck {
   readonly #report: (check: string, said: Text) => void
+  readonly #onReturned: ((address: string, last: bigint) => void) | undefined
   /** That were returned, in ascending order. */
   readonly #returned: TimestampRange[] = []
   /** The newest timestamp at the time of each request. */
   readonly #requested = new WeakMap<object, bigint>()
 
-  constructor(report: (check: string, said: Text) => void) {
+  constructor(report: (check: string, said: Text) => void, onReturned?: (address: string, last: bigint) => void) {
+    this.#onReturned = onReturned
     this.#report = report
   }
 
@@ -37,6 +39,7 @@ export class TimestampCheck {
     if (startTimestamp === undefined) return
     const first = (startTimestamp.physical << LOGICAL_BITS) + startTimestamp.logical
     const last = first + count - 1n
+    this.#onReturned?.(from, last)
     const place = this.#returned.findLastIndex((range) => range.first <= last)
     const isUsed = (this.#returned[place]?.last ?? -1n) >= first
     if (isUsed || (before !== undefined && first <= before)) {

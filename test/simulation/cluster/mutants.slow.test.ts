@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { promiseChecks } from '../../../src-main/simulation/cluster/promises/promise-checks'
 import { parseRun } from '../../../src-main/simulation/cluster/run-file'
 import type { ClusterReport } from '../../../src-main/simulation/cluster/simulate-cluster'
 import { replayRun, simulateCluster } from '../../../src-main/simulation/cluster/simulate-cluster'
@@ -7,6 +8,7 @@ import { dataMutants } from './mutants/data-mutants'
 import { loadMutants } from './mutants/load-mutants'
 import { movingMutants } from './mutants/moving-mutants'
 import type { ClusterMutant } from './mutants/mutant'
+import { promiseMutants } from './mutants/promise-mutants'
 import { regionMutants } from './mutants/region-mutants'
 import { requestMutants } from './mutants/request-mutants'
 import { transactionMutants } from './mutants/transaction-mutants'
@@ -17,12 +19,14 @@ const EVENTS = 10_000
 const runOf = (actions: string, seed: number) => parseRun(`dingo-lab 1\nseed ${String(seed)}\n${actions}`)
 
 /** The first run in which a check notices the mutant, or else the last run. */
-async function hunt({ actions, firstSeed = 1, plant: onOpen }: ClusterMutant): Promise<ClusterReport> {
+async function hunt({ actions, caughtBy, firstSeed = 1, plant: onOpen }: ClusterMutant): Promise<ClusterReport> {
+  // Otherwise, few mutants would reach the checks that notice the harm.
+  const ignoredChecks = promiseChecks.some((check) => caughtBy.includes(check)) ? [] : promiseChecks
   for (let seed = firstSeed; ; seed += 1) {
     const report =
       actions === undefined
-        ? await simulateCluster(String(seed), EVENTS, { onOpen })
-        : await replayRun(runOf(actions, seed), { onOpen })
+        ? await simulateCluster(String(seed), EVENTS, { onOpen, ignoredChecks })
+        : await replayRun(runOf(actions, seed), { onOpen, ignoredChecks })
     if (report.violation !== undefined || seed === MAX_SEEDS) return report
   }
 }
@@ -36,6 +40,7 @@ describe('the checks of a cluster', () => {
     ...coordinatorMutants,
     ...transactionMutants,
     ...loadMutants,
+    ...promiseMutants,
   ]
 
   it.each(mutants)('notice that $name', async (mutant) => {

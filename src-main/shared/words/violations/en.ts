@@ -42,6 +42,29 @@ export const en = {
     'Node {node} acknowledges (index {index}, term {term}), which it already acknowledged to another client.',
   lateVoter:
     'Node {node} became a voter when it had only the entries up to index {index}, but {committed} were committed.',
+  // Promises of stores and coordinators.
+  earlyCut:
+    'Node {node} cuts the log of region {region} up to index {index}, but its data is durable only up to {durable}.',
+  twoLeases:
+    'Node {node} holds a lease for region {region} in term {term} for another {ms} ms, but node {other} was elected in term {later}.',
+  outsideRange:
+    'Node {node} applies a write of region {region} to the stored key {key}, which is outside the range of this region.',
+  frozenWrite: 'Node {node} applies a write to region {region}, which is frozen for a merge.',
+  frozenRead: 'Node {node} serves a read of region {region}, which is frozen for a merge.',
+  oldRead:
+    'Node {node} serves a read of region {region} at index {index}, but {committed} was committed before the read began.',
+  readAfterSplit: 'Node {node} serves a read of region {region} with the range that it had before a split or merge.',
+  pastSafePoint:
+    'Node {node} removes versions of region {region} up to timestamp {timestamp}, but the coordinators allow that only up to {allowed}.',
+  limitFell: 'The coordinators lower {limit} from {before} to {now}.',
+  safePoint: 'a safe point',
+  timestampBound: 'the limit of their timestamps',
+  unreserved:
+    '{address} returns the timestamp {timestamp}, but the coordinators have reserved only those below {bound}.',
+  twoOutcomes: 'Transaction {transaction} is {end} on key {key}, but {otherEnd} on key {other}.',
+  rolledBack: 'rolled back',
+  committedAt: 'committed at {timestamp}',
+  beforePrimary: 'Transaction {transaction} is committed on key {key} before its primary key {primary}.',
   // Answers to clients.
   noOrder: 'No order explains the answer that {client} got: {operation}.',
   noOrderAt:

@@ -1,0 +1,48 @@
+import type { MetaStateMachine } from '../../../coordinator/meta/meta-state-machine'
+import { counterOf, timestampBounds } from '../../../coordinator/meta/meta-table'
+import type { NodeId } from '../../../raft/core/model/node-id'
+import { IdEpochType } from '../../../rpc/generated/dingodb/coordinator_pb'
+import { LOGICAL_BITS } from '../../../shared/timestamp'
+import { text } from '../../../shared/words/text'
+import type { ReportPromise } from './promise-checks'
+
+/** The limits that the coordinators have committed. They only rise, and all nodes stay below them. */
+export class CoordinatorPromises {
+  /** Stores may remove old versions up to here. */
+  safePoint = 0n
+  /** Stores may remove records of transactions up to here: older locks are resolved. */
+  transactionSafePoint = 0n
+  /** All timestamps must be below it, because the next leader begins there. */
+  #bound = 0n
+  #index = 0
+  readonly #report: ReportPromise
+
+  constructor(report: ReportPromise) {
+    this.#report = report
+  }
+
+  /** Call it when a coordinator has applied entries, before it answers. */
+  applied(nodeId: NodeId, { state, lastIncrementIndex }: MetaStateMachine): void {
+    if (lastIncrementIndex <= this.#index) return
+    this.#index = lastIncrementIndex
+    const risen = (check: 'safe-points' | 'reserved-timestamps', before: bigint, now: bigint): bigint => {
+      if (now < before) {
+        const limit = text(check === 'safe-points' ? 'violations.safePoint' : 'violations.timestampBound')
+        this.#report(check, text('violations.limitFell', { limit, before: String(before), now: String(now) }), nodeId)
+      }
+      return now
+    }
+    const resolvedUntil = counterOf(state, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT)
+    const bound = BigInt(state.get(timestampBounds, 0) ?? 0) << LOGICAL_BITS
+    this.safePoint = risen('safe-points', this.safePoint, counterOf(state, IdEpochType.ID_GC_SAFE_POINT))
+    this.transactionSafePoint = risen('safe-points', this.transactionSafePoint, resolvedUntil)
+    this.#bound = risen('reserved-timestamps', this.#bound, bound)
+  }
+
+  /** Call it with the greatest timestamp of each answer. */
+  readonly returned = (address: string, timestamp: bigint): void => {
+    if (timestamp < this.#bound) return
+    const said = text('violations.unreserved', { address, timestamp: String(timestamp), bound: String(this.#bound) })
+    this.#report('reserved-timestamps', said, 0)
+  }
+}
