@@ -11,6 +11,7 @@ import { EVENTS_WITHOUT_CONSENT } from '../simulation/cluster/replay'
 import type { SimulationRun } from '../simulation/cluster/run-file'
 import { formatRun, parseRun } from '../simulation/cluster/run-file'
 import { shrinkViolation } from '../simulation/cluster/shrink'
+import { storyLines } from '../lab/story-lines'
 import { counted } from '../shared/counted'
 import { textOfFile } from '../shared/file-kind'
 import { isLabLink, linkedAddress, linkedRun, runNotInLink } from '../shared/links'
@@ -51,6 +52,7 @@ const runCommand: Command = {
     if (violation === undefined && !run.actions.some(({ action }) => action.form === 'finish')) {
       world.output.note('The final checks were skipped, because the run has no action "finish".')
     }
+    if (!options.flag('json')) for (const line of await storyLines(report.run, world.signal)) world.output.note(line)
     await printResult(
       world,
       options,
@@ -123,7 +125,7 @@ const shrinkCommand: Command = {
     const report = await replayRun(shortest, { untilMs })
     world.output.progress(undefined)
     world.output.note(`${String(found.run.actions.length)} actions became ${String(shortest.actions.length)}.`)
-    for (const line of violationText(report)) world.output.note(line)
+    for (const line of [...(await storyLines(report.run)), ...violationText(report)]) world.output.note(line)
     await world.output.write(formatRun(report.run))
     return exitStatus.ok
   },

@@ -29,6 +29,7 @@ export interface LabCalls {
   remove(branch: string): void
   resume(): void
   text(): string
+  branchText(branch: string): string
   ask(question: NodeQuestion): Promise<Uint8Array>
   /** Simulates a cluster with random load and faults. */
   trySeed(seed: string, events: number, options: SeedOptions): Promise<TriedSeed>

@@ -6,6 +6,7 @@ import type { RunAction } from '../simulation/cluster/run-file'
 import type { RunSettings } from '../simulation/cluster/run-settings'
 import { collectingErrors } from '../simulation/cluster/simulate-cluster'
 import { RunRecorder } from './run-recorder'
+import { ActionJournal } from './story/action-journal'
 
 interface ReplayState {
   isStopped: boolean
@@ -16,6 +17,7 @@ interface ReplayState {
 export class LabReplay {
   readonly replay: Replay
   readonly recorder: RunRecorder
+  readonly journal: ActionJournal
   /** With the events at which they happened, and the trace hashes there. */
   readonly performed: RunAction[] = []
   /** An inspection may have changed it, so it must not continue. */
@@ -29,6 +31,10 @@ export class LabReplay {
     this.replay = replay
     this.recorder = recorder
     this.#state = state
+    this.journal = new ActionJournal(replay, (regionId) => recorder.leaderOf(regionId))
+    recorder.onPerformed = (action, answer) => {
+      this.journal.ended(action, answer)
+    }
   }
 
   /** @param signal ends the replay at any time @throws SandboxError CLUSTER_NOT_READY, CANCELLED */
@@ -101,6 +107,7 @@ export class LabReplay {
       const { event: at, atMs, traceHash } = replay
       const isExact = next.event === at && next.atMs === atMs && next.traceHash === traceHash
       performed.push(isExact ? next : { event: at, atMs, action: next.action, traceHash })
+      this.journal.begins(next.action)
       if (next.action.form === 'finish') this.#isFinishing = true
       else replay.act(next.action)
     }

@@ -29,6 +29,7 @@ import {
   REST_MS,
   sharedWith,
   startIn,
+  storyOfBranch,
   timeAt,
   timelineOf,
   branchViewOf,
@@ -114,6 +115,13 @@ export class LabRun {
         ...timelineOf(branch),
       })),
     })
+  }
+
+  /** A branch as a run of its own, without the actions after its end. @throws SandboxError INVALID_ARGUMENT */
+  branchText(name: string): string {
+    const branch = this.#find(name)
+    const { actions } = branch
+    return formatRun({ ...timelineOf(branch), settings: this.#run.settings, actions, notes: [], branches: [] })
   }
 
   close(): void {
@@ -293,6 +301,7 @@ export class LabRun {
     branch.isDifferent = run.event <= MOST_EVENTS && differsFromRecording(branch)
     branch.regions = recordedRegionsOf(run, partsOf(branch))
     branch.coordinators = run.cluster.host.addresses().coordinators
+    branch.story = storyOfBranch(branch, this.#run.settings, replay.journal)
     branch.isDone = true
     if (branch.violation !== undefined) branch.cause = { event: undefined, curve: [] }
     showProgress()

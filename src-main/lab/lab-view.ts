@@ -50,6 +50,18 @@ export interface LabViolation {
   readonly regionId: number | undefined
 }
 
+/** A line of "What happened". */
+export interface StorySentence {
+  readonly event: number
+  readonly text: TextValue
+  /** The region that it is about, if there is one. */
+  readonly regionId?: number | undefined
+  /** The number of an action in its branch, from 1. Undefined for what happens in between. */
+  readonly step?: number
+  /** Of the last sentence, which names the broken rule: whether those before it explain it, or only the check's message does. */
+  readonly broken?: 'explained' | 'unexplained'
+}
+
 /** When a violation became inevitable. */
 export interface LabCause {
   /** From this event on, the rule is broken even if all faults are repaired. Undefined until it is found. */
@@ -74,6 +86,8 @@ export interface LabBranch {
   readonly actions: readonly LabAction[]
   /** The first one. Later ones may be consequences, so the branch ends there. */
   readonly violation: LabViolation | undefined
+  /** What happened. Undefined without a violation. */
+  readonly story?: readonly StorySentence[] | undefined
   /** Undefined without a violation. */
   readonly cause: LabCause | undefined
   /** Whether the text of the run has recorded another end or violation, for example by another version. */

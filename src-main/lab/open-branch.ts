@@ -6,9 +6,12 @@ import { formatStatement } from '../shared/statements'
 import type { Action } from '../simulation/cluster/actions'
 import type { Replay } from '../simulation/cluster/replay'
 import type { Position, SimulationRun, RunAction } from '../simulation/cluster/run-file'
+import type { RunSettings } from '../simulation/cluster/run-settings'
 import type { BranchRecording, LabAnswer, LabBranch, LabCause, LabFailure, LabViolation } from './lab-view'
 import type { RecordedRegion, RegionRecording } from './recording'
 import type { RecordedPart } from './run-recorder'
+import type { ActionJournal } from './story/action-journal'
+import { tellStory } from './story/tell-story'
 
 /** How long a run continues after its last action, unless it says when it ends. */
 export const REST_MS = 5_000
@@ -39,6 +42,7 @@ export interface OpenBranch {
   lastMs: number
   traceHash: string
   violation: LabViolation | undefined
+  story?: LabBranch['story']
   cause: LabCause | undefined
   isDifferent: boolean
   regions: readonly RecordedRegion[]
@@ -140,6 +144,7 @@ export function branchViewOf(branch: OpenBranch): LabBranch {
       return answer && 'error' in answer ? { ...shown, answer: undefined, failure: answer } : { ...shown, answer }
     }),
     violation,
+    story: branch.story,
     cause: branch.cause,
     isDifferent: branch.isDifferent,
   }
@@ -194,6 +199,15 @@ export function regionRecordingOf(branch: OpenBranch, regionId: number): RegionR
     replicas: parts.flatMap(({ replicas }) => replicas),
     messages: parts.flatMap(({ messages }) => messages).sort((one, other) => one.sentAt - other.sentAt),
   }
+}
+
+/** Of a branch that is recorded. Undefined if it breaks no rule. */
+export function storyOfBranch(branch: OpenBranch, settings: RunSettings, journal: ActionJournal): LabBranch['story'] {
+  const { actions, violation } = branch
+  if (violation === undefined) return undefined
+  const { firstEvent, clusters } = recordingOf(branch)
+  const regions = branch.regions.map(({ regionId }) => regionRecordingOf(branch, regionId))
+  return tellStory({ settings, actions, journal, violation, firstEvent, clusters, regions })
 }
 
 /** Each region at an event: the last state of its replicas, and the messages that had not arrived, including lost ones. */

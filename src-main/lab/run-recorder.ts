@@ -54,6 +54,8 @@ export interface RecordedPart {
 
 /** Records the regions of a run, without affecting it. */
 export class RunRecorder implements RunObserver {
+  /** Gets the end of each action, also while nothing is recorded. */
+  onPerformed: RunObserver['performed'] | undefined
   #replay: Replay | undefined
   #part: RecordedPart | undefined
   readonly #managers = new Map<NodeId, RaftNodeManager>()
@@ -172,6 +174,7 @@ export class RunRecorder implements RunObserver {
   }
 
   performed(action: Action, answer: unknown): void {
+    this.onPerformed?.(action, answer)
     if (this.#part === undefined) return
     if (action.form.startsWith('disk ')) this.#isClusterChanged = true
     if (SandboxError.is(answer)) this.#part.answers.set(action, { event: this.#event, error: answer.serialize() })

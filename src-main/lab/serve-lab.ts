@@ -71,6 +71,7 @@ export function serveLab(post: (message: MessageFromLab) => void): (message: Mes
       openRun().resume()
     },
     text: () => openRun().text,
+    branchText: (branch) => openRun().branchText(branch),
     ask,
     async trySeed(seed, events, options) {
       // Expected errors are a part of each run, and their stacks cost a tenth of the time.

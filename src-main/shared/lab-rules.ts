@@ -1,3 +1,6 @@
+import type { Text } from './words/text'
+import { text } from './words/text'
+
 /** Users see groups of checks as rules. */
 const checksOf = {
   writes: [
@@ -36,3 +39,14 @@ export const ruleOf = ({ check }: { readonly check: string }): RuleName =>
 /** Whether a run can break this rule unnoticed until its final check, which reads all rows and judges all answers. */
 export const needsFinalCheck = (rule: RuleName): boolean =>
   ['writes', 'reads', 'transactions', 'recovery'].includes(rule)
+
+/** @param json the result of applying an entry, as a check reports it */
+export function resultOfEntry(json: string): Text {
+  const [, code] = /"name":"(E\w+)"/.exec(json) ?? []
+  if (code === 'EREGION_VERSION') return text('lab.result.otherKeys', {})
+  if (code !== undefined) return text('lab.result.refused', { code })
+  if (json.includes('"locked"')) return text('lab.result.locked', {})
+  if (json.includes('"writeConflict"')) return text('lab.result.conflict', {})
+  const [, states = ''] = /"keyStates":\[(.*?)\]/.exec(json) ?? []
+  return text(states.includes('false') ? 'lab.result.noEffect' : 'lab.result.done', {})
+}

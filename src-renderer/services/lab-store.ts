@@ -23,8 +23,6 @@ export const useLabStore = defineStore('lab', () => {
   /** Of the branch that is shown; the last one until the next is loaded. */
   const recording = shallowRef<BranchRecording>()
   const region = shallowRef<RegionRecording>()
-  /** The region in which the branch breaks a rule. If this is unknown, the one that is shown. */
-  const brokenRegion = shallowRef<RegionRecording>()
   /** The branch that is shown beside the chosen one. */
   const compared = shallowRef<{
     readonly name: string
@@ -91,7 +89,6 @@ export const useLabStore = defineStore('lab', () => {
     requests.forget()
     recording.value = undefined
     region.value = undefined
-    brokenRegion.value = undefined
     compared.value = undefined
     regionId.value = undefined
     awaitedBranch = undefined
@@ -136,12 +133,9 @@ export const useLabStore = defineStore('lab', () => {
       const wantedId = regionId.value ?? shown.violation?.regionId ?? region.value?.regionId
       const id = next.regions.some((each) => each.regionId === wantedId) ? wantedId : next.regions[0]?.regionId
       const replicas = await loadRegion(shown.name, id)
-      const brokenId = next.regions.find(({ regionId: each }) => each === shown.violation?.regionId)?.regionId ?? id
-      const broken = brokenId === id ? replicas : await loadRegion(shown.name, brokenId)
       if (!isLatest()) return
       recording.value = next
       region.value = replicas
-      brokenRegion.value = broken
       loaded.value = requested
       error.value = undefined
       if (compared.value !== undefined && compared.value.region.regionId !== replicas.regionId) {
@@ -204,7 +198,7 @@ export const useLabStore = defineStore('lab', () => {
   }
 
   return {
-    ...{ view, examples, error, position, branches, branch, recording, region, brokenRegion, compared, draft },
+    ...{ view, examples, error, position, branches, branch, recording, region, compared, draft },
     ...{ target, missed, linkError, sight, linked, isLoaded, isTooLong, writtenAddress },
     ...{ receive, load, aim, goTo, showRegion, compare, search },
     /** This and the following calls throw the API's errors to their callers. */
@@ -225,6 +219,8 @@ export const useLabStore = defineStore('lab', () => {
     /** For the same bug as before. */
     searchAgain: () => search(searchedBug),
     resume: () => client.lab.resume.mutate(),
+    shorten: (name: string) => client.lab.shorten.mutate({ branch: name }),
+    setShown: (isShown: boolean) => client.lab.setShown.mutate({ isShown }),
     openFinding: () => client.lab.openFinding.mutate(),
     stopSearch: () => client.lab.stopSearch.mutate(),
     /** Shows the cluster at the cursor on the other screens. */

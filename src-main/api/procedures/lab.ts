@@ -48,6 +48,12 @@ export const labRouter = router({
   search: procedure
     .input(z.strictObject({ bug: z.enum(bugs).optional() }))
     .mutation(({ ctx, input }) => ctx.lab.search(input.bug)),
+  /** Shortens a branch that breaks a rule, as after a search. */
+  shorten: procedure.input(z.strictObject({ branch })).mutation(({ ctx, input }) => ctx.lab.shorten(input.branch)),
+  /** The shortening pauses while the Lab is not on the screen. */
+  setShown: procedure
+    .input(z.strictObject({ isShown: z.boolean() }))
+    .mutation(({ ctx, input }) => ctx.lab.setShown(input.isShown)),
   /** Opens the shortest run so far. The shortening continues. */
   openFinding: procedure.mutation(({ ctx }) => ctx.lab.openFinding()),
   /** Leaves the open run. A run that was found stays on offer until the next call. */

@@ -19,6 +19,8 @@ export interface SearchOptions {
   readonly firstSeed: number
   /** Undefined to test the program as it is. */
   readonly bug: PlantedBugName | undefined
+  /** A run that breaks a rule. Then no seeds are tried, and this run is shortened. */
+  readonly given?: { readonly text: string; readonly rule: RuleName; readonly actions: number }
   readonly onProgress: () => void
 }
 
@@ -40,6 +42,12 @@ export class RunSearch {
     this.#options = options
     this.#nextSeed = options.firstSeed
     this.#view = { bug: options.bug, runs: 0, events: 0, broken: undefined, actions: undefined, isDone: false }
+    const { given } = options
+    if (given !== undefined) {
+      this.#shortest = given.text
+      this.#runsLeft = 0
+      this.#view = { ...this.#view, broken: given.rule, actions: given.actions }
+    }
     this.#underWay = Array.from({ length: options.threads }, () => 0)
     const listener = (at: number) => ({
       progress: (events: number) => {
@@ -48,6 +56,8 @@ export class RunSearch {
       },
       shorter: (text: string, actions: number) => {
         if (text === this.#shortest && actions === this.#view.actions) return
+        // The given run comes back in other words first.
+        if (actions >= (given?.actions ?? Infinity)) return
         this.#shortest = text
         this.#report({ actions })
       },
@@ -64,6 +74,15 @@ export class RunSearch {
   /** The run that was found, as text. */
   get shortest(): string | undefined {
     return this.#shortest
+  }
+
+  /** See {@link markOpened}. */
+  get opened(): string | undefined {
+    return this.#opened
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped
   }
 
   /** Notes that the user has opened this run, so that only a shorter one is offered. Undefined after any other run. */

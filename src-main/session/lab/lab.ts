@@ -3,15 +3,17 @@ import type { Clock, Disk, Random } from '../../env'
 import type { NodeQuestion } from '../../lab/lab-calls'
 import type { BranchRecording, LabPosition } from '../../lab/lab-view'
 import { Emitter } from '../../shared/emitter'
+import { ruleOf } from '../../shared/lab-rules'
 import { SerialQueue } from '../../shared/queues'
 import type { LabLink, LinkedPosition } from '../../shared/links'
 import { addressOfRun, linkedRun, runNotInLink } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
+import { text as words } from '../../shared/words/text'
 import type { PlantedBugName } from '../../simulation/cluster/planted-bugs'
 import type { ProgramResources } from '../machine'
 import type { Session } from '../session'
+import { CurrentSearch } from './current-search'
 import { LabCluster } from './lab-cluster'
-import { RunSearch } from './lab-search'
 import type { LabExample, LabTarget, LabView, RunTitle } from './lab-state'
 import { runFingerprintOf, KnownLinks, withoutActionHashes, withRecordedViolation } from './run-links'
 import type { StartLabThread } from '../../lab/lab-thread'
@@ -56,9 +58,7 @@ export class Lab {
   /** So that the run that was asked for last stays open. */
   readonly #openings = new SerialQueue()
   #links = new KnownLinks()
-  #search: RunSearch | undefined
-  /** Until the threads of all earlier searches have ended. */
-  #searchesEnded: Promise<unknown> = Promise.resolve()
+  readonly #current: CurrentSearch
   #isClosed = false
   #previous: string | undefined
   /** Branches of the open run that its example, file or link has. */
@@ -70,6 +70,12 @@ export class Lab {
 
   constructor(parts: LabParts) {
     this.#parts = parts
+    this.#current = new CurrentSearch({
+      ...{ startThread: parts.startThread, threads: parts.threads },
+      onChange: (search, error) => {
+        this.#publish({ ...this.#view, search, error: error?.serialize() ?? this.#view.error })
+      },
+    })
     this.#thread = new LabThread(parts.startThread, {
       changed: (run, text) => {
         this.#recorded = text ?? this.#recorded
@@ -179,52 +185,50 @@ export class Lab {
    */
   async search(bug: PlantedBugName | undefined): Promise<void> {
     if (this.#isClosed) throw labClosed()
-    // Nothing is awaited before the new search is noted, so that the next call finds it.
-    this.#endSearch()
-    const { startThread, threads } = this.#parts
-    const search = new RunSearch({
-      ...{ bug, startThread, threads },
-      firstSeed: this.#parts.random.integer(1, MOST_SEEDS),
-      onProgress: () => {
-        if (this.#search === search) this.#publish({ ...this.#view, search: search.view })
-      },
+    this.#view = { ...this.#view, error: undefined }
+    await this.#current.start({ bug, firstSeed: this.#parts.random.integer(1, MOST_SEEDS) })
+  }
+
+  /**
+   * Shortens a branch of the open run in the background, as after a search.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if it breaks no rule, CANCELLED once the Lab is closed
+   */
+  shorten(name: string): Promise<void> {
+    return this.#openings.run(async () => {
+      const { bug, branches = [] } = this.#view.run ?? {}
+      const { violation, actions = [] } = branches.find((each) => each.name === name) ?? {}
+      if (violation === undefined) throw new SandboxError('INVALID_ARGUMENT', words('labErrors.noViolation'))
+      const text = await this.#thread.call('branchText', name)
+      if (this.#isClosed) throw labClosed()
+      const given = { text, rule: ruleOf(violation), actions: actions.length }
+      await this.#current.start({ bug, firstSeed: 0, given }, text)
     })
-    this.#search = search
-    this.#publish({ ...this.#view, search: search.view, error: undefined })
-    search.run().catch((thrown: unknown) => {
-      if (this.#search !== search) return
-      this.#search = undefined
-      this.#publish({ ...this.#view, search: undefined, error: SandboxError.from(thrown).serialize() })
-    })
-    await this.#searchesEnded
+  }
+
+  /** Whether the Lab is on the screen. Otherwise, the shortening pauses. */
+  setShown(isShown: boolean): Promise<void> {
+    return this.#current.setShown(isShown)
   }
 
   /** Opens the shortest run that the search has found so far, if any. The shortening continues. */
   async openFinding(): Promise<void> {
     await this.#openings.run(async () => {
-      const search = this.#search
+      const { search } = this.#current
       const text = search?.shortest
       if (search === undefined || text === undefined || search.view.opened === 'shortest') return
       await this.#open(text, { isFinding: true })
-      search.markOpened(text)
-      if (this.#search === search && search.view.isDone && search.shortest === text) this.#endSearch()
+      // After a pause, another search has continued the work.
+      const { search: now } = this.#current
+      if (now?.shortest === undefined) return
+      now.markOpened(text)
+      if (this.#view.search?.isDone === true && now.shortest === text) await this.#current.end()
     })
   }
 
   /** Stops the search, and leaves the open run. A run that the user has not opened stays on offer until the next call. */
-  async stopSearch(): Promise<void> {
-    const search = this.#search
-    if (search?.shortest !== undefined && !search.view.isDone && search.view.opened !== 'shortest') return search.stop()
-    this.#endSearch()
-    await this.#searchesEnded
-  }
-
-  #endSearch(): void {
-    const search = this.#search
-    if (search === undefined) return
-    this.#search = undefined
-    this.#searchesEnded = Promise.allSettled([this.#searchesEnded, search.stop()])
-    this.#publish({ ...this.#view, search: undefined })
+  stopSearch(): Promise<void> {
+    return this.#current.stop()
   }
 
   recording(branch: string): Promise<BranchRecording> {
@@ -298,8 +302,7 @@ export class Lab {
 
   async close(): Promise<void> {
     this.#isClosed = true
-    this.#endSearch()
-    await Promise.all([this.#searchesEnded, this.#thread.close()])
+    await Promise.all([this.#current.end(), this.#thread.close()])
     await this.#writes.run(() => Promise.resolve())
   }
 
@@ -320,7 +323,7 @@ export class Lab {
     // The longer version of a finding must not take the place of the user's own run.
     const isSuperseded =
       origin.isFinding === true &&
-      this.#search?.view.opened !== undefined &&
+      this.#view.search?.opened !== undefined &&
       replaced.isFinding &&
       replaced.run?.branches.length === 1
     const isWork = this.#isWork() && !isSuperseded
@@ -335,7 +338,7 @@ export class Lab {
       previous: isWork ? (replaced.title ?? UNTITLED) : this.#view.previous,
       ...origin,
     })
-    if (origin.isFinding !== true) this.#search?.markOpened(undefined)
+    if (origin.isFinding !== true) await this.#current.leaveFinding()
   }
 
   /** Whether the user would lose the open run. Examples are in the menu anyway, and a file or link must not replace other work. */

@@ -3,6 +3,7 @@ import { en as storage } from './storage/en'
 import { en as tracing } from './trace/en'
 import { en as learn } from './learn/en'
 import { en as lab } from './lab/en'
+import { en as story } from './story/en'
 import { en as live } from './live/en'
 import { en as conditions } from './conditions/en'
 import { en as connect } from './connect/en'
@@ -125,4 +126,5 @@ export const en = {
   violations,
   workbench,
   lab,
+  story,
 }

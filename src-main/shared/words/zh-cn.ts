@@ -3,6 +3,7 @@ import { zhCN as storage } from './storage/zh-cn'
 import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as learn } from './learn/zh-cn'
 import { zhCN as lab } from './lab/zh-cn'
+import { zhCN as story } from './story/zh-cn'
 import { zhCN as live } from './live/zh-cn'
 import { zhCN as connect } from './connect/zh-cn'
 import { zhCN as conditions } from './conditions/zh-cn'
@@ -125,4 +126,5 @@ export const zhCN: Messages = {
   violations,
   workbench,
   lab,
+  story,
 }

@@ -151,8 +151,8 @@ export class KeyValueWorkload {
     return [...found.values()].slice(0, most)
   }
 
-  /** In one request, or in one for each key if they are in different regions. */
-  async askTogether(requests: readonly KeyRequest[]): Promise<SandboxError | undefined> {
+  /** In one request, or in one for each key if they are in different regions. @returns the answer for each key */
+  async askTogether(requests: readonly KeyRequest[]): Promise<SandboxError | readonly KeyValueOutput[]> {
     const { client, name } = this.#options.clients.next()
     const asked = requests.map(({ table, key, input }) => ({
       key: table.use(key),
@@ -165,21 +165,21 @@ export class KeyValueWorkload {
       for (const [place, operation] of operations.entries()) {
         this.#answered(operation, { output: outputs[place] ?? true, from })
       }
-      return undefined
+      return outputs
     } catch (thrown) {
       const error = this.#failed(operations, thrown)
       if (error.code !== 'INVALID_ARGUMENT' || requests.length === 1) return error
     }
     const ends = await Promise.all(requests.map((request) => this.askTogether([request])))
-    return ends.find(Boolean)
+    return ends.find((end) => SandboxError.is(end)) ?? ends.flatMap((end) => (SandboxError.is(end) ? [] : end))
   }
 
-  /** Checks the order of the keys. */
+  /** Checks the order of the keys. @returns the values by key */
   async scan(
     table: UsedTable,
     [start, end]: KeyNames,
     { page, limit, pauseMs, timeoutMs }: ScanPaging,
-  ): Promise<SandboxError | undefined> {
+  ): Promise<SandboxError | ReadonlyMap<string, string>> {
     const { client, name } = this.#options.clients.next()
     const calledAt = this.history.nextPosition()
     const rows = new Map<string, string>()
@@ -215,7 +215,7 @@ export class KeyValueWorkload {
     }
     const returnedAt = this.#position(name)
     if (!table.isDropped) this.#ranges.push({ client: name, table, ranges, rows, calledAt, returnedAt })
-    return error
+    return error ?? rows
   }
 
   async deleteRange(table: UsedTable, [start, end]: KeyNames): Promise<SandboxError | undefined> {

@@ -48,6 +48,9 @@ export interface TransactionWorkloadOptions {
   readonly report: (check: string, said: Text) => void
 }
 
+/** The lists that a transaction has read, by path, or why it has failed. */
+export type TransactionResult = ReadonlyMap<string, readonly string[]> | SandboxError
+
 interface Work {
   /** Undefined if the transaction only reads. */
   readonly value?: string
@@ -77,7 +80,7 @@ export class TransactionWorkload {
     value: string,
     keys: readonly TransactionalKey[],
     { shape, pauseMs = 0, timeoutMs = OPERATION_MS, mayDie = false }: AppendOptions = {},
-  ): Promise<SandboxError | undefined> {
+  ): Promise<TransactionResult> {
     const { beginning, length } = partsOfValue(value)
     const { isRolledBack = false, ...options }: TransactionOptions & { readonly isRolledBack?: boolean } =
       shape === undefined ? this.#nextShape() : transactionShapes[shape]
@@ -101,11 +104,7 @@ export class TransactionWorkload {
   }
 
   /** Reads several lists in one snapshot. @param againMs after which it reads them again */
-  async read(
-    client: ClusterClient,
-    keys: readonly TransactionalKey[],
-    againMs?: number,
-  ): Promise<SandboxError | undefined> {
+  async read(client: ClusterClient, keys: readonly TransactionalKey[], againMs?: number): Promise<TransactionResult> {
     return this.#run(client, keys, {
       options: {},
       run: async (transaction, lists) => {
@@ -126,7 +125,7 @@ export class TransactionWorkload {
   }
 
   /** Reads all lists of a table in one snapshot. */
-  async readAll(client: ClusterClient, table: UsedTable): Promise<SandboxError | undefined> {
+  async readAll(client: ClusterClient, table: UsedTable): Promise<TransactionResult> {
     const pathOf = (key: string): string => `${table.name}/${key}`
     const known = [...this.#used.values()].filter(({ path }) => path.startsWith(pathOf('')))
     return this.#run(client, [], {
@@ -166,7 +165,7 @@ export class TransactionWorkload {
       const some = keys.slice(place, place + 2)
       if (some.length === 0) continue
       const failure = await this.append(client, `last-${String(place)}`, some, { shape, timeoutMs: LAST_READ_MS })
-      if (failure === undefined) continue
+      if (!SandboxError.is(failure)) continue
       const said = { keys: some.map(({ path }) => path).join(', '), reason: failure.words }
       report('no-needless-abort', text('violations.failsAlone', said))
     }
@@ -209,12 +208,11 @@ export class TransactionWorkload {
     return { isPessimistic: this.#count % 3 === 0, mayCommitEarly: this.#count % 3 !== 2 }
   }
 
-  /** @returns why the transaction was not committed */
   async #run(
     client: ClusterClient,
     keys: readonly TransactionalKey[],
     { value, isRolledBack = false, mayDie = false, options, run }: Work,
-  ): Promise<SandboxError | undefined> {
+  ): Promise<TransactionResult> {
     for (const each of keys) this.#used.set(each.path, each)
     const beganAt = this.history.nextMoment()
     const beganMs = this.#options.clock.monotonicMs()
@@ -227,7 +225,7 @@ export class TransactionWorkload {
       if (isRolledBack) await transaction.rollback()
       else recorded.commitTs = await transaction.commit()
       this.history.ended(recorded, isRolledBack ? 'aborted' : 'committed')
-      return undefined
+      return recorded.lists
     } catch (thrown) {
       await transaction.rollback()
       const error = SandboxError.from(thrown)

@@ -13,7 +13,7 @@ import { ClientPool, LAST_READ_MS, OPERATION_MS } from './client-pool'
 import type { KeyValueAnswer, KeyRequest, ScanPaging } from './key-value-workload'
 import { KeyValueWorkload } from './key-value-workload'
 import type { SimulatedCluster } from './simulated-cluster'
-import type { AppendOptions, TransactionalKey } from './transaction-workload'
+import type { AppendOptions, TransactionalKey, TransactionResult } from './transaction-workload'
 import { TransactionWorkload } from './transaction-workload'
 import { splitPath, UsedTable } from './used-table'
 import { text } from '../../shared/words/text'
@@ -165,7 +165,7 @@ export class Workload {
       }
       const failure =
         table.used.size > 0 ? await this.keyValues.scan(table, [], { timeoutMs: LAST_READ_MS }) : undefined
-      if (failure === undefined) continue
+      if (!SandboxError.is(failure)) continue
       const said = text('violations.scanFails', { table: name, reason: failure.words })
       this.#options.report({ check: 'complete-scans', text: said, nodeId: 0, regionId: undefined })
     }
@@ -177,29 +177,26 @@ export class Workload {
     value: string,
     paths: readonly string[],
     { calls, ...options }: AppendOptions & { readonly calls?: number } = {},
-  ): Promise<SandboxError | undefined> {
+  ): Promise<TransactionResult> {
     const keys = this.#transactionalKeys(paths)
     if (SandboxError.is(keys)) return keys
     const mayDie = calls !== undefined
     const { client } = mayDie ? this.#clients.create(`client of ${value}`, calls) : this.#clients.next()
-    await this.transactions.append(client, value, keys, { ...options, mayDie })
-    return undefined
+    return await this.transactions.append(client, value, keys, { ...options, mayDie })
   }
 
   /** Reads several keys in one transaction. @param againMs after which it reads them again */
-  async readTogether(paths: readonly string[], againMs?: number): Promise<SandboxError | undefined> {
+  async readTogether(paths: readonly string[], againMs?: number): Promise<TransactionResult> {
     const keys = this.#transactionalKeys(paths)
     if (SandboxError.is(keys)) return keys
-    await this.transactions.read(this.#clients.next().client, keys, againMs)
-    return undefined
+    return await this.transactions.read(this.#clients.next().client, keys, againMs)
   }
 
   /** Reads a whole table in one transaction. */
-  async readTable(name: string): Promise<SandboxError | undefined> {
+  async readTable(name: string): Promise<TransactionResult> {
     const table = this.#tables.get(name)
     if (table === undefined) return noTable(name)
-    await this.transactions.readAll(this.#clients.next().client, table)
-    return undefined
+    return await this.transactions.readAll(this.#clients.next().client, table)
   }
 
   /** Reports an answer that no order of the requests explains. */

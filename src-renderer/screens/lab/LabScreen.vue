@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { ChevronLeft, ChevronRight, Copy, Link, Pause, Play, Search } from '@lucide/vue'
-import { computed, ref, watch } from 'vue'
+import { computed, onActivated, onDeactivated, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ruleOf } from '../../../src-main/shared/lab-rules'
 import { runAction, runCommand } from '../../services/commands/run-command'
@@ -27,12 +27,14 @@ import OpenRunDialog from './OpenRunDialog.vue'
 import RulesTab from './RulesTab.vue'
 import { newsOf, placeAfter, RegionTimeline, trackOf } from './run-picture'
 import StopTab from './StopTab.vue'
+import StoryTab from './StoryTab.vue'
 import TimeBar from './TimeBar.vue'
 import { useComparison } from './use-comparison'
 import { useLabAddress } from './use-lab-address'
 import { useLabCursor } from './use-lab-cursor'
 import { useLabMenus } from './use-lab-menus'
 import { useLabStage } from './use-lab-stage'
+import { useLabTabs } from './use-lab-tabs'
 import { useLabWords } from './use-lab-words'
 import { usePlayback } from './use-playback'
 
@@ -44,16 +46,12 @@ const copyLoaded = useCopyLoaded()
 const { actionLabel, branchLabel, newsText } = useLabWords()
 const isDrawerOpen = ref(false)
 const isOpening = ref(false)
-const tab = ref<'rules' | 'break' | 'stop' | 'branches'>('rules')
-const tabs = computed(() =>
-  (['rules', 'break', 'stop', 'branches'] as const).map((id) => ({ id, label: t(`lab.tab.${id}`) })),
-)
+const { tab, tabs, asideWidth } = useLabTabs()
 
 const branch = computed(() => lab.branch)
 /** Until it is done, the stage shows the branch from before. */
 const isSimulating = computed(() => branch.value?.state === 'running')
 const timeline = computed(() => lab.region && new RegionTimeline(lab.region))
-const brokenTimeline = computed(() => lab.brokenRegion && new RegionTimeline(lab.brokenRegion))
 const news = computed(() =>
   branch.value === undefined || timeline.value === undefined
     ? []
@@ -101,17 +99,14 @@ const headline = computed(() => {
   return t('lab.started')
 })
 
-// When another run opens, show first which rule it breaks.
-watch(
-  () => lab.view?.runId,
-  () => (tab.value = 'rules'),
-)
-
-// Where the branches differ.
-watch(
-  () => lab.compared?.name,
-  (name) => name !== undefined && (tab.value = 'branches'),
-)
+// Without a connection, the page says so elsewhere, and the shortening ends by itself.
+const setShown = (isShown: boolean) => void lab.setShown(isShown).catch(() => undefined)
+onActivated(() => {
+  setShown(true)
+})
+onDeactivated(() => {
+  setShown(false)
+})
 
 const begin = useLabAddress()
 useLabCursor(
@@ -172,7 +167,7 @@ const retry = () =>
 </script>
 
 <template>
-  <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.lab')" :aside-label="t('lab.tools')" flush>
+  <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.lab')" :aside-label="t('lab.tools')" :aside-width flush>
     <template #cluster><span /></template>
     <template #about>
       <span class="run"><DropdownMenu :label="title" :items="runs" /></span>
@@ -279,15 +274,9 @@ const retry = () =>
     <template v-else-if="branch && timeline" #aside>
       <ChallengeCard />
       <TabStrip v-model="tab" :tabs="tabs" :label="t('lab.tools')" />
-      <div class="tab">
-        <RulesTab
-          v-if="tab === 'rules'"
-          :branch="branch"
-          :bug="lab.view?.run?.bug"
-          :timeline="brokenTimeline ?? timeline"
-          :event="event"
-          @seek="seek"
-        />
+      <div class="tab" :class="{ story: tab === 'story' }">
+        <StoryTab v-if="tab === 'story'" :branch="branch" :event="event" @seek="seek" />
+        <RulesTab v-else-if="tab === 'rules'" :branch="branch" :bug="lab.view?.run?.bug" @seek="seek" />
         <BreakTab v-else-if="tab === 'break'" :stores="stage.stores.value" :table-name="tableName" />
         <StopTab v-else-if="tab === 'stop'" :news="news" :event="event" @seek="seek" />
         <BranchesTab
@@ -368,6 +357,11 @@ header :deep(.menu-button) {
 
 .tab {
   padding-top: 18px;
+}
+
+.tab.story {
+  margin: 0 -12px -16px 0;
+  padding-top: 8px;
 }
 
 @media (max-width: 599px), (max-height: 479px) {

@@ -8,25 +8,19 @@ import type { PlantedBugName } from '../../../src-main/simulation/cluster/plante
 import { runAction } from '../../services/commands/run-command'
 import { useLabStore } from '../../services/lab-store'
 import ActionButton from '../../ui/ActionButton.vue'
-import type { RegionTimeline } from './run-picture'
 import { useLabWords } from './use-lab-words'
-import { useViolationStory } from './use-violation-story'
 
 /** The rules, and the way to the cause if one is broken. */
-const { branch, bug, timeline, event } = defineProps<{
+const { branch, bug } = defineProps<{
   branch: LabBranch
   bug: PlantedBugName | undefined
-  timeline: RegionTimeline
-  event: number
 }>()
 const emit = defineEmits<{ seek: [event: number] }>()
 
 const { t } = useI18n()
 const lab = useLabStore()
 const { violationText } = useLabWords()
-const storyOf = useViolationStory()
 const violation = computed(() => branch.violation)
-const story = computed(() => storyOf(branch, bug, timeline))
 const broken = computed(() => violation.value && ruleOf(violation.value))
 const hasFinished = computed(
   () => violation.value === undefined && branch.actions.some(({ text }) => text === 'finish'),
@@ -50,14 +44,6 @@ const finish = () => runAction(t('lab.finish'), () => lab.act(['finish'], { even
         </span>
       </button>
       <p>{{ t(`lab.why.${broken}`) }}</p>
-      <ol v-if="story.size > 0" :aria-label="t('lab.story.title')">
-        <li v-for="[at, sentences] in story" :key="at" :class="{ now: at === event }">
-          <button class="stack" type="button" @click="emit('seek', at)">
-            <small class="small quiet">{{ t('lab.cursor', { event: at }) }}</small>
-            <span v-for="sentence in sentences" :key="sentence">{{ sentence }}</span>
-          </button>
-        </li>
-      </ol>
       <details :key="violation.event" class="quiet">
         <summary>{{ t('lab.details') }}</summary>
         <p>{{ violationText(violation) }}</p>
@@ -106,6 +92,7 @@ ul li,
   padding: 8px 10px;
   border-radius: 8px;
   background: var(--color-alarm-surface);
+  text-align: left;
 }
 
 svg {
@@ -115,24 +102,6 @@ svg {
 .broken :is(svg, strong) {
   color: var(--color-alarm);
   font-weight: 550;
-}
-
-.broken,
-ol button {
-  text-align: left;
-}
-
-ol {
-  margin: 0 0 14px;
-}
-
-ol li {
-  padding: 6px 0 6px 12px;
-  border-left: 2px solid var(--color-line);
-}
-
-ol .now {
-  border-color: var(--color-accent);
 }
 
 details {

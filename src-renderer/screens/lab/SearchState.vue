@@ -24,10 +24,9 @@ const text = computed(() => {
   }
   const what = t(`lab.found.${broken}`)
   if (actions === undefined) return t(isDone ? 'lab.notShortened' : 'lab.looksFurther', { what })
-  const count = { what, count: actions }
-  if (opened === 'shortest') return t(isDone ? 'lab.noShorter' : 'lab.stillShortening', count, actions)
-  if (opened === 'earlier') return t(isDone ? 'lab.simplest' : 'lab.simpler', count, actions)
-  return t(isDone ? 'lab.shortened' : 'lab.shortening', count, actions)
+  if (opened === 'shortest') return t(isDone ? 'lab.noShorter' : 'lab.stillShortening')
+  if (opened === 'earlier') return t(isDone ? 'lab.simplest' : 'lab.simpler', { count: actions }, actions)
+  return t(isDone ? 'lab.shortened' : 'lab.shortening', { what, count: actions }, actions)
 })
 const openLabel = computed(() => {
   const { broken, actions, opened, isDone } = search
@@ -39,11 +38,14 @@ const stopLabel = computed(() => t(search.isDone ? 'action.close' : 'lab.stopSea
 </script>
 
 <template>
-  <LabNote :text>
+  <LabNote :text :quiet="search.opened !== undefined">
     <span class="row gap-2">
-      <ActionButton v-if="openLabel" primary @click="runAction(openLabel, lab.openFinding)">{{
-        openLabel
-      }}</ActionButton>
+      <ActionButton
+        v-if="openLabel"
+        :primary="search.opened === undefined || search.isDone"
+        @click="runAction(openLabel, lab.openFinding)"
+        >{{ openLabel }}</ActionButton
+      >
       <ActionButton @click="runAction(stopLabel, lab.stopSearch)">{{ stopLabel }}</ActionButton>
     </span>
   </LabNote>

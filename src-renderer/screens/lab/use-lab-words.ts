@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import { nodeOfMember } from '../../../src-main/shared/member-id'
 import type { LabViolation } from '../../../src-main/lab/lab-view'
-import { ruleOf } from '../../../src-main/shared/lab-rules'
+import { resultOfEntry, ruleOf } from '../../../src-main/shared/lab-rules'
 import { splitWords } from '../../../src-main/shared/statements'
 import { nameNodes } from '../../../src-main/shared/words/name-nodes'
 import { textWords } from '../../services/text-words'
@@ -164,27 +164,16 @@ export function useLabWords() {
     }
   }
 
-  /** @param text the result of applying an entry, as JSON */
-  function resultText(text: string): string {
-    const [, code] = /"name":"(E\w+)"/.exec(text) ?? []
-    if (code === 'EREGION_VERSION') return t('lab.result.otherKeys')
-    if (code !== undefined) return t('lab.result.refused', { code })
-    if (text.includes('"locked"')) return t('lab.result.locked')
-    if (text.includes('"writeConflict"')) return t('lab.result.conflict')
-    const [, states = ''] = /"keyStates":\[(.*?)\]/.exec(text) ?? []
-    return t(states.includes('false') ? 'lab.result.noEffect' : 'lab.result.done')
-  }
-
   /** The result of a check. */
   function violationText({ text }: LabViolation): string {
     if (typeof text !== 'object' || !('id' in text)) return textWords(t, text)
     const named = nameNodes(text, (member) => nameOf(nodeOfMember(member)))
     const results = ['result', 'peerResult'].flatMap((name) => {
       const result = named.parameters[name]
-      return typeof result === 'string' ? [[name, `“${resultText(result)}”`] as const] : []
+      return typeof result === 'string' ? [[name, `“${textWords(t, resultOfEntry(result))}”`] as const] : []
     })
     return textWords(t, { ...named, parameters: { ...named.parameters, ...Object.fromEntries(results) } })
   }
 
-  return { nameOf, actionLabel, branchLabel, requestText, newsText, resultText, violationText }
+  return { nameOf, actionLabel, branchLabel, requestText, newsText, violationText }
 }

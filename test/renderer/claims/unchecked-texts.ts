@@ -45,9 +45,8 @@ export const onlyExplain = idsOf({
     leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause changeHint cutPower
     delayMessage slowDisk repairDisk details goToCause causeText leaveOut breakText stores repairLinks requests
     key value anyAction statement doIt lastTime nextTime compare endCompare removeBranch branchesText
-    nextDifference whereDifferent finish`,
+    nextDifference whereDifferent finish shorten`,
   'lab.challenges': 'lose-a-write.title save-a-write.title',
   'lab.bug': 'early-answers early-results long-leases double-writes',
-  'lab.tab': 'rules break stop branches',
-  'lab.story': 'title',
+  'lab.tab': 'story rules break stop branches',
 })

@@ -41,6 +41,7 @@ export const en = {
   noBranch: 'This run has no branch "{branch}". It may have been removed.',
   noEvent: 'The branch "{branch}" has only the events {first} to {last}.',
   simulating: 'The branch "{branch}" is still being simulated. Wait until it is done.',
+  noViolation: 'This branch breaks no rule, so it cannot be shortened. Choose one that does.',
   noRun: 'No run is open in the Lab.',
   noNodeNow: 'There is no {node} at the moment.',
 } as const

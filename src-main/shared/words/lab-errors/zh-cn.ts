@@ -35,6 +35,7 @@ export const zhCN: Texts<typeof en> = {
   noBranch: '此运行中没有分支“{branch}”。它可能已被移除。',
   noEvent: '分支“{branch}”中只有事件 {first} 到 {last}。',
   simulating: '分支“{branch}”仍在模拟中。请等待它完成。',
+  noViolation: '这个分支没有违反任何规则，因此无法缩短。请选择一个违反了规则的分支。',
   noRun: '实验室中没有打开的运行。',
   noNodeNow: '目前没有 {node}。',
 }

@@ -20,7 +20,7 @@ const names = [...(seeds === undefined ? Object.keys(plannedRuns()) : []), ...ra
 const notShown = [
   ...['leaders', 'logs', 'transactions', 'regions', 'recovery'].map((rule) => `lab.why.${rule}`),
   ...['otherKeys', 'refused', 'locked', 'conflict'].map((result) => `lab.result.${result}`),
-  ...['lab.story.applied', 'live.ballot.old-term', 'live.line.empty'],
+  ...['lab.story.applied', 'live.ballot.old-term', 'live.line.empty', 'lab.isLong'],
 ]
 
 /** What has really happened in a run, not only been tried. */

@@ -87,7 +87,7 @@ export class LabPlayer {
     await nextTick()
   }
 
-  async openTab(name: 'rules' | 'break' | 'stop' | 'branches'): Promise<Element> {
+  async openTab(name: 'story' | 'rules' | 'break' | 'stop' | 'branches'): Promise<Element> {
     await this.showPanels(true)
     const tab = this.all('[role=tab]').find((each) => this.sentences.in(each.textContent)[0]?.id === `lab.tab.${name}`)
     ;(tab as HTMLElement).click()
@@ -116,8 +116,6 @@ export class LabPlayer {
     const parent = id === 'lab.without' && truth.scene.branches.find(({ name }) => name === truth.branch.parent)
     for (const part of parts) {
       if (namesEntries.test(id) && !part.id.startsWith('lab.result.')) continue
-      // The reads of the final check are no actions.
-      if (id === 'lab.story.unexplained' && part.english === parameters['request'] && isInFinalCheck(truth)) continue
       // Names of branches are checked in their list.
       if (id === 'lab.comparing' ? part.id !== 'lab.endedBefore' : id === 'lab.onlyIn' && part === parts[0]) continue
       const inner = id === 'live.line.refuses' ? { ...place, ...parameters } : place
@@ -125,5 +123,3 @@ export class LabPlayer {
     }
   }
 }
-
-const isInFinalCheck = ({ actions }: LabTruth) => actions.some(({ text }) => text === 'finish')

@@ -14,7 +14,9 @@ const search =
   (said, { scene: { view } }) =>
     view.search !== undefined && test(view.search, said)
 const shortest = (isDone: boolean, opened: LabSearch['opened']) =>
-  search((state, { count }) => state.isDone === isDone && state.opened === opened && state.actions === count)
+  search(
+    (state, { count = state.actions }) => state.isDone === isDone && state.opened === opened && state.actions === count,
+  )
 const isOffered = ({ broken, opened }: LabSearch) => broken !== undefined && opened === undefined
 
 const viewOf = ({ scene, branch }: LabTruth) => scene.view.run?.branches.find(({ name }) => name === branch.name)
@@ -76,6 +78,8 @@ export const noteClaims = inLab({
   'lab.noShorter': shortest(true, 'shortest'),
   'lab.simpler': shortest(false, 'earlier'),
   'lab.simplest': shortest(true, 'earlier'),
+  'lab.isLong': (_said, { branch }) => branch.statements.length > 30,
+  'lab.beingShortened': search(({ isDone, opened }) => !isDone && opened !== undefined),
   'lab.openSimpler': search(({ opened }) => opened === 'earlier'),
   'lab.openFinding': search(isOffered),
   'lab.openShortest': search(isOffered),

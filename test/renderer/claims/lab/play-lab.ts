@@ -80,16 +80,20 @@ function checkCard(player: LabPlayer, { text, tiles }: CardTexts, card: number, 
 /** What does not depend on the region. */
 async function checkPanels(player: LabPlayer): Promise<void> {
   const { branch } = player.truth
-  const end = player.truth.at(branch.lastEvent, branch, player.lab.brokenRegion?.regionId)
+  const regionIds = player.lab.recording!.regions.map(({ regionId }) => regionId)
+  const brokenId = regionIds.find((id) => id === branch.violation?.regionId) ?? regionIds[0]
+  const end = player.truth.at(branch.lastEvent, branch, brokenId)
   player.check(player.all('.challenge')[0], end)
   for (const [action, mark] of player.all('.time-bar circle.action').entries()) player.check(mark, end, { action })
 
+  if (branch.violation !== undefined) {
+    for (const line of (await player.openTab('story')).querySelectorAll<HTMLElement>('ol button')) {
+      const then = end.at(Number(player.sentences.in(line.title)[0]?.parameters['event']))
+      player.check(line.title + line.textContent, then)
+    }
+  }
   for (const part of (await player.openTab('rules')).firstElementChild!.children) {
-    if (part.tagName === 'OL') {
-      for (const step of part.children) {
-        player.check(step, end.at(Number(player.sentences.in(step.textContent)[0]?.parameters['event'])))
-      }
-    } else if (part.tagName === 'UL') {
+    if (part.tagName === 'UL') {
       for (const rule of part.children) player.check(rule, end, { mark: rule.matches('.open') ? 'open' : 'held' })
     } else player.check(part, end, { mark: 'broken' })
   }

@@ -48,6 +48,10 @@ export async function playNotes(player: LabPlayer, run: SimulatedRun): Promise<v
     player.check(player.all('h2')[0], player.truth)
     player.check((await player.openTab('branches')).querySelector('small'), player.truth)
   }
+  const search = { ...[...searches()][0]!, broken: 'reads', actions: 7, opened: 'shortest' } as const
+  const long = run.view.branches.map((each) => ({ ...each, story: [{ event: 500, step: 31, text: '' }] }))
+  await player.open(run, { runId, search, run: { ...run.view, branches: long } })
+  player.check((await player.openTab('story')).querySelector('.long'), player.truth)
   await changed({ isDifferent: true })
   await follow(undefined)
   for (const line of (await player.openTab('rules')).querySelectorAll('p.quiet')) player.check(line, player.truth)

@@ -112,16 +112,8 @@ function applies(said: Said, truth: LabTruth): boolean {
 }
 
 const answerAtEvent = ({ branch, event }: LabTruth) => requestsOf(branch).filter(({ end }) => end?.at === event)
-/** The final check reads all rows, and these reads are no actions. */
-const isInFinalCheck = ({ branch, event }: LabTruth) =>
-  branch.statements.some(({ form, at }) => form === 'finish' && at <= event)
-const wrongAnswer =
-  (output: unknown): LabClaim =>
-  (_said, truth) =>
-    answerAtEvent(truth).some(({ end }) => end?.output === output) ||
-    (isInFinalCheck(truth) && /→ nothing/.test(truth.branch.violation?.message ?? ''))
 
-/** The tab "Rules". Each sentence of a story is checked at its own event, in the region of the violation. */
+/** The tabs "Rules" and "What happened". Each sentence of a story is checked at its own event, in the region of the violation. */
 export const ruleClaims = inLab({
   ...claimsFor('lab.rule', ruleNames, (rule) => ({ mark }, truth) => {
     if (mark === 'open') return !hasFinished(truth) && brokenRule(truth) !== rule
@@ -144,10 +136,12 @@ export const ruleClaims = inLab({
   'lab.cursor': ({ event }, truth) => event === truth.event && truth.event <= truth.branch.lastEvent,
   'lab.planted': (_said, { scene }, { parts }) => scene.runText.includes(`bug ${parts[0]?.id.replace('lab.bug.', '')}`),
 
-  'lab.story.finish': (_said, { branch, event }) =>
-    branch.statements.some(({ form, at }) => form === 'finish' && at === event),
-  'lab.story.unanswered': (_said, { branch, event }) =>
-    requestsOf(branch).some(({ at, end }) => at === event && end?.output === undefined),
+  'story.news.leader': ({ node }, truth) => truth.replica(node)?.role === 'StateLeader',
+  'story.answer.value': ({ node, value }, { branch, event }) =>
+    !branch.statements.some(({ form, at }) => form === 'get KEY' && at === event) ||
+    requestsOf(branch).some(
+      ({ at, end }) => at === event && end?.storeId === idOf(node) && (end.output || '""') === value,
+    ),
   'lab.story.early': ({ node }, truth) =>
     answerAtEvent(truth).some(({ verb, path, value, at, end }) => {
       const { last = 0 } = truth.at(at - 1).replica(node) ?? {}
@@ -156,14 +150,6 @@ export const ruleClaims = inLab({
       const isCommitted = added.some((entry) => entry?.key === rowOf(path) && entry.value === value)
       return verb !== 'get' && end?.storeId === idOf(node) && !isCommitted
     }),
-  'lab.story.unexplained': ({ answer }, truth, { parts }) => {
-    if (brokenRule(truth) !== 'reads') return false
-    const isWord = parts.some(({ english }) => english === answer)
-    if (isInFinalCheck(truth)) return isWord || truth.branch.violation?.message.includes(String(answer)) === true
-    return answerAtEvent(truth).some(({ end }) => isWord || JSON.stringify(end?.output) === answer)
-  },
-  'lab.story.nothing': wrongAnswer(null),
-  'lab.story.otherValue': wrongAnswer(false),
   'lab.story.applied': applies,
   'lab.story.appliedTwice': (said, truth) => truth.scene.runText.includes('bug double-writes') && applies(said, truth),
   'lab.story.committed': (said, truth) => {
@@ -177,10 +163,7 @@ export const ruleClaims = inLab({
     const { last = Infinity } = truth.replica(node) ?? {}
     return last < Number(index) && leadersOf(truth).some(({ committed }) => committed >= Number(index))
   },
-  'lab.result.done': (said, truth, sentence) =>
-    brokenRule(truth) === 'reads'
-      ? wrongAnswer(true)(said, truth, sentence)
-      : result((json) => !/false|"name":"E|locked|writeConflict/.test(json))(said, truth, sentence),
+  'lab.result.done': result((json) => !/false|"name":"E|locked|writeConflict/.test(json)),
   'lab.result.noEffect': result((json) => /"keyStates":\[[^\]]*false/.test(json)),
   'lab.result.otherKeys': result((json) => json.includes('EREGION_VERSION')),
   'lab.result.refused': result((json, { code }) => json.includes(`"${String(code)}"`)),

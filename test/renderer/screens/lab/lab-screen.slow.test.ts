@@ -1,7 +1,7 @@
 import { DOMWrapper, flushPromises, mount } from '@vue/test-utils'
 import type { Window as HappyWindow } from 'happy-dom'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import { h, nextTick } from 'vue'
+import { h, KeepAlive, nextTick, ref } from 'vue'
 import type { LabBranch } from '../../../../src-main/lab/lab-view'
 import type { RecordedReplica } from '../../../../src-main/lab/recording'
 import type { LessonProgress } from '../../../../src-main/lessons/lesson'
@@ -110,6 +110,41 @@ describe('lab screen', () => {
       ?.trigger('click')
     expect(screen.get('h2').text()).toBe('You: cut the power to S1')
     expect(screen.text()).toContain('event 30 of 40')
+  })
+
+  it('lists what happened, goes to a sentence, and offers to shorten a long run', async () => {
+    const story = [
+      { event: 30, step: 31, text: text('story.fault.powerLoss', { node: 'S1' }) },
+      { event: 40, text: 'Lost.', broken: 'unexplained' as const },
+    ]
+    view = { ...view, run: { ...view.run!, branches: [{ ...main, story }] } }
+    api.answers.set('lab.shorten', () => undefined)
+    const screen = await open()
+    const lines = screen.findAll('aside ol button')
+    expect(lines[0]!.text()).toMatch(/^31\s*S1 loses power\.$/)
+    expect(screen.get('aside .alarm').text()).toContain('Node S2 leads term 3')
+    await lines[0]!.trigger('click')
+    expect([screen.get('h2').text(), lines[0]!.attributes('aria-current')]).toEqual([
+      'You: cut the power to S1',
+      'step',
+    ])
+    await screen.get('.long button').trigger('click')
+    expect(called('lab.shorten')).toEqual([{ branch: 'main' }])
+    const search = { bug: undefined, runs: 0, events: 0, broken: 'writes', actions: 31, isDone: false } as const
+    useLabStore(api.pinia).receive({ ...view, search: { ...search, opened: 'shortest' } })
+    await flushPromises()
+    expect(screen.get('.long').text()).toBe('This run is long, and is being shortened.')
+  })
+
+  it('informs the program when the user comes and goes', async () => {
+    api.answers.set('lab.setShown', () => undefined)
+    await api.router.push('/lab')
+    const isShown = ref(true)
+    mount(() => h(KeepAlive, [isShown.value ? h(LabScreen) : h('p')]), { global: { plugins: [api.plugin()] } })
+    await flushPromises()
+    isShown.value = false
+    await flushPromises()
+    expect(called('lab.setShown')).toEqual([{ isShown: true }, { isShown: false }])
   })
 
   it('leaves the address of another screen alone if the user has left right after a step', async () => {
@@ -382,27 +417,6 @@ describe('lab screen', () => {
     expect(screen.text()).not.toContain('Each term has at most one leader')
   })
 
-  it('explains a broken rule with its own region while another one is shown', async () => {
-    const entries = [{ index: 3, term: 2, kind: 'put' as const, key: 'ada', value: 'x' }]
-    const committed = replica(20, { role: 'leader', lastIndex: 3, committedIndex: 3, entries })
-    const lost = { node: 20_002, leads: 3, index: 3, term: 2, held: text('violations.nothing') }
-    const violation = { ...main.violation!, text: text('violations.leadsWithout', lost) }
-    const broken: LabBranch = { ...main, violation }
-    view = { ...view, run: { ...view.run!, branches: [broken] } }
-    const regions = [1001, 1002].map((regionId) => ({ regionId, tableName: 'people' }))
-    const recording = api.answers.get('lab.recording')
-    api.answers.set('lab.recording', (input) => ({ ...(recording?.(input) as object), regions }))
-    api.answers.set('lab.region', ({ regionId }: { regionId: number }) =>
-      JSON.stringify({ regionId, replicas: regionId === 1001 ? [committed] : replicas, messages: [] }),
-    )
-    const screen = await open()
-    const sentence = 'S1 commits entry 3 (write ada)'
-    expect(screen.get('.tab ol').text()).toContain(sentence)
-    useLabStore(api.pinia).showRegion(1002)
-    await flushPromises()
-    expect(screen.get('.tab ol').text()).toContain(sentence)
-  })
-
   it('offers to leave an action out, except at the first event', async () => {
     const actions = [10, 20].map((event) => ({ event, atMs: event, text: 'kill store-2', answer: undefined }))
     view = { ...view, run: { ...view.run!, branches: [{ ...main, actions }] } }
@@ -612,8 +626,8 @@ describe('lab screen', () => {
     const search = { bug: undefined, runs: 1, events: 9, broken: 'writes', actions: 7, isDone: false } as const
     view = { ...view, search: { ...search, opened: 'earlier' } }
     const note = (await open()).get('[role=status]')
-    expect(note.text()).toContain('A simpler run breaks the same rule with 7 actions. Shortening continues')
-    expect(note.findAll('button').map((button) => button.text())).toEqual(['Open the simpler run', 'Stop'])
+    expect(note.text()).toContain('Shortened to 7 actions so far')
+    expect(note.findAll('button').map((button) => button.text())).toEqual(['Open the shorter run', 'Stop'])
     await note.get('button').trigger('click')
     expect(called('lab.openFinding')).toHaveLength(1)
   })

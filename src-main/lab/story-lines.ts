@@ -1,0 +1,33 @@
+import { english } from '../shared/words/text'
+import type { SimulationRun } from '../simulation/cluster/run-file'
+import { formatRun } from '../simulation/cluster/run-file'
+import { LabRun } from './lab-run'
+import type { LabBranch } from './lab-view'
+import { MOST_TOLD_ACTIONS } from './story/tell-story'
+
+/**
+ * "What happened" in English, as the Lab shows it. Simulates the run once more, to record it.
+ *
+ * @param run as a replay has reported it
+ * @returns no lines if the run breaks no rule, has more than {@link MOST_TOLD_ACTIONS} actions, or the signal ends it
+ */
+export async function storyLines(run: SimulationRun, signal?: AbortSignal): Promise<readonly string[]> {
+  if (run.violation === undefined || run.actions.length > MOST_TOLD_ACTIONS || signal?.aborted === true) return []
+  const lab = LabRun.open(formatRun({ ...run, branches: [] }), Infinity)
+  const story = await new Promise<LabBranch['story']>((resolve) => {
+    const end = () => {
+      signal?.removeEventListener('abort', end)
+      lab.close()
+      resolve(lab.view.branches[0]?.story)
+    }
+    signal?.addEventListener('abort', end)
+    lab.onChange(({ branches }) => {
+      if (branches[0]?.state === 'done') end()
+    })
+  })
+  if (story === undefined) return []
+  const lines = story.map(
+    ({ step, text }) => `${(step === undefined ? '' : `${String(step)}.`).padStart(4)} ${english(text)}`,
+  )
+  return ['What happened:', ...lines]
+}

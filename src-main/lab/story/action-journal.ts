@@ -1,0 +1,121 @@
+import { nodeOfMember } from '../../shared/member-id'
+import { SandboxError } from '../../shared/sandbox-error'
+import { LEADER_OF, valuesOf } from '../../shared/statements'
+import type { Text } from '../../shared/words/text'
+import { text } from '../../shared/words/text'
+import { regions } from '../../coordinator/meta/meta-table'
+import type { Action } from '../../simulation/cluster/actions'
+import type { KeyValueAnswer } from '../../simulation/cluster/key-value-workload'
+import type { Replay } from '../../simulation/cluster/replay'
+import type { LeadersThen } from './action-sentences'
+import { commaList, shortNodeName, shownWord } from './story-words'
+
+const MOST_ROWS = 3
+/** Of a list, which transactions make longer at its end. */
+const MOST_VALUES = 3
+/** Their clients wait for an answer. */
+const requests = /^(put|get|insert|delete|delete-range|scan|batch|append|read|read-all) /
+
+/** How an action has ended. */
+export interface ActionEnd {
+  readonly event: number
+  /** A clause. Undefined if there is nothing to say. */
+  readonly words: Text | undefined
+  /** The store that has confirmed a write of one row. */
+  readonly confirmedBy?: number | undefined
+}
+
+type Rows = ReadonlyMap<string, string | readonly string[]>
+
+/** Notes what the sentence of an action needs besides its text. Has no effect on the run. */
+export class ActionJournal {
+  readonly #replay: Replay
+  readonly #leaderOf: (regionId: number) => number
+  readonly #leaders = new Map<Action, LeadersThen>()
+  readonly #regionIds = new Map<Action, number | undefined>()
+  readonly #ends = new Map<Action, ActionEnd>()
+
+  /** @param leaderOf the member that leads a region now; 0 if none does */
+  constructor(replay: Replay, leaderOf: (regionId: number) => number) {
+    this.#replay = replay
+    this.#leaderOf = leaderOf
+  }
+
+  /** Call it right before the action is performed. */
+  begins(action: Action): void {
+    const nodes = valuesOf(action, 'NODE')
+    const led = nodes.filter((name) => name.startsWith(LEADER_OF)).map((name) => name.slice(LEADER_OF.length))
+    const { workload, metadata } = this.#replay
+    const [path] = [...valuesOf(action, 'KEY'), ...led]
+    if (path !== undefined) this.#regionIds.set(action, workload.regionIdOf(path))
+    if (nodes.length === 0) return
+    const leaderOf = (regionId?: number) => (regionId === undefined ? 0 : nodeOfMember(this.#leaderOf(regionId)))
+    const named = led.map((key) => [LEADER_OF + key, leaderOf(workload.regionIdOf(key))] as const)
+    const [first, second] = metadata?.list(regions) ?? []
+    this.#leaders.set(action, { named: new Map(named), only: second === undefined ? leaderOf(first?.id) : 0 })
+  }
+
+  /** @param answer as `RunObserver.performed` gets it */
+  ended(action: Action, answer: unknown): void {
+    const { event, cluster } = this.#replay
+    if (typeof answer !== 'object' || answer === null || !('output' in answer)) {
+      this.#ends.set(action, { event, words: wordsOf(action, answer) })
+      return
+    }
+    const { output, from } = answer as KeyValueAnswer
+    const nodeId = cluster.host.nodes().find(({ serverAddress }) => serverAddress === from)?.nodeId
+    const node = nodeId === undefined ? text('story.answer.aStore') : shortNodeName(nodeId)
+    const kind = output === null ? 'nothing' : output === false ? 'refused' : 'done'
+    const words =
+      typeof output === 'string'
+        ? text('story.answer.value', { node, value: shownWord(output) })
+        : text(`story.answer.${kind}`, { node })
+    this.#ends.set(action, { event, words, confirmedBy: output === true ? nodeId : undefined })
+  }
+
+  leadersAt(action: Action): LeadersThen {
+    return this.#leaders.get(action) ?? { named: new Map(), only: 0 }
+  }
+
+  /** Of the first key of an action, when it began. */
+  regionAt(action: Action): number | undefined {
+    return this.#regionIds.get(action)
+  }
+
+  /** For an action that has not ended, the event is 0. */
+  endOf(action: Action): ActionEnd {
+    const words = requests.test(action.form) ? text('story.answer.none') : undefined
+    return this.#ends.get(action) ?? { event: 0, words }
+  }
+}
+
+function wordsOf({ form, values }: Action, answer: unknown): Text | undefined {
+  if (SandboxError.is(answer)) return failureWords(answer, form, values)
+  if (form.startsWith('append ')) return values[3] === 'rolled-back' ? undefined : text('story.answer.committed')
+  if (answer instanceof Map) return rowWords(answer as Rows)
+  if (Array.isArray(answer) && form.startsWith('batch ')) {
+    const [first = '', second = ''] = answer.map((each) =>
+      text(each === false ? 'story.answer.no' : 'story.answer.yes'),
+    )
+    return answer.includes(false) ? text('story.answer.both', { first, second }) : text('story.answer.confirmed')
+  }
+  return form.startsWith('delete-range ') ? text('story.answer.confirmed') : undefined
+}
+
+function failureWords({ code }: SandboxError, form: string, values: readonly string[]): Text {
+  if (code === 'CLIENT_OUTCOME_UNKNOWN' || code === 'CLIENT_CLOSED') return text('story.answer.none')
+  if (code === 'CLIENT_CONFLICT' || code === 'CLIENT_KEY_EXISTS') return text('story.answer.conflict')
+  const needsLeader = form.startsWith('transfer ') || values.some((value) => value.startsWith(LEADER_OF))
+  return text(code === 'NODE_NOT_FOUND' && needsLeader ? 'story.answer.noLeader' : 'story.answer.failed')
+}
+
+function rowWords(rows: Rows): Text {
+  if (rows.size === 0) return text('story.answer.seesNothing')
+  const shown = [...rows].slice(0, MOST_ROWS).map(([key, value]) => {
+    if (typeof value === 'string') return `${shownWord(key)} = ${shownWord(value)}`
+    const last = [...(value.length > MOST_VALUES ? ['…'] : []), ...value.slice(-MOST_VALUES).map(shownWord)]
+    return `${shownWord(key.slice(key.indexOf('/') + 1))} = [${last.join(' ')}]`
+  })
+  const more = rows.size > MOST_ROWS ? [text('story.answer.more', { count: rows.size - MOST_ROWS })] : []
+  return text('story.answer.sees', { rows: commaList([...shown, ...more], 'story.items') })
+}
