@@ -257,7 +257,7 @@ describe('starting the desktop program', () => {
     await expect.poll(() => page.url()).toMatch(/#\/lab/)
     expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible())).toBe(true)
     const text = 'dingo-lab 1\nseed 7\n@0/2000ms table t'
-    const address = await addressOfRun({ text, position: { branch: 'main', event: 220 } })
+    const address = await addressOfRun({ text, position: { branch: 'main', event: 400 } })
     const linked = await runWindow(context, userData.path, [`dingodb-sandbox:/${address}`])
     expect(await linked.exit).toBe(0)
     expect(linked.output()).toContain('It has opened')
@@ -267,7 +267,7 @@ describe('starting the desktop program', () => {
         const read = `document.querySelector('[role=slider]')?.getAttribute('aria-valuenow')`
         return BrowserWindow.getAllWindows()[0]?.webContents.executeJavaScript(read) as Promise<string | undefined>
       })
-    await expect.poll(cursor).toBe('220')
+    await expect.poll(cursor).toBe('400')
     const third = await runWindow(context, userData.path, ['missing.dingo-cluster'])
     expect(await third.exit).toBe(1)
     expect(third.output()).toContain('DISK_NOT_FOUND')

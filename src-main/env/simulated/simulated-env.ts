@@ -1,4 +1,5 @@
 import { SandboxError } from '../../shared/sandbox-error'
+import type { Random } from '../random'
 import type { RandomSeed } from '../seeded-random'
 import { SeededRandom } from '../seeded-random'
 import type { DiskEvent, DiskLatency } from './disk-device'
@@ -7,6 +8,7 @@ import { SimulatedDisk } from './simulated-disk'
 import { SimulatedNetwork } from './simulated-network'
 import { SimulatedNode } from './simulated-node'
 import type { NodeClockOptions } from './simulated-node-clock'
+import { TimedRandom } from './timed-random'
 
 /** `atMs` is the time since the start. */
 export interface SimulationEvent {
@@ -18,6 +20,8 @@ export interface SimulationEvent {
 export interface SimulationOptions {
   /** The same seed and code give the same run. */
   readonly seed: RandomSeed
+  /** For runs that may be shortened, see {@link TimedRandom}. Default false. */
+  readonly drawsByTime?: boolean
   /** Wall time at the start. Default 2026-01-01. */
   readonly epochMs?: number
   /** For all disks. Default: none. */
@@ -32,16 +36,17 @@ export class Simulation {
   readonly clock: SimulatedClock
   readonly network = new SimulatedNetwork()
   /** For the test. Does not affect the generators of the simulation. */
-  readonly random: SeededRandom
-  readonly #root: SeededRandom
+  readonly random: Random
+  readonly #root: Random
   readonly #options: SimulationOptions
   readonly #nodes = new Map<string, SimulatedNode>()
 
   constructor(options: SimulationOptions) {
     this.#options = options
-    this.#root = new SeededRandom(options.seed)
-    this.random = this.#root.fork('staging')
     this.clock = new SimulatedClock(options.epochMs === undefined ? {} : { epochMs: options.epochMs })
+    const { seed, drawsByTime = false } = options
+    this.#root = drawsByTime ? new TimedRandom(this.clock, String(seed)) : new SeededRandom(seed)
+    this.random = this.#root.fork('staging')
   }
 
   get nodes(): readonly SimulatedNode[] {

@@ -19,16 +19,21 @@ export class ClientPool {
   readonly #clients: readonly NamedClient[]
   /** By client: the last node that it has called. */
   readonly #lastAddresses = new Map<string, string>()
-  #operations = 0
+  #lastTurnMs = 0
+  /** In that millisecond. */
+  #turns = 0
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster
     this.#clients = Array.from({ length: CLIENTS }, (_, place) => this.create(`client ${String(place + 1)}`))
   }
 
-  /** Returns the client whose turn it is. */
+  /** The client whose turn it is. That depends on the time, so that a request keeps its client if others are removed. */
   next(): NamedClient {
-    const client = this.#clients[this.#operations++ % this.#clients.length]
+    const nowMs = Math.floor(this.#cluster.simulation.clock.monotonicMs())
+    this.#turns = nowMs === this.#lastTurnMs ? this.#turns + 1 : 0
+    this.#lastTurnMs = nowMs
+    const client = this.#clients[(nowMs + this.#turns) % this.#clients.length]
     if (client === undefined) throw new RangeError('There is no client.')
     return client
   }

@@ -1,4 +1,5 @@
 import type { Random } from '../../env'
+import { forksOf } from '../../env/random'
 import type { SimulatedClock, SimulatedNodeClock } from '../../env/simulated'
 import type { NodeId } from '../../raft/core/model/node-id'
 import type { PeerMessage, PeerMessageHandler, RaftPeerMessage } from '../../raft/transport/peer-message'
@@ -29,10 +30,12 @@ export interface MessageControl {
 export class DisturbedTransport implements RaftTransport {
   readonly #inner: RaftTransport
   readonly #control: MessageControl
+  readonly #randomOf: (link: string) => Random
 
   constructor(inner: RaftTransport, control: MessageControl) {
     this.#inner = inner
     this.#control = control
+    this.#randomOf = forksOf(control.random)
   }
 
   get nodeId(): NodeId {
@@ -45,7 +48,8 @@ export class DisturbedTransport implements RaftTransport {
 
   send(to: NodeId, message: PeerMessage): void {
     this.#control.onSent(to, message)
-    const fate = (isSubstantial(message) ? this.#control.planned(to, message.regionId) : undefined) ?? this.#drawFate()
+    const fate =
+      (isSubstantial(message) ? this.#control.planned(to, message.regionId) : undefined) ?? this.#drawFate(to, message)
     if (fate === 'drop') return
     if (typeof fate === 'object') {
       const { clock, nodeClock, receivers } = this.#control
@@ -81,9 +85,10 @@ export class DisturbedTransport implements RaftTransport {
     return this.#inner.close()
   }
 
-  #drawFate(): MessageDisturbance | undefined {
-    const { random } = this.#control
+  #drawFate(to: NodeId, message: PeerMessage): MessageDisturbance | undefined {
     const { loss, duplicate, reorder, delay } = this.#control.faults()
+    if (loss + duplicate + reorder === 0) return undefined
+    const random = this.#randomOf(`to ${String(to)} of ${'regionId' in message ? String(message.regionId) : 'all'}`)
     if (loss > 0 && random.chance(loss)) return 'drop'
     if (reorder > 0 && random.chance(reorder)) return { delayMs: random.fraction() * (delay[1] * REORDER_FACTOR) }
     return duplicate > 0 && random.chance(duplicate) ? 'duplicate' : undefined

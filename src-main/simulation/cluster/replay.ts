@@ -112,6 +112,7 @@ export class Replay {
     const replicas = overrides?.['replicas']
     const simulation = simulatedEnv({
       seed,
+      drawsByTime: true,
       diskLatency: { sync: { kind: 'uniform', minMs: disk.sync[0], maxMs: disk.sync[1] } },
       trace: ({ node, event }) => {
         trace.disk(node, event)

@@ -1,4 +1,5 @@
 import type { Env, Random } from '../../env'
+import { forksOf } from '../../env/random'
 import type { CrashOptions, Simulation, SimulatedNode } from '../../env/simulated'
 import type { NodeId } from '../../raft/core/model/node-id'
 import { methodName } from '../../rpc/call-errors'
@@ -33,7 +34,7 @@ export interface SimulatedClusterOptions
 interface Travel {
   ms: readonly [least: number, most: number]
   reorder: number
-  random: Random
+  randomOf: (link: string) => Random
 }
 
 /**
@@ -56,11 +57,11 @@ export class SimulatedCluster {
   /** Chooses ports; starts nothing. */
   static async open(simulation: Simulation, options: SimulatedClusterOptions = {}): Promise<SimulatedCluster> {
     const { travelMs = [0.2, 0.6], reorder = 0, topology, settings, hooks, onEnd, engine } = options
-    const travel: Travel = { ms: travelMs, reorder, random: simulation.random.fork('network') }
+    const travel: Travel = { ms: travelMs, reorder, randomOf: forksOf(simulation.random.fork('network')) }
     const network = new LocalNetwork(simulation.clock, {
-      travelMs: ({ method }) => {
-        const { ms, random } = travel
-        const [least, most] = ms
+      travelMs: ({ from, to, method }) => {
+        const [least, most] = travel.ms
+        const random = travel.randomOf(`${from} ${to} ${method}`)
         const isLate = travel.reorder > 0 && method !== ORDERED && random.chance(travel.reorder)
         return least + random.fraction() * (isLate ? most * REORDER_FACTOR : most - least)
       },
@@ -114,7 +115,7 @@ export class SimulatedCluster {
 
   /** Messages travel for other times from here on. */
   reseed(seed: string): void {
-    this.#travel.random = this.simulation.random.fork(`network ${seed}`)
+    this.#travel.randomOf = forksOf(this.simulation.random.fork(`network ${seed}`))
   }
 
   machine(nodeId: NodeId): SimulatedNode {

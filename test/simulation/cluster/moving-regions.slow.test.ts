@@ -228,7 +228,7 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
   },
   {
     name: 'a region that has just moved elects a leader although its members restart, and one has lost its disk',
-    cluster: 'seed 650049\ncluster 3+4\nnetwork delay=1ms\ndisk sync=0.5..5ms',
+    cluster: 'seed 3\ncluster 3+4\nnetwork delay=1ms\ndisk sync=0.5..5ms',
     done: { ChangePeerRegion: 1 },
     actions: `
 @201/119.678ms     table t1 4
@@ -321,7 +321,7 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
   },
   {
     name: 'a merged region is dropped after a store has lost its disk, and with it the merge',
-    cluster: 'seed 801278\ncluster 3+3\nnetwork delay=0.2..2ms\ndisk sync=0ms',
+    cluster: 'seed 4\ncluster 3+3\nnetwork delay=0.2..2ms\ndisk sync=0ms',
     done: { MergeRegion: 1 },
     actions: `
 @0/132.942ms      schedulers

@@ -1,5 +1,5 @@
 import type { SandboxError } from '../../../src-main/shared/sandbox-error'
-import type { SeededRandom } from '../../../src-main/env'
+import type { Random } from '../../../src-main/env'
 import type { SimulatedClock, Simulation, SimulationEvent } from '../../../src-main/env/simulated'
 import { simulatedEnv } from '../../../src-main/env/simulated'
 import type { ConfState } from '../../../src-main/raft/core/model/conf-state'
@@ -32,7 +32,7 @@ export class SimulatedGroup {
   readonly watch: GroupWatch
   readonly network: InProcessNetwork
   readonly members: readonly SimulatedMember[]
-  readonly random: SeededRandom
+  readonly random: Random
   readonly #simulation: Simulation
 
   constructor({ seed, mix, seams, print, onFailure }: SimulatedGroupOptions) {

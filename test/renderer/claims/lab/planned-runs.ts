@@ -68,6 +68,15 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
       { at: 'get people/ada', action: 'put people/ada Byron' },
     ],
   },
+  'refused-while-led': {
+    text: run(
+      'seed 1, cluster 1+3',
+      '3000ms table people',
+      '5000ms disconnect store-3 from store-1',
+      `5100ms ${write}`,
+    ),
+    tries: [],
+  },
   'early-results': {
     text: run(
       'seed 1, cluster 1+3, network delay=20..20ms, bug early-results',

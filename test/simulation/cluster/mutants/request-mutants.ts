@@ -14,7 +14,7 @@ const oneTable = `
 @0/3000ms  table t
 @0/5000ms  finish`
 
-/** Clients 1 and 2 do not notice that another store leads, and ask the old leader when it resumes. */
+/** Clients 1 and 3 do not notice that another store leads, and ask the old leader when it resumes. */
 const readsFromOldLeader = `
 @0/3000ms  table t
 @0/5000ms  put t/k old
@@ -26,8 +26,8 @@ const readsFromOldLeader = `
 @0/11000ms get t/k
 @0/11001ms get t/k
 @0/11002ms put t/k new
-@0/11500ms get t/k
 @0/11501ms get t/k
+@0/11502ms get t/k
 @0/12000ms resume store-1
 @0/12000ms resume store-2
 @0/12000ms resume store-3
@@ -42,14 +42,18 @@ const onlyEagerReads = `
 @0/6000ms  put t/k lost
 @0/13000ms finish`
 
-/** The leader applies the split 3 s later than the others, so the new region soon has a leader and new values elsewhere. */
+/**
+ * The leader applies the split 3 s later than the others, so the new region soon has a leader and new values elsewhere.
+ *
+ * @param readMs must choose client 3, which has written the old value and knows nothing of the split
+ */
 const splitOnSlowLeader = (readMs: number) => `
 @0/3000ms  table t
 @0/5000ms  put t/a old
 @0/5100ms  transfer t/a to store-1
 @0/6500ms  slow-apply store-1 3000
 @0/6600ms  split t/m
-@0/8600ms  put t/a new
+@0/8602ms  put t/a new
 @0/${String(readMs)}ms get t/a
 @0/14000ms finish`
 
@@ -112,7 +116,7 @@ export const requestMutants: readonly ClusterMutant[] = [
   {
     name: 'a store does not notice that a region was split while a read waited',
     caughtBy: ['linearizability'],
-    actions: splitOnSlowLeader(9_300),
+    actions: splitOnSlowLeader(9_302),
     plant: inStore((store) => {
       const { storage, regions } = store
       replaceMethod(storage, 'newReader', () => (context) => storage.engineOf(context.region).newReader(context))
@@ -135,7 +139,7 @@ export const requestMutants: readonly ClusterMutant[] = [
   {
     name: 'requests see a split later than it counts as applied',
     caughtBy: ['linearizability'],
-    actions: splitOnSlowLeader(10_200),
+    actions: splitOnSlowLeader(10_202),
     plant: inStore(({ meta, options }) => {
       const before = new Map<number, Replica>()
       replaceMethod(meta.regions, 'update', (update) => async (updates, write) => {
