@@ -138,5 +138,5 @@ cluster 3+3
   })
   const { violation } = await replayRun(sleepingLeader)
   wallClock.mockRestore()
-  expect(violation?.check).toBe('linearizability')
+  expect(violation?.check).toBe('one-lease')
 })
