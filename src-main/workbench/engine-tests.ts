@@ -30,7 +30,7 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly runs: readonly RunName[]
   /** Of random operations. Default: 1, 2, … until the time is up. */
   readonly seed?: number | undefined
-  /** For each run. Default: 10 s for random operations, and no limit for the rules of `conformance`. */
+  /** For each run. Default: 10 s for random operations (15 s for `volume`), and no limit for the rules of `conformance`. */
   readonly timeMs?: number | undefined
   /** Called once for each defect, such as to save it. */
   keep(run: RunName, finding: Finding): Kept | Promise<Kept>

@@ -4,6 +4,7 @@ import { storageEngineFrom } from '../raw-engines/module/storage-engine-from'
 import { variedBytes } from '../raw-engines/operations/many-keys'
 import { RawWriteBatch } from '../raw-engines/raw-write-batch'
 import type { Env } from '../env'
+import { answerOf } from './operations/engine-place'
 import type { OpenObserved } from './observe-engine'
 import { observeEngine, probe, probeBatch } from './observe-engine'
 import { reasonOf } from './operations/engine-error'
@@ -167,5 +168,6 @@ async function observeLock(
     () => false,
     () => true,
   )
-  return Promise.race([isRefused, clock.sleep(LOCK_WAIT_MS).then(() => true)])
+  // An engine may wait for its lock.
+  return answerOf(clock, isRefused, LOCK_WAIT_MS).catch(() => true)
 }

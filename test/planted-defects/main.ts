@@ -1,7 +1,7 @@
 // Usage: npm run test:planted -- [NAME ...] [options]
 // Measures how many planted defects the searches find: all, or those whose names contain a NAME.
 //
-//   --minutes N  the time for each search (default: 10)
+//   --minutes N  the time for each search (default: 10); for engines, without waits for a processor
 //   --seed S     the first seed (default: 1)
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

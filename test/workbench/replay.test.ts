@@ -19,6 +19,7 @@ async function rowsAfter(...operations: readonly string[]): Promise<readonly Com
     ...{ engine: { ...engine, open: (options) => engine.open({ ...options, disk: env.disk }) }, isExecutable: false },
     env: { clock: env.clock, disk: env.disk, memory: () => ({}) as never },
     ...{ seeds: () => [], remainingMs: () => Infinity, doing: nothing, progress: nothing, report: nothing },
+    stopwatch: env.clock,
     record: () => Promise.reject(new Error()),
     directory: () => Promise.resolve('/engine'),
     post: (event) => events.push(event),

@@ -19,7 +19,7 @@ export const setOption: Option = {
 export const timeOption: Option = {
   name: 'time',
   placeholder: 'SECONDS',
-  help: 'the most for each run (default: 10 for random operations, no limit for the rules of "conformance")',
+  help: 'the most for each run, without waits for a processor (default: 10, for "volume" 15, for "conformance" no limit)',
 }
 /** In ms. */
 export function timeLimit(options: ParsedOptions): number | undefined {

@@ -49,11 +49,11 @@ async function measure(
   workload: BenchWorkload,
   engine: RawEngine,
   data: WrittenData,
-  { env, doing, usage, pause }: TaskContext,
+  { stopwatch, doing, usage, pause }: TaskContext,
 ): Promise<Omit<Measurement, 'workload' | 'storedPerByte' | 'writtenPerByte'> & Pick<ProcessUsage, 'writtenBytes'>> {
   const { name, operations, clients, sync, isLoad } = workload
   const client = new WorkloadClient(engine, workload, data, new SeededRandom(name))
-  // That of the process does not count its waits for a processor. But threads of an engine wait, too, which it cannot know.
+  // The stopwatch does not count its waits for a processor. But threads of an engine wait, too, which it cannot know.
   const clock = new RealClock()
   const operationsPerSecond: number[] = []
   const latencies: number[] = []
@@ -66,7 +66,7 @@ async function measure(
     if (!isPossible) continue
     if (round === 1) before = await usage?.()
     const beganMs = clock.monotonicMs()
-    const ranBeforeMs = env.clock.monotonicMs()
+    const ranBeforeMs = stopwatch.monotonicMs()
     const counted = latencies.length
     let begun = Math.floor((operations * Math.max(0, round - 1)) / ROUNDS)
     const last = Math.floor((operations * Math.max(1, round)) / ROUNDS)
@@ -86,7 +86,7 @@ async function measure(
     else if (latencies.length > counted) {
       operationsPerSecond.push((1000 * (latencies.length - counted)) / (nowMs - beganMs))
       tookMs += nowMs - beganMs
-      ranMs += env.clock.monotonicMs() - ranBeforeMs
+      ranMs += stopwatch.monotonicMs() - ranBeforeMs
     }
   }
   await engine.flush()

@@ -15,7 +15,8 @@ export interface EnginePlace {
 export type SimulatedPlace = Required<EnginePlace>
 
 const TICK_MS = 100
-const PATIENCE_TICKS = 30
+/** For an answer of an engine on a simulated disk. */
+export const ANSWER_MS = 3_000
 
 export const SIMULATED_DIRECTORY = '/engine'
 
@@ -52,14 +53,13 @@ export class NoAnswerError extends SandboxError {
 /**
  * Ends the wait for an engine that will never answer. Only for engines on a simulated disk, which answers at once.
  *
- * @throws NoAnswerError after 3 s. Counts turns of the event loop, so a busy machine does not matter.
+ * @throws NoAnswerError after `patienceMs`, by default 3 s
  */
-export function answerOf<T>(clock: Clock, call: Promise<T>): Promise<T> {
+export function answerOf<T>(clock: Clock, call: Promise<T>, patienceMs = ANSWER_MS): Promise<T> {
   return new Promise((resolve, reject) => {
-    let ticks = 0
+    const isOver = waitLimit(clock, patienceMs, TICK_MS)
     const timer = clock.setRepeatingTimer(TICK_MS, () => {
-      ticks += 1
-      if (ticks < PATIENCE_TICKS) return
+      if (!isOver()) return
       timer.cancel()
       reject(new NoAnswerError())
     })
@@ -67,4 +67,22 @@ export function answerOf<T>(clock: Clock, call: Promise<T>): Promise<T> {
       timer.cancel()
     })
   })
+}
+
+/**
+ * Timers also fire while the engine waits for a processor, and the clock also runs while the engine computes in this thread.
+ * So a wait is too long only if both say so.
+ *
+ * @returns call it after each pause of `tickMs`: whether the wait is too long
+ */
+export function waitLimit(clock: Pick<Clock, 'monotonicMs'>, limitMs: number, tickMs: number): () => boolean {
+  let tickedMs = 0
+  let beganMs: number | undefined
+  return () => {
+    tickedMs += tickMs
+    // Most waits end before they need the clock.
+    if (tickedMs < limitMs / 3) return false
+    beganMs ??= clock.monotonicMs() - tickedMs
+    return tickedMs >= limitMs && clock.monotonicMs() - beganMs >= limitMs
+  }
 }

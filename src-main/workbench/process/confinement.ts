@@ -10,7 +10,7 @@ const systemFiles = [
   // For the lock of a directory, which names its holder.
   ...['/etc/machine-id', '/proc/sys/kernel/random/boot_id', '/proc/self/ns/pid'],
   // For time limits.
-  '/proc/self/schedstat',
+  ...['/proc/self/schedstat', '/proc/self/stat'],
 ]
 
 /** In the errors of an engine that needs more. */

@@ -1,6 +1,5 @@
 import type { openRawEngine } from '../../cluster/open-raw-engine'
 import type { RawEngineSpec, UserEngine } from '../../cluster/user-engine'
-import type { Env } from '../../env'
 import type { EngineModule } from '../../raw-engines/module/storage-engine'
 import { formatOperations, parseOperations } from '../../raw-engines/operations/operation-text'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -20,12 +19,15 @@ import { prepareTask } from './prepare-task'
 const REPORT_EVERY_MS = 100
 /** For random operations, if the user sets no limit. */
 const RANDOM_MS = 10_000
+/** Each of its lists takes seconds, and the first four all differ in kind. */
+const VOLUME_MS = 15_000
 /** A comparison uses two at the same time. */
 const KEPT_DIRECTORIES = 2
 
 /** Where the engine's code runs: a process of its own, or a worker of a browser. */
 export interface JobSurroundings {
-  readonly env: Pick<Env, 'clock' | 'disk' | 'memory'>
+  readonly env: TaskContext['env']
+  readonly stopwatch: TaskContext['stopwatch']
   readonly runs: Runs
   readonly openRawEngine: typeof openRawEngine
   loadUserEngine(engine: UserEngine): Promise<EngineModule>
@@ -47,7 +49,7 @@ export async function doJob(job: EngineJob, surroundings: JobSurroundings): Prom
 }
 
 async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void> {
-  const { env, runs, openRawEngine, loadUserEngine, recordEngine, post, usage, untilProceed } = surroundings
+  const { env, stopwatch, runs, openRawEngine, loadUserEngine, recordEngine, post, usage, untilProceed } = surroundings
   const { clock, disk } = env
   let directories = 0
   const directory = async () => {
@@ -79,7 +81,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   let length = { done: 0, total: undefined as number | undefined }
   let current: () => TextValue = () => text('engines.itsStart')
   const reportProgress = (isAlways: boolean) => {
-    const nowMs = clock.monotonicMs()
+    const nowMs = stopwatch.monotonicMs()
     if (!isAlways && nowMs - reportedMs < REPORT_EVERY_MS) return
     reportedMs = nowMs
     const now = current()
@@ -116,8 +118,8 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     return
   }
   const startedMs = clock.monotonicMs()
-  const remainingMs = () =>
-    job.seed === undefined ? startedMs + (job.timeMs ?? RANDOM_MS) - clock.monotonicMs() : Infinity
+  const timeMs = job.timeMs ?? (job.run === 'volume' ? VOLUME_MS : RANDOM_MS)
+  const remainingMs = () => (job.seed === undefined ? startedMs + timeMs - clock.monotonicMs() : Infinity)
   const seeds = function* () {
     if (job.seed !== undefined) yield job.seed
     else for (let seed = 1; remainingMs() > 0; seed += 1) yield seed
@@ -129,6 +131,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     engine,
     isExecutable: typeof job.engine === 'object' && 'command' in job.engine,
     env,
+    stopwatch,
     seeds,
     remainingMs,
     limitMs: job.timeMs,

@@ -12,7 +12,7 @@ export interface EngineJob {
   readonly directory: string
   /** Of random operations. Default: 1, 2, … until the time is up. */
   readonly seed?: number | undefined
-  /** Default: 10 s for random operations, otherwise no limit. */
+  /** Default: 10 s for random operations (15 s for `volume`), otherwise no limit. */
   readonly timeMs?: number | undefined
   /** Reports every operation before it begins, to find the one that crashes. */
   readonly everyOperation: boolean

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline'
 import { Worker, isMainThread, workerData } from 'node:worker_threads'
 import { loadUserEngine } from '../../cluster/load-user-engine'
 import { openRawEngine } from '../../cluster/open-raw-engine'
-import { ProcessClock, processUsage, realEnv, writeLineTo } from '../../env/real'
+import { ProcessClock, processUsage, realEnv, WorkClock, writeLineTo } from '../../env/real'
 import { runs } from '../runs/all-runs'
 import { doJob } from './do-job'
 import type { ProcessJob } from './engine-job'
@@ -22,7 +22,8 @@ async function main(): Promise<void> {
   // A recorded process ends with the group of the one that records it.
   if (job.recorded === undefined) endWithHost(job.hostProcessId)
   await doJob(job, {
-    ...{ env: { ...realEnv(), clock: new ProcessClock() }, runs, openRawEngine, loadUserEngine, recordEngine },
+    ...{ env: { ...realEnv(), clock: new WorkClock() }, runs, openRawEngine, loadUserEngine, recordEngine },
+    stopwatch: new ProcessClock(),
     usage: processUsage,
     post: (event) => {
       writeLineTo(EVENT_HANDLE, JSON.stringify(event))

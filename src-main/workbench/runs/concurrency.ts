@@ -5,7 +5,7 @@ import { SimulatedClock, SimulatedDisk } from '../../env/simulated'
 import { readContent } from '../operations/content'
 import { drawParallel, isWholeGroup } from '../operations/draw-parallel'
 import { reasonOf } from '../operations/engine-error'
-import { NoAnswerError, placeOn } from '../operations/engine-place'
+import { ANSWER_MS, NoAnswerError, placeOn, waitLimit } from '../operations/engine-place'
 import type { EnginePlace } from '../operations/engine-place'
 import { EngineSession } from '../operations/engine-session'
 import type { EngineOperation, OperationList } from '../../raw-engines/operations/operation'
@@ -169,7 +169,6 @@ class ParallelTest {
 }
 
 const IDLE_MS = 10
-const MOST_IDLE = 300
 
 /** Runs the events of the simulated disk until the work is done. The engine can also wait for something else, such as a timer. */
 async function drive(simulated: SimulatedClock, clock: Clock, work: Promise<void>): Promise<void> {
@@ -178,14 +177,14 @@ async function drive(simulated: SimulatedClock, clock: Clock, work: Promise<void
     isSettled = true
   }
   work.then(settled, settled)
-  for (let idle = 0; ;) {
+  for (let isOver: (() => boolean) | undefined; ;) {
     await endOfTurn(clock)
     if (isSettled) return work
-    if (simulated.step()) idle = 0
+    if (simulated.step()) isOver = undefined
     else {
       await clock.sleep(IDLE_MS)
-      idle += 1
-      if (idle > MOST_IDLE) throw new NoAnswerError()
+      isOver ??= waitLimit(clock, ANSWER_MS, IDLE_MS)
+      if (isOver()) throw new NoAnswerError()
     }
   }
 }

@@ -198,7 +198,7 @@ async function findLeaks(meter: Meter, session: EngineSession, { doing }: RunCon
 async function findSlowReads(
   meter: Meter,
   { engine }: EngineSession,
-  { env: { clock }, doing }: RunContext,
+  { stopwatch, doing }: RunContext,
 ): Promise<Finding | undefined> {
   const [key] = [Uint8Array.of(0x61)]
   await engine.write(new RawWriteBatch().put(key, key).put(Uint8Array.of(0x63), key))
@@ -208,10 +208,10 @@ async function findSlowReads(
     let [reads, ms] = [Infinity, Infinity]
     // Other programs can only make a call slower.
     for (let attempt = 0; attempt < 40; attempt += 1) {
-      const [readsBefore, startedMs] = [meter.reads, clock.monotonicMs()]
+      const [readsBefore, startedMs] = [meter.reads, stopwatch.monotonicMs()]
       await call()
       reads = Math.min(reads, meter.reads - readsBefore)
-      ms = Math.min(ms, clock.monotonicMs() - startedMs)
+      ms = Math.min(ms, stopwatch.monotonicMs() - startedMs)
     }
     return { reads, ms }
   }

@@ -1,4 +1,4 @@
-import type { Disk, Env } from '../../env'
+import type { Clock, Disk, Env } from '../../env'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import type { Finding, RunName, TestedEngineView } from '../run-events'
@@ -19,7 +19,10 @@ export interface RunContext {
   readonly engine: TestedEngine
   /** It runs in a process of its own. */
   readonly isExecutable: boolean
+  /** The clock is for limits: where the system allows it, it does not count waits for a processor. */
   readonly env: Pick<Env, 'clock' | 'disk' | 'memory'>
+  /** Measures how long calls take. */
+  readonly stopwatch: Pick<Clock, 'monotonicMs'>
   /** Numbers to draw operations from: one given by the user, or 1, 2, … until the time is up. */
   seeds(): Iterable<number>
   /** Left of the time for random operations. Infinity for a given seed. */

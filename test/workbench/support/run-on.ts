@@ -78,10 +78,12 @@ export async function runOn(
   const findings: Finding[] = []
   const directory = (await mkdtemp(join(tmpdir(), 'workbench-'))).replaceAll('\\', '/')
   try {
+    const clock = new CountingClock(tickMs)
     const outcome = await runs[name]({
       engine,
       isExecutable,
-      env: { clock: new CountingClock(tickMs), disk: machineDisk, memory: memoryUsage },
+      env: { clock, disk: machineDisk, memory: memoryUsage },
+      stopwatch: clock,
       seeds: () => seeds,
       remainingMs: () => Infinity,
       limitMs,
