@@ -8,6 +8,7 @@ sync
 get @1 alpha 'a' 'b'
 scan default 'a'..'f' reverse limit 3
 scan alpha
+scan @1 alpha reverse compacting
 snapshot 1
 release 1
 flush

@@ -24,6 +24,23 @@ it('shows the writes between two power losses, in short lines, if only the secon
   expect(Math.max(...details.map((line) => english(line).length))).toBeLessThanOrEqual(120)
 })
 
+it('loses the power again after writes that are synced and not flushed', async () => {
+  const ignoresSyncAfterRecovery: EngineModule = {
+    name: 'ignores sync after a recovery',
+    async open(options) {
+      const isNew = (await options.disk.list(options.directory)).length === 0
+      const engine = (await lsmEngine.open(options)) as StorageEngine
+      const write = engine.write.bind(engine)
+      if (!isNew) engine.write = (batch, { sync }) => write(batch, { sync: sync && batch.length === 0 })
+      return engine
+    },
+  }
+  const engine = { ...(await testedModule(lsmEngine)), open: (await testedModule(ignoresSyncAfterRecovery)).open }
+  const list = parseOperations("# dingo-sandbox operations 1\nput default 'a' 'x'; sync")
+  const [{ details = [] } = {}] = (await runOn(engine, 'power-loss', [1], { operations: list })).findings
+  expect(details).toContain("  put default 'a2' '2'*600; sync")
+})
+
 it('does not deny the power loss that its title names if the files have lost nothing', async () => {
   const opensOnce: EngineModule = {
     name: 'opens once',

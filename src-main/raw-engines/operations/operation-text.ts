@@ -45,9 +45,9 @@ export function formatOperation(operation: EngineOperation): string {
     case 'get':
       return `get ${moment(operation.at)}${operation.columnFamily} ${operation.keys.map(bytesLiteral).join(' ')}`
     case 'scan': {
-      const { at, columnFamily, range, reverse, limit } = operation
+      const { at, columnFamily, range, reverse, limit, compacting } = operation
       const more = [reverse ? 'reverse' : '', limit === Infinity ? '' : `limit ${String(limit)}`]
-      return words('scan', `${moment(at)}${columnFamily}`, formatRange(range), ...more)
+      return words('scan', `${moment(at)}${columnFamily}`, formatRange(range), ...more, compacting ? 'compacting' : '')
     }
     case 'snapshot':
     case 'release':
@@ -227,7 +227,8 @@ class LineParser {
         const range = this.#range()
         const reverse = this.#accept('reverse')
         const limit = this.#accept('limit') ? this.#number() : Infinity
-        return { kind: 'scan', at, columnFamily, range, reverse, limit }
+        const scan = { kind: 'scan', at, columnFamily, range, reverse, limit } as const
+        return this.#accept('compacting') ? { ...scan, compacting: true } : scan
       }
       case 'snapshot':
       case 'release':

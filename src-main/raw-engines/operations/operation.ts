@@ -23,6 +23,8 @@ export type EngineOperation =
       readonly range: KeyBounds
       readonly reverse: boolean
       readonly limit: number
+      /** Starts a compaction, and is repeated until that has ended. */
+      readonly compacting?: boolean
     }
   | { readonly kind: 'snapshot' | 'release'; readonly snapshot: number }
   /** `reopen`: after a normal close. `kill`: without one, so that only what was written to the disk remains. */

@@ -1,7 +1,7 @@
 import type { Random } from '../../env'
-import type { RawEngineSupport } from '../../raw-engines/raw-engine'
 import { keyOfNumber } from '../../raw-engines/operations/many-keys'
 import type { ReadPoint, EngineOperation, OperationList } from '../../raw-engines/operations/operation'
+import type { DrawnSupport } from './draw-large-data'
 import { scansOfAll } from './draw-operations'
 
 const families = ['default', 'a'] as const
@@ -37,11 +37,7 @@ const SCANS = 6
 export function drawMany(
   random: Random,
   keys: number,
-  {
-    limits,
-    persistent,
-    survivesProcessDeath,
-  }: Pick<RawEngineSupport, 'limits' | 'persistent' | 'survivesProcessDeath'>,
+  { limits, persistent, survivesProcessDeath }: DrawnSupport,
 ): OperationList {
   const family = () => (random.chance(0.85) ? 'default' : 'a')
   const operations: EngineOperation[] = []

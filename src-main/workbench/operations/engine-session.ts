@@ -6,6 +6,7 @@ import type { RawEngine, RawReader, RawSnapshot } from '../../raw-engines/raw-en
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
 import type { EnginePlace } from './engine-place'
+import { scanDuringCompaction } from './scan-during-compaction'
 import type { Answer, ReadPoint, EngineOperation } from '../../raw-engines/operations/operation'
 import { text } from '../../shared/words/text'
 
@@ -52,6 +53,8 @@ export class EngineSession {
       }
       case 'scan': {
         const { at, columnFamily, range, reverse, limit } = operation
+        if (operation.compacting)
+          return scanDuringCompaction(engine, this.#at(at), { columnFamily, range, reverse, limit })
         const entries = []
         for await (const entry of this.#at(at).iterate({ columnFamily, range, reverse, limit })) entries.push(entry)
         return entries

@@ -6,13 +6,13 @@ import { contentKey, readContent } from '../operations/content'
 import { reasonOf } from '../operations/engine-error'
 import { answerOf, placeOn } from '../operations/engine-place'
 import { EngineSession } from '../operations/engine-session'
-import type { OperationList } from '../../raw-engines/operations/operation'
+import type { EngineOperation, OperationList } from '../../raw-engines/operations/operation'
 import { formatOperation } from '../../raw-engines/operations/operation-text'
 import { WriteHistory } from '../operations/write-history'
 import type { Failure } from '../run-events'
 import { cannotAfterPowerLoss, describeMoment, drawWrites, losses, processEnd, wrongContent } from './power-loss-moment'
 import type { PowerLossMoment } from './power-loss-moment'
-import { laterLines, laterOperations } from './second-power-loss'
+import { laterLines, laterWrites } from './second-power-loss'
 import { reasonToSkip } from './run'
 import type { WorkbenchRun, RunContext } from './run'
 import type { CaseAttempt } from './search'
@@ -30,6 +30,9 @@ export const powerLoss: WorkbenchRun = async (context) => {
   })
 }
 
+/** With few disks, each gets all kinds of later writes. Otherwise they take turns, to save time. */
+const FEW_REMAINS = 20
+
 /** A disk after a power loss. Many moments leave the same one. */
 interface Remains {
   readonly disk: SimulatedDisk
@@ -41,6 +44,9 @@ interface Remains {
   readonly least: number
   readonly explain: (failure: Failure) => Failure
 }
+
+const makesDurable = (operation: EngineOperation): boolean =>
+  operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)
 
 class PowerLossTest {
   readonly #context: RunContext
@@ -67,10 +73,15 @@ class PowerLossTest {
         failure = await this.#lose(moment, loss)
       }
     }
-    for (const remains of this.#remains.values()) {
+    for (const [index, remains] of [...this.#remains.values()].entries()) {
       if (failure !== undefined) break
-      checks += 2
-      failure = (await this.#loseDuringRecovery(remains)) ?? (await this.#loseLater(remains))
+      checks += 1
+      failure = await this.#loseDuringRecovery(remains)
+      for (const [turn, operations] of laterWrites.entries()) {
+        if (this.#remains.size > FEW_REMAINS && index % laterWrites.length !== turn) continue
+        checks += 1
+        failure ??= await this.#loseLater(remains, operations)
+      }
       failure &&= remains.explain(failure)
     }
     return { checks, failure }
@@ -96,7 +107,7 @@ class PowerLossTest {
           await this.#answer(session.open())
         } else await this.#answer(session.run(operation))
         resolved = this.#history.length
-        if (operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)) durable = resolved
+        if (makesDurable(operation)) durable = resolved
         keep()
       }
       await this.#answer(session.close({ flush: false }))
@@ -147,20 +158,20 @@ class PowerLossTest {
   }
 
   /** Later writes must not depend on data that the recovery ignored. */
-  async #loseLater(remains: Remains): Promise<Failure | undefined> {
+  async #loseLater(remains: Remains, operations: readonly EngineOperation[]): Promise<Failure | undefined> {
     const disk = this.#fork(remains.disk)
     const session = await this.#start(disk)
     const history = remains.history.first(remains.history.writesIn(remains.content, remains.least) ?? 0)
     let { least } = remains
-    for (const operation of laterOperations) {
+    for (const operation of operations) {
       if (operation.kind === 'write') history.write(operation.changes)
       await this.#answer(session.run(operation))
-      if (operation.kind === 'flush') least = history.length
+      if (makesDurable(operation)) least = history.length
     }
     disk.crash()
     const content = await this.#read(disk)
     const failure = 'title' in content ? content : wrongContent(history, least, content)
-    return failure && { ...failure, details: laterLines }
+    return failure && { ...failure, details: laterLines(operations) }
   }
 
   async #read(disk: SimulatedDisk): Promise<Content | Failure> {

@@ -17,7 +17,7 @@ import type { PowerLossMoment } from './power-loss-moment'
 import type { WorkbenchRun, RunContext } from './run'
 import { search } from './search'
 import type { CaseAttempt } from './search'
-import { laterLines, laterOperations } from './second-power-loss'
+import { laterLines, laterWrites } from './second-power-loss'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 
@@ -29,8 +29,6 @@ const MOST_OPENINGS = 48
 const PLAIN_OF_THREE = 2
 /** After the recording of a recovery, or to find a known defect with fewer operations. */
 const FEWER_OPENINGS = 16
-/** How many recoveries are recorded, to test a second power loss during them. */
-const RECORDED_RECOVERIES = 2
 /**
  * Names change in their order, and before later bytes arrive, as on file systems with a journal. LevelDB relies on it. The
  * first of these losses leave equal files at many moments, and show most defects.
@@ -191,10 +189,16 @@ class RecordedPowerLossTest {
     place: string,
     random: Random,
   ): Promise<CaseAttempt> {
-    const later = { columnFamilies, operations: laterOperations }
     let checks = 0
-    const withData = recovered.filter(({ loss }) => this.#leastAfter(loss) > 0)
-    for (const { tree, loss, content } of shuffled(withData, random).slice(0, RECORDED_RECOVERIES)) {
+    const withData = shuffled(
+      recovered.filter(({ loss }) => this.#leastAfter(loss) > 0),
+      random,
+    )
+    for (const [turn, operations] of laterWrites.entries()) {
+      const chosen = withData[turn] ?? withData[0]
+      if (chosen === undefined) break
+      const { tree, loss, content } = chosen
+      const later = { columnFamilies, operations }
       const known = history.first(loss.moment.begun)
       const least = this.#leastAfter(loss)
       // Without `syncWrites`, there can be fewer.
@@ -202,7 +206,7 @@ class RecordedPowerLossTest {
       const files = { tree, history: known.first(writes), durable: Math.min(least, writes) }
       const recorded = await this.#record(later, place, random, files)
       const engine = `${place}/${recordedFiles.engine}`
-      const describe = (second: Loss) => [...describeLoss(loss), ...describeSecondLoss(second)]
+      const describe = (second: Loss) => [...describeLoss(loss), ...describeSecondLoss(second, later)]
       const attempt =
         recorded.failure === undefined
           ? await this.#tryLosses(recorded, later, engine, random, FEWER_OPENINGS, describe)
@@ -289,8 +293,8 @@ interface Loss {
 
 const describeLoss = ({ moment, kind }: Loss): readonly Text[] => describeMoment(moment, kind === processEnd)
 
-const describeSecondLoss = ({ moment, kind }: Loss): readonly TextValue[] => [
-  ...(moment.at === -1 ? [] : laterLines),
+const describeSecondLoss = ({ moment, kind }: Loss, later: OperationList): readonly TextValue[] => [
+  ...(moment.at === -1 ? [] : laterLines(later.operations)),
   ...describeMoment(moment, kind === processEnd, 'recovery'),
 ]
 

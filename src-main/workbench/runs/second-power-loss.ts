@@ -3,15 +3,20 @@ import { formatOperation } from '../../raw-engines/operations/operation-text'
 import { text } from '../../shared/words/text'
 import type { TextValue } from '../../shared/words/text'
 
-const later = (number: number): EngineOperation => {
+const later = (number: number, sync = false): EngineOperation => {
   const value = new Uint8Array(300 * number).fill(0x30 + number)
   const change = { kind: 'put', columnFamily: 'default', key: Uint8Array.of(0x61, 0x30 + number), value } as const
-  return { kind: 'write', changes: [change], sync: false }
+  return { kind: 'write', changes: [change], sync }
 }
-/** After a recovery, before the next power loss. */
-export const laterOperations: readonly EngineOperation[] = [later(1), later(2), { kind: 'flush' }, later(3)]
 
-export const laterLines: readonly TextValue[] = [
+/** After a recovery, before the next power loss. */
+export const laterWrites: ReadonlyArray<readonly EngineOperation[]> = [
+  [later(1), later(2), { kind: 'flush' }, later(3)],
+  // A flush can replace the log that the recovery has left, and so hide its defects.
+  [later(1), later(2, true), later(3)],
+]
+
+export const laterLines = (operations: readonly EngineOperation[]): readonly TextValue[] => [
   text('engines.laterPowerLoss'),
-  ...laterOperations.map((operation) => `  ${formatOperation(operation)}`),
+  ...operations.map((operation) => `  ${formatOperation(operation)}`),
 ]

@@ -1,4 +1,8 @@
+import type { Random } from '../../env'
 import { keysIn } from '../../raw-engines/operations/many-keys'
+import type { OperationList } from '../../raw-engines/operations/operation'
+import { drawEqualRecords, drawLongScans, drawLongValue } from '../operations/draw-large-data'
+import type { DrawnSupport } from '../operations/draw-large-data'
 import { drawMany } from '../operations/draw-many'
 import { tryOperations } from '../operations/try-operations'
 import { text } from '../../shared/words/text'
@@ -6,16 +10,42 @@ import { emptyPlace } from './differential'
 import type { WorkbenchRun, RunContext } from './run'
 import { search } from './search'
 
-/** Of the keys. Many engines change their structure on the way. */
-const sizes = [8_000, 30_000, 120_000, 300_000]
-/** Their indexes, for one seed after another. The first result is quick, and no size takes most of the time. */
-const order = [0, 1, 0, 2, 0, 1, 0, 3] as const
+/** A kind of list in one size. */
+interface Shape {
+  draw(random: Random, support: DrawnSupport): OperationList
+  /** Only of random operations on many keys. */
+  readonly keys?: number
+  /** Its time predicts that of this one. Without it, this one is always tried. */
+  readonly smaller?: Shape | undefined
+}
+
+const manyKeys = (keys: number, smaller?: Shape): Shape => ({
+  keys,
+  smaller,
+  draw: (random, support) => drawMany(random, keys, support),
+})
+// Many engines change their structure on the way.
+const few = manyKeys(8_000)
+const more = manyKeys(30_000, few)
+const many = manyKeys(120_000, more)
+const most = manyKeys(300_000, many)
+const longValue: Shape = { draw: drawLongValue }
+const equalRecords: Shape = { draw: drawEqualRecords }
+// LevelDB has a cache of 8 MiB, RocksDB one of 32 MiB.
+const scans: Shape = { draw: (random, support) => drawLongScans(random, 12 * 2 ** 20, support) }
+const longerScans: Shape = { draw: (random, support) => drawLongScans(random, 40 * 2 ** 20, support), smaller: scans }
+
+/** For one seed after another. The first result is quick, and no shape takes most of the time. */
+const order = [
+  ...[few, longValue, equalRecords, scans, more, few, many, equalRecords],
+  ...[longerScans, few, more, most, few, more, few, many],
+]
 /** Fewer are easy to see in the operations. */
 const NOTEWORTHY_KEYS = 100
 /** How much longer the next size takes, at least. The first one also needs time until the code is compiled. */
 const GROWTH = 3
 
-/** Random operations with many keys, on the engine and on a model. */
+/** Random operations with much data, on the engine and on a model. */
 export const volume: WorkbenchRun = async (context) => {
   const { engine, doing } = context
   const growing = new GrowingSizes(context)
@@ -23,7 +53,7 @@ export const volume: WorkbenchRun = async (context) => {
     { ...context, seeds: () => growing.seeds() },
     {
       name: 'volume',
-      draw: (random) => drawMany(random, growing.keys, engine.supports),
+      draw: (random) => growing.shape.draw(random, engine.supports),
       attempt: async (list) => {
         // A single operation can take long. The host ends an engine that does not answer.
         const place = await emptyPlace(context, list.columnFamilies)
@@ -34,16 +64,16 @@ export const volume: WorkbenchRun = async (context) => {
       },
     },
   )
-  if ('skipped' in outcome) return outcome
-  return { ...outcome, notes: [text('engines.upToKeys', { count: growing.most.toLocaleString('en') })] }
+  if ('skipped' in outcome || growing.mostKeys === 0) return outcome
+  return { ...outcome, notes: [text('engines.upToKeys', { count: growing.mostKeys.toLocaleString('en') })] }
 }
 
-/** Omits sizes that would take longer than the time that is left. */
+/** Omits large shapes that would take longer than the time that is left. */
 class GrowingSizes {
   readonly #context: RunContext
-  readonly #tookMs: number[] = []
-  keys = 0
-  most = 0
+  readonly #tookMs = new Map<Shape | undefined, number>()
+  shape = few
+  mostKeys = 0
 
   constructor(context: RunContext) {
     this.#context = context
@@ -52,19 +82,19 @@ class GrowingSizes {
   *seeds(): Generator<number> {
     const { env, seeds, remainingMs } = this.#context
     for (const seed of seeds()) {
-      const size = order[Math.max(0, seed - 1) % order.length] ?? 0
-      if (size > 0 && this.#expectedMs(size) > remainingMs()) continue
-      this.keys = sizes[size] as number
-      this.most = Math.max(this.most, this.keys)
+      const shape = order[Math.max(0, seed - 1) % order.length] ?? few
+      if (shape.smaller !== undefined && this.#expectedMs(shape) > remainingMs()) continue
+      this.shape = shape
+      this.mostKeys = Math.max(this.mostKeys, shape.keys ?? 0)
       const startedMs = env.clock.monotonicMs()
       yield seed
-      this.#tookMs[size] = env.clock.monotonicMs() - startedMs
+      this.#tookMs.set(shape, env.clock.monotonicMs() - startedMs)
     }
   }
 
-  #expectedMs(size: number): number {
-    const [before, last] = [this.#tookMs[size - 2], this.#tookMs[size - 1]]
-    if (this.#tookMs[size] !== undefined) return this.#tookMs[size]
+  #expectedMs(shape: Shape): number {
+    const [own, last, before] = [shape, shape.smaller, shape.smaller?.smaller].map((each) => this.#tookMs.get(each))
+    if (own !== undefined) return own
     if (last === undefined) return Infinity
     return last * Math.max(GROWTH, before === undefined ? 0 : (1.5 * last) / before)
   }

@@ -31,6 +31,7 @@ export type OperationPart =
       readonly at: string | undefined
       readonly reverse: boolean
       readonly limit: string | undefined
+      readonly compacting: boolean
     }
   /** Keys that are numbers. */
   | {
@@ -127,6 +128,7 @@ function readPart([word = '', ...words]: readonly string[]): OperationPart {
         at,
         reverse,
         limit: rest.includes('limit') ? limit : undefined,
+        compacting: rest.includes('compacting'),
       }
     }
     case 'snapshot':

@@ -58,6 +58,7 @@ export function useCaseWords() {
       ...(part.at === undefined || part.at === 'now' ? [] : [t('workbench.op.at', { number: part.at })]),
       ...(part.kind === 'scan' && part.reverse ? [t('workbench.op.reverse')] : []),
       ...(part.kind === 'scan' && part.limit !== undefined ? [t('workbench.op.limit', { count: part.limit })] : []),
+      ...(part.kind === 'scan' && part.compacting ? [t('workbench.op.compacting')] : []),
     ]
   }
 

@@ -429,4 +429,91 @@ const FRAME_BYTES = 64 * 1024
       ],
     ],
   ],
+  [
+    'lsm.mjs',
+    'record-limit',
+    [
+      [
+        `  if (end > bytes.length) return undefined
+`,
+        `  // A torn header can have any length.
+  if (end > bytes.length || end - at > 16 << 20) return undefined
+`,
+      ],
+    ],
+  ],
+  [
+    'lsm.mjs',
+    'read-ahead',
+    [
+      [
+        `    const bytes = view(await this.file.read(position, length + 4))
+`,
+        `    // The third block in a row is read together with the next one.
+    const { ahead } = this.cache
+    this.inRow = index === this.lastRead + 1 ? this.inRow + 1 : 1
+    this.lastRead = index
+    let bytes = ahead?.position === position && ahead.bytes.length === length + 4 ? ahead.bytes : undefined
+    if (bytes === undefined) {
+      const next = this.inRow >= 3 ? this.blocks[index + 1] : undefined
+      const both = view(await this.file.read(position, length + 4 + (next === undefined ? 0 : next[2] + 4)))
+      bytes = both.subarray(0, length + 4)
+      if (next !== undefined) this.cache.ahead = { position: next[1], bytes: both.subarray(length + 4) }
+    } else this.cache.ahead = undefined
+`,
+      ],
+    ],
+  ],
+  [
+    'lsm.mjs',
+    'scanned-tables',
+    [
+      [
+        `      scan: (request) => this.read((state) => this.scan(state, request, sequenceOf(state))),
+`,
+        `      scan: async (request) => (await this.read((state) => this.scan(state, request, sequenceOf(state))))(),
+`,
+      ],
+      [
+        `    const found = []
+    let bytes = 0
+`,
+        `    return () => this.#page(cursors, ranges, { from, to, prefix, reverse, keysOnly, limit }, sequence)
+  }
+
+  async #page(cursors, ranges, { from, to, prefix, reverse, keysOnly, limit }, sequence) {
+    const found = []
+    let bytes = 0
+`,
+      ],
+    ],
+  ],
+  [
+    'lsm.mjs',
+    'unnamed-log',
+    [
+      [
+        `    const log = await this.#createLog()
+    const before = await this.#edit(() => {
+      this.logs = [log]
+`,
+        `    const log = await this.#createLog()
+    const [torn] = saved.logs.filter(({ length }) => length === undefined)
+    if (tables.length === 0 && torn !== undefined && (await disk.readFile(this.path(torn.number, 'log'))).length > 0) {
+      // No write has survived, so the tables are the same.
+      this.logs = [log]
+      return
+    }
+    const before = await this.#edit(() => {
+      this.logs = [log]
+`,
+      ],
+      [
+        `      flush: () => database.write([], true),
+`,
+        `      flush: () => database.write([], true, true),
+`,
+      ],
+    ],
+  ],
 ]

@@ -131,6 +131,7 @@ export const en = {
     release: 'release snapshot {number}',
     at: 'in snapshot {number}',
     reverse: 'backwards',
+    compacting: 'during a compaction',
     limit: 'at most {count}',
   },
 

@@ -130,6 +130,7 @@ export const zhCN: Texts<typeof en> = {
     release: '释放快照 {number}',
     at: '快照 {number}',
     reverse: '倒序',
+    compacting: '压实期间',
     limit: '最多 {count} 行',
   },
 
