@@ -40,6 +40,15 @@ it('finds how many keys are needed', async () => {
   )
 })
 
+it('ends by itself if a single key of many is enough', async () => {
+  const list = parseOperations(`${heading}put-many default 0..9 bytes 99..99 seed 1\nget default '0'\n`)
+  const fails = ({ operations: [first, second] }: OperationList) =>
+    Promise.resolve(first?.kind === 'put-many' && first.leastBytes === 99 && second !== undefined)
+  let attemptsLeft = 100
+  await shrinkOperations(list, fails, () => (attemptsLeft -= 1) > 0)
+  expect(attemptsLeft).toBeGreaterThan(0)
+})
+
 it('omits more operations of a known defect, while the user reads about it', async () => {
   const engine = await testedModule(lsmEngine, { defect: 'delete range includes its end' })
   const text = `# dingo-sandbox operations 1

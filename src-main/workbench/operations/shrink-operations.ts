@@ -1,104 +1,83 @@
 import { noBytes } from '../../shared/bytes'
+import { Shrinker } from '../../shared/shrinker'
 import { batchesOf, keyOfNumber, keysIn, numberOfKey } from '../../raw-engines/operations/many-keys'
 import type { DeleteMany, PutMany } from '../../raw-engines/operations/many-keys'
 import type { KeyBounds } from '../../shared/model/key-range'
 import type { ReadPoint, EngineOperation, OperationList } from '../../raw-engines/operations/operation'
 
 /**
- * Finds fewer and simpler operations that still fail (ddmin, Zeller and Hildebrandt 2002).
+ * Finds fewer and simpler operations that still fail.
  *
  * @param fails called one at a time
- * @param hasTime ends the search when it returns false
+ * @param hasTime asked after each attempt; ends the search when it returns false
  */
 export async function shrinkOperations(
   list: OperationList,
   fails: (list: OperationList) => Promise<boolean>,
   hasTime: () => boolean,
 ): Promise<{ readonly list: OperationList; readonly attempts: number }> {
-  let best = list
-  let attempts = 0
-  const attempt = async (operations: readonly EngineOperation[]): Promise<boolean> => {
-    if (!hasTime()) return false
-    const candidate = { ...best, operations: withoutMissingSnapshots(operations) }
-    if (candidate.operations.length === 0) return false
-    attempts += 1
-    if (!(await fails(candidate))) return false
-    best = candidate
-    return true
-  }
-
-  /** Omits halves, quarters, … and at last single items. */
-  const omitFrom = async <Item>(
-    items: () => readonly Item[],
-    operationsWith: (left: readonly Item[]) => readonly EngineOperation[],
-  ): Promise<void> => {
-    for (let size = Math.ceil(items().length / 2); size >= 1 && hasTime();) {
-      const before = items().length
-      // The last ones first: the others do not depend on them.
-      for (let end = before; end > 0; end -= size) {
-        const start = Math.max(0, end - size)
-        const left = items().filter((_, index) => index < start || index >= end)
-        if (left.length > 0) await attempt(operationsWith(left))
-      }
-      if (size > 1) size = Math.ceil(size / 2)
-      else if (items().length === before) break
-    }
-  }
-  const changesOf = (index: number) => {
-    const operation = best.operations[index]
-    return operation?.kind === 'write' ? operation.changes : []
-  }
-
-  /** Finds the fewest keys of an operation, if more of them make no difference. */
-  const omitKeys = async (index: number): Promise<void> => {
-    const fewest = async (
-      change: (operation: PutMany | DeleteMany, keys: number) => EngineOperation,
-    ): Promise<void> => {
-      const operation = best.operations[index]
-      if (!isMany(operation)) return
-      let [few, enough] = [0, keysIn(operation)]
-      while (enough - few > 1 && hasTime()) {
-        const middle = (few + enough) >> 1
-        if (await attempt(best.operations.with(index, change(operation, middle)))) enough = middle
-        else few = middle
-      }
-    }
-    await fewest((operation, keys) => ({ ...operation, to: operation.from + (keys - 1) * operation.step + 1 }))
-    await fewest((operation, keys) => {
-      return { ...operation, from: operation.from + (keysIn(operation) - keys) * operation.step }
-    })
-  }
+  let isOver = false
+  const shrinker = new Shrinker<Operations>(list.operations, {
+    attempt: async (operations) => ((await fails({ ...list, operations })) ? operations : undefined),
+    isOver: () => isOver,
+    onProgress: () => {
+      isOver = !hasTime()
+    },
+  })
+  const attempt = (edit: (best: Operations) => Operations) => shrinker.apply([(best) => runnable(edit(best))])
 
   // A slow engine leaves time for few attempts, and many operations fail without others.
-  await attempt(best.operations.slice(-1))
+  await attempt((best) => best.slice(-1))
   // Most reads change nothing.
-  await attempt(best.operations.filter((each, at, { length }) => at === length - 1 || !('at' in each)))
+  await attempt((best) => best.filter((each, at) => at === best.length - 1 || !('at' in each)))
   // Later attempts then take less time.
-  while (best.operations.some(isMany) && (await attempt(best.operations.map(halved))));
-  await omitFrom(
-    () => best.operations,
-    (operations) => operations,
+  const hasManyKeys = () => shrinker.best.some((each) => isMany(each) && keysIn(each) > 1)
+  while (hasManyKeys() && (await attempt((best) => best.map(halved))));
+  await shrinker.omit(
+    (best) => best,
+    (best, omitted) => runnable(best.filter((each) => !omitted.has(each))),
   )
-  await attempt(withOnePut(best.operations))
-  for (let index = best.operations.length - 1; index >= 0; index -= 1) {
-    await omitKeys(index)
-    await omitFrom(
-      () => changesOf(index),
-      (changes) => best.operations.with(index, { ...(best.operations[index] as WriteOperation), changes }),
-    )
-    for (const simpler of simplerForms) {
-      for (let changed = true; changed;) {
-        changed = false
-        for (const candidate of simpler(best.operations[index] as EngineOperation)) {
-          changed = await attempt(best.operations.with(index, candidate))
-          if (changed) break
-        }
-      }
+  await attempt(withOnePut)
+  for (let index = shrinker.best.length - 1; index >= 0 && !shrinker.isOver; index -= 1) await simplify(shrinker, index)
+  await attempt((best) => best.map((operation) => renamed(operation, (key) => key, 'default')))
+  if (!shrinker.best.some(isMany)) await attempt(withPlainKeys)
+  return { list: { ...list, operations: shrinker.best }, attempts: shrinker.attempts }
+}
+
+type Operations = readonly EngineOperation[]
+
+/** Makes one operation as simple as possible. */
+async function simplify(shrinker: Shrinker<Operations>, index: number): Promise<void> {
+  const current = () => shrinker.best[index] as EngineOperation
+  const replace = (alternatives: Operations) =>
+    shrinker.applyFirst(alternatives.map((each) => (best) => best.with(index, each)))
+
+  for (const withKeys of [firstKeys, lastKeys]) {
+    const operation = current()
+    if (!isMany(operation)) break
+    // A binary search, which assumes that more keys make no difference.
+    for (let [few, enough] = [0, keysIn(operation)]; enough - few > 1;) {
+      const middle = (few + enough) >> 1
+      if (await replace([withKeys(operation, middle)])) enough = middle
+      else few = middle
     }
   }
-  await attempt(best.operations.map((operation) => renamed(operation, (key) => key, 'default')))
-  if (!best.operations.some(isMany)) await attempt(withPlainKeys(best.operations))
-  return { list: best, attempts }
+  const write = current()
+  if (write.kind === 'write') {
+    const changesOf = (best: Operations) => (best[index] as WriteOperation).changes
+    await shrinker.omit(changesOf, (best, omitted) => {
+      const changes = changesOf(best).filter((each) => !omitted.has(each))
+      return changes.length === 0 ? undefined : best.with(index, { ...write, changes })
+    })
+  }
+  for (const simpler of simplerForms) while (await replace(simpler(current())));
+}
+
+const firstKeys = (operation: PutMany | DeleteMany, keys: number): EngineOperation => {
+  return { ...operation, to: operation.from + (keys - 1) * operation.step + 1 }
+}
+const lastKeys = (operation: PutMany | DeleteMany, keys: number): EngineOperation => {
+  return { ...operation, from: operation.from + (keysIn(operation) - keys) * operation.step }
 }
 
 type WriteOperation = Extract<EngineOperation, { readonly kind: 'write' }>
@@ -144,14 +123,15 @@ function renamed(operation: EngineOperation, key: (key: Uint8Array) => Uint8Arra
   }
 }
 
-/** Omits reads from snapshots that are not taken. */
-function withoutMissingSnapshots(operations: readonly EngineOperation[]): readonly EngineOperation[] {
+/** Omits reads from snapshots that are not taken. Undefined if nothing is left. */
+function runnable(operations: Operations): Operations | undefined {
   const open = new Set<ReadPoint>(['now'])
-  return operations.filter((operation) => {
+  const left = operations.filter((operation) => {
     if (operation.kind === 'snapshot') open.add(operation.snapshot)
     if (operation.kind === 'release') return open.delete(operation.snapshot)
     return !('at' in operation) || open.has(operation.at)
   })
+  return left.length === 0 ? undefined : left
 }
 
 const isMany = (operation: EngineOperation | undefined): operation is PutMany | DeleteMany =>
@@ -224,6 +204,7 @@ const simplerForms: ReadonlyArray<(operation: EngineOperation) => readonly Engin
       return shorter.map((each) => ({ ...operation, changes: operation.changes.with(index, each) }))
     })
   },
+  (operation) => (operation.kind === 'scan' && operation.compacting ? [{ ...operation, compacting: false }] : []),
   (operation) => (operation.kind === 'scan' && operation.reverse ? [{ ...operation, reverse: false }] : []),
   (operation) => (operation.kind === 'scan' && operation.limit !== Infinity ? [{ ...operation, limit: Infinity }] : []),
 ]
