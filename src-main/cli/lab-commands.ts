@@ -10,7 +10,7 @@ import type { ReplayOptions } from '../simulation/cluster/replay'
 import { EVENTS_WITHOUT_CONSENT } from '../simulation/cluster/replay'
 import type { SimulationRun } from '../simulation/cluster/run-file'
 import { formatRun, parseRun } from '../simulation/cluster/run-file'
-import { shrinkViolation } from '../simulation/cluster/shrink'
+import { patienceOf } from '../simulation/cluster/shrink-attempt'
 import { storyLines } from '../lab/story-lines'
 import { counted } from '../shared/counted'
 import { textOfFile } from '../shared/file-kind'
@@ -21,6 +21,7 @@ import { errorLine, exitStatus, exitStatusOf, jsonLine, printResult } from './co
 import type { Option, ParsedOptions } from './options'
 import { refused } from './options'
 import { searchSeeds } from './search-seeds'
+import { shrinkInThreads } from './shrink-in-threads'
 
 const bugNames = Object.keys(plantedBugs) as readonly PlantedBugName[]
 const DEFAULT_SEEDS = 100
@@ -113,16 +114,17 @@ const searchCommand: Command = {
 }
 
 const shrinkCommand: Command = {
-  details: 'Interrupt it to get the shortest run so far: "dingo-sandbox lab shrink run.lab > short.lab".',
+  details:
+    'Uses all processors. Interrupt it to get the shortest run so far: "dingo-sandbox lab shrink run.lab > short.lab".',
   options: [limitOption],
   async run(options, world) {
     const found = await replayRun(await readRun(options, world), limitsOf(options, world))
-    const showProgress = (best: SimulationRun, attempts: number) => {
-      const actions = counted(best.actions.length, 'action', 'actions')
-      world.output.progress(`${actions} left after ${counted(attempts, 'attempt', 'attempts')}`)
-    }
-    const { run: shortest, untilMs } = await shrinkViolation(found, showProgress, world.signal)
-    const report = await replayRun(shortest, { untilMs })
+    const shortest = parseRun(
+      await shrinkInThreads(world, formatRun({ ...found.run, branches: [] }), (actions) => {
+        world.output.progress(`${counted(actions, 'action', 'actions')} left`)
+      }),
+    )
+    const report = await replayRun(shortest, { untilMs: patienceOf(shortest) })
     world.output.progress(undefined)
     world.output.note(`${String(found.run.actions.length)} actions became ${String(shortest.actions.length)}.`)
     for (const line of [...(await storyLines(report.run)), ...violationText(report)]) world.output.note(line)

@@ -2,6 +2,8 @@ import type { Reply } from '../shared/questions'
 import type { Coverage } from '../simulation/cluster/coverage'
 import type { Focus } from '../simulation/cluster/draw-focus'
 import type { PlantedBugName } from '../simulation/cluster/planted-bugs'
+import type { SimulationRun } from '../simulation/cluster/run-file'
+import type { RunAttempt } from '../simulation/cluster/shrink-attempt'
 import type { ClusterReport } from '../simulation/cluster/simulate-cluster'
 import type { BranchRecording, LabPosition, LabRunView } from './lab-view'
 import type { RuleName } from '../shared/lab-rules'
@@ -33,8 +35,16 @@ export interface LabCalls {
   ask(question: NodeQuestion): Promise<Uint8Array>
   /** Simulates a cluster with random load and faults. */
   trySeed(seed: string, events: number, options: SeedOptions): Promise<TriedSeed>
-  /** Removes everything that the violation does not need. Posts each `shorter` run. */
-  shrink(text: string): Promise<void>
+  /**
+   * Removes everything that the violation does not need. Posts each `shorter` run.
+   *
+   * @param helpers how many other threads take attempts. Use `LabThread.shrink`, which passes these on
+   */
+  shrink(text: string, helpers: number): Promise<void>
+  /** Simulates a candidate for a thread that shortens a run. */
+  attempt(run: SimulationRun): Promise<RunAttempt>
+  /** The reply of a helper to the message `attempt`. */
+  attempted(reply: Reply): void
 }
 
 export interface SeedOptions {
@@ -68,3 +78,5 @@ export type MessageFromLab =
   /** The progress of the seed that the Lab is trying. */
   | { readonly kind: 'progress'; readonly events: number }
   | { readonly kind: 'shorter'; readonly text: string; readonly actions: number }
+  /** Asks for the call `attempt` in another thread. `helper` is from 0. */
+  | { readonly kind: 'attempt'; readonly question: number; readonly helper: number; readonly run: SimulationRun }

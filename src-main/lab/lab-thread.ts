@@ -1,6 +1,6 @@
 import type { LabCalls, MessageFromLab, MessageToLab } from './lab-calls'
 import type { LabRunView } from './lab-view'
-import { Questions } from '../shared/questions'
+import { Questions, replyTo } from '../shared/questions'
 import { SandboxError } from '../shared/sandbox-error'
 
 type Answer<Name extends keyof LabCalls> = Awaited<ReturnType<LabCalls[Name]>>
@@ -38,6 +38,7 @@ export class LabThread {
   readonly #questions = new Questions()
   #thread: RunningThread | undefined
   #closed: Promise<void> | undefined
+  #helpers: readonly LabThread[] = []
 
   constructor(startThread: StartLabThread, listener: LabThreadListener) {
     this.#startThread = startThread
@@ -52,6 +53,17 @@ export class LabThread {
       const message: MessageToLab = { question, name, parameters }
       thread.post(message)
     })
+  }
+
+  /**
+   * Shortens a run that breaks a rule. The listener gets each `shorter` one.
+   *
+   * @param helpers other threads, which try candidates at the same time
+   * @throws SandboxError INVALID_ARGUMENT if no rule is broken, CANCELLED once one of the threads is closed
+   */
+  shrink(text: string, helpers: readonly LabThread[]): Promise<void> {
+    this.#helpers = helpers
+    return this.call('shrink', text, helpers.length)
   }
 
   /** No thread starts after it. May be called twice; both calls wait until the thread has ended. */
@@ -80,7 +92,16 @@ export class LabThread {
     if (message.kind === 'changed') this.#listener.changed?.(message.view, message.text)
     else if (message.kind === 'progress') this.#listener.progress?.(message.events)
     else if (message.kind === 'shorter') this.#listener.shorter?.(message.text, message.actions)
+    else if (message.kind === 'attempt') this.#passOn(message)
     else this.#questions.settle(message)
+  }
+
+  #passOn({ question, helper, run }: Extract<MessageFromLab, { readonly kind: 'attempt' }>): void {
+    const attempt = () => this.#helpers[helper]?.call('attempt', run)
+    void replyTo(question, attempt, (reply) => {
+      // If this thread has ended, the call of `shrink` has failed already.
+      this.call('attempted', reply).catch(() => undefined)
+    })
   }
 
   #end(error: SandboxError): void {

@@ -7,14 +7,14 @@ import { file_dingodb_node } from '../rpc/generated/dingodb/node_pb'
 import { file_dingodb_store } from '../rpc/generated/dingodb/store_pb'
 import { file_dingodb_version } from '../rpc/generated/dingodb/version_pb'
 import { file_sandbox_inspection } from '../rpc/generated/sandbox/inspection_pb'
-import { replyTo } from '../shared/questions'
+import { Questions, replyTo } from '../shared/questions'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { coverCluster } from '../simulation/cluster/coverage'
 import type { SimulationRun } from '../simulation/cluster/run-file'
 import { formatRun, parseRun } from '../simulation/cluster/run-file'
-import { shrinkViolation } from '../simulation/cluster/shrink'
-import { replayRun } from '../simulation/cluster/simulate-cluster'
+import { shrinkRun } from '../simulation/cluster/shrink'
+import { attemptRun } from '../simulation/cluster/shrink-attempt'
 import type { LabCalls, MessageFromLab, MessageToLab, NodeQuestion } from './lab-calls'
 import { LabRun } from './lab-run'
 import { ruleOf } from '../shared/lab-rules'
@@ -43,6 +43,7 @@ const ANSWER_WITHIN_MS = 1_000
  */
 export function serveLab(post: (message: MessageFromLab) => void): (message: MessageToLab) => void {
   let run: LabRun | undefined
+  const toHelpers = new Questions()
 
   function openRun(): LabRun {
     if (run === undefined) throw new SandboxError('INVALID_ARGUMENT', text('labErrors.noRun'))
@@ -74,8 +75,7 @@ export function serveLab(post: (message: MessageFromLab) => void): (message: Mes
     branchText: (branch) => openRun().branchText(branch),
     ask,
     async trySeed(seed, events, options) {
-      // Expected errors are a part of each run, and their stacks cost a tenth of the time.
-      Error.stackTraceLimit = 0
+      omitStacks()
       let posted = 0
       const onProgress = (event: number) => {
         if (event < posted + PROGRESS_EVENTS) return
@@ -87,12 +87,28 @@ export function serveLab(post: (message: MessageFromLab) => void): (message: Mes
       const { violation } = result
       return { ...result, coverage, found: violation && { text: formatRun(tried), rule: ruleOf(violation) } }
     },
-    async shrink(text) {
-      const found = await replayRun(parseRun(text))
-      const onProgress = (best: SimulationRun) => {
-        post({ kind: 'shorter', text: formatRun(best), actions: best.actions.length })
-      }
-      await shrinkViolation(found, onProgress)
+    async shrink(text, helpers) {
+      let posted: SimulationRun | undefined
+      await shrinkRun(parseRun(text), {
+        lanes: helpers + 1,
+        attempt: (candidate, lane) =>
+          lane === 0
+            ? calls.attempt(candidate)
+            : toHelpers.ask((question) => {
+                post({ kind: 'attempt', question, helper: lane - 1, run: candidate })
+              }),
+        onProgress(best) {
+          if (best !== posted) post({ kind: 'shorter', text: formatRun(best), actions: best.actions.length })
+          posted = best
+        },
+      })
+    },
+    attempt(candidate) {
+      omitStacks()
+      return attemptRun(candidate)
+    },
+    attempted: (reply) => {
+      toHelpers.settle(reply)
     },
   }
 
@@ -112,4 +128,9 @@ export function serveLab(post: (message: MessageFromLab) => void): (message: Mes
   return ({ question, name, parameters }) => {
     void replyTo(question, () => (calls[name] as (...values: readonly unknown[]) => unknown)(...parameters), post)
   }
+}
+
+/** Expected errors are a part of each run, and their stacks cost a tenth of the time. */
+function omitStacks(): void {
+  Error.stackTraceLimit = 0
 }

@@ -13,8 +13,6 @@ export interface ShrinkerOptions<Case> {
   readonly lanes?: number | undefined
   /** Asked before each attempt. */
   readonly isOver?: (() => boolean) | undefined
-  /** Cases with the same key are tried only once. Default: all are tried. */
-  readonly keyOf?: ((candidate: Case) => string) | undefined
   /** After each attempt. */
   readonly onProgress?: ((best: Case, attempts: number) => void) | undefined
 }
@@ -25,7 +23,6 @@ export interface ShrinkerOptions<Case> {
  */
 export class Shrinker<Case> {
   readonly #options: ShrinkerOptions<Case>
-  readonly #tried = new Set<string>()
   #best: Case
   #attempts = 0
 
@@ -100,13 +97,10 @@ export class Shrinker<Case> {
   }
 
   async #try(edit: Edit<Case>, lane: number): Promise<void> {
-    const { attempt, keyOf, onProgress } = this.#options
+    const { attempt, onProgress } = this.#options
     const base = this.#best
     const candidate = edit(base)
     if (candidate === undefined || this.isOver) return
-    const key = keyOf?.(candidate)
-    if (key !== undefined && this.#tried.has(key)) return
-    if (key !== undefined) this.#tried.add(key)
     const failing = await attempt(candidate, lane)
     this.#attempts += 1
     const isCurrent = this.#best === base

@@ -1,7 +1,8 @@
 // Usage: npm run test:planted -- [NAME ...] [options]
 // Measures how many planted defects the searches find: all, or those whose names contain a NAME.
 //
-//   --minutes N  the time for each search (default: 10); for engines, without waits for a processor
+//   --minutes N  the time for each search on two idle cores (default: 10); processor time is counted
+//   --shorten N  minutes to shorten each run of a cluster that is found, counted likewise (default: 2)
 //   --seed S     the first seed (default: 1)
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -9,20 +10,26 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { defects } from './engines/defects.mjs'
 
+const CORES = 2
 const here = resolve('test/planted-defects')
 const work = resolve('out/planted-defects')
 
 /** @returns whether all were found */
 export function main(args: readonly string[]): number {
-  const options = { minutes: { type: 'string', default: '10' }, seed: { type: 'string', default: '1' } } as const
+  const options = {
+    minutes: { type: 'string', default: '10' },
+    shorten: { type: 'string', default: '2' },
+    seed: { type: 'string', default: '1' },
+  } as const
   const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true })
   const seconds = Number(values.minutes) * 60
+  const limits = [values.minutes, values.shorten].map((minutes) => String(Number(minutes) * 60 * CORES))
   const isChosen = (name: string) => positionals.length === 0 || positionals.some((part) => name.includes(part))
   const found: boolean[] = []
   try {
     for (const file of readdirSync(join(here, 'cluster'))) {
       const name = `cluster/${file.replace('.patch', '')}`
-      if (isChosen(name)) found.push(isFoundInCluster(name, file, values.seed, seconds))
+      if (isChosen(name)) found.push(isFoundInCluster(name, file, [values.seed, ...limits]))
     }
     for (const [file, name, edits] of defects) {
       if (isChosen(`engines/${name}`)) found.push(isFoundInEngine(file, name, edits, seconds))
@@ -34,8 +41,8 @@ export function main(args: readonly string[]): number {
   return found.every(Boolean) ? 0 : 1
 }
 
-/** Changes a copy of the code. */
-function isFoundInCluster(name: string, file: string, seed: string, seconds: number): boolean {
+/** Changes a copy of the code. @param args see `search.ts` */
+function isFoundInCluster(name: string, file: string, args: readonly string[]): boolean {
   const tree = join(work, name)
   for (const part of [
     'package.json',
@@ -49,7 +56,7 @@ function isFoundInCluster(name: string, file: string, seed: string, seconds: num
   // The copy is no part of the repository.
   const env = { ...process.env, GIT_CEILING_DIRECTORIES: resolve('out') }
   execFileSync('git', ['apply', '-C1', join(here, 'cluster', file)], { cwd: tree, env })
-  const search = ['test/planted-defects/search.mjs', tree, name, seed, String(seconds)]
+  const search = ['test/planted-defects/search.mjs', tree, name, ...args]
   return spawnSync(process.execPath, search, { stdio: 'inherit' }).status === 0
 }
 

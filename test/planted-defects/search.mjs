@@ -1,4 +1,4 @@
-// `search.mjs TREE NAME SEED SECONDS`: runs `search.ts` with the code of a changed copy.
+// `search.mjs TREE NAME SEED SECONDS SECONDS`: runs `search.ts` with the code of a changed copy.
 import { join } from 'node:path'
 import { runTypeScript } from '../support/run-typescript.mjs'
 

@@ -1,31 +1,61 @@
+import { simulateCluster } from '../../src-main/simulation/cluster/simulate-cluster'
+import { formatRun } from '../../src-main/simulation/cluster/run-file'
+import { shrinkRun } from '../../src-main/simulation/cluster/shrink'
+import { attemptRun } from '../../src-main/simulation/cluster/shrink-attempt'
 import { runSeeds } from '../simulation/seed-runner'
 import type { SeedRequest } from '../simulation/seed-runner'
 
 const EVENTS = 20_000
 
+/** Of all threads of this process. */
+function processorSeconds(): number {
+  const { user, system } = process.cpuUsage()
+  return Math.round((user + system) / 1e6)
+}
+
 /**
- * Simulates clusters on all processors, until one violates a rule.
+ * Simulates clusters on all processors, until one violates a rule, and shortens that run.
  *
- * @param args the name of the defect, the first seed, and how many seconds to search
+ * @param args the name of the defect, the first seed, and the processor time in seconds to search and to shorten
  * @returns 0 if a violation was found, otherwise 1
  */
-export async function main([name = '', first = '1', seconds = '600']: readonly string[]): Promise<number> {
-  const startedMs = performance.now()
-  const passedS = () => Math.round((performance.now() - startedMs) / 1000)
+export async function main([
+  name = '',
+  first = '1',
+  seconds = '1200',
+  shortening = '0',
+]: readonly string[]): Promise<number> {
+  const startedS = processorSeconds()
+  const usedS = () => processorSeconds() - startedS
   let seeds = 0
   function* requests(): Generator<SeedRequest> {
-    for (let seed = Number(first); passedS() < Number(seconds); seed += 1) {
-      yield { seed, events: EVENTS, isCluster: true }
-    }
+    for (let seed = Number(first); usedS() < Number(seconds); seed += 1) yield { seed, events: EVENTS, isCluster: true }
   }
+  let found: number | undefined
   for await (const { seed, violation } of runSeeds(requests())) {
     seeds += 1
     if (violation === undefined) continue
     console.log(
-      `found   ${name}: after ${String(passedS())} s, seed ${String(seed)}, ${violation.check}: ${violation.message}`,
+      `found   ${name}: after ${String(usedS())} s, seed ${String(seed)}, ${violation.check}: ${violation.message}`,
     )
-    return 0
+    found = seed
+    break
   }
-  console.log(`MISSED  ${name}: ${String(seeds)} seeds in ${String(passedS())} s`)
-  return 1
+  if (found === undefined) console.log(`MISSED  ${name}: ${String(seeds)} seeds in ${String(usedS())} s`)
+  else if (Number(shortening) > 0) await shorten(found, Number(shortening))
+  return found === undefined ? 1 : 0
+}
+
+async function shorten(seed: number, seconds: number): Promise<void> {
+  Error.stackTraceLimit = 0
+  const { run } = await simulateCluster(String(seed), EVENTS)
+  const startedS = processorSeconds()
+  const signal = {
+    get aborted() {
+      return processorSeconds() - startedS >= seconds
+    },
+  }
+  const short = await shrinkRun(run, { attempt: (candidate) => attemptRun(candidate), signal })
+  const lengths = `${String(run.actions.length)} actions became ${String(short.actions.length)}`
+  console.log(`        ${lengths} in ${String(processorSeconds() - startedS)} s\n${formatRun(short)}`)
 }

@@ -27,7 +27,7 @@ export interface SearchOptions {
 /** Simulates clusters until a run breaks a rule, and then shortens this run. */
 export class RunSearch {
   readonly #options: SearchOptions
-  readonly #threads: readonly LabThread[]
+  #threads: readonly LabThread[]
   #view: LabSearch
   #nextSeed: number
   #shortest: string | undefined
@@ -95,8 +95,12 @@ export class RunSearch {
   async run(): Promise<void> {
     try {
       const thread = await Promise.any(this.#threads.map((each, at) => this.#tryMany(each, at)))
-      await Promise.all(this.#threads.filter((each) => each !== thread).map((each) => each.close()))
-      if (!this.#isStopped) await thread.call('shrink', this.#shortest ?? '')
+      const others = this.#threads.filter((each) => each !== thread)
+      await Promise.all(others.map((each) => each.close()))
+      // New ones, because the others were in the middle of a seed. If one fails, so does the call that waits for it.
+      const helpers = others.map(() => new LabThread(this.#options.startThread, { failed: () => undefined }))
+      this.#threads = [thread, ...helpers]
+      if (!this.#isStopped) await thread.shrink(this.#shortest ?? '', helpers)
     } catch (thrown) {
       const error: unknown = thrown instanceof AggregateError ? thrown.errors[0] : thrown
       // If shortening fails, the run that was found is still useful.

@@ -50,6 +50,12 @@ export interface ReplayOptions {
   readonly onTurn?: ((event: number) => Promise<void> | void) | undefined
 }
 
+export interface KeyLeader {
+  readonly regionId: number
+  /** Such as `store-2`. */
+  readonly store: string
+}
+
 interface ReplayParts {
   readonly options: ReplayOptions
   readonly nodeSettings: NodeSettings
@@ -212,6 +218,14 @@ export class Replay {
 
   get violation(): ClusterViolation | undefined {
     return this.#watch.violation
+  }
+
+  /** Undefined if the region of the key has no leader now. @param path TABLE/KEY */
+  leaderOf(path: string): KeyLeader | undefined {
+    const regionId = this.workload.regionIdOf(path)
+    const leader = regionId === undefined ? undefined : this.#watch.leaderOf(regionId)
+    const store = this.cluster.host.nodes().find(({ nodeId }) => nodeId === leader)?.name
+    return regionId === undefined || store === undefined ? undefined : { regionId, store }
   }
 
   /** Runs until a position, or until a violation if that comes first. @throws SandboxError CANCELLED */

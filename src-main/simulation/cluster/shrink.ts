@@ -1,130 +1,267 @@
 import { SandboxError } from '../../shared/sandbox-error'
-import { requiredTopology } from './actions'
-import type { Position, SimulationRun } from './run-file'
+import { Shrinker } from '../../shared/shrinker'
+import type { Action } from './actions'
+import { action, requiredTopology } from './actions'
+import type { RunAction, SimulationRun } from './run-file'
 import { formatRun } from './run-file'
-import type { RunSettings } from './run-settings'
-import type { ClusterReport } from './simulate-cluster'
-import { replayRun } from './simulate-cluster'
-
-/** A violation may come later when its messages take another course. */
-const EXTRA_MS = 5_000
-
-export interface ShrunkRun {
-  readonly run: SimulationRun
-  readonly untilMs: number
-}
+import type { RunAttempt } from './shrink-attempt'
+import type { RunEdit } from './shrink-edits'
+import {
+  changesRegions,
+  createsTable,
+  groupsOf,
+  isFinish,
+  isRequest,
+  isSetUp,
+  isWrite,
+  keysOf,
+  kindOf,
+  moved,
+  plainerActions,
+  plainSettings,
+  removing,
+  replacing,
+  tablesOf,
+  withNodes,
+  withoutIdleRepairs,
+} from './shrink-edits'
 
 /**
- * Removes what the violation of a run does not need. The same check must still fail.
- *
- * @param found with its violation and its end
- * @throws SandboxError INVALID_ARGUMENT if no check fails
+ * How many events may be simulated for one candidate in each round. A race that a simpler run just misses often comes again
+ * if the same actions happen a little later, so small candidates get several tries.
  */
-export async function shrinkViolation(
-  { run, violation, virtualMs }: Pick<ClusterReport, 'run' | 'violation' | 'virtualMs'>,
-  onProgress?: (best: SimulationRun, attempts: number) => void,
-  signal?: AbortSignal,
-): Promise<ShrunkRun> {
-  if (violation === undefined) {
-    const message = 'No check fails in this run, so it cannot be shortened. Use a run that "lab search" has found.'
-    throw new SandboxError('INVALID_ARGUMENT', message)
-  }
-  const untilMs = virtualMs + EXTRA_MS
-  const fails = async (shorter: SimulationRun) =>
-    (await replayRun(shorter, { untilMs })).violation?.check === violation.check
-  return { run: await shrinkRun(run, fails, onProgress, signal), untilMs }
+const EVENTS_PER_CANDIDATE = [0, 5_000, 15_000, 45_000] as const
+/** A pass through all actions may take this many times the events of the first round. Long runs thus lose only large parts. */
+const EVENTS_PER_PASS = 100_000
+/** Between two tries of a candidate. Longer than a moment of `TimedRandom`, and no multiple of Raft's tick. */
+const LATER_MS = 53
+/** Of the actions of a run, when its end is cut off. */
+const KEPT_SHARES = [1 / 8, 1 / 4, 1 / 2, 3 / 4, 7 / 8] as const
+/** With so few actions, another round is not worth the wait. */
+const FEW_ACTIONS = 7
+/** For a transfer of the leadership, and for clients to learn of it. */
+const TRANSFER_MS = 300
+
+export interface ShrinkRunOptions {
+  /** Calls `attemptRun`, perhaps in another thread. @param lane from 0; each has one attempt at a time */
+  readonly attempt: (run: SimulationRun, lane: number) => Promise<RunAttempt>
+  /** How many attempts run at once. Default 1, which always gives the same result. */
+  readonly lanes?: number
+  /** After each candidate, with the shortest run so far. */
+  readonly onProgress?: (best: SimulationRun, attempts: number) => void
+  /** Ends the search after the current attempts. */
+  readonly signal?: Pick<AbortSignal, 'aborted'>
 }
 
 /**
- * Finds a shorter run that still fails: with fewer actions (ddmin, Zeller and Hildebrandt 2002), then fewer nodes, then
- * plainer settings.
+ * Finds a shorter run in which the same check fails. Large parts go first, because each attempt then takes less time.
  *
  * Actions keep their time, not their event: without the messages of a removed action, the same event comes seconds
  * later, when an election or a lease is long over. Run the result once to get its events and hashes.
  *
- * @param run with the times of its actions. Its notes, hashes and branches are left out
- * @param fails whether a run violates the same check; called one at a time, and never twice for the same run
- * @param onProgress after each call of `fails`, with the shortest run so far
- * @param signal ends the search after the current call
- * @returns the shortest run so far; the given one if it does not fail again
+ * @returns the shortest run so far, without notes, hashes and branches
+ * @throws SandboxError INVALID_ARGUMENT if no check fails; the errors of `attempt`
  */
-export async function shrinkRun(
-  run: SimulationRun,
-  fails: (run: SimulationRun) => Promise<boolean>,
-  onProgress?: (best: SimulationRun, attempts: number) => void,
-  signal?: AbortSignal,
-): Promise<SimulationRun> {
-  const tried = new Set<string>()
-  let best = run
-  if (!(await attempt(withTimesOnly(run)))) return run
-  await removeActions()
-  await removeNodes('stores')
-  await removeNodes('coordinators')
-  await simplifySettings()
-  return best
+export async function shrinkRun(run: SimulationRun, options: ShrinkRunOptions): Promise<SimulationRun> {
+  const found = await options.attempt(run, 0)
+  if (found.violation === undefined) {
+    const message = 'No check fails in this run, so it cannot be shortened. Use a run that "lab search" has found.'
+    throw new SandboxError('INVALID_ARGUMENT', message)
+  }
+  return new RunShrinker(run, found, options).shrink()
+}
 
-  async function attempt(candidate: SimulationRun): Promise<boolean> {
-    if (signal?.aborted === true) return false
-    const text = formatRun(candidate)
-    if (tried.has(text)) return false
-    tried.add(text)
-    const isFailing = await fails(candidate)
-    if (isFailing) best = candidate
-    onProgress?.(best, tried.size)
-    return isFailing
+class RunShrinker {
+  readonly #options: ShrinkRunOptions
+  readonly #shrinker: Shrinker<SimulationRun>
+  readonly #check: string | undefined
+  /** For each candidate as text, the tries that did not fail, and their events. */
+  readonly #passed = new Map<string, { tries: number; events: number }>()
+  /** Of the runs that fail. */
+  readonly #attempts = new WeakMap<SimulationRun, RunAttempt>()
+  #round = 0
+
+  constructor(run: SimulationRun, found: RunAttempt, options: ShrinkRunOptions) {
+    const { lanes, onProgress, signal } = options
+    this.#options = options
+    this.#check = found.violation?.check
+    const actions = run.actions.slice(0, found.actions.length)
+    const first = { settings: run.settings, actions, notes: [], branches: [] }
+    this.#shrinker = new Shrinker(this.#failing(first, found), {
+      ...{ lanes, onProgress },
+      isOver: () => signal?.aborted === true,
+      attempt: (candidate, lane) => this.#attempt(candidate, lane),
+    })
   }
 
-  /** Until no single action can be removed. */
-  async function removeActions(): Promise<void> {
-    let size = best.actions.length
-    while (size > 0) {
-      const before = best.actions.length
-      // The last actions first: the others do not depend on them.
-      for (let end = before; end > 0; end -= size) {
-        const start = Math.max(0, end - size)
-        await attempt({ ...best, actions: best.actions.filter((_, index) => index < start || index >= end) })
+  async shrink(): Promise<SimulationRun> {
+    const shrinker = this.#shrinker
+    while (this.#round < EVENTS_PER_CANDIDATE.length && !shrinker.isOver) {
+      const before = shrinker.best.actions.length
+      await this.#removeParts()
+      const after = shrinker.best.actions.length
+      if (after <= FEW_ACTIONS) break
+      // A round is repeated as long as it removes much.
+      if (after >= before * 0.8) this.#round += 1
+    }
+    this.#round = Math.min(this.#round, 1)
+    // Details are worth an attempt each only in a run that somebody can read.
+    if (this.#smallestShare * shrinker.best.actions.length <= 1) await this.#simplify()
+    return shrinker.best
+  }
+
+  async #removeParts(): Promise<void> {
+    const shrinker = this.#shrinker
+    await this.#cutEnd()
+    await this.#cutStart()
+    await shrinker.apply([withoutIdleRepairs])
+    await this.#omitTables()
+    await this.#omitGroups((of) => (createsTable(of) || isFinish(of) ? [] : [kindOf(of)]))
+    await this.#omitGroups((of) => (isRequest(of) ? keysOf(of) : []))
+    await shrinker.applyFirst([1, 3].map((count) => withNodes('coordinators', count)))
+    await shrinker.apply([withNodes('stores', 3)])
+    await shrinker.omit(actionsOf, withoutActions, this.#smallestShare)
+  }
+
+  async #simplify(): Promise<void> {
+    const shrinker = this.#shrinker
+    await shrinker.apply(plainSettings(shrinker.best.settings))
+    const plainer = ({ action: old }: RunAction) => plainerActions(old).map((by) => replacing(old, by))
+    while (await shrinker.apply(shrinker.best.actions.flatMap(plainer)));
+    await this.#closeGaps()
+    await this.#omitTables()
+    await shrinker.omit(actionsOf, withoutActions)
+  }
+
+  /** Of all actions, the least that is worth an attempt. */
+  get #smallestShare(): number {
+    return (this.#attempts.get(this.#shrinker.best)?.events ?? 0) / (EVENTS_PER_PASS * 2 ** this.#round)
+  }
+
+  async #attempt(candidate: SimulationRun, lane: number): Promise<SimulationRun | undefined> {
+    const { settings, actions } = candidate
+    // It names a store that it no longer adds.
+    if (requiredTopology(actions.map((each) => each.action)).stores > settings.stores) return undefined
+    const key = formatRun({ settings, actions, notes: [], branches: [] })
+    const passed = this.#passed.get(key) ?? { tries: 0, events: 0 }
+    this.#passed.set(key, passed)
+    const budget = EVENTS_PER_CANDIDATE[this.#round] ?? 0
+    const firstMs = actions.find((each) => !isSetUp(each.action))?.atMs ?? Infinity
+    const fitsAnother = () => firstMs < Infinity && passed.events + passed.events / passed.tries <= budget
+    while ((passed.tries === 0 || fitsAnother()) && !this.#shrinker.isOver) {
+      const tried = moved(candidate, firstMs, passed.tries * LATER_MS)
+      const attempt = await this.#options.attempt(tried, lane)
+      if (attempt.violation !== undefined && attempt.violation.check === this.#check)
+        return this.#failing(tried, attempt)
+      passed.tries += 1
+      passed.events += Math.max(1, attempt.events)
+    }
+    return undefined
+  }
+
+  /** The run up to its violation, with times as its only positions. */
+  #failing(run: SimulationRun, attempt: RunAttempt): SimulationRun {
+    const { violation } = attempt
+    const actions = run.actions
+      .slice(0, attempt.actions.length)
+      .map((each, at) => ({ event: 0, atMs: attempt.actions[at]?.atMs ?? 0, action: each.action }))
+    const failing = { ...run, actions, ...(violation && { violation: { ...violation, event: 0 } }) }
+    this.#attempts.set(failing, attempt)
+    return failing
+  }
+
+  /** The final checks notice what happened long before. The beginning of a run stays exactly the same without its end. */
+  async #cutEnd(): Promise<void> {
+    const whole = this.#shrinker.best
+    const { actions } = whole
+    const finish = actions.at(-1)
+    if (finish === undefined || !isFinish(finish.action)) return
+    const cutAt =
+      (count: number): RunEdit =>
+      () =>
+        count >= actions.length - 1
+          ? undefined
+          : { ...whole, actions: [...actions.slice(0, count), { ...finish, atMs: actions[count]?.atMs ?? 0 }] }
+    const known = this.#attempts.get(whole)?.actionsBeforeCause
+    if (known !== undefined && (await this.#shrinker.apply([cutAt(known)]))) return
+    // Short ones first: they take little time. The next round looks closer.
+    await this.#shrinker.applyFirst(KEPT_SHARES.map((share) => cutAt(Math.ceil(share * actions.length))))
+  }
+
+  /** Keeps the last moments. Of what came before, it keeps less and less, and puts the same stores in the lead. */
+  async #cutStart(): Promise<void> {
+    const run = this.#shrinker.best
+    const lastMs = run.actions.findLast((each) => !isFinish(each.action))?.atMs ?? 0
+    const firstMs = run.actions[0]?.atMs ?? 0
+    const edits: RunEdit[] = []
+    for (let keptMs = 200; keptMs < lastMs - firstMs; keptMs *= 3) {
+      const fromMs = lastMs - keptMs
+      const keys = new Set(run.actions.flatMap((each) => ((each.atMs ?? 0) >= fromMs ? keysOf(each.action) : [])))
+      const writesKey = (of: Action) => isWrite(of) && keysOf(of).some((key) => keys.has(key))
+      for (const isKept of [
+        () => false,
+        (of: Action) => changesRegions(of) || writesKey(of),
+        (of: Action) => !isRequest(of),
+      ]) {
+        const cut = removing(run, (each, atMs) => atMs < fromMs && !isSetUp(each) && !isKept(each))
+        const shorter = cut && this.#withLeaders(withoutIdleRepairs(cut), run, fromMs)
+        if (shorter !== undefined && shorter.actions.length < run.actions.length * 0.7) edits.push(() => shorter)
       }
-      if (size > 1) size = Math.ceil(size / 2)
-      else if (best.actions.length === before) return
+    }
+    await this.#shrinker.applyFirst(edits)
+  }
+
+  /** A transfer for each region stands for all the faults that gave it the leader that it had from `fromMs` on. */
+  #withLeaders(cut: SimulationRun, whole: SimulationRun, fromMs: number): SimulationRun {
+    const performed = this.#attempts.get(whole)?.actions ?? []
+    const atMs = Math.max(0, Math.floor(fromMs - TRANSFER_MS))
+    const transfers = new Map<number, RunAction>()
+    for (const [at, each] of whole.actions.entries()) {
+      const [[key], leader] = [keysOf(each.action), performed[at]?.leader]
+      if ((each.atMs ?? 0) < fromMs || key === undefined || leader === undefined || transfers.has(leader.regionId))
+        continue
+      transfers.set(leader.regionId, { event: 0, atMs, action: action('transfer KEY to NODE', key, leader.store) })
+    }
+    return {
+      ...cut,
+      actions: [...cut.actions, ...transfers.values()].sort((one, other) => (one.atMs ?? 0) - (other.atMs ?? 0)),
     }
   }
 
-  async function removeNodes(role: 'stores' | 'coordinators'): Promise<void> {
-    const least = requiredTopology(best.actions.map(({ action }) => action))[role]
-    for (let count = least; count < best.settings[role]; count += 1) await attemptSettings({ [role]: count })
+  /** Each with all of its actions. */
+  #omitTables(): Promise<boolean> {
+    const names = groupsOf(this.#shrinker.best, tablesOf).toReversed()
+    return this.#shrinker.apply(
+      names.map((name) => (run) => tidy(removing(run, (each) => tablesOf(each).includes(name)))),
+    )
   }
 
-  /** All at once, then one by one. */
-  async function simplifySettings(): Promise<void> {
-    const { network, disk } = best.settings
-    const plainNetwork = { delay: constant(network.delay), loss: 0, duplicate: 0, reorder: 0 }
-    const plainDisk = { sync: constant(disk.sync) }
-    await attemptSettings({ network: plainNetwork, disk: plainDisk })
-    await attemptSettings({ disk: plainDisk })
-    for (const [name, value] of Object.entries(plainNetwork)) {
-      await attemptSettings({ network: { ...best.settings.network, [name]: value } })
+  #omitGroups(namesOf: (of: Action) => readonly string[]): Promise<boolean> {
+    const isIn = (names: ReadonlySet<string>) => (each: Action) =>
+      namesOf(each).length > 0 && namesOf(each).every((name) => names.has(name))
+    return this.#shrinker.omit(
+      (run) => groupsOf(run, namesOf),
+      (run, names) => tidy(removing(run, isIn(names))),
+      Math.max(1 / 8, this.#smallestShare),
+    )
+  }
+
+  /** Shortens the time between actions, from the last to the first. */
+  async #closeGaps(): Promise<void> {
+    for (const { action: later } of this.#shrinker.best.actions.toReversed()) {
+      const closeTo = (gapMs: number) => (run: SimulationRun) => {
+        const at = run.actions.findIndex((each) => each.action === later)
+        const [fromMs = 0, atMs = 0] = [run.actions[at - 1]?.atMs, run.actions[at]?.atMs]
+        const byMs = Math.floor((atMs - fromMs - gapMs) / 100) * 100
+        return at < 0 || byMs < gapMs ? undefined : moved(run, atMs, -byMs)
+      }
+      await this.#shrinker.applyFirst([500, 3_000].map(closeTo))
     }
   }
-
-  function attemptSettings(settings: Partial<RunSettings>): Promise<boolean> {
-    return attempt({ ...best, settings: { ...best.settings, ...settings } })
-  }
 }
 
-function withTimesOnly({ settings, actions, violation }: SimulationRun): SimulationRun {
-  const isTimed = actions.every(({ atMs }) => atMs !== undefined)
-  const positionOf = ({ event, atMs }: Position): Position =>
-    isTimed && atMs !== undefined ? { event: 0, atMs } : { event, ...(atMs !== undefined && { atMs }) }
-  return {
-    settings,
-    // Later actions have no part in the violation.
-    actions: actions
-      .filter(({ event }) => violation === undefined || event <= violation.event)
-      .map((each) => ({ ...positionOf(each), action: each.action })),
-    notes: [],
-    ...(violation !== undefined && { violation: { ...violation, ...positionOf(violation) } }),
-    branches: [],
-  }
-}
-
-const constant = ([least]: readonly [number, number]) => [least, least] as const
+const actionsOf = ({ actions }: SimulationRun) =>
+  actions.map((each) => each.action).filter((each) => !createsTable(each) && !isFinish(each))
+const tidy = (run: SimulationRun | undefined) => run && withoutIdleRepairs(run)
+const withoutActions = (run: SimulationRun, omitted: ReadonlySet<Action>) =>
+  tidy(removing(run, (each) => omitted.has(each)))

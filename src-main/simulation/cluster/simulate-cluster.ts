@@ -41,6 +41,8 @@ export type RunOptions = ReplayOptions & {
   readonly untilMs?: number
   /** Called with the event that a simulation has reached. */
   readonly onProgress?: (event: number) => void
+  /** Called right before each action of a recorded run. */
+  readonly onAction?: (action: Action, replay: Replay) => void
 }
 
 const FINISH: Action = { form: 'finish', values: [] }
@@ -81,7 +83,7 @@ export async function simulateCluster(seed: string, events: number, options: Run
 export async function replayRun(run: SimulationRun, options: RunOptions = {}): Promise<ReplayReport> {
   const { settings, notes, branches, end = { event: 0, atMs: options.untilMs ?? 0 } } = run
   const replay = await Replay.start(settings, options)
-  const { actions, ...findings } = await execute(replay, run.actions, end)
+  const { actions, ...findings } = await execute(replay, run.actions, end, options.onAction)
   return { ...reportOf(replay, { settings, actions, notes, branches }), ...findings }
 }
 
@@ -94,6 +96,7 @@ async function execute(
   replay: Replay,
   planned: Iterable<RunAction>,
   end: Position & Pick<RunAction, 'traceHash'> = { event: 0 },
+  onAction?: RunOptions['onAction'],
 ): Promise<Execution> {
   const actions: RunAction[] = []
   const ignored: string[] = []
@@ -114,6 +117,7 @@ async function execute(
         ignored.push(`"${formatAction(each)}" had no effect: there is no table ${missing}.`)
       }
       actions.push({ event: replay.event, atMs: replay.atMs, action, traceHash: replay.traceHash })
+      onAction?.(action, replay)
       if (action.form === 'finish') await replay.finish()
       else replay.act(action)
     }

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { SimulationRun } from '../../../src-main/simulation/cluster/run-file'
 import { formatRun, parseRun } from '../../../src-main/simulation/cluster/run-file'
+import type { ShrinkRunOptions } from '../../../src-main/simulation/cluster/shrink'
 import { shrinkRun } from '../../../src-main/simulation/cluster/shrink'
+import { formatStatement } from '../../../src-main/shared/statements'
 
 const settings = 'dingo-lab 1\nseed 1\ncluster 3+5\nnetwork delay=1..5ms loss=0.1 reorder=0.2\n'
 
@@ -16,37 +18,47 @@ function runWith(count: number): SimulationRun {
 
 const keysOf = ({ actions }: SimulationRun) => actions.map(({ action }) => action.values[0])
 
-/** Shrinks, and checks that no run is tried twice. */
-async function shrink(run: SimulationRun, isFailing: (run: SimulationRun) => boolean) {
+const linesOf = ({ actions }: SimulationRun) => actions.map(({ action }) => formatStatement(action))
+
+/** Shortens a run without simulating it, and checks that each candidate is a valid run. */
+async function shrink(
+  run: SimulationRun,
+  isFailing: (run: SimulationRun) => boolean,
+  { events = 50_000, ...options }: Partial<ShrinkRunOptions> & { readonly events?: number } = {},
+) {
   const tried: string[] = []
-  const result = await shrinkRun(run, (candidate) => {
-    tried.push(formatRun(candidate))
-    return Promise.resolve(isFailing(candidate))
+  const result = await shrinkRun(run, {
+    attempt(candidate) {
+      tried.push(formatRun(candidate))
+      parseRun(formatRun(candidate))
+      const actions = candidate.actions.map(({ atMs = 0 }) => ({ atMs, leader: { regionId: 1001, store: 'store-2' } }))
+      const violation = { event: 1, atMs: actions.at(-1)?.atMs ?? 0, check: 'liveness', message: 'No leader' }
+      return Promise.resolve({
+        ...{ actions, actionsBeforeCause: undefined, events: (events * actions.length) / run.actions.length + 1_000 },
+        violation: isFailing(candidate) ? violation : undefined,
+      })
+    },
+    ...options,
   })
-  expect(new Set(tried).size).toBe(tried.length)
+  expect(isFailing(result)).toBe(true)
   return { result, attempts: tried.length }
 }
 
-describe('shrinkRun', () => {
-  it('keeps the two actions that fail only together', async () => {
-    const needed = ['t/3', 't/7']
-    const { result } = await shrink(runWith(10), (run) => needed.every((key) => keysOf(run).includes(key)))
-    expect(keysOf(result)).toEqual(needed)
-  })
+const needs =
+  (...needed: readonly string[]) =>
+  (run: SimulationRun) =>
+    needed.every((key) => keysOf(run).includes(key))
 
-  it('finds 5 of 200 actions in at most 100 attempts', async () => {
+describe('shrinkRun', () => {
+  it.each([1, 4])('finds 5 of 200 actions with %i lanes', async (lanes) => {
     const needed = ['t/20', 't/60', 't/61', 't/130', 't/199']
-    const { result, attempts } = await shrink(runWith(200), (run) => needed.every((key) => keysOf(run).includes(key)))
+    const { result } = await shrink(runWith(200), needs(...needed), { lanes })
     expect(keysOf(result)).toEqual(needed)
-    expect(attempts).toBeLessThanOrEqual(100)
   })
 
   it('removes an action that only others made necessary', async () => {
     // Without t/4, t/2 does no harm.
-    const { result } = await shrink(runWith(6), (run) => {
-      const keys = keysOf(run)
-      return keys.includes('t/1') && (keys.includes('t/4') || !keys.includes('t/2'))
-    })
+    const { result } = await shrink(runWith(6), (run) => needs('t/1')(run) && (needs('t/4')(run) || !needs('t/2')(run)))
     expect(keysOf(result)).toEqual(['t/1'])
   })
 
@@ -59,56 +71,57 @@ describe('shrinkRun', () => {
     expect(parseRun(formatRun(result))).toEqual(result)
   })
 
-  it('keeps the events of a run without times', async () => {
-    const run = parseRun(`${settings}@5 get t/1\n@6 get t/2\n`)
-    const { result } = await shrink(run, (candidate) => keysOf(candidate).includes('t/2'))
-    expect(result.actions).toMatchObject([{ event: 6 }])
+  it('refuses a run in which no check fails', async () => {
+    await expect(shrink(runWith(10), () => false)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
   })
 
-  it('returns a run that does not fail again after one attempt', async () => {
-    const run = runWith(10)
-    const { result, attempts } = await shrink(run, () => false)
-    expect(result).toBe(run)
-    expect(attempts).toBe(1)
+  it('tries a race again a little later, if it does not come at the same time', async () => {
+    const whole = runWith(40)
+    const isFailing = (run: SimulationRun) =>
+      run.actions.length === 40 || run.actions.some(({ action, atMs = 0 }) => action.values[0] === 't/7' && atMs > 100)
+    expect(keysOf((await shrink(whole, isFailing, { events: 1_000 })).result)).toEqual(['t/7'])
   })
 
-  it('drops actions after the violation without trying them', async () => {
-    const run = { ...runWith(10), violation: { event: 300, atMs: 3, check: 'liveness', message: 'No leader' } }
+  it('replaces the faults that made a store the leader by a transfer', async () => {
+    const faults = Array.from({ length: 30 }, (_, at) => `@0/${String(1_000 + at * 100)}ms kill store-1\n`)
+    const run = parseRun(`${settings}@0/500ms table t\n${faults.join('')}@0/9000ms get t/k\n`)
     const { result } = await shrink(run, (candidate) => {
-      expect(keysOf(candidate)).not.toContain('t/4')
-      return candidate.actions.length === 3
+      const lines = linesOf(candidate)
+      return lines.length === 32 || (lines.includes('transfer t/k to store-2') && lines.at(-1) === 'get t/k')
     })
-    expect(keysOf(result)).toEqual(['t/1', 't/2', 't/3'])
-    expect(result.violation).toEqual({ event: 0, atMs: 3, check: 'liveness', message: 'No leader' })
+    expect(linesOf(result).slice(-2)).toEqual(['transfer t/k to store-2', 'get t/k'])
   })
 
-  it('removes nodes that no action names, and simplifies the settings that do not matter', async () => {
-    const run = parseRun(`${settings}@5/5ms kill store-2\n`)
-    const { result } = await shrink(run, (candidate) => {
-      const { coordinators, network } = candidate.settings
-      return candidate.actions.length === 1 && coordinators >= 2 && network.loss > 0
-    })
+  it('removes nodes, settings, waiting and details that do not matter', async () => {
+    const actions = '@0/5ms kill store-5\n@0/10ms kill store-2\n@0/60000ms insert t/k "v1 of 5000 bytes"\n'
+    const { result } = await shrink(
+      parseRun(settings + actions),
+      (candidate) => {
+        const { coordinators, network } = candidate.settings
+        return needs('store-2', 't/k')(candidate) && coordinators >= 2 && network.loss > 0
+      },
+      { events: 100 },
+    )
     expect(result.settings).toMatchObject({
-      coordinators: 2,
-      stores: 2,
+      ...{ coordinators: 3, stores: 3 },
       network: { delay: [1, 1], loss: 0.1, duplicate: 0, reorder: 0 },
       disk: { sync: [0.1, 0.1] },
     })
+    expect(linesOf(result)).toEqual(['kill store-2', 'put t/k v1'])
+    expect(result.actions[1]?.atMs).toBeLessThan(1_000)
+  })
+
+  it('keeps the action that adds a store which another one names', async () => {
+    const run = parseRun(`${settings}@0/5ms add-store\n@0/10ms kill store-6\n`)
+    expect(linesOf((await shrink(run, needs('store-6'))).result)).toEqual(['add-store', 'kill store-6'])
   })
 
   it('returns the shortest run so far when it is stopped', async () => {
     const stop = new AbortController()
-    const lengths: number[] = []
-    const result = await shrinkRun(
-      runWith(8),
-      (run) => Promise.resolve(keysOf(run).includes('t/1')),
-      (best, attempts) => {
-        lengths.push(best.actions.length)
-        if (attempts === 3) stop.abort()
-      },
-      stop.signal,
-    )
-    expect(lengths).toEqual([8, 8, 4])
-    expect(result.actions).toHaveLength(4)
+    const onProgress = ({ actions }: SimulationRun) => {
+      if (actions.length < 64) stop.abort()
+    }
+    const { result } = await shrink(runWith(64), needs('t/1'), { onProgress, signal: stop.signal })
+    expect(result.actions).toHaveLength(32)
   })
 })

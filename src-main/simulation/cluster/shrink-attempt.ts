@@ -1,0 +1,56 @@
+import type { TextValue } from '../../shared/words/text'
+import type { KeyLeader } from './replay'
+import type { RunViolation, SimulationRun } from './run-file'
+import { keysOf } from './shrink-edits'
+import type { RunOptions } from './simulate-cluster'
+import { replayRun } from './simulate-cluster'
+
+/** A violation may come later when its messages take another course. */
+const EXTRA_MS = 5_000
+
+/** What shortening needs to know about one execution of a run. It can be sent between threads. */
+export interface RunAttempt {
+  readonly violation: RunViolation | undefined
+  readonly events: number
+  /** How many actions came before the wrong answer, if the violation names one. It is noticed only at the end. */
+  readonly actionsBeforeCause: number | undefined
+  /** One for each action that was performed, in their order. */
+  readonly actions: ReadonlyArray<{
+    /** Since the start of the run. */
+    readonly atMs: number
+    /** Of the region of the action's first key, at that time. */
+    readonly leader: KeyLeader | undefined
+  }>
+}
+
+/** The time until which a run is simulated to see whether its violation comes again, in ms since its start. */
+export const patienceOf = ({ violation, actions }: SimulationRun): number =>
+  Math.max(violation?.atMs ?? 0, actions.at(-1)?.atMs ?? 0) + EXTRA_MS
+
+/** @throws SandboxError CANCELLED, CLUSTER_NOT_READY */
+export async function attemptRun(run: SimulationRun, options: RunOptions = {}): Promise<RunAttempt> {
+  const actions: Array<RunAttempt['actions'][number]> = []
+  const {
+    run: recorded,
+    events,
+    violation,
+  } = await replayRun(run, {
+    ...options,
+    // The final checks take as long as they need.
+    untilMs: run.actions.at(-1)?.action.form === 'finish' ? 0 : patienceOf(run),
+    onAction(action, replay) {
+      const [key] = keysOf(action)
+      actions.push({ atMs: replay.atMs, leader: key === undefined ? undefined : replay.leaderOf(key) })
+    },
+  })
+  const cause = causeOf(violation?.text)
+  const actionsBeforeCause =
+    cause === undefined ? undefined : recorded.actions.filter(({ event }) => event <= cause).length
+  return { violation: recorded.violation, events, actionsBeforeCause, actions }
+}
+
+/** The event that the text of a violation names. */
+function causeOf(said: TextValue | undefined): number | undefined {
+  const event = typeof said === 'object' && 'parameters' in said ? said.parameters['event'] : undefined
+  return typeof event === 'number' ? event : undefined
+}
