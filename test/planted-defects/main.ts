@@ -9,6 +9,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { defects } from './engines/defects.mjs'
+import { reportedDefects } from './engines/reported-defects.mjs'
 
 const CORES = 2
 const here = resolve('test/planted-defects')
@@ -31,7 +32,7 @@ export function main(args: readonly string[]): number {
       const name = `cluster/${file.replace('.patch', '')}`
       if (isChosen(name)) found.push(isFoundInCluster(name, file, [values.seed, ...limits]))
     }
-    for (const [file, name, edits] of defects) {
+    for (const [file, name, edits] of [...defects, ...reportedDefects]) {
       if (isChosen(`engines/${name}`)) found.push(isFoundInEngine(file, name, edits, seconds))
     }
   } finally {

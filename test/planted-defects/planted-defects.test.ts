@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { defects } from './engines/defects.mjs'
+import { reportedDefects } from './engines/reported-defects.mjs'
 
 const here = import.meta.dirname
 
@@ -13,7 +14,7 @@ it('has defects that fit the present code of the program', () => {
 })
 
 it('has defects that fit their storage engines', () => {
-  for (const [file, name, edits] of defects) {
+  for (const [file, name, edits] of [...defects, ...reportedDefects]) {
     const code = readFileSync(join(here, 'engines', file), 'utf8')
     for (const [before] of edits) expect(code.split(before), `${name}: ${before}`).toHaveLength(2)
   }
