@@ -8,6 +8,7 @@ import type { Epoch } from '../../shared/model/epoch'
 import { transactionTooOld } from '../engine-errors'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { mayBeForgotten } from '../transactions/decide-commit'
 import type { TransactionAnswer } from '../transactions/decide-transaction'
 import { decideTransaction, wantedKeys } from '../transactions/decide-transaction'
 import { KeyStates } from '../transactions/key-states'
@@ -110,6 +111,9 @@ function applyTransaction(
   // The commits and rollbacks that a late request would conflict with may be removed.
   const locks = request.case === 'prewrite' || request.case === 'pessimisticLock'
   if (locks && request.value.startTs <= changes.safePoint) {
+    return { kind: 'refused', error: transactionTooOld(request.value.startTs, changes.safePoint) }
+  }
+  if (request.case === 'commit' && mayBeForgotten(request.value, keys, changes.safePoint)) {
     return { kind: 'refused', error: transactionTooOld(request.value.startTs, changes.safePoint) }
   }
   return { kind: 'answered', answer: decideTransaction(request, keys, leaderTs) }

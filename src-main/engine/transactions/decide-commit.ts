@@ -3,7 +3,7 @@ import type {
   TxnCommitRequest,
   TxnResolveLockRequest,
 } from '../../rpc/generated/dingodb/store_pb'
-import type { KeyStates } from './key-states'
+import type { KeyState, KeyStates } from './key-states'
 import type { Conflict } from './outcomes'
 import { commitRecordOf, isPessimistic, isRollback, lockedBy, rolledBack } from './outcomes'
 import type { TransactionAnswers } from './transaction-request'
@@ -37,6 +37,19 @@ export function decideCommit(
   }
   for (const lock of new Set(locks)) keys.commit(lock, attemptedCommitTs)
   return { commitTs }
+}
+
+/**
+ * Whether an earlier attempt may have made this commit, although its record is removed. {@link decideCommit} would answer that the
+ * transaction was rolled back.
+ */
+export function mayBeForgotten(
+  { startTs, commitTs, keys: asked }: TxnCommitRequest,
+  keys: KeyStates,
+  safePoint: bigint,
+): boolean {
+  const isUnknown = (state: KeyState) => state.lock?.lockTs !== startTs && commitRecordOf(state, startTs) === undefined
+  return commitTs <= safePoint && asked.some((key) => isUnknown(keys.of(key)))
 }
 
 /** Rolls back a transaction, also on keys that it has not reached yet. */

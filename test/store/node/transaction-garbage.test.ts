@@ -25,6 +25,24 @@ it('removes old records of transactions, after the locks of clients that are gon
   expect(await cluster.run(client.transactions.run((transaction) => transaction.get(key)))).toEqual(bytes('3'))
 })
 
+it('does not answer a repeated commit with a conflict when the record of the first one is removed', async () => {
+  const cluster = await TestCluster.start({ coordinators: 1, stores: 1 }, { keepVersionsMs: 10_000 })
+  const { client, simulated } = cluster
+  await cluster.run(client.regions.create({ name: 'accounts', range }))
+  const first = await cluster.run(client.transactions.begin({ mayCommitEarly: false }))
+  await cluster.run(first.put(key, bytes('1')))
+  const commitTs = (await cluster.run(first.commit()))!
+  await cluster.run(client.transactions.run((transaction) => transaction.put(key, bytes('2'))))
+  const [region] = await cluster.run(client.regions.scan(range))
+  const request = { context: requestContextOf(region!), startTs: first.startTs, commitTs, keys: [key] }
+  const store = simulated.createChannels().to(region!.voters[0]!)
+  const repeat = () => cluster.run(store.unary(StoreService.method.txnCommit, request))
+  expect(await repeat()).toMatchObject({ commitTs })
+  await cluster.until(async () => (await client.transactionalReads.versions(key)).writes.length === 1)
+  const { error, txnResult } = await repeat()
+  expect([error?.errcode, txnResult]).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
+})
+
 it('refuses to remove records on a store that does not lead the region', async () => {
   const cluster = await TestCluster.start()
   const { client, simulated } = cluster
