@@ -4,6 +4,7 @@ import type { Text, TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import type { Action, ActionForm, messageFates, Performers, TransactionShape } from '../../simulation/cluster/actions'
 import { typedValuesOf } from '../../simulation/cluster/actions'
+import type { StopMoment } from '../../simulation/cluster/client-process'
 import type { MessageKind } from '../../simulation/cluster/message-kind'
 import type { NetworkSettings } from '../../simulation/cluster/run-settings'
 import { changeSettings } from '../../simulation/cluster/run-settings'
@@ -100,6 +101,10 @@ const requests = {
   'read KEY and KEY again after MS': (key, other, ms) =>
     text('story.request.readTwice', { key, other, time: shownTime(ms) }),
   'read-all NAME': (table) => text('story.request.readAll', { table }),
+  'pause-client for MS MOMENT CALL COUNT?': (ms, moment, call, count = 1) =>
+    text('story.request.clientPauses', { ms, place: stopPlace(moment, call, count) }),
+  'suspend-client for MS MOMENT CALL COUNT?': (ms, moment, call, count = 1) =>
+    text('story.request.clientSleeps', { ms, place: stopPlace(moment, call, count) }),
   'eager-client': () => text('story.request.eager'),
 } satisfies Partial<Table>
 
@@ -180,4 +185,8 @@ function faults(leaders: LeadersThen) {
     'reseed WORD': () => text('story.fault.reseed'),
     finish: () => text('story.fault.finish'),
   } satisfies Partial<Table>
+}
+
+function stopPlace(moment: string, call: string, count: number): Text {
+  return text(`story.request.stopMoment.${moment as StopMoment}`, { call, number: count })
 }

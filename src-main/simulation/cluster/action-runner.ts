@@ -91,6 +91,7 @@ export class ActionRunner {
     this.readDelaysMs.clear()
     this.#planned.clear()
     this.#pausesAfter.clear()
+    this.#workload.clients.releaseAll()
     // While a node waits for its disk, nothing else can be changed.
     for (const nodeId of this.#hangingDisks) await host.killNode(nodeId)
     await host.faults.reconnectAll()

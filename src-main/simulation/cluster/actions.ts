@@ -3,6 +3,7 @@ import { argumentNames, LEADER_OF, valuesOf } from '../../shared/statements'
 import { checkTable, MAX_PARTITIONS } from '../../shared/table-description'
 import type { Survival } from '../../env/simulated/crash-options'
 import type { ClusterTopology } from '../../cluster/cluster-topology'
+import { stopCalls, stopMoments } from './client-process'
 import { messageKinds } from './message-kind'
 import { MAX_TIME_MS, networkRule, parseMs, parseNumber } from './run-settings'
 
@@ -43,6 +44,10 @@ export const actionForms = [
   /** All lists of a table, in one transaction. */
   'read-all NAME',
   'drop NAME',
+  /** The client of the next request stops as a whole at its first such call, or at number COUNT. Its time limits pass meanwhile. */
+  'pause-client for MS MOMENT CALL COUNT?',
+  /** The same, as when its machine sleeps: it does not notice that time has passed. */
+  'suspend-client for MS MOMENT CALL COUNT?',
   'kill NODE',
   'power-loss NODE',
   'power-loss NODE keeps SURVIVAL',
@@ -178,6 +183,14 @@ export const actionRules: Readonly<Record<string, ArgumentRule>> = {
   SHAPE: {
     possible: Object.keys(transactionShapes).join(', '),
     isValid: (value) => Object.hasOwn(transactionShapes, value),
+  },
+  MOMENT: {
+    possible: stopMoments.join(', '),
+    isValid: (value) => stopMoments.some((moment) => moment === value),
+  },
+  CALL: {
+    possible: Object.keys(stopCalls).join(', '),
+    isValid: (value) => Object.hasOwn(stopCalls, value),
   },
   PAGING: {
     possible: 'page=10, limit=25, pause=100',

@@ -1,5 +1,7 @@
 import { ClusterClient } from '../../client/cluster-client'
 import { wrapChannels } from '../../rpc/rpc-channel'
+import type { ClientStop } from './client-process'
+import { ClientProcess } from './client-process'
 import type { SimulatedCluster } from './simulated-cluster'
 
 const CLIENTS = 3
@@ -11,6 +13,8 @@ export const LAST_READ_MS = 60_000
 export interface NamedClient {
   readonly client: ClusterClient
   readonly name: string
+  /** Only of a client that can stop. */
+  readonly process?: ClientProcess | undefined
 }
 
 /** Several clients that take turns. */
@@ -19,6 +23,11 @@ export class ClientPool {
   readonly #clients: readonly NamedClient[]
   /** By client: the last node that it has called. */
   readonly #lastAddresses = new Map<string, string>()
+  /** Of all clients that can stop. */
+  readonly #processes: ClientProcess[] = []
+  /** Those that have continued after a stop. They take no turns, so their routes are old when they get their next request. */
+  readonly #continued: NamedClient[] = []
+  #nextStop: ClientStop | undefined
   #lastTurnMs = 0
   /** In that millisecond. */
   #turns = 0
@@ -28,8 +37,18 @@ export class ClientPool {
     this.#clients = Array.from({ length: CLIENTS }, (_, place) => this.create(`client ${String(place + 1)}`))
   }
 
-  /** The client whose turn it is. That depends on the time, so that a request keeps its client if others are removed. */
+  /**
+   * The client whose turn it is. That depends on the time, so that a request keeps its client if others are removed.
+   * After {@link stopNext}, it is one that will stop.
+   */
   next(): NamedClient {
+    const stop = this.#nextStop
+    if (stop !== undefined) {
+      this.#nextStop = undefined
+      const stopping = this.#continued.shift() ?? this.#createStopping()
+      stopping.process?.plan(stop)
+      return stopping
+    }
     const nowMs = Math.floor(this.#cluster.simulation.clock.monotonicMs())
     this.#turns = nowMs === this.#lastTurnMs ? this.#turns + 1 : 0
     this.#lastTurnMs = nowMs
@@ -38,23 +57,43 @@ export class ClientPool {
     return client
   }
 
+  /** The next request gets a client of its own, which stops at this call. */
+  stopNext(stop: ClientStop): void {
+    this.#nextStop = stop
+  }
+
+  /** All clients continue, and none stops later. */
+  releaseAll(): void {
+    this.#nextStop = undefined
+    for (const process of this.#processes) process.release()
+  }
+
+  #createStopping(): NamedClient {
+    const process = new ClientProcess(this.#cluster.simulation.clock, () => this.#continued.push(created))
+    this.#processes.push(process)
+    const created = this.create(`client ${String(CLIENTS + this.#processes.length)}`, Infinity, process)
+    return created
+  }
+
   /** @param calls after which the client dies. Default: never */
-  create(name: string, calls = Infinity): NamedClient {
+  create(name: string, calls = Infinity, process?: ClientProcess): NamedClient {
     const { clock, random } = this.#cluster.env
     let left = calls
     const client: ClusterClient = new ClusterClient({
-      clock,
+      clock: process?.clock ?? clock,
       random: random.fork(name),
       channels: wrapChannels(this.#cluster.createChannels(), (channel) => (method, request, options) => {
         if (left === 0) void client.close()
         left -= 1
         this.#lastAddresses.set(name, channel.address)
-        return channel.unary(method, request, options)
+        return process === undefined
+          ? channel.unary(method, request, options)
+          : process.through(channel)(method, request, options)
       }),
       coordinators: this.#cluster.host.addresses().coordinators,
       timeoutMs: OPERATION_MS,
     })
-    return { client, name }
+    return { client, name, process }
   }
 
   /** `host:port` of the node that a client has called last. */

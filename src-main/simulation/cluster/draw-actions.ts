@@ -8,6 +8,7 @@ import { ClockFaults } from './draw-clock-faults'
 import type { Weights } from './draw-focus'
 import type { DrawnAction } from './draw-load'
 import { LoadSource } from './draw-load'
+import { StopSource } from './draw-stops'
 import { TransactionSource } from './draw-transactions'
 import { messageKinds } from './message-kind'
 import type { RunSettings } from './run-settings'
@@ -68,6 +69,8 @@ const MOST_READ_MS = [2, 50] as const
 const MEAN_FAULT_MS = [500, 2_000, 5_000] as const
 const MAX_AHEAD_MS = 5_000
 const MAX_TABLES = 4
+/** At the end of a rest, so that a node may restart between the collection of a key's versions and its next use. */
+const FAULTS_BEFORE_REQUESTS_MS = 2_000
 /** For a store to create its replicas of a new table, and to lose them. */
 const CREATION_MS = 2_000
 /** Longer than an election, and short enough that clients still wait for its answers. */
@@ -85,19 +88,21 @@ export class ActionSource {
   readonly #weights: Weights
   /** In the order of their times. */
   readonly #planned: DrawnAction[] = []
-  readonly #next = new Map<ClusterFault | 'load' | 'transactions' | 'clocks', number>()
+  readonly #next = new Map<ClusterFault | 'load' | 'transactions' | 'clocks' | 'stops' | 'rests', number>()
   readonly #load: LoadSource
   readonly #transactions: TransactionSource
   /** Draws the bursts of transactions. */
   readonly #bursts: Random
   readonly #clocks: ClockFaults
+  readonly #stops: StopSource
   readonly #tables: string[] = []
   #tableCount = 0
 
   constructor({ coordinators, stores, overrides }: RunSettings, random: Random, startMs: number, weights: Weights) {
     this.#random = random
     this.#weights = weights
-    const { electionTimeoutMs, tickMs } = nodeSettingsOf(overrides).raft
+    const { raft, keepVersionsMs } = nodeSettingsOf(overrides)
+    const { electionTimeoutMs, tickMs } = raft
     this.#longestElectionMs = 2 * electionTimeoutMs
     this.#maxLeaseFaultMs = leaseLengthMs(electionTimeoutMs / tickMs, tickMs) + AFTER_LEASE_MS
     const names = (role: string, count: number) =>
@@ -124,6 +129,16 @@ export class ActionSource {
     }
     this.#createTable(startMs)
     this.#next.set('load', this.#load.nextMs(startMs))
+    const transactions = this.#next.has('transactions') ? this.#transactions : undefined
+    this.#stops = new StopSource(random.fork('stops'), {
+      load: this.#load,
+      transactions,
+      stores: this.#stores,
+      keepVersionsMs,
+    })
+    this.#planAll(this.#stops.prepare(startMs + CREATION_MS))
+    this.#next.set('stops', this.#stops.nextStopMs(startMs + CREATION_MS))
+    this.#next.set('rests', this.#stops.nextRestMs(startMs))
     for (const kind of this.#faults) this.#scheduleNext(kind, startMs)
   }
 
@@ -136,8 +151,13 @@ export class ActionSource {
         return planned
       }
       if (kind === 'clocks') {
-        for (const fault of this.#clocks.next(atMs)) this.#plan(fault.atMs, fault.action)
+        this.#planAll(this.#clocks.next(atMs))
         this.#next.set(kind, this.#clocks.nextMs(atMs))
+      } else if (kind === 'stops') {
+        this.#planAll(this.#stops.stop(atMs))
+        this.#next.set(kind, this.#stops.nextStopMs(atMs))
+      } else if (kind === 'rests') {
+        this.#planRest(atMs)
       } else if (kind === 'transactions') {
         // Those that come together meet each other's locks.
         const random = this.#bursts
@@ -147,7 +167,7 @@ export class ActionSource {
         const pauseMs = this.#transactions.nextMs(atMs) - atMs
         this.#next.set(kind, atMs + pauseMs * this.#weights.transactionInterval)
       } else if (kind === 'load') {
-        for (const request of this.#load.burst(atMs)) this.#plan(request.atMs, request.action)
+        this.#planAll(this.#load.burst(atMs))
         const pauseMs = this.#load.nextMs(atMs) - atMs
         this.#next.set(kind, atMs + pauseMs * this.#weights.loadInterval)
       } else {
@@ -175,6 +195,17 @@ export class ActionSource {
     for (const [kind, nextMs] of this.#next) this.#next.set(kind, nextMs + endMs + 100 - startMs)
   }
 
+  /** The other requests and faults wait, so that the seconds until old versions are collected cost few events. */
+  #planRest(atMs: number): void {
+    const { actions, lengthMs } = this.#stops.rest(atMs)
+    this.#planAll(actions)
+    this.#next.set('rests', this.#stops.nextRestMs(atMs))
+    for (const [kind, nextMs] of this.#next) {
+      const isFault = kind in MEAN_INTERVAL_MS
+      this.#next.set(kind, nextMs + lengthMs - (isFault ? FAULTS_BEFORE_REQUESTS_MS : 0))
+    }
+  }
+
   /** Sets each clock slightly wrong for the whole run, as on real machines. */
   #misadjustClocks(atMs: number): void {
     const random = this.#random
@@ -194,6 +225,10 @@ export class ActionSource {
       const place = this.#planned.findIndex((other) => other.atMs > atMs)
       this.#planned.splice(place < 0 ? this.#planned.length : place, 0, { atMs, action: each })
     }
+  }
+
+  #planAll(drawn: readonly DrawnAction[]): void {
+    for (const each of drawn) this.#plan(each.atMs, each.action)
   }
 
   #drawKey(): string {

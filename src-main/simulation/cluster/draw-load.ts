@@ -12,7 +12,7 @@ export interface DrawnAction {
 const usualRequests = { get: 4, put: 3, 'compare-and-set': 2, delete: 1 } as const
 /** In about half of the runs. */
 const rareRequests = ['insert', 'as-of', 'scan', 'batch', 'delete-range'] as const
-type Request = keyof typeof usualRequests | (typeof rareRequests)[number]
+export type LoadRequest = keyof typeof usualRequests | (typeof rareRequests)[number]
 
 /** Longer than a Raft message of some runs, a value that is stored apart, a chunk of a snapshot, and a page of a scan. */
 const LENGTHS = [0, 300, 5_000, 70_000, 300_000, 5_000_000] as const
@@ -26,7 +26,7 @@ const MAX_AGE_MS = 12_000
 /** The kind of requests in one run, and how often they come. */
 interface LoadMix {
   /** Each as often as it is likely. */
-  readonly requests: readonly Request[]
+  readonly requests: readonly LoadRequest[]
   /** Of requests that come together and often concern the same key. */
   readonly burstSizes: readonly number[]
   readonly meanBurstIntervalMs: number
@@ -37,10 +37,10 @@ interface LoadMix {
 }
 
 function drawMix(random: Random): LoadMix {
-  const usual = Object.entries(usualRequests) as ReadonlyArray<[Request, number]>
+  const usual = Object.entries(usualRequests) as ReadonlyArray<[LoadRequest, number]>
   const rare = rareRequests.map((request) => [request, random.pick([0, 1, 3])] as const)
   return {
-    requests: [...usual, ...rare].flatMap(([request, weight]) => Array<Request>(weight).fill(request)),
+    requests: [...usual, ...rare].flatMap(([request, weight]) => Array<LoadRequest>(weight).fill(request)),
     burstSizes: random.pick([[1], [1, 1, 2, 5], [1, 1, 2, 5], [2, 8]]),
     meanBurstIntervalMs: random.pick([100, 150, 150, 400]),
     keys: random.pick([3, 5, 5, 12]),
@@ -74,7 +74,7 @@ export class LoadSource {
     const key = this.key()
     return Array.from({ length: random.pick(this.#mix.burstSizes) }, () => {
       const path = random.chance(0.7) ? key : this.key()
-      return { atMs: atMs + random.fraction() * 3, action: this.#request(random.pick(this.#mix.requests), path) }
+      return { atMs: atMs + random.fraction() * 3, action: this.request(random.pick(this.#mix.requests), path) }
     })
   }
 
@@ -97,7 +97,8 @@ export class LoadSource {
     return value
   }
 
-  #request(request: Request, path: string): Action {
+  /** Draws the values of a request of this kind. */
+  request(request: LoadRequest, path: string): Action {
     const random = this.#random
     const other = () => this.key()
     const expected = (of: string) => this.#values.get(of) ?? ''

@@ -32,6 +32,7 @@ interface TransactionMix {
 
 /** Draws transactions that append to few lists or read them. */
 export class TransactionSource {
+  readonly readAll = action('read-all NAME', TABLE)
   readonly #random: Random
   readonly #stores: readonly string[]
   readonly #mix: TransactionMix
@@ -71,32 +72,38 @@ export class TransactionSource {
     return [next, action('read KEY and KEY COUNT times', first, second, READS)]
   }
 
+  /** The path of a list. @param name default: one of those that the usual load shares */
+  list(name = String(this.#random.integer(1, this.#mix.lists))): string {
+    return `${TABLE}/${name}`
+  }
+
+  /** @param lists two paths @param pauseMs before the commit */
+  append(lists: readonly string[], shape = this.#random.pick(this.#mix.shapes), pauseMs?: string): Action {
+    const pause = pauseMs === undefined ? [] : [pauseMs]
+    return action('append VALUE to KEY and KEY as SHAPE MS?', this.#value(), ...lists, shape, ...pause)
+  }
+
+  /** Its client dies after one of its calls. @param lists two paths */
+  dyingAppend(lists: readonly string[]): Action {
+    const calls = String(this.#random.integer(1, MOST_CALLS))
+    return action('append VALUE to KEY and KEY for COUNT calls', this.#value(), ...lists, calls)
+  }
+
   #draw(): Action {
     const random = this.#random
     // Transactions that come together often meet.
-    const first = this.#last !== undefined && random.chance(0.5) ? this.#last : this.#list()
-    const second = this.#list()
+    const first = this.#last !== undefined && random.chance(0.5) ? this.#last : this.list()
+    const second = this.list()
     this.#last = first
     const pause = random.chance(this.#mix.pauses)
       ? String(random.integer(1, random.pick([500, MAX_PAUSE_MS])))
       : undefined
     const choice = random.integer(1, 20)
     if (choice <= 11 && first !== second) {
-      this.#count += 1
-      const value = `${String(this.#count)}${this.#mix.areRowsLong ? ` of ${String(LONG_ROW_BYTES)} bytes` : ''}`
-      if (choice > 9)
-        return action(
-          'append VALUE to KEY and KEY for COUNT calls',
-          value,
-          first,
-          second,
-          String(random.integer(1, MOST_CALLS)),
-        )
-      const shape = random.pick(this.#mix.shapes)
-      return action('append VALUE to KEY and KEY as SHAPE MS?', value, first, second, shape, ...(pause ? [pause] : []))
+      return choice > 9 ? this.dyingAppend([first, second]) : this.append([first, second], undefined, pause)
     }
     if (choice === 12 && this.#mix.changes.length > 0) return this.#change(random.pick(this.#mix.changes), first)
-    if (choice <= 14) return action('read-all NAME', TABLE)
+    if (choice <= 14) return this.readAll
     if (pause !== undefined) return action('read KEY and KEY again after MS', first, second, pause)
     return action('read KEY and KEY', first, second)
   }
@@ -108,7 +115,8 @@ export class TransactionSource {
     return change === 'move' ? action('move KEY to NODE', list, store) : action('transfer KEY to NODE', list, store)
   }
 
-  #list(): string {
-    return `${TABLE}/${String(this.#random.integer(1, this.#mix.lists))}`
+  #value(): string {
+    this.#count += 1
+    return `${String(this.#count)}${this.#mix.areRowsLong ? ` of ${String(LONG_ROW_BYTES)} bytes` : ''}`
   }
 }

@@ -203,7 +203,7 @@ export class KeyValueWorkload {
           left -= 1
           table.use(found)
           rows.set(found, decodeClientValue(value))
-          if (pauseMs !== undefined) await this.#options.clock.sleep(pauseMs)
+          if (pauseMs !== undefined) await client.clock.sleep(pauseMs)
         }
         if (left > 0) reached = range.end
       } catch (thrown) {

@@ -1,4 +1,5 @@
 import type { Performers, TransactionShape } from './actions'
+import type { ClientStop, StopCall, StopMoment } from './client-process'
 import type { Workload } from './workload'
 
 const put = (value: string) => (key: string) => ({ kind: 'put', key, value }) as const
@@ -11,6 +12,11 @@ const compareAndSet = (expected: string, replacement: string) => (key: string) =
 
 /** Performs the actions that are requests of clients. ActionRunner performs the faults. */
 export function requestPerformers(workload: Workload) {
+  const stopNext =
+    (how: ClientStop['how']) =>
+    (ms: number, moment: string, call: string, count = 1) => {
+      workload.clients.stopNext({ how, ms, moment: moment as StopMoment, call: call as StopCall, count })
+    }
   return {
     'put KEY VALUE': (path, value) => workload.ask(path, put(value)),
     'put KEY VALUE if VALUE': (path, value, expected) => workload.ask(path, compareAndSet(expected, value)),
@@ -61,6 +67,8 @@ export function requestPerformers(workload: Workload) {
     'read KEY and KEY again after MS': (first, second, ms) => workload.readTogether([first, second], ms),
     'read-all NAME': (name) => workload.readTable(name),
     'drop NAME': (name) => workload.drop(name),
+    'pause-client for MS MOMENT CALL COUNT?': stopNext('pause'),
+    'suspend-client for MS MOMENT CALL COUNT?': stopNext('suspend'),
     'split KEY': (path) => workload.split(path),
     'merge KEY': (path) => workload.merge(path),
     merge: () => workload.merge(),

@@ -14,6 +14,7 @@ import type { ClusterViolation } from './cluster-watch'
 import { ClusterWatch } from './cluster-watch'
 import { checkData } from './data-checks'
 import { checkGarbage, findPartialSnapshot, findUncollected, reportUncollected } from './garbage-checks'
+import { KeyReuse } from './key-reuse'
 import { MetadataChecks } from './metadata-checks'
 import type { PlantedBug } from './planted-bugs'
 import { plantedBugs } from './planted-bugs'
@@ -65,6 +66,7 @@ interface ReplayParts {
   readonly workload: Workload
   readonly runner: ActionRunner
   readonly checks: MetadataChecks
+  readonly reuse: KeyReuse
 }
 
 /** One execution of a run: the same settings, and the same actions at the same events, give the same course. */
@@ -75,6 +77,7 @@ export class Replay {
   readonly #trace: RunTrace
   readonly #runner: ActionRunner
   readonly #checks: MetadataChecks
+  readonly #reuse: KeyReuse
   readonly #options: ReplayOptions
   readonly #nodeSettings: NodeSettings
   /** Work that has begun, such as an action. */
@@ -87,13 +90,14 @@ export class Replay {
   #held: () => void = () => undefined
   #continue: () => void = () => undefined
 
-  private constructor({ cluster, watch, trace, workload, runner, checks, options, nodeSettings }: ReplayParts) {
+  private constructor({ cluster, watch, trace, workload, runner, checks, reuse, options, nodeSettings }: ReplayParts) {
     this.cluster = cluster
     this.workload = workload
     this.#watch = watch
     this.#trace = trace
     this.#runner = runner
     this.#checks = checks
+    this.#reuse = reuse
     this.#options = options
     this.#nodeSettings = nodeSettings
     cluster.host.subscribe((event) => {
@@ -138,6 +142,7 @@ export class Replay {
       },
       { segmentBytes, observer, ignoredChecks, bug: bug && (plantedBugs[bug] as PlantedBug) },
     )
+    const reuse = new KeyReuse(clock)
     const cluster = await SimulatedCluster.open(simulation, {
       topology: { coordinators, stores },
       engine,
@@ -155,7 +160,10 @@ export class Replay {
           applyDelayMs: () => runner.applyDelaysMs.get(nodeId) ?? 0,
           readDelayMs: () => runner.readDelaysMs.get(nodeId) ?? 0,
         }
-        return watch.hooks(nodeId, isCurrent, control, options.onOpen)
+        return watch.hooks(nodeId, isCurrent, control, (node) => {
+          reuse.watch(node.rawEngine)
+          options.onOpen?.(node)
+        })
       },
       onEnd: (nodeId) => {
         watch.nodeEnded(nodeId)
@@ -178,6 +186,7 @@ export class Replay {
       scheduling: schedulerSettingsOf(overrides),
       metadata: () => watch.metadata?.state,
       safePoint: () => checks.safePoint,
+      onUse: reuse.used,
       report: ({ check, text: said, nodeId, regionId }) => {
         watch.report(check, said, nodeId, regionId)
       },
@@ -188,7 +197,7 @@ export class Replay {
         watch.report('no-exception', SandboxError.from(thrown).words)
       },
     })
-    const replay = new Replay({ cluster, watch, trace, workload, runner, checks, options, nodeSettings })
+    const replay = new Replay({ cluster, watch, trace, workload, runner, checks, reuse, options, nodeSettings })
     await cluster.run(cluster.host.start())
     return replay
   }
@@ -206,9 +215,9 @@ export class Replay {
     return this.#trace.digest
   }
 
-  /** How many jobs of the coordinators and transactions of clients have ended as planned, by name. */
+  /** How many jobs of the coordinators and transactions of clients have ended as planned, and the counts of {@link KeyReuse}, by name. */
   get done(): Readonly<Record<string, number>> {
-    return { ...this.#checks.endedJobs(), ...this.workload.transactions.history.counts() }
+    return { ...this.#checks.endedJobs(), ...this.workload.transactions.history.counts(), ...this.#reuse.counts() }
   }
 
   /** The metadata that the coordinators have. */
@@ -251,6 +260,7 @@ export class Replay {
    */
   async finish(): Promise<void> {
     const { host } = this.cluster
+    this.#reuse.end()
     if (!(await this.#recovers('repaired')) || !(await this.#collects())) return
     for (const { nodeId } of host.nodes()) {
       await this.#do(this.cluster.losePower(nodeId, { writes: 'none', names: 'none' }))

@@ -37,7 +37,7 @@ export interface AppendOptions {
   /** Between the last read and the commit. */
   readonly pauseMs?: number
   readonly timeoutMs?: number
-  /** The client can die at any time. Its locks soon end. */
+  /** The client can die or stop at any time. Its locks soon end. */
   readonly mayDie?: boolean
 }
 
@@ -98,7 +98,7 @@ export class TransactionWorkload {
           else await transaction.delete(keyAfter(key))
           lists.set(path, list)
         }
-        if (pauseMs > 0) await this.#options.clock.sleep(pauseMs)
+        if (pauseMs > 0) await client.clock.sleep(pauseMs)
       },
     })
   }
@@ -110,7 +110,7 @@ export class TransactionWorkload {
       run: async (transaction, lists) => {
         for (const { path, key } of keys) lists.set(path, listOf(await transaction.get(key)))
         if (againMs === undefined) return
-        await this.#options.clock.sleep(againMs)
+        await client.clock.sleep(againMs)
         for (const { path, key } of keys) {
           const [before = '', after] = [
             lists.get(path)?.join(SEPARATOR),

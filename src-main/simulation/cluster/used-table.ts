@@ -13,8 +13,10 @@ export class UsedTable {
   readonly #keys: TableKeys
   /** In the cluster, by the key of the clients. */
   readonly #used = new Map<string, Uint8Array>()
+  readonly #onUse: ((key: Uint8Array) => void) | undefined
 
-  constructor(name: string, table: DefinedTable, keys: TableKeys) {
+  constructor(name: string, table: DefinedTable, keys: TableKeys, onUse?: (key: Uint8Array) => void) {
+    this.#onUse = onUse
     this.name = name
     this.table = table
     this.#keys = keys
@@ -31,6 +33,7 @@ export class UsedTable {
   use(key: string): Uint8Array {
     const encoded = this.encode(key)
     this.#used.set(key, encoded)
+    this.#onUse?.(encoded)
     return encoded
   }
 

@@ -1,4 +1,4 @@
-import { compareBytes } from '../../shared/bytes'
+import { compareBytes, keyAfter } from '../../shared/bytes'
 import { rangeContains } from '../../shared/model/key-range'
 import type { RegionEntry } from '../../shared/model/region'
 import { storeIdsOf } from '../../shared/model/region'
@@ -39,6 +39,8 @@ export interface WorkloadOptions {
   /** Reads before it may be refused, because old versions are removed. */
   readonly safePoint: () => bigint
   readonly report: (fault: WorkloadFault) => void
+  /** Called for each key that a request names. */
+  readonly onUse: (key: Uint8Array) => void
 }
 
 const isSame = (left: Uint8Array, right: Uint8Array): boolean => compareBytes(left, right) === 0
@@ -54,11 +56,11 @@ const noTable = (name: string): SandboxError =>
 
 /** Several clients that take turns, their tables, and their requests. */
 export class Workload {
+  readonly clients: ClientPool
   readonly keyValues: KeyValueWorkload
   readonly transactions: TransactionWorkload
   readonly #cluster: SimulatedCluster
   readonly #options: WorkloadOptions
-  readonly #clients: ClientPool
   /** By name; undefined while a table is created. */
   readonly #tables = new Map<string, UsedTable | undefined>()
 
@@ -67,8 +69,8 @@ export class Workload {
     const { safePoint, report } = options
     this.#cluster = cluster
     this.#options = options
-    this.#clients = new ClientPool(cluster)
-    const clients = this.#clients
+    this.clients = new ClientPool(cluster)
+    const { clients } = this
     this.keyValues = new KeyValueWorkload({
       ...{ clients, clock, safePoint, events: () => cluster.simulation.clock.eventCount },
       report: (check, said, table, key) => {
@@ -91,7 +93,7 @@ export class Workload {
   async createTable(name: string, partitions: number, { isTransactional = false } = {}): Promise<void> {
     if (this.#tables.has(name)) return
     this.#tables.set(name, undefined)
-    const { client } = this.#clients.next()
+    const { client } = this.clients.next()
     try {
       const table = await client.tables.create({
         name,
@@ -99,7 +101,7 @@ export class Workload {
         replicas: this.#options.replicas,
         ...(isTransactional && { namespace: 'x' }),
       })
-      this.#tables.set(name, new UsedTable(name, table, client.tables.keys(table)))
+      this.#tables.set(name, new UsedTable(name, table, client.tables.keys(table), this.#options.onUse))
     } catch (thrown) {
       // Whether the table exists is unknown, so no client uses it.
       if (!SandboxError.is(thrown)) throw thrown
@@ -112,7 +114,7 @@ export class Workload {
     this.#tables.delete(name)
     used.isDropped = true
     try {
-      await this.#clients.next().client.tables.drop(used.table)
+      await this.clients.next().client.tables.drop(used.table)
     } catch (thrown) {
       // The coordinators may still drop it. No key of it is read again.
       if (!SandboxError.is(thrown)) throw thrown
@@ -181,22 +183,22 @@ export class Workload {
     const keys = this.#transactionalKeys(paths)
     if (SandboxError.is(keys)) return keys
     const mayDie = calls !== undefined
-    const { client } = mayDie ? this.#clients.create(`client of ${value}`, calls) : this.#clients.next()
-    return await this.transactions.append(client, value, keys, { ...options, mayDie })
+    const { client, process } = mayDie ? this.clients.create(`client of ${value}`, calls) : this.clients.next()
+    return await this.transactions.append(client, value, keys, { ...options, mayDie: mayDie || process !== undefined })
   }
 
   /** Reads several keys in one transaction. @param againMs after which it reads them again */
   async readTogether(paths: readonly string[], againMs?: number): Promise<TransactionResult> {
     const keys = this.#transactionalKeys(paths)
     if (SandboxError.is(keys)) return keys
-    return await this.transactions.read(this.#clients.next().client, keys, againMs)
+    return await this.transactions.read(this.clients.next().client, keys, againMs)
   }
 
   /** Reads a whole table in one transaction. */
   async readTable(name: string): Promise<TransactionResult> {
     const table = this.#tables.get(name)
     if (table === undefined) return noTable(name)
-    return await this.transactions.readAll(this.#clients.next().client, table)
+    return await this.transactions.readAll(this.clients.next().client, table)
   }
 
   /** Reports an answer that no order of the requests explains. */
@@ -243,18 +245,18 @@ export class Workload {
 
   /** Transactions in a cluster that has recovered, and the history of all others. */
   checkTransactions(): Promise<void> {
-    return this.transactions.check(this.#clients.next().client, (path) => this.hasTable(splitPath(path)[0]))
+    return this.transactions.check(this.clients.next().client, (path) => this.hasTable(splitPath(path)[0]))
   }
 
   async turnSchedulersOn(): Promise<void> {
-    await this.#clients.next().client.scheduling.configure(this.#options.scheduling)
+    await this.clients.next().client.scheduling.configure(this.#options.scheduling)
   }
 
   async split(path: string): Promise<void> {
     const [name, key] = splitPath(path)
     const at = this.#tables.get(name)?.encode(key)
     if (at === undefined) return
-    await this.#insist(() => this.#clients.next().client.regions.split(at, { timeoutMs: OPERATION_MS }))
+    await this.#insist(() => this.clients.next().client.regions.split(at, { timeoutMs: OPERATION_MS }))
   }
 
   /** @param path default: of any region that has a neighbour */
@@ -291,7 +293,7 @@ export class Workload {
       const neighbour = all.find((other) => areNeighbours(source, other))
       if (neighbour === undefined) continue
       const ids = [source.id, neighbour.id] as const
-      await this.#clients.next().client.regions.merge(...ids, { timeoutMs: OPERATION_MS })
+      await this.clients.next().client.regions.merge(...ids, { timeoutMs: OPERATION_MS })
       return
     }
   }
@@ -301,7 +303,7 @@ export class Workload {
     const [, ...others] = region === undefined ? [] : storeIdsOf(region)
     if (region === undefined || others.includes(storeId)) return
     const stores = [...others, storeId]
-    await this.#clients.next().client.regions.setStores(region.id, stores, { timeoutMs: OPERATION_MS })
+    await this.clients.next().client.regions.setStores(region.id, stores, { timeoutMs: OPERATION_MS })
   }
 
   /** The region that holds a key, according to the coordinators. */
@@ -316,6 +318,8 @@ export class Workload {
       const table = this.#tables.get(name)
       if (table === undefined) return noTable(name)
       keys.push({ path, key: table.use(key) })
+      // Appends also write and delete the row after each list.
+      this.#options.onUse(keyAfter(table.encode(key)))
     }
     return keys
   }

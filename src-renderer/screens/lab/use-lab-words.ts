@@ -37,6 +37,8 @@ const namedActions = [
     'reseed',
     'schedulers',
     'eager-client',
+    'pause-client',
+    'suspend-client',
     'cancel-changes',
     'delete-range',
     'batch',

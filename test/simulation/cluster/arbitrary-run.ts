@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import type { Action } from '../../../src-main/simulation/cluster/actions'
 import { actionForms, messageFates, transactionShapes } from '../../../src-main/simulation/cluster/actions'
+import { stopCalls, stopMoments } from '../../../src-main/simulation/cluster/client-process'
 import { messageKinds } from '../../../src-main/simulation/cluster/message-kind'
 import { runEngines } from '../../../src-main/simulation/cluster/run-settings'
 import type { Branch, SimulationRun, RunAction } from '../../../src-main/simulation/cluster/run-file'
@@ -31,6 +32,8 @@ const values: Readonly<Record<string, fc.Arbitrary<string>>> = {
   FATE: fc.constantFrom(...Object.keys(messageFates)),
   SETTING: fc.constantFrom('loss=0.1', 'delay=1..5ms', 'delay=1ms', 'reorder=0'),
   SHAPE: fc.constantFrom(...Object.keys(transactionShapes)),
+  MOMENT: fc.constantFrom(...stopMoments),
+  CALL: fc.constantFrom(...Object.keys(stopCalls)),
   PAGING: fc.constantFrom('page=1', 'limit=25', 'pause=100'),
   MS: ms.map(String),
   COUNT: count,

@@ -219,6 +219,8 @@ export const en = {
     reseed: 'continue with other random numbers',
     schedulers: 'turn on all schedulers',
     'eager-client': 'add a client that looks after each change',
+    'pause-client': 'let the next client pause during its request',
+    'suspend-client': 'let the machine of the next client sleep during its request',
     'cancel-changes': 'cancel the changes of regions',
     'get as of': 'read an earlier value of {target}',
     'pause after': 'let {target} pause after a later message',

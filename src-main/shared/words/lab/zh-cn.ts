@@ -218,6 +218,8 @@ export const zhCN: Texts<typeof en> = {
     reseed: '改用其他随机数继续',
     schedulers: '开启所有调度器',
     'eager-client': '添加一个在每次变更后立即查看的客户端',
+    'pause-client': '让下一个客户端在请求中途暂停',
+    'suspend-client': '让下一个客户端所在的机器在请求中途休眠',
     'cancel-changes': '取消 Region 的变更',
     'get as of': '读取 {target} 较早的值',
     'pause after': '让 {target} 在之后发出某条消息后暂停',

@@ -59,6 +59,13 @@ export const en = {
     readTwice: 'A transaction reads {key} and {other} twice, {time} apart.',
     readAll: 'A transaction reads all of {table}.',
     drop: 'A client deletes the table {table}.',
+    clientPauses: 'The next client pauses for {ms} ms {place}.',
+    clientSleeps: 'The machine of the next client sleeps for {ms} ms {place}.',
+    stopMoment: {
+      before: 'before it sends “{call}” number {number}',
+      during: 'during “{call}” number {number}, whose answer is lost',
+      after: 'before it handles the answer to “{call}” number {number}',
+    },
     eager: 'From now on, a client reads and writes after each change.',
   },
   shape: {

@@ -60,6 +60,13 @@ export const zhCN: Texts<typeof en> = {
     readTwice: '事务两次读取 {key} 和 {other}，间隔 {time}。',
     readAll: '事务读取整张表 {table}。',
     drop: '客户端删除表 {table}。',
+    clientPauses: '下一个客户端{place}暂停 {ms} 毫秒。',
+    clientSleeps: '下一个客户端所在的机器{place}休眠 {ms} 毫秒。',
+    stopMoment: {
+      before: '在发出第 {number} 次“{call}”之前',
+      during: '在第 {number} 次“{call}”期间（其应答丢失）',
+      after: '在处理第 {number} 次“{call}”的应答之前',
+    },
     eager: '此后，每当集群变化，就有客户端立即读写。',
   },
   shape: {

@@ -140,6 +140,7 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
       ...['7000ms transfer people/ada to store-3', '7500ms move people/ada to store-4', '9000ms get people/ada'],
       ...['9100ms reseed 2', '9100ms cancel-changes', '9100ms eager-client', '9100ms remove-store store-1'],
       ...['9200ms table leader', '9300ms schedulers'],
+      ...['9300ms pause-client for 100 before write', '9300ms suspend-client for 100 after read'],
     ),
     tries: [],
   },

@@ -1,0 +1,257 @@
+import type { Random } from '../../env'
+import { drawExponential } from '../../env/simulated'
+import type { Action, TransactionShape } from './actions'
+import { action, SHORT_TTL_MS } from './actions'
+import type { StopCall } from './client-process'
+import { stopMoments } from './client-process'
+import type { DrawnAction, LoadSource, LoadRequest } from './draw-load'
+import type { TransactionSource } from './draw-transactions'
+import { splitPath } from './used-table'
+
+/** Each call at which a client can stop, as often as it is likely. A number says which of several such calls it is. */
+type Calls = ReadonlyArray<StopCall | `${StopCall} ${number}`>
+
+/** Two lists are in one region or two, so a commit has one or two calls of each kind. */
+const earlyCommit: Calls = ['timestamp', 'prewrite', 'prewrite', 'prewrite 2', 'prewrite 2', 'commit']
+const locking: Calls = ['timestamp 2', 'lock', 'lock 2', 'lock 3', 'lock 4']
+const callsOfShape: ReadonlyArray<readonly [TransactionShape, Calls]> = [
+  ['optimistic', ['timestamp', 'read 2', 'prewrite', 'prewrite 2', 'timestamp 2', 'commit', 'commit', 'commit 2']],
+  ['optimistic', ['timestamp 2', 'commit']],
+  ['early', [...earlyCommit, 'read', 'read 2']],
+  ['early', earlyCommit],
+  ['pessimistic', [...earlyCommit, ...locking]],
+  ['pessimistic', earlyCommit],
+  ['rolled-back', ['timestamp', 'rollback', ...locking]],
+]
+/** Of the other clients: the usual load of a run may roll back all its transactions. */
+const committing = ['optimistic', 'early', 'pessimistic'] as const
+const callsOfReader: Calls = ['timestamp', 'read', 'read 2']
+const callsOfResolver: Calls = ['check', 'check 2', 'resolve']
+const callsOfRequest: ReadonlyArray<readonly [LoadRequest, Calls]> = [
+  ['get', ['read']],
+  ['as-of', ['read']],
+  ['scan', ['read', 'read 2', 'page', 'page 2']],
+  ['scan', ['page']],
+  ...(['put', 'put', 'compare-and-set', 'insert', 'delete', 'batch'] as const).map(
+    (each) => [each, ['write']] as const,
+  ),
+]
+/** With those that look up regions and leaders. */
+const MOST_CALLS = 14
+
+/** The shortest and longest time of a stop: within the life of its locks, about as long, and longer. */
+const STOP_MS = [
+  [5, 300],
+  [SHORT_TTL_MS - 300, SHORT_TTL_MS + 300],
+  [SHORT_TTL_MS + 500, 4_000],
+  [SHORT_TTL_MS + 500, 4_000],
+] as const
+/** For the write that gives a key its first value. */
+const LEAD_MS = 300
+/** For new leaders and tables, after the last faults before a rest: without them, no client would get to its stop. */
+const CALM_MS = 3_000
+/** Until clients have ended the transactions of those that stopped at the beginning of a rest. */
+const BEFORE_REST_MS = 3_000
+/** Times the time that versions are kept: stores look for old ones four times as often, rows need two looks, and clocks differ. */
+const REST_FACTORS = [1.6, 2.2] as const
+
+export interface StopSourceParts {
+  readonly load: LoadSource
+  /** Undefined if the run has none. */
+  readonly transactions: TransactionSource | undefined
+  readonly stores: readonly string[]
+  /** 0 if versions are never collected. */
+  readonly keepVersionsMs: number
+}
+
+/** Draws clients that stop in the middle of a request, what others do with their keys meanwhile, and rests of all clients. */
+export class StopSource {
+  readonly #random: Random
+  readonly #load: LoadSource
+  readonly #transactions: TransactionSource | undefined
+  readonly #stores: readonly string[]
+  readonly #meanStopIntervalMs: number
+  readonly #meanRestIntervalMs: number
+  readonly #keepVersionsMs: number
+  #ownLists = 0
+
+  constructor(random: Random, { load, transactions, stores, keepVersionsMs }: StopSourceParts) {
+    this.#keepVersionsMs = keepVersionsMs
+    this.#random = random
+    this.#load = load
+    this.#transactions = transactions
+    this.#stores = stores
+    this.#meanStopIntervalMs = random.pick([Infinity, 4_000, 4_000, 1_000])
+    this.#meanRestIntervalMs = keepVersionsMs === 0 ? Infinity : random.pick([Infinity, 8_000, 8_000, 3_000])
+  }
+
+  /** Often puts the two lists of a transaction that stops into different regions, even if their table has one partition. */
+  prepare(atMs: number): readonly DrawnAction[] {
+    const isNeeded = Math.min(this.#meanStopIntervalMs, this.#meanRestIntervalMs) < Infinity && this.#random.chance(0.7)
+    return isNeeded && this.#transactions ? at(atMs, action('split KEY', this.#transactions.list('m'))) : []
+  }
+
+  /** Infinity if the run has no stops. */
+  nextStopMs(afterMs: number): number {
+    return this.#later(afterMs, this.#meanStopIntervalMs)
+  }
+
+  /** Infinity if the run has no rests. */
+  nextRestMs(afterMs: number): number {
+    return this.#later(afterMs + CALM_MS, this.#meanRestIntervalMs)
+  }
+
+  /** One client stops for up to a few seconds. */
+  stop(atMs: number): readonly DrawnAction[] {
+    const [least, most] = this.#random.pick(STOP_MS)
+    return this.#stop(atMs, this.#random.integer(least, most))
+  }
+
+  /**
+   * Clients leave deletions, rollbacks and locks behind, and some stop. When stores have collected the old versions, these continue, and
+   * others use the same keys again.
+   *
+   * @returns `lengthMs`: for how long other requests must wait
+   */
+  rest(atMs: number): { readonly actions: readonly DrawnAction[]; readonly lengthMs: number } {
+    const random = this.#random
+    const [least, most] = REST_FACTORS
+    const restMs = Math.round(this.#keepVersionsMs * (least + random.fraction() * (most - least)))
+    const forMs = BEFORE_REST_MS + restMs
+    const some = (atMost: number, draw: (startMs: number) => readonly DrawnAction[]) =>
+      Array.from({ length: random.integer(atMost / 2, atMost) }, () =>
+        draw(atMs + CALM_MS + random.fraction() * 500),
+      ).flat()
+    const actions = [
+      ...some(12, (startMs) => this.#stop(startMs, forMs)),
+      ...some(6, (startMs) => this.#restingKey(startMs, forMs)),
+      ...some(4, (startMs) => this.#restingLists(startMs, forMs)),
+    ]
+    return { actions, lengthMs: CALM_MS + forMs }
+  }
+
+  #later(afterMs: number, meanMs: number): number {
+    return meanMs === Infinity ? Infinity : afterMs + drawExponential(meanMs, this.#random)
+  }
+
+  #stop(atMs: number, forMs: number): readonly DrawnAction[] {
+    const transactions = this.#transactions
+    if (transactions !== undefined && this.#random.chance(0.75)) return this.#stopTransaction(transactions, atMs, forMs)
+    const random = this.#random
+    const key = this.#load.key()
+    const [request, calls] = random.pick(callsOfRequest)
+    return [
+      ...at(atMs, this.#load.request('put', key)),
+      ...at(atMs + LEAD_MS, this.#stopAt(calls, forMs), this.#longRequest(request, key)),
+      ...at(this.#meanwhile(atMs, forMs), this.#load.request(random.pick(['put', 'delete']), key)),
+      ...this.#change(key, atMs, forMs),
+      ...at(atMs + 2 * LEAD_MS + forMs, action('get KEY', key)),
+    ]
+  }
+
+  /** A scan needs several pages to stop between them, and a read of the past needs a version. */
+  #longRequest(request: LoadRequest, key: string): Action {
+    if (request === 'as-of') return action('get KEY as of MS', key, '0')
+    if (request !== 'scan') return this.#load.request(request, key)
+    const [table] = splitPath(key)
+    return action('scan KEY to KEY PAGING? PAGING? PAGING?', `${table}/0`, `${table}/~`, 'page=1')
+  }
+
+  #stopTransaction(transactions: TransactionSource, atMs: number, forMs: number): readonly DrawnAction[] {
+    const random = this.#random
+    const lists = this.#lists(transactions)
+    const read = action('read KEY and KEY', ...lists)
+    const [shape, calls] = random.pick(callsOfShape)
+    // A reader can only go wrong if there is a value in its snapshot, and a newer one.
+    const isReader = random.chance(0.2)
+    const stopped = isReader
+      ? [this.#stopAt(callsOfReader, forMs), random.chance(0.3) ? transactions.readAll : read]
+      : [this.#stopAt(calls, forMs), transactions.append(lists, shape)]
+    const othersMs = this.#meanwhile(atMs, forMs)
+    // The client that ends the transaction can stop, too. Without any, the coordinators end it.
+    const reader = random.pick([[], [read], [read], [this.#stopAt(callsOfResolver, forMs), read]])
+    // Two, because only each second one deletes the row after a list.
+    const writes = Array.from({ length: random.pick(isReader ? [1, 2] : [0, 0, 0, 1, 1, 2]) }, (_, place) =>
+      at(
+        othersMs + 100 * (place + 1),
+        transactions.append(random.chance(0.7) ? lists : lists.toReversed(), random.pick(committing)),
+      ),
+    )
+    return [
+      ...(isReader || random.chance(0.5) ? at(atMs, transactions.append(lists, 'early')) : []),
+      ...at(atMs + LEAD_MS, ...stopped),
+      ...at(othersMs, ...reader),
+      ...writes.flat(),
+      ...this.#change(random.pick(lists), atMs, forMs),
+      ...at(atMs + LEAD_MS + forMs + random.fraction() * random.pick([10, 300]), read),
+    ]
+  }
+
+  #restingKey(atMs: number, forMs: number): readonly DrawnAction[] {
+    const random = this.#random
+    const key = this.#load.key()
+    const again: readonly LoadRequest[] = ['get', 'put', 'insert', 'compare-and-set', 'delete', 'scan', 'as-of']
+    return [
+      ...at(atMs, this.#load.request('put', key)),
+      ...at(atMs + BEFORE_REST_MS - 500, this.#load.request(random.pick(['put', 'delete', 'delete']), key)),
+      ...this.#change(key, atMs, forMs),
+      ...at(atMs + forMs, this.#load.request(random.pick(again), key)),
+      ...at(atMs + forMs + 100, action('get KEY', key)),
+    ]
+  }
+
+  /** The last transaction before the rest is that of a client that dies. */
+  #restingLists(atMs: number, forMs: number): readonly DrawnAction[] {
+    const transactions = this.#transactions
+    if (transactions === undefined) return []
+    const lists = this.#lists(transactions)
+    return [
+      ...at(atMs, transactions.append(lists)),
+      ...at(atMs + LEAD_MS, transactions.dyingAppend(lists)),
+      ...at(atMs + forMs, transactions.append(lists)),
+    ]
+  }
+
+  /** Those of the usual load are often locked, and would rarely let a transaction reach its last calls. */
+  #lists(transactions: TransactionSource): readonly string[] {
+    this.#ownLists += 1
+    const own = (name: string) => transactions.list(`${name}${String(this.#ownLists)}`)
+    return [this.#random.chance(0.3) ? transactions.list() : own('a'), own('z')]
+  }
+
+  #stopAt(calls: Calls, forMs: number): Action {
+    const random = this.#random
+    const call = random.chance(0.1) ? `call ${String(random.integer(1, MOST_CALLS))}` : random.pick(calls)
+    const how = random.pick(['pause', 'suspend', 'suspend'] as const)
+    return action(
+      `${how}-client for MS MOMENT CALL COUNT?`,
+      String(forMs),
+      random.pick(stopMoments),
+      ...call.split(' '),
+    )
+  }
+
+  /** When others use the keys of a client that has stopped: after its locks have expired, if it stops for that long. */
+  #meanwhile(atMs: number, forMs: number): number {
+    const latestMs = Math.min(forMs, BEFORE_REST_MS - 700)
+    const earliestMs = latestMs > SHORT_TTL_MS + 300 ? SHORT_TTL_MS + 300 : latestMs / 2
+    return atMs + LEAD_MS + earliestMs + this.#random.fraction() * (latestMs - earliestMs)
+  }
+
+  /** Sometimes the key has another region or leader when it is used again, which must know what was collected. */
+  #change(key: string, atMs: number, forMs: number): readonly DrawnAction[] {
+    const random = this.#random
+    if (forMs < SHORT_TTL_MS || random.chance(0.75)) return []
+    const changeMs = atMs + forMs - random.fraction() * Math.min(forMs, 3_000)
+    const split = action('split KEY', key)
+    return random.pick([
+      at(changeMs, split),
+      [...at(atMs + forMs / 8, split), ...at(changeMs, action('merge KEY', key))],
+      at(changeMs, action('move KEY to NODE', key, random.pick(this.#stores))),
+      at(changeMs, action('transfer KEY', key)),
+    ])
+  }
+}
+
+const at = (atMs: number, ...actions: readonly Action[]): readonly DrawnAction[] =>
+  actions.map((each) => ({ atMs, action: each }))
