@@ -1,7 +1,7 @@
 import type { TextValue } from '../../shared/words/text'
 import type { KeyLeader } from './replay'
 import type { RunViolation, SimulationRun } from './run-file'
-import { keysOf } from './shrink-edits'
+import { keysNamedBy } from './shrink-edits'
 import type { RunOptions } from './simulate-cluster'
 import { replayRun } from './simulate-cluster'
 
@@ -39,7 +39,7 @@ export async function attemptRun(run: SimulationRun, options: RunOptions = {}): 
     // The final checks take as long as they need.
     untilMs: run.actions.at(-1)?.action.form === 'finish' ? 0 : patienceOf(run),
     onAction(action, replay) {
-      const [key] = keysOf(action)
+      const [key] = keysNamedBy(action)
       actions.push({ atMs: replay.atMs, leader: key === undefined ? undefined : replay.leaderOf(key) })
     },
   })

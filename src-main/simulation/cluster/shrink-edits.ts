@@ -41,12 +41,12 @@ export const changesRegions = (of: Action): boolean => ['split', 'merge', 'move'
 export const isSetUp = (of: Action): boolean => createsTable(of) || ['eager-client', 'schedulers'].includes(verbOf(of))
 
 /** Such as `people/ada`, also in `leader of people/ada`. */
-export function keysOf(of: Action): readonly string[] {
+export function keysNamedBy(of: Action): readonly string[] {
   const leaders = valuesOf(of, 'NODE').filter((node) => node.startsWith(LEADER_OF))
   return [...valuesOf(of, 'KEY'), ...leaders.map((node) => node.slice(LEADER_OF.length))]
 }
 
-export const tablesOf = (of: Action): readonly string[] =>
+export const tablesNamedBy = (of: Action): readonly string[] =>
   createsTable(of) ? of.values.slice(0, 1) : tablesNeededBy(of)
 
 /** Undefined if that removes nothing. */

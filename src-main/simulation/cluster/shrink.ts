@@ -14,14 +14,14 @@ import {
   isRequest,
   isSetUp,
   isWrite,
-  keysOf,
+  keysNamedBy,
   kindOf,
   moved,
   plainerActions,
   plainSettings,
   removing,
   replacing,
-  tablesOf,
+  tablesNamedBy,
   withNodes,
   withoutIdleRepairs,
 } from './shrink-edits'
@@ -117,7 +117,7 @@ class RunShrinker {
     await shrinker.apply([withoutIdleRepairs])
     await this.#omitTables()
     await this.#omitGroups((of) => (createsTable(of) || isFinish(of) ? [] : [kindOf(of)]))
-    await this.#omitGroups((of) => (isRequest(of) ? keysOf(of) : []))
+    await this.#omitGroups((of) => (isRequest(of) ? keysNamedBy(of) : []))
     await shrinker.applyFirst([1, 3].map((count) => withNodes('coordinators', count)))
     await shrinker.apply([withNodes('stores', 3)])
     await shrinker.omit(actionsOf, withoutActions, this.#smallestShare)
@@ -196,8 +196,8 @@ class RunShrinker {
     const edits: RunEdit[] = []
     for (let keptMs = 200; keptMs < lastMs - firstMs; keptMs *= 3) {
       const fromMs = lastMs - keptMs
-      const keys = new Set(run.actions.flatMap((each) => ((each.atMs ?? 0) >= fromMs ? keysOf(each.action) : [])))
-      const writesKey = (of: Action) => isWrite(of) && keysOf(of).some((key) => keys.has(key))
+      const keys = new Set(run.actions.flatMap((each) => ((each.atMs ?? 0) >= fromMs ? keysNamedBy(each.action) : [])))
+      const writesKey = (of: Action) => isWrite(of) && keysNamedBy(of).some((key) => keys.has(key))
       for (const isKept of [
         () => false,
         (of: Action) => changesRegions(of) || writesKey(of),
@@ -217,7 +217,7 @@ class RunShrinker {
     const atMs = Math.max(0, Math.floor(fromMs - TRANSFER_MS))
     const transfers = new Map<number, RunAction>()
     for (const [at, each] of whole.actions.entries()) {
-      const [[key], leader] = [keysOf(each.action), performed[at]?.leader]
+      const [[key], leader] = [keysNamedBy(each.action), performed[at]?.leader]
       if ((each.atMs ?? 0) < fromMs || key === undefined || leader === undefined || transfers.has(leader.regionId))
         continue
       transfers.set(leader.regionId, { event: 0, atMs, action: action('transfer KEY to NODE', key, leader.store) })
@@ -230,9 +230,9 @@ class RunShrinker {
 
   /** Each with all of its actions. */
   #omitTables(): Promise<boolean> {
-    const names = groupsOf(this.#shrinker.best, tablesOf).toReversed()
+    const names = groupsOf(this.#shrinker.best, tablesNamedBy).toReversed()
     return this.#shrinker.apply(
-      names.map((name) => (run) => tidy(removing(run, (each) => tablesOf(each).includes(name)))),
+      names.map((name) => (run) => tidy(removing(run, (each) => tablesNamedBy(each).includes(name)))),
     )
   }
 
