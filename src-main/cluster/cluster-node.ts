@@ -214,10 +214,11 @@ export class ClusterNode {
   }
 
   async #stop(deadlineMs: number, options: StopOptions): Promise<void> {
+    // First, because it may be killed meanwhile.
+    if (this.#state === 'paused' && this.isUp) await this.#resume()
     const run = this.#run
     if (run === undefined) return
     if (run.wanted === 'killed' || this.#state === 'failed') return killFailed(run)
-    if (this.#state === 'paused') await this.#resume()
     run.wanted = 'stopped'
     this.#enter('stopping')
     if (await this.#endsWithin(deadlineMs, run.handle.stop(options))) {

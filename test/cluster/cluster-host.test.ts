@@ -258,6 +258,14 @@ describe('nodes of ClusterHost', () => {
     await expect(host.pauseNode(STORE_1)).rejects.toMatchObject({ code: 'NODE_WRONG_STATE' })
   })
 
+  it('reports a node as killed if that happens while a stop resumes it', async () => {
+    const life = cluster.life('store-1')
+    await host.pauseNode(STORE_1)
+    life.resume = () => host.killNode(STORE_1).then(() => life.gone)
+    await cluster.run(host.stopNode(STORE_1))
+    expect(stateOf(STORE_1)).toBe('killed')
+  })
+
   it('lists the existing nodes when an unknown one is requested', async () => {
     await expect(host.startNode(7)).rejects.toMatchObject({
       code: 'NODE_NOT_FOUND',
