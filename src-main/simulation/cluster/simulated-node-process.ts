@@ -44,26 +44,29 @@ export function simulatedNode({ simulation, network, engine, hooks, onEnd }: Sim
       openRawEngine: engine === 'durable' ? openLoggedMemoryEngine : openMemoryEngine,
       ...(hooks !== undefined && { hooks: hooks(nodeId, isCurrent) }),
     })(config, links, listener)
-    // The clock of a killed machine has stopped, so a start could wait forever.
+    // The clock of a killed machine has stopped, so a start or stop could wait forever.
     let killed = (): void => undefined
     const end = new Promise<never>((_, reject) => {
       killed = () => {
         reject(new SandboxError('CANCELLED', text('clusterErrors.stoppedAtStart', { node: config.name })))
       }
     })
-    end.catch(() => undefined)
+    const gone = end.catch(() => undefined)
+    let hasEnded = false
+    /** Only once: later, the machine may run the next process. */
+    const endProcess = () => {
+      if (hasEnded) return
+      hasEnded = true
+      machine.kill()
+      onEnd?.(nodeId)
+    }
     return {
       ...forwardTo(node),
       start: () => Promise.race([node.start(), end]),
-      async stop(options) {
-        await node.stop(options)
-        machine.kill()
-        onEnd?.(nodeId)
-      },
+      stop: (options) => Promise.race([node.stop(options), gone]).finally(endProcess),
       kill() {
-        machine.kill()
+        endProcess()
         killed()
-        onEnd?.(nodeId)
         // The node may still be working, but that has no effect.
         void node.kill()
         return Promise.resolve()
