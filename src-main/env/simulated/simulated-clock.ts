@@ -34,6 +34,7 @@ export class SimulatedClock implements Clock {
   /** Wall time at the start of the simulation. */
   readonly epochMs: number
   #nowUs = 0
+  #lastEventUs = -1
   #nextSequence = 0
   #eventCount = 0
   #firing = false
@@ -60,6 +61,11 @@ export class SimulatedClock implements Clock {
   /** The number of events since the start. */
   get eventCount(): number {
     return this.#eventCount
+  }
+
+  /** Whether no time has passed since the last event. */
+  get isAtEvent(): boolean {
+    return this.#lastEventUs === this.#nowUs
   }
 
   get pendingCount(): number {
@@ -125,6 +131,7 @@ export class SimulatedClock implements Clock {
     const event = this.#heap.pop()
     if (event === undefined) return false
     this.#nowUs = event.dueUs
+    this.#lastEventUs = event.dueUs
     this.#eventCount += 1
     this.#firing = true
     try {

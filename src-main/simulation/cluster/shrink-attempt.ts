@@ -16,7 +16,7 @@ export interface RunAttempt {
   readonly actionsBeforeCause: number | undefined
   /** One for each action that was performed, in their order. */
   readonly actions: ReadonlyArray<{
-    /** Since the start of the run. */
+    /** Since the start of the run. With this time alone, the action comes after the same events, if any time does that. */
     readonly atMs: number
     /** Of the region of the action's first key, at that time. */
     readonly leader: KeyLeader | undefined
@@ -30,6 +30,7 @@ export const patienceOf = ({ violation, actions }: SimulationRun): number =>
 /** @throws SandboxError CANCELLED, CLUSTER_NOT_READY */
 export async function attemptRun(run: SimulationRun, options: RunOptions = {}): Promise<RunAttempt> {
   const actions: Array<RunAttempt['actions'][number]> = []
+  let lastEvent = Infinity
   const {
     run: recorded,
     events,
@@ -40,7 +41,12 @@ export async function attemptRun(run: SimulationRun, options: RunOptions = {}): 
     untilMs: run.actions.at(-1)?.action.form === 'finish' ? 0 : patienceOf(run),
     onAction(action, replay) {
       const [key] = keysNamedBy(action)
-      actions.push({ atMs: replay.atMs, leader: key === undefined ? undefined : replay.leaderOf(key) })
+      const { isAtEvent, nowUs } = replay.cluster.simulation.clock
+      // With only its time, it would come before the event that it follows.
+      const followsEvent = isAtEvent && replay.event > lastEvent
+      const atMs = Math.max(actions.at(-1)?.atMs ?? 0, (nowUs + (followsEvent ? 1 : 0)) / 1000)
+      lastEvent = replay.event
+      actions.push({ atMs, leader: key === undefined ? undefined : replay.leaderOf(key) })
     },
   })
   const cause = causeOf(violation?.text)

@@ -59,7 +59,7 @@ export interface ShrinkRunOptions {
  * Actions keep their time, not their event: without the messages of a removed action, the same event comes seconds
  * later, when an election or a lease is long over. Run the result once to get its events and hashes.
  *
- * @returns the shortest run so far, without notes, hashes and branches
+ * @returns the shortest run so far, without notes and branches. It keeps its events and hashes only if nothing else fails
  * @throws SandboxError INVALID_ARGUMENT if no check fails; the errors of `attempt`
  */
 export async function shrinkRun(run: SimulationRun, options: ShrinkRunOptions): Promise<SimulationRun> {
@@ -79,6 +79,8 @@ class RunShrinker {
   readonly #passed = new Map<string, { tries: number; events: number }>()
   /** Of the runs that fail. */
   readonly #attempts = new WeakMap<SimulationRun, RunAttempt>()
+  /** The given run up to its violation, and the same with times alone, which need not fail. */
+  readonly #given: { readonly exact: SimulationRun; readonly timed: SimulationRun }
   #round = 0
 
   constructor(run: SimulationRun, found: RunAttempt, options: ShrinkRunOptions) {
@@ -87,8 +89,11 @@ class RunShrinker {
     this.#check = found.violation?.check
     const actions = run.actions.slice(0, found.actions.length)
     const first = { settings: run.settings, actions, notes: [], branches: [] }
-    this.#shrinker = new Shrinker(this.#failing(first, found), {
-      ...{ lanes, onProgress },
+    const exact = { ...run, ...first, ...(found.violation && { violation: found.violation }) }
+    this.#given = { exact, timed: this.#failing(first, found) }
+    this.#shrinker = new Shrinker(this.#given.timed, {
+      lanes,
+      onProgress: (_best, attempts) => onProgress?.(this.#result, attempts),
       isOver: () => signal?.aborted === true,
       attempt: (candidate, lane) => this.#attempt(candidate, lane),
     })
@@ -107,7 +112,12 @@ class RunShrinker {
     this.#round = Math.min(this.#round, 1)
     // Details are worth an attempt each only in a run that somebody can read.
     if (this.#smallestShare * shrinker.best.actions.length <= 1) await this.#simplify()
-    return shrinker.best
+    return this.#result
+  }
+
+  get #result(): SimulationRun {
+    const { best } = this.#shrinker
+    return best === this.#given.timed ? this.#given.exact : best
   }
 
   async #removeParts(): Promise<void> {

@@ -3,6 +3,8 @@ import type { SimulationRun } from '../../../src-main/simulation/cluster/run-fil
 import { formatRun, parseRun } from '../../../src-main/simulation/cluster/run-file'
 import type { ShrinkRunOptions } from '../../../src-main/simulation/cluster/shrink'
 import { shrinkRun } from '../../../src-main/simulation/cluster/shrink'
+import { attemptRun } from '../../../src-main/simulation/cluster/shrink-attempt'
+import { replayRun } from '../../../src-main/simulation/cluster/simulate-cluster'
 import { formatStatement } from '../../../src-main/shared/statements'
 
 const settings = 'dingo-lab 1\nseed 1\ncluster 3+5\nnetwork delay=1..5ms loss=0.1 reorder=0.2\n'
@@ -71,6 +73,13 @@ describe('shrinkRun', () => {
     expect(parseRun(formatRun(result))).toEqual(result)
   })
 
+  it('keeps the events of a run that does not fail with times alone', async () => {
+    const reported: SimulationRun[] = []
+    const hasEvents = ({ actions }: SimulationRun) => actions.some(({ event }) => event > 0)
+    await shrink(runWith(3), hasEvents, { onProgress: (best) => reported.push(best) })
+    expect(reported.every(hasEvents)).toBe(true)
+  })
+
   it('refuses a run in which no check fails', async () => {
     await expect(shrink(runWith(10), () => false)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
   })
@@ -123,5 +132,17 @@ describe('shrinkRun', () => {
     }
     const { result } = await shrink(runWith(64), needs('t/1'), { onProgress, signal: stop.signal })
     expect(result.actions).toHaveLength(32)
+  })
+})
+
+describe('attemptRun', () => {
+  it('gives an action that follows an event a time after this event', async () => {
+    const start = 'dingo-lab 1\nseed 1\ncluster 1+1\n@0/1000ms table t\n'
+    const [table] = (await replayRun(parseRun(start))).run.actions
+    const event = table!.event + 1
+    const { actions } = await attemptRun(parseRun(`${start}@${event} get t/a\n@${event} get t/b`))
+    const timed = actions.slice(1).map(({ atMs }) => `@0/${atMs}ms get t/a\n`)
+    const { run } = await replayRun(parseRun(start + timed.join('')))
+    expect(run.actions.map((each) => each.event)).toEqual([event - 1, event, event])
   })
 })
