@@ -77,6 +77,26 @@ it('prints the answers to all kinds of requests, and the end of a split', async 
   `)
 })
 
+it('says when a fault or a request has no effect', async () => {
+  const actions = `@0/3000ms put t/a 1
+@0/3100ms lose-disk store-1
+@0/3100ms lose-disk store-2
+@0/3100ms damage-log store-3
+@0/3200ms pause store-1
+@0/3200ms delete-range nosuch/a to nosuch/z
+@0/3300ms start store-3
+@0/9000ms insert t/c 1
+@0/9100ms finish`
+  const lines = (await told(twice + actions)).replaceAll(', the leader,', '').split('\n')
+  expect(lines.filter((line) => /^ +[3-7]\. /.test(line)).map((line) => line.trim())).toEqual([
+    '3. S1 loses all data on its disk.',
+    '4. S2 loses all data on its disk. That is skipped: the cluster might not survive it.',
+    '5. S3 is killed, and its log is damaged. The damage is skipped.',
+    '6. S1 is paused. That fails.',
+    '7. A client deletes from nosuch/a to nosuch/z. That fails.',
+  ])
+})
+
 it('lists only the last actions of a long branch, also those of its parent, and gives it as a run of its own', async () => {
   const reads = Array.from({ length: 40 }, (_, place) => `@0/${3_000 + 10 * place}ms get t/k\n`).join('')
   const lab = LabRun.open(`${twice + reads}@0/3500ms finish`)

@@ -105,6 +105,8 @@ function wordsOf({ form, values }: Action, answer: unknown): Text | undefined {
 function failureWords({ code }: SandboxError, form: string, values: readonly string[]): Text {
   if (code === 'CLIENT_OUTCOME_UNKNOWN' || code === 'CLIENT_CLOSED') return text('story.answer.none')
   if (code === 'CLIENT_CONFLICT' || code === 'CLIENT_KEY_EXISTS') return text('story.answer.conflict')
+  if (code === 'NODE_WRONG_STATE' && form === 'lose-disk NODE') return text('story.answer.diskKept')
+  if (code === 'NODE_WRONG_STATE' && form === 'damage-log NODE') return text('story.answer.logKept')
   const needsLeader = form.startsWith('transfer ') || values.some((value) => value.startsWith(LEADER_OF))
   return text(code === 'NODE_NOT_FOUND' && needsLeader ? 'story.answer.noLeader' : 'story.answer.failed')
 }

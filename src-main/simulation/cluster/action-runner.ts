@@ -23,6 +23,9 @@ import { changeSettings } from './run-settings'
 import type { SimulatedCluster } from './simulated-cluster'
 import type { Workload } from './workload'
 
+/** The answer of a fault that has not happened. */
+const skipped = () => new SandboxError('NODE_WRONG_STATE', text('labErrors.skipped'))
+
 const linkOf = (from: NodeId, to: NodeId, regionId: number) => [from, to, regionId].join(' ')
 
 /** The names of the coordinators' jobs that change a region. */
@@ -152,7 +155,8 @@ export class ActionRunner {
         }),
       'suspend NODE': (name) =>
         this.#each([name], async (nodeId) => {
-          if (await this.#pause(nodeId)) this.#cluster.machine(nodeId).clock.suspend()
+          await this.#pause(nodeId)
+          this.#cluster.machine(nodeId).clock.suspend()
         }),
       'resume NODE': (name) => this.#each([name], (nodeId) => this.#host.resumeNode(nodeId)),
       'disconnect NODE': (name) =>
@@ -271,16 +275,15 @@ export class ActionRunner {
 
   /** Votes and acknowledged entries are lost with a disk, so a second one may have held the only copy. */
   async #loseDisk(nodeId: NodeId): Promise<void> {
-    if (!this.#watch.mayLoseDisk(nodeId)) return
+    if (!this.#watch.mayLoseDisk(nodeId)) throw skipped()
     await this.#cluster.loseDisk(nodeId)
     this.#watch.diskLost(nodeId)
   }
 
-  /** A starting node would be paused later, perhaps after the repair. @returns whether it is paused */
-  async #pause(nodeId: NodeId): Promise<boolean> {
-    const isRunning = this.#stateOf(nodeId) === 'running'
-    if (isRunning) await this.#host.pauseNode(nodeId)
-    return isRunning
+  /** A starting node would be paused later, perhaps after the repair. */
+  async #pause(nodeId: NodeId): Promise<void> {
+    if (this.#stateOf(nodeId) !== 'running') throw skipped()
+    await this.#host.pauseNode(nodeId)
   }
 
   #stateOf(nodeId: NodeId): ClusterNodeState | undefined {
@@ -295,9 +298,9 @@ export class ActionRunner {
     const [[path, bytes] = []] = logs.sort(([left], [right]) => (left < right ? -1 : 1))
     // Another action may have started it again.
     const isDown = this.#stateOf(nodeId) === 'killed'
-    if (path === undefined || bytes === undefined || !isDown || !this.#watch.mayLoseDisk(nodeId)) return
+    if (path === undefined || bytes === undefined || !isDown || !this.#watch.mayLoseDisk(nodeId)) throw skipped()
     // It would look as if a power loss had interrupted the first write.
-    if (canBeTornTail(bytes, 0, undefined)) return
+    if (canBeTornTail(bytes, 0, undefined)) throw skipped()
     disk.damage(path, { position: 8, length: 4 })
     this.damagedLogs.add(nodeId)
     this.#watch.diskLost(nodeId)

@@ -139,12 +139,12 @@ export class Workload {
 
   async scan(start: string, end: string, paging: ScanPaging): Promise<unknown> {
     const [table, keys] = this.#locateRange(start, end)
-    return table && this.keyValues.scan(table, keys, paging)
+    return table === undefined ? noTable(splitPath(start)[0]) : this.keyValues.scan(table, keys, paging)
   }
 
   async deleteRange(start: string, end: string): Promise<unknown> {
     const [table, keys] = this.#locateRange(start, end)
-    return table && this.keyValues.deleteRange(table, keys)
+    return table === undefined ? noTable(splitPath(start)[0]) : this.keyValues.deleteRange(table, keys)
   }
 
   async getAsOf(path: string, ageMs: number): Promise<unknown> {

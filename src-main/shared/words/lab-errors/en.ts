@@ -43,5 +43,6 @@ export const en = {
   simulating: 'The branch "{branch}" is still being simulated. Wait until it is done.',
   noViolation: 'This branch breaks no rule, so it cannot be shortened. Choose one that does.',
   noRun: 'No run is open in the Lab.',
+  skipped: 'The fault was skipped, because it is not possible at the moment.',
   noNodeNow: 'There is no {node} at the moment.',
 } as const

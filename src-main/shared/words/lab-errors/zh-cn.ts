@@ -37,5 +37,6 @@ export const zhCN: Texts<typeof en> = {
   simulating: '分支“{branch}”仍在模拟中。请等待它完成。',
   noViolation: '这个分支没有违反任何规则，因此无法缩短。请选择一个违反了规则的分支。',
   noRun: '实验室中没有打开的运行。',
+  skipped: '目前无法制造此故障，因此已跳过。',
   noNodeNow: '目前没有 {node}。',
 }

@@ -158,6 +158,8 @@ export const en = {
     none: 'No answer',
     conflict: 'It hits a conflict',
     failed: 'That fails',
+    diskKept: 'That is skipped: the cluster might not survive it',
+    logKept: 'The damage is skipped',
     noLeader: 'But there is no leader now',
   },
   news: {

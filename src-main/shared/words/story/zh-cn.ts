@@ -159,6 +159,8 @@ export const zhCN: Texts<typeof en> = {
     none: '没有应答',
     conflict: '发生冲突',
     failed: '操作失败',
+    diskKept: '此步被跳过：集群可能无法承受',
+    logKept: '损坏日志这一步被跳过',
     noLeader: '但此时没有 leader',
   },
   news: {
