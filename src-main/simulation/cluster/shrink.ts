@@ -111,7 +111,8 @@ class RunShrinker {
     }
     this.#round = Math.min(this.#round, 1)
     // Details are worth an attempt each only in a run that somebody can read.
-    if (this.#smallestShare * shrinker.best.actions.length <= 1) await this.#simplify()
+    const { length } = shrinker.best.actions
+    if (length <= FEW_ACTIONS || this.#smallestShare * length <= 1) await this.#simplify()
     return this.#result
   }
 
