@@ -33,8 +33,8 @@ it('prints on standard error how a confirmed write was lost', async () => {
          S1 commits entry 6 (write ada): most stores report it saved.
       7. S1, the leader, loses power, and all unsynced data.
       8. S3 loses power, and all unsynced data.
-         Entry 6 is not on the disk of S3.
          Entry 6 is not on the disk of S1.
+         Entry 6 is not on the disk of S3.
       9. All links work again.
      10. S3 starts again.
          S2 becomes the leader.
@@ -68,7 +68,7 @@ it('prints the answers to all kinds of requests, and the end of a split', async 
       7. A client reads t/a. S answers 1 (after step 8).
       8. A client reads nosuch/a. That fails.
       9. A client asks for a split at t/m.
-         Region 1001 has split.
+         Region 1002 has split.
          S becomes the leader of region 1003.
      10. A client writes 1 to t/c if it is new. S says no.
          The answer in step 10 is wrong.
