@@ -278,6 +278,22 @@ it('merges a region into its neighbour in one step, and deletes no data', async 
   expect(deletions()).toEqual([])
 })
 
+it('removes a merged region from a store that a snapshot has brought past the merge', async () => {
+  const { sourceId, targetId, slow } = await freezing()
+  world.groups.catchUp(slow)
+  world.groups.lagging.add(slow)
+  await world.untilState(sourceId, undefined)
+  slow.stop()
+  await world.untilNoJob()
+  slow.start()
+  await world.cluster.simulation.clock.advance(5_000)
+  expect(deletions()).toEqual([])
+  // It never executes the merge, which would remove the source.
+  slow.regions.set(targetId, (await world.region(targetId)).definition)
+  await world.until('the source is removed', () => Promise.resolve(!slow.regions.has(sourceId)))
+  expect(deletions().map(({ regionId }) => Number(regionId))).toEqual([sourceId])
+})
+
 it('lets a region accept requests again if one of its stores does not freeze it in time', async () => {
   const { sourceId, targetId, slow } = await freezing()
   await world.cluster.simulation.clock.advance(8_000)
