@@ -49,9 +49,19 @@ export class RunWatch implements RunObserver {
     this.#managers.set(nodeId, raftManager)
     const crashes = this.#replay?.cluster.machine(nodeId).disk.crashCount ?? 0
     this.#lives.set(nodeId, { life: (this.#lives.get(nodeId)?.life ?? 0) + 1, crashes })
+    const deleting = new Set<number>()
+    const remove = raftManager.remove.bind(raftManager)
+    raftManager.remove = (regionId, options) => {
+      if (options.deleteFiles) deleting.add(regionId)
+      return remove(regionId, options)
+    }
+    raftManager.onChange((regionId) => {
+      const isClosed = this.#managers.get(nodeId) === raftManager && raftManager.find(regionId) === undefined
+      if (isClosed && deleting.delete(regionId)) this.#change(nodeId, regionId, { isBeingDeleted: true })
+    })
     raftManager.onRemoved((regionId) => {
       if (this.#managers.get(nodeId) === raftManager && this.#stateOf(nodeId) !== 'stopping')
-        this.#delete(nodeId, regionId)
+        this.#change(nodeId, regionId, { isDeleted: true })
     })
   }
 
@@ -62,7 +72,7 @@ export class RunWatch implements RunObserver {
   }
 
   diskLost(nodeId: number): void {
-    for (const regionId of this.#run.replicas.keys()) this.#delete(nodeId, regionId)
+    for (const regionId of this.#run.replicas.keys()) this.#change(nodeId, regionId, { isDeleted: true })
   }
 
   appended(storeId: number, regionId: number, { entries = [] }: LogUpdate): void {
@@ -142,10 +152,10 @@ export class RunWatch implements RunObserver {
     return this.#replay?.cluster.host.nodes().find((node) => node.nodeId === nodeId)?.state
   }
 
-  #delete(storeId: number, regionId: number): void {
+  #change(storeId: number, regionId: number, change: Partial<TrueReplica>): void {
     const history = this.#run.replicas.get(regionId)?.get(storeId)
     const last = valueAt(history, Infinity)
-    if (history !== undefined && last !== undefined) note(history, this.#event, { ...last, isDeleted: true })
+    if (history !== undefined && last !== undefined) note(history, this.#event, { ...last, ...change })
   }
 }
 

@@ -20,6 +20,8 @@ export interface TrueReplica {
   /** The number of the run of its store, which grows at each start. */
   readonly life: number
   readonly isDeleted: boolean
+  /** The store has closed it for good, and removes its files. */
+  readonly isBeingDeleted?: boolean
 }
 
 export interface TrueNode {

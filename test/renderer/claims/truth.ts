@@ -6,8 +6,6 @@ import { valueAt } from './true-run'
 /** A store by its id, or by its name on the screen, such as `S2`. */
 type Store = unknown
 
-const DELETION_EVENTS = 50
-
 export const idOf = (store: Store): number =>
   typeof store === 'number' ? store : numberedNodeId('store', Number(String(store).slice(1)))
 
@@ -61,10 +59,8 @@ export class Truth {
 
   /** Also while the store still removes the files of the replica, which it has closed for good. */
   isDeleted(store: Store): boolean {
-    const next = this.#history(store)?.find(({ at }) => at > this.event)
-    return (
-      this.replica(store) === undefined || (next?.value.isDeleted === true && next.at - this.event < DELETION_EVENTS)
-    )
+    const replica = this.replica(store)
+    return replica === undefined || replica.isBeingDeleted === true
   }
 
   /** Whether a state of the replica up to now passes the test. */
