@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { promiseChecks } from '../../../src-main/simulation/cluster/promises/promise-checks'
 import { parseRun } from '../../../src-main/simulation/cluster/run-file'
 import type { ClusterReport } from '../../../src-main/simulation/cluster/simulate-cluster'
-import { replayRun, simulateCluster } from '../../../src-main/simulation/cluster/simulate-cluster'
+import { replayRun } from '../../../src-main/simulation/cluster/simulate-cluster'
 import { coordinatorMutants } from './mutants/coordinator-mutants'
 import { dataMutants } from './mutants/data-mutants'
 import { loadMutants } from './mutants/load-mutants'
@@ -14,19 +14,15 @@ import { requestMutants } from './mutants/request-mutants'
 import { transactionMutants } from './mutants/transaction-mutants'
 
 const MAX_SEEDS = 20
-const EVENTS = 10_000
 
 const runOf = (actions: string, seed: number) => parseRun(`dingo-lab 1\nseed ${String(seed)}\n${actions}`)
 
 /** The first run in which a check notices the mutant, or else the last run. */
-async function hunt({ actions, caughtBy, firstSeed = 1, plant: onOpen }: ClusterMutant): Promise<ClusterReport> {
+async function hunt({ actions, caughtBy, plant: onOpen }: ClusterMutant): Promise<ClusterReport> {
   // Otherwise, few mutants would reach the checks that notice the harm.
   const ignoredChecks = promiseChecks.some((check) => caughtBy.includes(check)) ? [] : promiseChecks
-  for (let seed = firstSeed; ; seed += 1) {
-    const report =
-      actions === undefined
-        ? await simulateCluster(String(seed), EVENTS, { onOpen, ignoredChecks })
-        : await replayRun(runOf(actions, seed), { onOpen, ignoredChecks })
+  for (let seed = 1; ; seed += 1) {
+    const report = await replayRun(runOf(actions, seed), { onOpen, ignoredChecks })
     if (report.violation !== undefined || seed === MAX_SEEDS) return report
   }
 }
@@ -49,11 +45,10 @@ describe('the checks of a cluster', () => {
     expect(mutant.caughtBy, violation?.message).toContain(violation?.check)
   })
 
-  const scripted = mutants.filter(({ actions }) => actions !== undefined)
   // Several mutants can share a run.
-  it.each([...new Map(scripted.map((mutant) => [mutant.actions, mutant])).values()])(
+  it.each([...new Map(mutants.map((mutant) => [mutant.actions, mutant])).values()])(
     'find nothing in the same run without the defect that $name',
-    async ({ actions = '' }) => {
+    async ({ actions }) => {
       const { violation } = await replayRun(runOf(actions, 1))
       expect(violation, actions).toBeUndefined()
     },

@@ -81,21 +81,29 @@ const changingIncrements = (change: (increment: MetaIncrement) => void) =>
     })
   })
 
+const threeRegions = `
+@0/3000ms  table t 2
+@0/5000ms  split t/m
+@0/8000ms  finish`
+
 /** Defects in the coordinators. */
 export const coordinatorMutants: readonly ClusterMutant[] = [
   {
     name: 'the coordinators give two regions the same range',
     caughtBy: ['no-overlap'],
+    actions: threeRegions,
     plant: changingIncrements(withSharedRange),
   },
   {
     name: 'the coordinators forget a region of a table',
     caughtBy: ['no-gap'],
+    actions: threeRegions,
     plant: changingIncrements(withoutSecondRegion),
   },
   {
     name: 'the coordinators believe a split without its new region',
     caughtBy: ['no-gap'],
+    actions: threeRegions,
     plant: changingIncrements(withoutChild),
   },
   {

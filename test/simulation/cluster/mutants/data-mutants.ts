@@ -5,11 +5,18 @@ import type { ClusterMutant } from './mutant'
 import { engineOf, inStore, replaceMethod, withStateMachines } from './mutant'
 import { storedRangeOf } from '../../../../src-main/store/meta/replica-record'
 
+const keptValue = `
+@0/3000ms  table t
+@0/5000ms  insert t/a 1
+@0/25000ms get t/a
+@0/26000ms finish`
+
 /** Defects in the data of regions. */
 export const dataMutants: readonly ClusterMutant[] = [
   {
     name: 'a store applies each command twice',
     caughtBy: ['state-machine-safety', 'linearizability'],
+    actions: keptValue,
     plant: plantedBugs['double-writes'].plant,
   },
   {
@@ -94,6 +101,7 @@ ${Array.from({ length: 30 }, (_, put) => `@0/${String(5_000 + put * 20)}ms  put 
   {
     name: 'the garbage collector removes the newest version of a key',
     caughtBy: ['linearizability', 'state-machine-safety'],
+    actions: keptValue,
     plant: inStore((store, { rawEngine }) => {
       const engine = engineOf(store)
       replaceMethod(engine, 'collector', (collectorOf) => (regionId) => {

@@ -106,10 +106,14 @@ export const loadMutants: readonly ClusterMutant[] = [
     name: 'a replica becomes a voter before it has the data of its region',
     caughtBy: ['caught-up-voters'],
     actions: `
-cluster 3+4
+cluster 3+3
 @0/3000ms  table t
+@0/4000ms  add-store
 @0/5000ms  put t/a 1
-@0/5500ms  disconnect store-4
+@0/5200ms  transfer t/a to store-3
+@0/5500ms  disconnect store-4 from store-1
+@0/5500ms  disconnect store-4 from store-2
+@0/5500ms  disconnect store-4 from store-3
 @0/5600ms  move t/a to store-4
 @0/9000ms  reconnect
 @0/10000ms move t/a to store-4

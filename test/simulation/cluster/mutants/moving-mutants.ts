@@ -6,6 +6,16 @@ import { engineOf, inStore, replaceMethod, withStateMachines } from './mutant'
 
 const isSplit = (updates: readonly ReplicaChange[]) => updates.some(({ parentId }) => parentId !== undefined)
 
+const splitAndMove = `
+cluster 1+3
+@0/3000ms  table t
+@0/4000ms  add-store
+@0/5000ms  put t/a 1
+@0/5000ms  put t/z 1
+@0/5500ms  split t/m
+@0/8000ms  move t/z to store-4
+@0/14000ms finish`
+
 /** Defects in how regions are split, merged and moved. */
 export const movingMutants: readonly ClusterMutant[] = [
   {
@@ -56,6 +66,7 @@ export const movingMutants: readonly ClusterMutant[] = [
   {
     name: 'a store does not raise the version of a region that is split',
     caughtBy: ['node-failed'],
+    actions: splitAndMove,
     plant: inStore((store) => {
       const withOldVersion = (update: ReplicaChange): ReplicaChange => {
         const before = store.regions.find(update.id)
@@ -71,8 +82,8 @@ export const movingMutants: readonly ClusterMutant[] = [
   },
   {
     name: 'a store deletes all keys that a region once had',
-    firstSeed: 3,
     caughtBy: ['same-state', 'state-machine-safety', 'linearizability', 'recovery'],
+    actions: splitAndMove,
     plant: inStore((store) => {
       const engine = engineOf(store)
       const first = new Map<number, KeyRange>()

@@ -9,10 +9,8 @@ export interface ClusterMutant {
   readonly name: string
   /** The checks that may be the first to notice; this differs between seeds. */
   readonly caughtBy: readonly string[]
-  /** Show the defect sooner than those drawn from a seed. In the language of run files. */
-  readonly actions?: string
-  /** Tried first, to save time. After a change of the simulation, the following ones may show the defect. Default 1. */
-  readonly firstSeed?: number
+  /** They show the defect, whatever seeds draw. In the language of run files. */
+  readonly actions: string
   /** Called for each run of a node before it starts. */
   readonly plant: (node: OpenNode) => void
 }

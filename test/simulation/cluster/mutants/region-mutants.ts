@@ -25,6 +25,12 @@ export const regionMutants: readonly ClusterMutant[] = [
   {
     name: 'a store does not make commands and metadata durable',
     caughtBy: ['recovery', 'durable-recovery'],
+    actions: `
+@0/3000ms  table t
+@0/5000ms  put t/k v
+@0/5100ms  power-loss store-1 keeps none
+@0/5500ms  start store-1
+@0/8000ms  finish`,
     plant: inStore(({ meta }) => {
       meta.storage.makeDurable = () => Promise.resolve()
     }),

@@ -57,6 +57,15 @@ const splitOnSlowLeader = (readMs: number) => `
 @0/${String(readMs)}ms get t/a
 @0/14000ms finish`
 
+const putAndDelete = `
+@0/3000ms  table t
+@0/5000ms  put t/k 1
+@0/5500ms  slow-apply leader of t/k 500
+@0/6000ms  put t/k 2
+@0/6100ms  get t/k
+@0/7000ms  delete t/k
+@0/9000ms  finish`
+
 /** Defects in how stores answer requests. */
 export const requestMutants: readonly ClusterMutant[] = [
   {
@@ -98,6 +107,7 @@ export const requestMutants: readonly ClusterMutant[] = [
   {
     name: 'a store throws an unexpected error when a key is deleted',
     caughtBy: ['no-exception'],
+    actions: putAndDelete,
     plant: inStore(({ storage }) => {
       replaceMethod(storage, 'writeToRegion', (write) => (context, datum) => {
         if (datum.kind === 'delete-batch') throw new TypeError('The key is undefined.')
@@ -167,6 +177,7 @@ export const requestMutants: readonly ClusterMutant[] = [
   {
     name: 'a store acknowledges writes before they are applied',
     caughtBy: ['linearizability', 'repeatable-reads', 'timestamps-grow'],
+    actions: putAndDelete,
     plant: plantedBugs['early-results'].plant,
   },
 ]
