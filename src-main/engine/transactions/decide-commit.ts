@@ -48,7 +48,11 @@ export function mayBeForgotten(
   keys: KeyStates,
   safePoint: bigint,
 ): boolean {
-  const isUnknown = (state: KeyState) => state.lock?.lockTs !== startTs && commitRecordOf(state, startTs) === undefined
+  const isUnknown = (state: KeyState) => {
+    const end = commitRecordOf(state, startTs)
+    // A rollback proves nothing: a late reader writes one if it finds no record.
+    return state.lock?.lockTs !== startTs && (end === undefined || isRollback(end))
+  }
   return commitTs <= safePoint && asked.some((key) => isUnknown(keys.of(key)))
 }
 

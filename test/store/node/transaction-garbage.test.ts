@@ -39,8 +39,16 @@ it('does not answer a repeated commit with a conflict when the record of the fir
   const repeat = () => cluster.run(store.unary(StoreService.method.txnCommit, request))
   expect(await repeat()).toMatchObject({ commitTs })
   await cluster.until(async () => (await client.transactionalReads.versions(key)).writes.length === 1)
-  const { error, txnResult } = await repeat()
-  expect([error?.errcode, txnResult]).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
+  const refusal = async () => {
+    const { error, txnResult } = await repeat()
+    return [error?.errcode, txnResult]
+  }
+  expect(await refusal()).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
+
+  // A reader that met one of its locks long ago finds no record either, and writes a rollback.
+  const { context, startTs, keys } = request
+  await cluster.run(store.unary(StoreService.method.txnBatchRollback, { context, startTs, keys }))
+  expect(await refusal()).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
 })
 
 it('refuses to remove records on a store that does not lead the region', async () => {
