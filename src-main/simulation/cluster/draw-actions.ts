@@ -88,7 +88,7 @@ export class ActionSource {
   readonly #weights: Weights
   /** In the order of their times. */
   readonly #planned: DrawnAction[] = []
-  readonly #next = new Map<ClusterFault | 'load' | 'transactions' | 'clocks' | 'stops' | 'rests', number>()
+  readonly #next = new Map<ClusterFault | 'load' | 'transactions' | 'clocks' | 'stops', number>()
   readonly #load: LoadSource
   readonly #transactions: TransactionSource
   /** Draws the bursts of transactions. */
@@ -97,6 +97,7 @@ export class ActionSource {
   readonly #stops: StopSource
   readonly #tables: string[] = []
   #tableCount = 0
+  #restEndMs = 0
 
   constructor({ coordinators, stores, overrides }: RunSettings, random: Random, startMs: number, weights: Weights) {
     this.#random = random
@@ -138,11 +139,17 @@ export class ActionSource {
     })
     this.#planAll(this.#stops.prepare(startMs + CREATION_MS))
     this.#next.set('stops', this.#stops.nextStopMs(startMs + CREATION_MS))
-    this.#next.set('rests', this.#stops.nextRestMs(startMs))
     for (const kind of this.#faults) this.#scheduleNext(kind, startMs)
   }
 
-  next(): DrawnAction {
+  /** Whether a rest has begun at this time, and its clients have not continued yet. */
+  isResting(atMs: number): boolean {
+    return atMs < this.#restEndMs
+  }
+
+  /** @param now the position that the run has reached */
+  next(now: { readonly event: number; readonly atMs: number }): DrawnAction {
+    if (now.event >= this.#stops.restEvent && !this.isResting(now.atMs)) this.#planRest(now.atMs)
     for (;;) {
       const [kind, atMs] = [...this.#next].reduce((first, each) => (each[1] < first[1] ? each : first))
       const [planned] = this.#planned
@@ -156,8 +163,6 @@ export class ActionSource {
       } else if (kind === 'stops') {
         this.#planAll(this.#stops.stop(atMs))
         this.#next.set(kind, this.#stops.nextStopMs(atMs))
-      } else if (kind === 'rests') {
-        this.#planRest(atMs)
       } else if (kind === 'transactions') {
         // Those that come together meet each other's locks.
         const random = this.#bursts
@@ -197,12 +202,16 @@ export class ActionSource {
 
   /** The other requests and faults wait, so that the seconds until old versions are collected cost few events. */
   #planRest(atMs: number): void {
-    const { actions, lengthMs } = this.#stops.rest(atMs)
+    // Without leaders, no client would get to its stop. So the faults that have begun end first.
+    const repairedMs = Math.max(atMs, this.#planned.at(-1)?.atMs ?? 0)
+    this.#startAll(repairedMs)
+    this.#planAll(this.#stops.prepare(repairedMs + this.#longestElectionMs / 2))
+    const { actions, endMs } = this.#stops.rest(repairedMs + this.#longestElectionMs + CREATION_MS / 2)
     this.#planAll(actions)
-    this.#next.set('rests', this.#stops.nextRestMs(atMs))
+    this.#restEndMs = endMs
     for (const [kind, nextMs] of this.#next) {
       const isFault = kind in MEAN_INTERVAL_MS
-      this.#next.set(kind, nextMs + lengthMs - (isFault ? FAULTS_BEFORE_REQUESTS_MS : 0))
+      this.#next.set(kind, nextMs + endMs - atMs - (isFault ? FAULTS_BEFORE_REQUESTS_MS : 0))
     }
   }
 

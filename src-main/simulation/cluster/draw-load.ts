@@ -80,8 +80,17 @@ export class LoadSource {
 
   /** Draws the key of a request that clients may make now. */
   key(): string {
+    return this.#key(this.#mix.oldKeys)
+  }
+
+  /** Draws one of all keys that the load has had so far. */
+  earlierKey(): string {
+    return this.#key(1)
+  }
+
+  #key(oldKeys: number): string {
     const random = this.#random
-    const { keys, oldKeys } = this.#mix
+    const { keys } = this.#mix
     const newest = Math.floor(this.#operations / (keys * OPERATIONS_PER_KEY))
     const set = random.chance(oldKeys) ? random.integer(0, newest) : newest
     return `${random.pick(this.#tables)}/${String(set)}-${String(random.integer(1, keys))}`

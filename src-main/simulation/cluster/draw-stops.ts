@@ -2,7 +2,7 @@ import type { Random } from '../../env'
 import { drawExponential } from '../../env/simulated'
 import type { Action, TransactionShape } from './actions'
 import { action, SHORT_TTL_MS } from './actions'
-import type { StopCall } from './client-process'
+import type { ClientStop, StopCall, StopMoment } from './client-process'
 import { stopMoments } from './client-process'
 import type { DrawnAction, LoadSource, LoadRequest } from './draw-load'
 import type { TransactionSource } from './draw-transactions'
@@ -23,6 +23,18 @@ const callsOfShape: ReadonlyArray<readonly [TransactionShape, Calls]> = [
   ['pessimistic', earlyCommit],
   ['rolled-back', ['timestamp', 'rollback', ...locking]],
 ]
+/** The call that decides the result of a transaction in two regions, and whether it comes late or once more. */
+type LateCall = readonly [TransactionShape | 'reader', StopMoment, call: Calls[number]]
+/** Each rest has all of these: they are few among all possible stops, and most depend on what stores have collected. */
+const lateCalls: readonly LateCall[] = [
+  ['optimistic', 'before', 'commit'],
+  ['optimistic', 'during', 'commit'],
+  ['early', 'before', 'prewrite 2'],
+  ['early', 'during', 'prewrite 2'],
+  ['pessimistic', 'before', 'prewrite 2'],
+  ['reader', 'before', 'read'],
+  ['reader', 'before', 'read 2'],
+]
 /** Of the other clients: the usual load of a run may roll back all its transactions. */
 const committing = ['optimistic', 'early', 'pessimistic'] as const
 const callsOfReader: Calls = ['timestamp', 'read', 'read 2']
@@ -36,6 +48,7 @@ const callsOfRequest: ReadonlyArray<readonly [LoadRequest, Calls]> = [
     (each) => [each, ['write']] as const,
   ),
 ]
+const requestsAfterRest = ['put', 'insert', 'compare-and-set', 'delete', 'batch', 'scan', 'get'] as const
 /** With those that look up regions and leaders. */
 const MOST_CALLS = 14
 
@@ -48,12 +61,25 @@ const STOP_MS = [
 ] as const
 /** For the write that gives a key its first value. */
 const LEAD_MS = 300
-/** For new leaders and tables, after the last faults before a rest: without them, no client would get to its stop. */
-const CALM_MS = 3_000
 /** Until clients have ended the transactions of those that stopped at the beginning of a rest. */
 const BEFORE_REST_MS = 3_000
-/** Times the time that versions are kept: stores look for old ones four times as often, rows need two looks, and clocks differ. */
-const REST_FACTORS = [1.6, 2.2] as const
+/** Times the time that versions are kept: stores look for old ones four times as often, and rows need two looks. */
+const REST_FACTOR = 1.5
+/** Clocks differ by up to 5 s. */
+const REST_MARGIN_MS = 6_000
+/** In which the clients begin before a rest, and continue after it. */
+const SPREAD_MS = 500
+const REST_CHANCE = 0.9
+/** Counted in events, as the length of a run is: under load, a whole run may last less time than versions are kept. */
+const EVENTS_TO_FIRST_REST = [1_500, 5_500] as const
+const EVENTS_BETWEEN_RESTS = [20_000, 40_000] as const
+
+interface StoppedTransaction {
+  readonly lists: readonly [string, string]
+  /** The stop and the request. */
+  readonly stopped: readonly Action[]
+  readonly isReader: boolean
+}
 
 export interface StopSourceParts {
   readonly load: LoadSource
@@ -71,8 +97,8 @@ export class StopSource {
   readonly #transactions: TransactionSource | undefined
   readonly #stores: readonly string[]
   readonly #meanStopIntervalMs: number
-  readonly #meanRestIntervalMs: number
   readonly #keepVersionsMs: number
+  #restEvent: number
   #ownLists = 0
 
   constructor(random: Random, { load, transactions, stores, keepVersionsMs }: StopSourceParts) {
@@ -82,23 +108,25 @@ export class StopSource {
     this.#transactions = transactions
     this.#stores = stores
     this.#meanStopIntervalMs = random.pick([Infinity, 4_000, 4_000, 1_000])
-    this.#meanRestIntervalMs = keepVersionsMs === 0 ? Infinity : random.pick([Infinity, 8_000, 8_000, 3_000])
+    const hasRests = keepVersionsMs > 0 && random.chance(REST_CHANCE)
+    this.#restEvent = hasRests ? random.integer(...EVENTS_TO_FIRST_REST) : Infinity
+  }
+
+  /** The event of the run at which the next rest is due; Infinity if it has none. */
+  get restEvent(): number {
+    return this.#restEvent
   }
 
   /** Often puts the two lists of a transaction that stops into different regions, even if their table has one partition. */
   prepare(atMs: number): readonly DrawnAction[] {
-    const isNeeded = Math.min(this.#meanStopIntervalMs, this.#meanRestIntervalMs) < Infinity && this.#random.chance(0.7)
+    const isNeeded = Math.min(this.#meanStopIntervalMs, this.#restEvent) < Infinity && this.#random.chance(0.7)
     return isNeeded && this.#transactions ? at(atMs, action('split KEY', this.#transactions.list('m'))) : []
   }
 
   /** Infinity if the run has no stops. */
   nextStopMs(afterMs: number): number {
-    return this.#later(afterMs, this.#meanStopIntervalMs)
-  }
-
-  /** Infinity if the run has no rests. */
-  nextRestMs(afterMs: number): number {
-    return this.#later(afterMs + CALM_MS, this.#meanRestIntervalMs)
+    const meanMs = this.#meanStopIntervalMs
+    return meanMs === Infinity ? Infinity : afterMs + drawExponential(meanMs, this.#random)
   }
 
   /** One client stops for up to a few seconds. */
@@ -111,27 +139,23 @@ export class StopSource {
    * Clients leave deletions, rollbacks and locks behind, and some stop. When stores have collected the old versions, these continue, and
    * others use the same keys again.
    *
-   * @returns `lengthMs`: for how long other requests must wait
+   * @param atMs when the cluster works again
+   * @returns `endMs`: until when other requests must wait
    */
-  rest(atMs: number): { readonly actions: readonly DrawnAction[]; readonly lengthMs: number } {
+  rest(atMs: number): { readonly actions: readonly DrawnAction[]; readonly endMs: number } {
     const random = this.#random
-    const [least, most] = REST_FACTORS
-    const restMs = Math.round(this.#keepVersionsMs * (least + random.fraction() * (most - least)))
-    const forMs = BEFORE_REST_MS + restMs
-    const some = (atMost: number, draw: (startMs: number) => readonly DrawnAction[]) =>
-      Array.from({ length: random.integer(atMost / 2, atMost) }, () =>
-        draw(atMs + CALM_MS + random.fraction() * 500),
-      ).flat()
+    this.#restEvent += random.integer(...EVENTS_BETWEEN_RESTS)
+    const forMs = BEFORE_REST_MS + REST_FACTOR * this.#keepVersionsMs + REST_MARGIN_MS
+    const some = (count: number, draw: (startMs: number) => readonly DrawnAction[]) =>
+      Array.from({ length: count }, () => draw(atMs + random.fraction() * SPREAD_MS)).flat()
     const actions = [
-      ...some(12, (startMs) => this.#stop(startMs, forMs)),
-      ...some(6, (startMs) => this.#restingKey(startMs, forMs)),
+      ...lateCalls.flatMap((late) => some(1, (startMs) => this.#stopLateCall(late, startMs, forMs))),
+      ...some(4, (startMs) => this.#stop(startMs, forMs)),
       ...some(4, (startMs) => this.#restingLists(startMs, forMs)),
+      ...some(5, (startMs) => this.#restingKey(startMs, forMs)),
+      ...some(12, (startMs) => this.#useAgain(this.#load.earlierKey(), startMs, forMs)),
     ]
-    return { actions, lengthMs: CALM_MS + forMs }
-  }
-
-  #later(afterMs: number, meanMs: number): number {
-    return meanMs === Infinity ? Infinity : afterMs + drawExponential(meanMs, this.#random)
+    return { actions, endMs: atMs + forMs + SPREAD_MS + 3 * LEAD_MS }
   }
 
   #stop(atMs: number, forMs: number): readonly DrawnAction[] {
@@ -160,75 +184,102 @@ export class StopSource {
   #stopTransaction(transactions: TransactionSource, atMs: number, forMs: number): readonly DrawnAction[] {
     const random = this.#random
     const lists = this.#lists(transactions)
-    const read = action('read KEY and KEY', ...lists)
     const [shape, calls] = random.pick(callsOfShape)
-    // A reader can only go wrong if there is a value in its snapshot, and a newer one.
+    const read = random.chance(0.3) ? transactions.readAll : action('read KEY and KEY', ...lists)
     const isReader = random.chance(0.2)
     const stopped = isReader
-      ? [this.#stopAt(callsOfReader, forMs), random.chance(0.3) ? transactions.readAll : read]
+      ? [this.#stopAt(callsOfReader, forMs), read]
       : [this.#stopAt(calls, forMs), transactions.append(lists, shape)]
+    return this.#surround(transactions, { lists, stopped, isReader }, atMs, forMs)
+  }
+
+  /** Its client is suspended: after a pause, it would have no time left for the call. */
+  #stopLateCall([shape, moment, call]: LateCall, atMs: number, forMs: number): readonly DrawnAction[] {
+    const transactions = this.#transactions
+    if (transactions === undefined) return []
+    const lists = this.#lists(transactions)
+    const isReader = shape === 'reader'
+    const request = isReader ? action('read KEY and KEY', ...lists) : transactions.append(lists, shape)
+    const stopped = [stopAction('suspend', forMs, moment, call), request]
+    return this.#surround(transactions, { lists, stopped, isReader }, atMs, forMs)
+  }
+
+  /** Adds what others do with the lists of a transaction before it stops, meanwhile, and afterwards. */
+  #surround(
+    transactions: TransactionSource,
+    { lists, stopped, isReader }: StoppedTransaction,
+    atMs: number,
+    forMs: number,
+  ): readonly DrawnAction[] {
+    const random = this.#random
+    const read = action('read KEY and KEY', ...lists)
+    const append = (to: readonly string[]) => transactions.append(to, random.pick(committing))
     const othersMs = this.#meanwhile(atMs, forMs)
     // The client that ends the transaction can stop, too. Without any, the coordinators end it.
     const reader = random.pick([[], [read], [read], [this.#stopAt(callsOfResolver, forMs), read]])
+    // A newer value lets stores collect the older ones, but also refuses a late writer. So often only one list gets one.
+    const [first, second] = lists
+    const [, third] = this.#lists(transactions)
+    const written = random.pick([lists, [second, first], [first, third], [first, third], [second, third]])
     // Two, because only each second one deletes the row after a list.
-    const writes = Array.from({ length: random.pick(isReader ? [1, 2] : [0, 0, 0, 1, 1, 2]) }, (_, place) =>
-      at(
-        othersMs + 100 * (place + 1),
-        transactions.append(random.chance(0.7) ? lists : lists.toReversed(), random.pick(committing)),
-      ),
+    const writes = Array.from({ length: random.pick(isReader ? [1, 2] : [0, 1, 1, 1, 2]) }, (_, place) =>
+      at(othersMs + LEAD_MS * (place + 1), append(written)),
     )
+    const endMs = atMs + LEAD_MS + forMs + random.fraction() * random.pick([10, LEAD_MS])
     return [
-      ...(isReader || random.chance(0.5) ? at(atMs, transactions.append(lists, 'early')) : []),
+      // A reader can only go wrong if there is a value in its snapshot.
+      ...(isReader || random.chance(0.3) ? at(atMs, transactions.append(lists, 'early')) : []),
       ...at(atMs + LEAD_MS, ...stopped),
       ...at(othersMs, ...reader),
       ...writes.flat(),
       ...this.#change(random.pick(lists), atMs, forMs),
-      ...at(atMs + LEAD_MS + forMs + random.fraction() * random.pick([10, 300]), read),
+      ...at(endMs, read),
+      ...(random.chance(0.2) ? at(endMs + LEAD_MS, append(written)) : []),
     ]
   }
 
   #restingKey(atMs: number, forMs: number): readonly DrawnAction[] {
-    const random = this.#random
-    const key = this.#load.key()
-    const again: readonly LoadRequest[] = ['get', 'put', 'insert', 'compare-and-set', 'delete', 'scan', 'as-of']
+    const key = this.#load.earlierKey()
     return [
       ...at(atMs, this.#load.request('put', key)),
-      ...at(atMs + BEFORE_REST_MS - 500, this.#load.request(random.pick(['put', 'delete', 'delete']), key)),
+      ...at(atMs + BEFORE_REST_MS - 500, this.#load.request(this.#random.pick(['put', 'delete', 'delete']), key)),
       ...this.#change(key, atMs, forMs),
-      ...at(atMs + forMs, this.#load.request(random.pick(again), key)),
+      // Asks for the first value, which is collected.
+      ...at(atMs + forMs, action('get KEY as of MS', key, String(forMs - 2 * LEAD_MS))),
+      ...this.#useAgain(key, atMs, forMs),
+    ]
+  }
+
+  #useAgain(key: string, atMs: number, forMs: number): readonly DrawnAction[] {
+    return [
+      ...at(atMs + forMs, this.#load.request(this.#random.pick(requestsAfterRest), key)),
       ...at(atMs + forMs + 100, action('get KEY', key)),
     ]
   }
 
-  /** The last transaction before the rest is that of a client that dies. */
+  /** The last transaction before the rest is that of a client that dies. Those of the usual load have left versions, too. */
   #restingLists(atMs: number, forMs: number): readonly DrawnAction[] {
     const transactions = this.#transactions
     if (transactions === undefined) return []
     const lists = this.#lists(transactions)
     return [
-      ...at(atMs, transactions.append(lists)),
       ...at(atMs + LEAD_MS, transactions.dyingAppend(lists)),
       ...at(atMs + forMs, transactions.append(lists)),
+      ...at(atMs + forMs, action('read KEY and KEY', transactions.list(), transactions.list())),
     ]
   }
 
   /** Those of the usual load are often locked, and would rarely let a transaction reach its last calls. */
-  #lists(transactions: TransactionSource): readonly string[] {
+  #lists(transactions: TransactionSource): readonly [string, string] {
     this.#ownLists += 1
     const own = (name: string) => transactions.list(`${name}${String(this.#ownLists)}`)
-    return [this.#random.chance(0.3) ? transactions.list() : own('a'), own('z')]
+    return [this.#random.chance(0.2) ? transactions.list() : own('a'), own('z')]
   }
 
   #stopAt(calls: Calls, forMs: number): Action {
     const random = this.#random
     const call = random.chance(0.1) ? `call ${String(random.integer(1, MOST_CALLS))}` : random.pick(calls)
-    const how = random.pick(['pause', 'suspend', 'suspend'] as const)
-    return action(
-      `${how}-client for MS MOMENT CALL COUNT?`,
-      String(forMs),
-      random.pick(stopMoments),
-      ...call.split(' '),
-    )
+    return stopAction(random.pick(['pause', 'suspend', 'suspend']), forMs, random.pick(stopMoments), call)
   }
 
   /** When others use the keys of a client that has stopped: after its locks have expired, if it stops for that long. */
@@ -241,7 +292,7 @@ export class StopSource {
   /** Sometimes the key has another region or leader when it is used again, which must know what was collected. */
   #change(key: string, atMs: number, forMs: number): readonly DrawnAction[] {
     const random = this.#random
-    if (forMs < SHORT_TTL_MS || random.chance(0.75)) return []
+    if (forMs < SHORT_TTL_MS || random.chance(0.85)) return []
     const changeMs = atMs + forMs - random.fraction() * Math.min(forMs, 3_000)
     const split = action('split KEY', key)
     return random.pick([
@@ -252,6 +303,9 @@ export class StopSource {
     ])
   }
 }
+
+const stopAction = (how: ClientStop['how'], forMs: number, moment: StopMoment, call: string): Action =>
+  action(`${how}-client for MS MOMENT CALL COUNT?`, String(forMs), moment, ...call.split(' '))
 
 const at = (atMs: number, ...actions: readonly Action[]): readonly DrawnAction[] =>
   actions.map((each) => ({ atMs, action: each }))

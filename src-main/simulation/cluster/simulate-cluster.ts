@@ -46,6 +46,8 @@ export type RunOptions = ReplayOptions & {
 }
 
 const FINISH: Action = { form: 'finish', values: [] }
+/** A run may be this many times as long to end a rest, whose events would otherwise be wasted. */
+const REST_OVERRUN = 1.25
 
 /** Written into runs: another version may behave differently. */
 export const programVersion = program.version
@@ -69,8 +71,8 @@ export async function simulateCluster(seed: string, events: number, options: Run
   function* drawnActions(): Iterable<RunAction> {
     const source = new ActionSource(settings, random, replay.atMs, weights)
     if (bug?.needsOldLeader === true) source.beginWithOldLeader(replay.atMs)
-    while (replay.event < events) {
-      yield { event: 0, ...source.next() }
+    while (replay.event < events * (source.isResting(replay.atMs) ? REST_OVERRUN : 1)) {
+      yield { event: 0, ...source.next(replay) }
       options.onProgress?.(replay.event)
     }
     yield { event: 0, action: FINISH }
