@@ -49,6 +49,12 @@ export function keysNamedBy(of: Action): readonly string[] {
 export const tablesNamedBy = (of: Action): readonly string[] =>
   createsTable(of) ? of.values.slice(0, 1) : tablesNeededBy(of)
 
+/** The action with the name of a store instead of `leader of` its first key. */
+export function namingStore(of: Action, store: string): Action {
+  const leader = LEADER_OF + String(keysNamedBy(of)[0])
+  return { ...of, values: of.values.map((value) => (value === leader ? store : value)) }
+}
+
 /** Undefined if that removes nothing. */
 export function removing(
   run: SimulationRun,

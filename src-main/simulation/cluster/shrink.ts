@@ -17,6 +17,7 @@ import {
   keysNamedBy,
   kindOf,
   moved,
+  namingStore,
   plainerActions,
   plainSettings,
   removing,
@@ -30,8 +31,10 @@ import {
  * How many events may be simulated for one candidate in each round. A race that a simpler run just misses often comes again
  * if the same actions happen a little later, so small candidates get several tries.
  */
-const EVENTS_PER_CANDIDATE = [0, 5_000, 15_000, 45_000] as const
-/** A pass through all actions may take this many times the events of the first round. Long runs thus lose only large parts. */
+const EVENTS_PER_CANDIDATE = [1_500, 5_000, 15_000, 45_000] as const
+/** A candidate with half of the actions may take twice as many events, and so on up to this factor. */
+const MOST_GAIN = 4
+/** For a pass through all actions in the first round; each round doubles it. Long runs thus lose only large parts. */
 const EVENTS_PER_PASS = 100_000
 /** Between two tries of a candidate. Longer than a moment of `TimedRandom`, and no multiple of Raft's tick. */
 const LATER_MS = 53
@@ -127,6 +130,7 @@ class RunShrinker {
     await this.#cutStart()
     await shrinker.apply([withoutIdleRepairs])
     await this.#omitTables()
+    await shrinker.applyFirst(clientActions.map((isRemoved) => (run) => removing(run, isRemoved)))
     await this.#omitGroups((of) => (createsTable(of) || isFinish(of) ? [] : [kindOf(of)]))
     await this.#omitGroups((of) => (isRequest(of) ? keysNamedBy(of) : []))
     await shrinker.applyFirst([1, 3].map((count) => withNodes('coordinators', count)))
@@ -156,12 +160,17 @@ class RunShrinker {
     const key = formatRun({ settings, actions, notes: [], branches: [] })
     const passed = this.#passed.get(key) ?? { tries: 0, events: 0 }
     this.#passed.set(key, passed)
-    const budget = EVENTS_PER_CANDIDATE[this.#round] ?? 0
+    const gain = this.#shrinker.best.actions.length / Math.max(1, actions.length)
+    const budget = (EVENTS_PER_CANDIDATE[this.#round] ?? 0) * Math.min(gain, MOST_GAIN)
     const firstMs = actions.find((each) => !isSetUp(each.action))?.atMs ?? Infinity
     const fitsAnother = () => firstMs < Infinity && passed.events + passed.events / passed.tries <= budget
     while ((passed.tries === 0 || fitsAnother()) && !this.#shrinker.isOver) {
       const tried = moved(candidate, firstMs, passed.tries * LATER_MS)
-      const attempt = await this.#options.attempt(tried, lane)
+      const attempt = await this.#options.attempt(tried, lane).catch((thrown: unknown) => {
+        // With its other settings, the cluster of a candidate may not start.
+        if (!SandboxError.is(thrown, 'CLUSTER_NOT_READY')) throw thrown
+      })
+      if (attempt === undefined) return undefined
       if (attempt.violation !== undefined && attempt.violation.check === this.#check)
         return this.#failing(tried, attempt)
       passed.tries += 1
@@ -239,12 +248,18 @@ class RunShrinker {
     }
   }
 
-  /** Each with all of its actions. */
+  /** Each with its requests. Faults that hit the leaders of its regions stay, with the names of these stores. */
   #omitTables(): Promise<boolean> {
-    const names = groupsOf(this.#shrinker.best, tablesNamedBy).toReversed()
-    return this.#shrinker.apply(
-      names.map((name) => (run) => tidy(removing(run, (each) => tablesNamedBy(each).includes(name)))),
-    )
+    const without = (name: string) => (run: SimulationRun) => {
+      const performed = this.#attempts.get(run)?.actions ?? []
+      const actions = run.actions.map((each, at) => {
+        const store = performed[at]?.leader?.store
+        const isConcerned = store !== undefined && tablesNamedBy(each.action).includes(name)
+        return isConcerned ? { ...each, action: namingStore(each.action, store) } : each
+      })
+      return tidy(removing({ ...run, actions }, (each) => tablesNamedBy(each).includes(name)))
+    }
+    return this.#shrinker.apply(groupsOf(this.#shrinker.best, tablesNamedBy).toReversed().map(without))
   }
 
   #omitGroups(namesOf: (of: Action) => readonly string[]): Promise<boolean> {
@@ -270,6 +285,12 @@ class RunShrinker {
     }
   }
 }
+
+/** Clients cause most events, and many defects need none of them, or only writes. */
+const clientActions: ReadonlyArray<(of: Action) => boolean> = [
+  (of) => isRequest(of) || of.form === 'eager-client',
+  (of) => (isRequest(of) && !isWrite(of)) || of.form === 'eager-client',
+]
 
 const actionsOf = ({ actions }: SimulationRun) =>
   actions.map((each) => each.action).filter((each) => !createsTable(each) && !isFinish(each))

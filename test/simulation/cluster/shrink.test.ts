@@ -5,6 +5,7 @@ import type { ShrinkRunOptions } from '../../../src-main/simulation/cluster/shri
 import { shrinkRun } from '../../../src-main/simulation/cluster/shrink'
 import { attemptRun } from '../../../src-main/simulation/cluster/shrink-attempt'
 import { replayRun } from '../../../src-main/simulation/cluster/simulate-cluster'
+import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import { formatStatement } from '../../../src-main/shared/statements'
 
 const settings = 'dingo-lab 1\nseed 1\ncluster 3+5\nnetwork delay=1..5ms loss=0.1 reorder=0.2\n'
@@ -30,12 +31,12 @@ async function shrink(
 ) {
   const tried: string[] = []
   const result = await shrinkRun(run, {
-    attempt(candidate) {
+    async attempt(candidate) {
       tried.push(formatRun(candidate))
       parseRun(formatRun(candidate))
       const actions = candidate.actions.map(({ atMs = 0 }) => ({ atMs, leader: { regionId: 1001, store: 'store-2' } }))
       const violation = { event: 1, atMs: actions.at(-1)?.atMs ?? 0, check: 'liveness', message: 'No leader' }
-      return Promise.resolve({
+      return await Promise.resolve({
         ...{ actions, actionsBeforeCause: undefined, events: (events * actions.length) / run.actions.length + 1_000 },
         violation: isFailing(candidate) ? violation : undefined,
       })
@@ -52,9 +53,9 @@ const needs =
     needed.every((key) => keysOf(run).includes(key))
 
 describe('shrinkRun', () => {
-  it.each([1, 4])('finds 5 of 200 actions with %i lanes', async (lanes) => {
-    const needed = ['t/20', 't/60', 't/61', 't/130', 't/199']
-    const { result } = await shrink(runWith(200), needs(...needed), { lanes })
+  it.each([1, 4])('finds 5 of 50 actions with %i lanes', async (lanes) => {
+    const needed = ['t/5', 't/15', 't/16', 't/33', 't/49']
+    const { result } = await shrink(runWith(50), needs(...needed), { lanes })
     expect(keysOf(result)).toEqual(needed)
   })
 
@@ -99,6 +100,22 @@ describe('shrinkRun', () => {
       return lines.length === 32 || (lines.includes('transfer t/k to store-2') && lines.at(-1) === 'get t/k')
     })
     expect(linesOf(result).slice(-2)).toEqual(['transfer t/k to store-2', 'get t/k'])
+  })
+
+  it('keeps a fault that hit the leader of a table which it removes', async () => {
+    const run = parseRun(`${settings}@0/5ms table t\n@0/10ms kill leader of t/k\n`)
+    const { result } = await shrink(run, (candidate) =>
+      /table t,kill leader|kill store-2/.test(linesOf(candidate).join()),
+    )
+    expect(linesOf(result)).toEqual(['kill store-2'])
+  })
+
+  it('goes on after a candidate whose cluster does not start', async () => {
+    const { result } = await shrink(runWith(4), (candidate) => {
+      if (candidate.settings.coordinators === 1) throw new SandboxError('CLUSTER_NOT_READY', 'It did not start.')
+      return needs('t/2')(candidate)
+    })
+    expect([keysOf(result), result.settings.coordinators]).toEqual([['t/2'], 3])
   })
 
   it('removes nodes, settings, waiting and details that do not matter', async () => {
