@@ -47,6 +47,15 @@ export function transactionTooOld(startTs: bigint, safePoint: bigint): SandboxEr
   )
 }
 
+/** The transaction may have been committed, so its client must not simply repeat it. */
+export function commitForgotten(startTs: bigint, safePoint: bigint): SandboxError {
+  return dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('storeErrors.commitForgotten', { timestamp: String(startTs), safePoint: String(safePoint) }),
+    { advice: text('advice.readToSee'), details: { startTs, safePoint } },
+  )
+}
+
 export function givenUp(regionId: number): SandboxError {
   return new SandboxError('CANCELLED', text('requestErrors.givenUp', { region: regionId }), { details: { regionId } })
 }

@@ -5,7 +5,7 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { RaftCommand } from '../command/decode-command'
 import type { LoggedTransaction } from '../command/transaction-command'
 import type { Epoch } from '../../shared/model/epoch'
-import { transactionTooOld } from '../engine-errors'
+import { commitForgotten, transactionTooOld } from '../engine-errors'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { mayBeForgotten } from '../transactions/decide-commit'
@@ -114,7 +114,7 @@ function applyTransaction(
     return { kind: 'refused', error: transactionTooOld(request.value.startTs, changes.safePoint) }
   }
   if (request.case === 'commit' && mayBeForgotten(request.value, keys, changes.safePoint)) {
-    return { kind: 'refused', error: transactionTooOld(request.value.startTs, changes.safePoint) }
+    return { kind: 'refused', error: commitForgotten(request.value.startTs, changes.safePoint) }
   }
   return { kind: 'answered', answer: decideTransaction(request, keys, leaderTs) }
 }

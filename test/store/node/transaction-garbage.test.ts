@@ -41,6 +41,7 @@ it('does not answer a repeated commit with a conflict when the record of the fir
   await cluster.until(async () => (await client.transactionalReads.versions(key)).writes.length === 1)
   const refusal = async () => {
     const { error, txnResult } = await repeat()
+    expect(error?.errmsg).toContain('no longer knows whether')
     return [error?.errcode, txnResult]
   }
   expect(await refusal()).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])

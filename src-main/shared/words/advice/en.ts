@@ -24,6 +24,7 @@ export const en = {
   checkCoordinators: 'Check that the cluster is running and that these are its coordinators.',
   checkCluster: 'Check the cluster.',
   readKey: 'Read the key to find out.',
+  readToSee: 'Read its rows before you repeat it.',
   beginAgain: 'Begin again.',
   beginAnother: 'Begin another one.',
   oneByte: 'Use at least one byte.',

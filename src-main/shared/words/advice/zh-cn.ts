@@ -26,6 +26,7 @@ export const zhCN: Texts<typeof en> = {
   checkCoordinators: '请确认集群正在运行，并且这些地址是它的 Coordinator。',
   checkCluster: '请查看集群的状态。',
   readKey: '请读取该 key 来确认。',
+  readToSee: '请先读取相关的行，再决定是否重试。',
   beginAgain: '请重新开始。',
   beginAnother: '请开始另一个事务。',
   oneByte: '请至少输入一个字节。',

@@ -4,6 +4,8 @@ export const en = {
   unknownLeader: 'This store does not lead region {region}, and does not know its leader yet.',
   exists: 'This store already has a replica of region {region}, or one is being added or removed.',
   versionsRemoved: 'Reads at timestamp {timestamp} are not possible: old versions are removed up to {safePoint}.',
+  commitForgotten:
+    'The store no longer knows whether the transaction of timestamp {timestamp} was committed: records are removed up to {safePoint}.',
   tooOld:
     'The transaction of timestamp {timestamp} is too old to write: records of other transactions are removed up to {safePoint}.',
   closed: 'This store does not accept requests now.',

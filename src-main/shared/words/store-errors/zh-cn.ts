@@ -6,6 +6,7 @@ export const zhCN: Texts<typeof en> = {
   unknownLeader: '此 Store 不是 Region {region} 的 leader，并且还不知道谁是 leader。',
   exists: '此 Store 上已有 Region {region} 的副本，或正在添加或移除副本。',
   versionsRemoved: '不能在时间戳 {timestamp} 处读取：截至 {safePoint} 的旧版本已被清除。',
+  commitForgotten: '已无法得知时间戳为 {timestamp} 的事务是否已提交：截至 {safePoint} 的记录已被清除。',
   tooOld: '时间戳为 {timestamp} 的事务过旧，不能写入：截至 {safePoint} 的其他事务的记录已被清除。',
   closed: '此 Store 现在不接受请求。',
   DISK_FULL: 'Region {region} 在此 Store 上不接受写入，因为磁盘已满。请腾出至少 100 MB，几秒后重试。',
