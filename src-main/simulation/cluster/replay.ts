@@ -2,31 +2,26 @@ import { SandboxError } from '../../shared/sandbox-error'
 import type { SerializedSandboxError } from '../../shared/sandbox-error'
 import { formatStatement } from '../../shared/statements'
 import type { NodeSettings } from '../../cluster/node/node-settings'
-import type { OpenNode } from '../../cluster/node/node-surroundings'
 import type { MetaView } from '../../coordinator/meta/meta-table'
 import type { SimulatedClock } from '../../env/simulated'
-import { simulatedEnv } from '../../env/simulated'
 import { RealClock } from '../../env'
-import { RunTrace } from '../run-trace'
-import { ActionRunner } from './action-runner'
+import type { RunTrace } from '../run-trace'
+import type { ActionRunner } from './action-runner'
 import type { Action } from './actions'
 import type { ClusterViolation } from './cluster-watch'
-import { ClusterWatch } from './cluster-watch'
+import type { ClusterWatch } from './cluster-watch'
 import { checkData } from './data-checks'
 import { checkGarbage, findPartialSnapshot, findUncollected, reportUncollected } from './garbage-checks'
-import { KeyReuse } from './key-reuse'
-import { MetadataChecks } from './metadata-checks'
-import type { PlantedBug } from './planted-bugs'
-import { plantedBugs } from './planted-bugs'
+import type { KeyReuse } from './key-reuse'
+import type { MetadataChecks } from './metadata-checks'
 import { checkRequests } from './request-checks'
 import type { Position } from './run-file'
-import type { RunObserver } from './run-observer'
+import type { RunParts, RunPartsOptions } from './run-parts'
+import { openRunParts } from './run-parts'
 import type { RunSettings } from './run-settings'
-import { nodeSettingsOf, schedulerSettingsOf } from './setting-overrides'
-import { SimulatedCluster } from './simulated-cluster'
+import type { SimulatedCluster } from './simulated-cluster'
 import { timeLimitsOf } from './time-limits'
-import { TimestampCheck } from './timestamp-check'
-import { Workload } from './workload'
+import type { Workload } from './workload'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 
@@ -37,14 +32,7 @@ export const EVENTS_PER_TURN = 1_000
 /** Of a run that may come from a stranger: more events, a few minutes of work, need the consent of the user. */
 export const EVENTS_WITHOUT_CONSENT = 2_000_000
 
-export interface ReplayOptions {
-  /** Called with one line per event. */
-  readonly print?: (line: string) => void
-  /** Called for each run of a node before it starts. Tests use it to inject defects. */
-  readonly onOpen?: (node: OpenNode) => void
-  readonly observer?: RunObserver
-  /** Lets a defect run on until another check notices it. */
-  readonly ignoredChecks?: readonly string[]
+export interface ReplayOptions extends RunPartsOptions {
   /** Ends the run: its methods throw CANCELLED. */
   readonly signal?: Pick<AbortSignal, 'aborted'>
   /** Called every {@link EVENTS_PER_TURN} events. The run waits for it, and its methods throw its error. */
@@ -55,18 +43,6 @@ export interface KeyLeader {
   readonly regionId: number
   /** Such as `store-2`. */
   readonly store: string
-}
-
-interface ReplayParts {
-  readonly options: ReplayOptions
-  readonly nodeSettings: NodeSettings
-  readonly cluster: SimulatedCluster
-  readonly watch: ClusterWatch
-  readonly trace: RunTrace
-  readonly workload: Workload
-  readonly runner: ActionRunner
-  readonly checks: MetadataChecks
-  readonly reuse: KeyReuse
 }
 
 /** One execution of a run: the same settings, and the same actions at the same events, give the same course. */
@@ -90,7 +66,10 @@ export class Replay {
   #held: () => void = () => undefined
   #continue: () => void = () => undefined
 
-  private constructor({ cluster, watch, trace, workload, runner, checks, reuse, options, nodeSettings }: ReplayParts) {
+  private constructor(
+    { cluster, watch, trace, workload, runner, checks, reuse, nodeSettings }: RunParts,
+    options: ReplayOptions,
+  ) {
     this.cluster = cluster
     this.workload = workload
     this.#watch = watch
@@ -117,88 +96,9 @@ export class Replay {
 
   /** Resolves when the cluster is ready. @throws SandboxError CLUSTER_NOT_READY */
   static async start(settings: RunSettings, options: ReplayOptions = {}): Promise<Replay> {
-    const { seed, coordinators, stores, disk, network, messageBytes, engine, segmentBytes, overrides, bug } = settings
-    const nodeSettings = nodeSettingsOf(overrides)
-    const replicas = overrides?.['replicas']
-    const simulation = simulatedEnv({
-      seed,
-      drawsByTime: true,
-      diskLatency: { sync: { kind: 'uniform', minMs: disk.sync[0], maxMs: disk.sync[1] } },
-      trace: ({ node, event }) => {
-        trace.disk(node, event)
-      },
-    })
-    const { clock, random } = simulation
-    const { observer, ignoredChecks } = options
-    const trace = new RunTrace(clock, options.print)
-    const logs = random.fork('logs')
-    // By default, the log of a short run is never cut.
-    const watch = new ClusterWatch(
-      trace,
-      {
-        ...{ snapshotLogGap: logs.pick([20, 100]), keepLogEntries: logs.pick([0, 5]) },
-        snapshotLogBytes: logs.pick([2_000, 1_000_000]),
-        ...(messageBytes !== undefined && { maxMessageBytes: messageBytes }),
-      },
-      { segmentBytes, observer, ignoredChecks, bug: bug && (plantedBugs[bug] as PlantedBug) },
-    )
-    const reuse = new KeyReuse(clock)
-    const cluster = await SimulatedCluster.open(simulation, {
-      topology: { coordinators, stores },
-      engine,
-      settings: nodeSettings,
-      travelMs: network.delay,
-      reorder: network.reorder,
-      hooks: (nodeId, isCurrent) => {
-        const control = {
-          clock,
-          nodeClock: cluster.machine(nodeId).clock,
-          random: random.fork(`messages of ${String(nodeId)}`),
-          faults: () => runner.network,
-          planned: (to: number, regionId: number) => runner.takeFate(nodeId, to, regionId),
-          durableNames: (directory: string) => cluster.machine(nodeId).disk.durableNames(directory),
-          applyDelayMs: () => runner.applyDelaysMs.get(nodeId) ?? 0,
-          readDelayMs: () => runner.readDelaysMs.get(nodeId) ?? 0,
-        }
-        return watch.hooks(nodeId, isCurrent, control, (node) => {
-          reuse.watch(node.rawEngine)
-          options.onOpen?.(node)
-        })
-      },
-      onEnd: (nodeId) => {
-        watch.nodeEnded(nodeId)
-      },
-    })
-    const timestamps = new TimestampCheck((check, message) => {
-      watch.report(check, message)
-    }, watch.promises.coordinators.returned)
-    cluster.network.onMessage = (message) => {
-      trace.bytes(message)
-      timestamps.onMessage(message)
-    }
-    cluster.network.onHandlerError = ({ code, message }, method, address) => {
-      if (code === 'INTERNAL')
-        watch.report('no-exception', text('violations.callFailed', { method, address, reason: message }))
-    }
-    const checks = new MetadataChecks(watch)
-    const workload = new Workload(cluster, {
-      replicas: replicas === undefined ? undefined : Math.min(Number(replicas), stores),
-      scheduling: schedulerSettingsOf(overrides),
-      metadata: () => watch.metadata?.state,
-      safePoint: () => checks.safePoint,
-      onUse: reuse.used,
-      report: ({ check, text: said, nodeId, regionId }) => {
-        watch.report(check, said, nodeId, regionId)
-      },
-    })
-    const runner = new ActionRunner({
-      ...{ cluster, watch, workload, network },
-      threw: (thrown) => {
-        watch.report('no-exception', SandboxError.from(thrown).words)
-      },
-    })
-    const replay = new Replay({ cluster, watch, trace, workload, runner, checks, reuse, options, nodeSettings })
-    await cluster.run(cluster.host.start())
+    const parts = await openRunParts(settings, options)
+    const replay = new Replay(parts, options)
+    await parts.cluster.run(parts.cluster.host.start())
     return replay
   }
 
