@@ -1,7 +1,7 @@
 import type { CoveragePoint } from '../../src-main/shared/coverage-points'
 
 /**
- * Places that a search of 70 seeds reaches at least ten times. If it never reaches one of them, the load or the faults have changed, and it finds
+ * Places that a search of 70 seeds reaches several times. If it never reaches one of them, the load or the faults have changed, and it finds
  * less than before.
  */
 export const usualPlaces: readonly CoveragePoint[] = [
@@ -48,6 +48,12 @@ export const usualPlaces: readonly CoveragePoint[] = [
   'the locks of an asynchronous commit decide about it',
   'a write to the log ends in a later term',
   'a receiver of a snapshot is silent',
+  'old files of a log are removed',
+  'a failed write stops all replicas of a store',
+  'a message opens a replica that was closed since the start',
+  'a request opens a replica that was closed since the start',
+  'a transaction is ended before its first lock',
+  'a lock is set twice',
 ]
 
 /** With faults, of all seeds together. */
