@@ -31,7 +31,7 @@ export async function shrinkInThreads(
   try {
     await thread.shrink(text, helpers)
   } catch (thrown) {
-    // An interruption asks for the shortest run so far.
+    // After an interruption, return the shortest run so far.
     if (!signal.aborted || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
   } finally {
     signal.removeEventListener('abort', stop)

@@ -214,7 +214,7 @@ export class ClusterNode {
   }
 
   async #stop(deadlineMs: number, options: StopOptions): Promise<void> {
-    // First, because it may be killed meanwhile.
+    // Resume first, because the node may be killed while it resumes.
     if (this.#state === 'paused' && this.isUp) await this.#resume()
     const run = this.#run
     if (run === undefined) return

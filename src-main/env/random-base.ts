@@ -4,7 +4,7 @@ import type { Random } from './random'
 const TWO_TO_32 = 2 ** 32
 const TWO_TO_MINUS_53 = 2 ** -53
 
-/** Makes all kinds of draws from the 32-bit numbers of a generator. */
+/** Derives all kinds of random values from the 32-bit numbers of a generator. */
 export abstract class RandomBase implements Random {
   abstract uint32(): number
   abstract clone(): Random

@@ -38,7 +38,7 @@ export interface LabCalls {
   /**
    * Removes everything that the violation does not need. Posts each `shorter` run.
    *
-   * @param helpers how many other threads take attempts. Use `LabThread.shrink`, which passes these on
+   * @param helpers how many other threads run attempts. Use `LabThread.shrink`, which forwards the attempts
    */
   shrink(text: string, helpers: number): Promise<void>
   /** Simulates a candidate for a thread that shortens a run. */
@@ -78,5 +78,5 @@ export type MessageFromLab =
   /** The progress of the seed that the Lab is trying. */
   | { readonly kind: 'progress'; readonly events: number }
   | { readonly kind: 'shorter'; readonly text: string; readonly actions: number }
-  /** Asks for the call `attempt` in another thread. `helper` is from 0. */
+  /** Asks for the call `attempt` in another thread. `helper` counts from 0. */
   | { readonly kind: 'attempt'; readonly question: number; readonly helper: number; readonly run: SimulationRun }

@@ -58,7 +58,7 @@ export interface StorySentence {
   readonly regionId?: number | undefined
   /** The number of an action in its branch, from 1. Undefined for what happens in between. */
   readonly step?: number
-  /** Of the last sentence, which names the broken rule: whether those before it explain it, or only the check's message does. */
+  /** Set on the last sentence, which names the broken rule. `unexplained`: only the check's message explains it. */
   readonly broken?: 'explained' | 'unexplained'
 }
 

@@ -201,7 +201,7 @@ export function regionRecordingOf(branch: OpenBranch, regionId: number): RegionR
   }
 }
 
-/** Of a branch that is recorded. Undefined if it breaks no rule. */
+/** The story of a recorded branch. Undefined if the branch breaks no rule. */
 export function storyOfBranch(branch: OpenBranch, settings: RunSettings, journal: ActionJournal): LabBranch['story'] {
   const { actions, violation } = branch
   if (violation === undefined) return undefined

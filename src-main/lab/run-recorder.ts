@@ -54,7 +54,7 @@ export interface RecordedPart {
 
 /** Records the regions of a run, without affecting it. */
 export class RunRecorder implements RunObserver {
-  /** Gets the end of each action, also while nothing is recorded. */
+  /** Called when an action ends, even while nothing is recorded. */
   onPerformed: RunObserver['performed'] | undefined
   #replay: Replay | undefined
   #part: RecordedPart | undefined

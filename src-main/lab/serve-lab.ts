@@ -130,7 +130,7 @@ export function serveLab(post: (message: MessageFromLab) => void): (message: Mes
   }
 }
 
-/** Expected errors are a part of each run, and their stacks cost a tenth of the time. */
+/** Expected errors are part of every run, and their stacks cost a tenth of the time. */
 function omitStacks(): void {
   Error.stackTraceLimit = 0
 }

@@ -1,4 +1,4 @@
-/** Makes a simpler case from the best one so far. Returns undefined if there is nothing for it to change. */
+/** Makes a simpler case from the best one so far. Returns undefined if there is nothing to change. */
 export type Edit<Case> = (best: Case) => Case | undefined
 
 export interface ShrinkerOptions<Case> {
@@ -11,9 +11,9 @@ export interface ShrinkerOptions<Case> {
   readonly attempt: (candidate: Case, lane: number) => Promise<Case | undefined>
   /** How many attempts run at once. Default 1, which always gives the same result. */
   readonly lanes?: number | undefined
-  /** Asked before each attempt. */
+  /** Called before each attempt. */
   readonly isOver?: (() => boolean) | undefined
-  /** After each attempt. */
+  /** Called after each attempt. */
   readonly onProgress?: ((best: Case, attempts: number) => void) | undefined
 }
 
@@ -68,7 +68,7 @@ export class Shrinker<Case> {
   }
 
   /**
-   * Omits halves of the items, then quarters, and at last single ones, until none can go (ddmin, Zeller and Hildebrandt 2002).
+   * Omits halves of the items, then quarters, and finally single ones, until all are needed (ddmin, Zeller and Hildebrandt 2002).
    *
    * @param itemsOf items must keep their identity in a case that has fewer of them
    * @param smallest the fewest items to omit at once, as a share of all. Default: down to single ones
@@ -89,7 +89,7 @@ export class Shrinker<Case> {
       size = Math.ceil(Math.min(size, items.length) / 2)
       if (size === 0 || size < smallest * items.length) break
       const edits: Edit<Case>[] = []
-      // The last ones first: the others do not depend on them.
+      // Try the last items first: the earlier ones do not depend on them.
       for (let end = items.length; end > 0; end -= size) edits.push(omitting(items.slice(Math.max(0, end - size), end)))
       if (!(await this.apply(edits)) && size === 1) break
     }

@@ -5,7 +5,7 @@ import type { ListedSentence } from './listed-sentence'
 /** A list of what happened. A click on a sentence goes to its moment. */
 const { sentences, position, label } = defineProps<{
   sentences: readonly ListedSentence[]
-  /** Of the cursor. The last sentence up to it is marked. */
+  /** The position of the cursor. The last sentence at or before it is marked. */
   position: number
   label: string
 }>()

@@ -3,11 +3,11 @@ export interface ListedSentence {
   readonly text: string
   /** Its moment, such as an event. */
   readonly position: number
-  /** Sentences without one are set in grey. */
+  /** Sentences without a number are grey. */
   readonly number?: number | undefined
-  /** Set in red. */
+  /** Shows the sentence in red. */
   readonly isAlarm?: boolean
-  /** Smaller, below the sentence. */
+  /** Smaller text below the sentence. */
   readonly detail?: string | undefined
   /** The tooltip. */
   readonly hint?: string

@@ -7,7 +7,7 @@ import type { SeedRequest } from '../simulation/seed-runner'
 
 const EVENTS = 20_000
 
-/** Of all threads of this process. */
+/** The processor time of all threads of this process. */
 function processorSeconds(): number {
   const { user, system } = process.cpuUsage()
   return Math.round((user + system) / 1e6)

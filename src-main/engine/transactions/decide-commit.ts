@@ -40,7 +40,7 @@ export function decideCommit(
 }
 
 /**
- * Whether an earlier attempt may have made this commit, although its record is removed. {@link decideCommit} would answer that the
+ * Whether an earlier attempt may have committed, and its record was removed since. {@link decideCommit} would answer that the
  * transaction was rolled back.
  */
 export function mayBeForgotten(

@@ -1,14 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { cpus } from 'node:os'
 
-/** How this process and those that it has started have spent some time. Sums of all threads. */
+/** How this process and its children spent a period of time, summed over all threads. */
 export interface ProcessorShare {
   readonly ranMs: number
   /** Ready to run, but without a processor. */
   readonly waitedMs: number
 }
 
-/** @param passedMs since its last call, which is the time that it reports on */
+/** @param passedMs the period to report on: the time since the last call */
 export type ProcessorMeter = (passedMs: number) => ProcessorShare
 
 const MS_PER_TICK = 10
@@ -56,7 +56,7 @@ function readProcesses(): { readonly ranMs: number; readonly threads: ReadonlyMa
   return { ranMs, threads }
 }
 
-/** Other systems report only how long their processors were idle. While one is, no thread needs to wait. */
+/** Other systems report only how long their processors were idle. While a processor is idle, no thread needs to wait. */
 export function idleMeter(processors: typeof cpus = cpus): ProcessorMeter {
   const measure = () => {
     const { user, system } = process.cpuUsage()

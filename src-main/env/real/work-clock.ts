@@ -4,13 +4,13 @@ import { processorMeter } from './processor-meter'
 
 /** A measurement takes up to 1 ms. */
 const MEASURE_EVERY_MS = 100
-/** Limits end at the latest after so many times their length in clock time. */
+/** In clock time, a limit lasts at most this many times its length. */
 const MOST_SLOWDOWN = 20
 
 /**
  * A clock for time limits, so that work gets as far on a busy machine as on an idle one. Its monotonic time is the processor
  * time of this process and of those that it has started, and the time in which they wait for something else, such as the
- * disk. Threads that run at the same time count once. It can stand still for a moment, so do not measure short calls with it.
+ * disk. Threads that run at the same time count once. It can stop for a moment, so do not measure short calls with it.
  */
 export class WorkClock extends RealClock {
   readonly #meter: ReturnType<typeof processorMeter>
@@ -33,7 +33,7 @@ export class WorkClock extends RealClock {
     const { workedMs } = this.#measured
     if (passedMs >= MEASURE_EVERY_MS) {
       const { ranMs, waitedMs } = this.#meter(passedMs)
-      // Threads can wait at the same time, so their sum can be too much.
+      // Threads can wait at the same time, so the sum of their waits can be too high.
       countedMs = Math.min(countedMs, Math.max(ranMs, passedMs - waitedMs))
       countedMs = Math.max(countedMs, passedMs / MOST_SLOWDOWN)
       this.#measured = { atMs, mainMs, workedMs: workedMs + countedMs }

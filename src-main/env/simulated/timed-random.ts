@@ -17,7 +17,7 @@ export class TimedRandom extends RandomBase {
   readonly #name: string
   readonly #key: number
   #moment = 0
-  /** In this moment. */
+  /** How many numbers were drawn in the current moment. */
   #drawn = 0
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, name: string) {

@@ -11,9 +11,9 @@ import type { LeadersThen } from './action-sentences'
 import { commaList, shortNodeName, shownWord } from './story-words'
 
 const MOST_ROWS = 3
-/** Of a list, which transactions make longer at its end. */
+/** How many values of a list are shown. Transactions append to its end. */
 const MOST_VALUES = 3
-/** Their clients wait for an answer. */
+/** The actions whose clients wait for an answer. */
 const requests = /^(put|get|insert|delete|delete-range|scan|batch|append|read|read-all) /
 
 /** How an action has ended. */
@@ -27,7 +27,7 @@ export interface ActionEnd {
 
 type Rows = ReadonlyMap<string, string | readonly string[]>
 
-/** Notes what the sentence of an action needs besides its text. Has no effect on the run. */
+/** Records the facts that the sentence about an action needs, such as its answer. Has no effect on the run. */
 export class ActionJournal {
   readonly #replay: Replay
   readonly #leaderOf: (regionId: number) => number
@@ -77,7 +77,7 @@ export class ActionJournal {
     return this.#leaders.get(action) ?? { named: new Map(), only: 0 }
   }
 
-  /** Of the first key of an action, when it began. */
+  /** The region that had the action's first key when the action began. */
   regionAt(action: Action): number | undefined {
     return this.#regionIds.get(action)
   }

@@ -6,7 +6,7 @@ import type { RecordedCluster, RegionRecording } from '../recording'
 import type { ActionJournal } from './action-journal'
 import { commaList, shortNodeName, shownTime } from './story-words'
 
-/** So long that locks, leases and old versions end. */
+/** Long enough for locks, leases and old versions to expire. */
 const LONG_MS = 10_000
 
 /** The new leaders of a region. @param isOnly whether the run has no other region */
@@ -45,7 +45,7 @@ export function changeNews({ regionId: region, replicas }: RegionRecording): rea
   return news
 }
 
-/** When the faults strike that wait for a write or a message. */
+/** Reports when delayed faults strike. These wait for a write or a message. */
 export function delayedFaultNews(
   actions: readonly RunAction[],
   journal: ActionJournal,
@@ -67,7 +67,7 @@ export function delayedFaultNews(
   })
 }
 
-/** The long times between two actions. */
+/** Reports long pauses between two actions. */
 export const waitingNews = (actions: readonly RunAction[]): readonly StorySentence[] =>
   actions.flatMap(({ event, atMs = 0 }, place) => {
     const ms = atMs - (actions[place - 1]?.atMs ?? atMs)

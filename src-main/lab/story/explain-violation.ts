@@ -154,7 +154,7 @@ function nameOfEntry(entry: ShortEntry | undefined): TextValue {
   return text(kind === 'delete' ? 'lab.action.delete' : 'lab.action.put', { target: key })
 }
 
-/** Undefined if the text is another one. */
+/** Undefined if the violation has another text. */
 const parametersOf = ({ text: said }: LabViolation, id: TextId): Text['parameters'] | undefined =>
   typeof said === 'object' && 'id' in said && said.id === id ? said.parameters : undefined
 

@@ -12,7 +12,7 @@ type Clauses<Settings> = {
   ) => Text | readonly TextValue[]
 }
 
-/** A run that is not shortened yet has dozens. */
+/** Before it is shortened, a run has dozens of settings. */
 const MOST_CLAUSES = 7
 
 const range = ([least, most]: readonly [number, number]) => [...new Set([least, most].map(threeDigits))].join('–')
@@ -37,7 +37,7 @@ const settingClauses: Clauses<RunSettings> = {
   messageBytes: (count) => text('story.setup.messageBytes', { count }),
   engine: (engine) => (engine === 'durable' ? text('story.setup.durable') : []),
   segmentBytes: (count) => text('story.setup.segmentBytes', { count }),
-  // By the names that the documentation of the settings has.
+  // These use the same names as the documentation.
   overrides: (values) => Object.entries(values).map(([name, value]) => `${name}=${shownWord(value)}`),
 }
 
@@ -57,7 +57,7 @@ function differences<Settings extends object>(
 export const networkChanges = (network: NetworkSettings, usual: NetworkSettings): readonly TextValue[] =>
   differences(networkClauses, network, usual)
 
-/** The settings that differ from those of a run that names none, and the planted bug. Empty if there are none. */
+/** The settings that differ from the defaults, and the planted bug. Empty if there are none. */
 export function setupSentences(settings: RunSettings): readonly Text[] {
   const all = differences(settingClauses, settings, parseRun('dingo-lab 1\nseed 1').settings)
   const count = all.length - MOST_CLAUSES

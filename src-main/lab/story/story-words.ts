@@ -16,7 +16,7 @@ export function shownWord(word: string): string {
 export const shortNodeName = (node: string | number): string =>
   (typeof node === 'number' ? nodeNameOf(node) : node).replace('store-', 'S').replace('coordinator-', 'C')
 
-/** Without digits that only floating-point arithmetic has added, or that readers do not need. */
+/** Drops rounding errors, and digits that readers do not need. */
 export const threeDigits = (value: number): string =>
   String(value < 100 ? Number(value.toPrecision(3)) : Math.round(value))
 

@@ -11,18 +11,18 @@ import type { NumberedAction } from './explain-violation'
 import { explainViolation } from './explain-violation'
 import { setupSentences } from './setting-sentences'
 
-/** Up to so many actions, a story lists all. */
+/** A story lists all actions if there are at most this many. */
 export const MOST_TOLD_ACTIONS = 30
-/** Of a longer run. */
+/** For a longer run, it lists only the last ones. */
 const LAST_ACTIONS = 12
-/** So many sentences fit into a window of 800 px. News give way to actions. */
+/** This many sentences fit into a window 800 px high. Actions take priority over news. */
 const SENTENCES_ON_SCREEN = 25
 const LEAST_NEWS = 2
 
 /** A recorded branch that breaks a rule. */
 export interface FailedRun {
   readonly settings: RunSettings
-  /** With the events at which they happened. */
+  /** The actions, with the events at which they happened. */
   readonly actions: readonly RunAction[]
   readonly journal: ActionJournal
   readonly violation: LabViolation
@@ -49,7 +49,7 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
   const rule = text('story.broken', { rule: text(`lab.broken.${ruleOf(violation)}`, {}) })
   return [
     ...opening,
-    // An action comes after all that its event has caused, but it may cause a loss at once.
+    // An action follows everything that its event has caused, but it may itself cause a loss at once.
     ...inOrder([...news.slice(-room), ...steps, ...about(violation, reasons)]),
     {
       event: violation.event,

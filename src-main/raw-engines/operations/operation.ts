@@ -23,7 +23,7 @@ export type EngineOperation =
       readonly range: KeyBounds
       readonly reverse: boolean
       readonly limit: number
-      /** Starts a compaction, and is repeated until that has ended. */
+      /** Starts a compaction, and repeats the scan until the compaction has ended. */
       readonly compacting?: boolean
     }
   | { readonly kind: 'snapshot' | 'release'; readonly snapshot: number }

@@ -10,14 +10,14 @@ export interface CurrentSearchOptions extends Pick<SearchOptions, 'startThread' 
 
 type SearchStart = Pick<SearchOptions, 'bug' | 'firstSeed' | 'given'>
 
-/** The one search of the Lab. It shortens a run only while the user can see the result. */
+/** The Lab runs one search at a time. It shortens a run only while the user can see the result. */
 export class CurrentSearch {
   readonly #options: CurrentSearchOptions
   #search: RunSearch | undefined
-  /** Until the threads of all earlier searches have ended. */
+  /** Resolves when the threads of all earlier searches have ended. */
   #ended: Promise<unknown> = Promise.resolve()
   #isShown = true
-  /** Its threads have ended because the Lab is not shown. For users, it is not done. */
+  /** The threads have ended because the Lab is hidden, but users still see the search as unfinished. */
   #isPaused = false
 
   constructor(options: CurrentSearchOptions) {
@@ -73,7 +73,10 @@ export class CurrentSearch {
     if (this.#search === search) this.#options.onChange(search.view)
   }
 
-  /** The user has opened another run, so the shortening stops, and its result stays on offer. A search for a finding continues. */
+  /**
+   * Call it when the user opens another run. The shortening stops, and its result stays on offer. A search that has found
+   * nothing yet continues.
+   */
   async leaveFinding(): Promise<void> {
     const search = this.#search
     search?.markOpened(undefined)

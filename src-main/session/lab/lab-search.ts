@@ -19,7 +19,7 @@ export interface SearchOptions {
   readonly firstSeed: number
   /** Undefined to test the program as it is. */
   readonly bug: PlantedBugName | undefined
-  /** A run that breaks a rule. Then no seeds are tried, and this run is shortened. */
+  /** A run that breaks a rule. If it is given, the search shortens it and tries no seeds. */
   readonly given?: { readonly text: string; readonly rule: RuleName; readonly actions: number }
   readonly onProgress: () => void
 }
@@ -56,7 +56,7 @@ export class RunSearch {
       },
       shorter: (text: string, actions: number) => {
         if (text === this.#shortest && actions === this.#view.actions) return
-        // The given run comes back in other words first.
+        // The first result is only the given run, written differently.
         if (actions >= (given?.actions ?? Infinity)) return
         this.#shortest = text
         this.#report({ actions })
@@ -97,7 +97,7 @@ export class RunSearch {
       const thread = await Promise.any(this.#threads.map((each, at) => this.#tryMany(each, at)))
       const others = this.#threads.filter((each) => each !== thread)
       await Promise.all(others.map((each) => each.close()))
-      // New ones, because the others were in the middle of a seed. If one fails, so does the call that waits for it.
+      // Start new threads, because the old ones were in the middle of a seed. If one fails, so does its pending call.
       const helpers = others.map(() => new LabThread(this.#options.startThread, { failed: () => undefined }))
       this.#threads = [thread, ...helpers]
       if (!this.#isStopped) await thread.shrink(this.#shortest ?? '', helpers)

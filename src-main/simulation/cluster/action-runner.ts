@@ -23,7 +23,7 @@ import { changeSettings } from './run-settings'
 import type { SimulatedCluster } from './simulated-cluster'
 import type { Workload } from './workload'
 
-/** The answer of a fault that has not happened. */
+/** The answer for a fault that was skipped. */
 const skipped = () => new SandboxError('NODE_WRONG_STATE', text('labErrors.skipped'))
 
 const linkOf = (from: NodeId, to: NodeId, regionId: number) => [from, to, regionId].join(' ')
@@ -280,7 +280,7 @@ export class ActionRunner {
     this.#watch.diskLost(nodeId)
   }
 
-  /** A starting node would be paused later, perhaps after the repair. */
+  /** Skips a node that is still starting: its pause would take effect later, perhaps after the repair. */
   async #pause(nodeId: NodeId): Promise<void> {
     if (this.#stateOf(nodeId) !== 'running') throw skipped()
     await this.#host.pauseNode(nodeId)

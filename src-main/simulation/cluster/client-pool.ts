@@ -13,7 +13,7 @@ export const LAST_READ_MS = 60_000
 export interface NamedClient {
   readonly client: ClusterClient
   readonly name: string
-  /** Only of a client that can stop. */
+  /** Only a client that can stop has one. */
   readonly process?: ClientProcess | undefined
 }
 
@@ -23,13 +23,13 @@ export class ClientPool {
   readonly #clients: readonly NamedClient[]
   /** By client: the last node that it has called. */
   readonly #lastAddresses = new Map<string, string>()
-  /** Of all clients that can stop. */
+  /** The processes of all clients that can stop. */
   readonly #processes: ClientProcess[] = []
-  /** Those that have continued after a stop. They take no turns, so their routes are old when they get their next request. */
+  /** Clients that have resumed after a stop. They take no turns, so their routes are stale at their next request. */
   readonly #continued: NamedClient[] = []
   #nextStop: ClientStop | undefined
   #lastTurnMs = 0
-  /** In that millisecond. */
+  /** How many turns were taken in that millisecond. */
   #turns = 0
 
   constructor(cluster: SimulatedCluster) {

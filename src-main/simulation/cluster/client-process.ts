@@ -41,7 +41,7 @@ export interface ClientStop {
   readonly count: number
 }
 
-/** The process of a client that can stop as a whole: then no timer runs, and it neither sends requests nor handles answers. */
+/** The process of a client. While it is stopped, it runs no timers, sends no requests and handles no answers. */
 export class ClientProcess {
   readonly #clock: SimulatedNodeClock
   readonly #master: SimulatedClock
@@ -71,7 +71,7 @@ export class ClientProcess {
     this.#clock.resume()
   }
 
-  /** The same channel, as this process uses it. */
+  /** Wraps a channel, so that calls can stop with this process. */
   through(channel: RpcChannel): RpcChannel['unary'] {
     return async (method, request, options) => {
       const stop = this.#stopAt(method.name)

@@ -60,7 +60,7 @@ export class ClusterWatch {
   readonly nodes = new Map<NodeId, OpenNode>()
   /** Right after a node has sent a Raft message. */
   onSent: ((from: NodeId, message: Message) => void) | undefined
-  /** Their violations are not reported. */
+  /** Violations of these checks are not reported. */
   readonly ignoredChecks: Set<string>
   readonly promises = new PromiseWatch(
     (regionId) => this.#groups.get(regionId)?.group.history.lastIndex ?? 0,

@@ -69,7 +69,7 @@ const MOST_READ_MS = [2, 50] as const
 const MEAN_FAULT_MS = [500, 2_000, 5_000] as const
 const MAX_AHEAD_MS = 5_000
 const MAX_TABLES = 4
-/** At the end of a rest, so that a node may restart between the collection of a key's versions and its next use. */
+/** After a rest, faults begin first, so a node may restart between the collection of a key's versions and its next use. */
 const FAULTS_BEFORE_REQUESTS_MS = 2_000
 /** For a store to create its replicas of a new table, and to lose them. */
 const CREATION_MS = 2_000

@@ -83,7 +83,7 @@ export class LoadSource {
     return this.#key(this.#mix.oldKeys)
   }
 
-  /** Draws one of all keys that the load has had so far. */
+  /** Draws any key that the load has used so far. */
   earlierKey(): string {
     return this.#key(1)
   }

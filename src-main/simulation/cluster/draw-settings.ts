@@ -5,12 +5,12 @@ import type { RunSettings } from './run-settings'
 import type { SettingOverrides } from './setting-overrides'
 import { nodeSettingsOf, overrideRules } from './setting-overrides'
 
-/** That a setting differs from its default. Most runs have a few that do. */
+/** The chance that a setting differs from its default. Most runs have a few that do. */
 const OVERRIDE_CHANCE = 0.2
-/** These choose other paths through the code, not only other times. */
+/** These settings change the path through the code, not just the timing. */
 const OFTEN_CHANGED = ['readMode', 'replicas']
 const OFTEN_CHANCE = 0.35
-/** Of a number of stores that the focus does not name. Large clusters spend their events on heartbeats. */
+/** The chance of a store count that the focus does not name. Large clusters spend their events on heartbeats. */
 const ANY_SIZE_CHANCE = 0.1
 
 /** Draws the cluster, the network and the disks of a run. */

@@ -8,7 +8,7 @@ import type { DrawnAction, LoadSource, LoadRequest } from './draw-load'
 import type { TransactionSource } from './draw-transactions'
 import { splitPath } from './used-table'
 
-/** Each call at which a client can stop, as often as it is likely. A number says which of several such calls it is. */
+/** The calls at which a client can stop. Repeated entries are more likely. A number picks one of several such calls. */
 type Calls = ReadonlyArray<StopCall | `${StopCall} ${number}`>
 
 /** Two lists are in one region or two, so a commit has one or two calls of each kind. */
@@ -25,7 +25,7 @@ const callsOfShape: ReadonlyArray<readonly [TransactionShape, Calls]> = [
 ]
 /** The call that decides the result of a transaction in two regions, and whether it comes late or once more. */
 type LateCall = readonly [TransactionShape | 'reader', StopMoment, call: Calls[number]]
-/** Each rest has all of these: they are few among all possible stops, and most depend on what stores have collected. */
+/** Each rest has all of these: random stops would rarely hit them, and most depend on what stores have collected. */
 const lateCalls: readonly LateCall[] = [
   ['optimistic', 'before', 'commit'],
   ['optimistic', 'during', 'commit'],
@@ -35,7 +35,7 @@ const lateCalls: readonly LateCall[] = [
   ['reader', 'before', 'read'],
   ['reader', 'before', 'read 2'],
 ]
-/** Of the other clients: the usual load of a run may roll back all its transactions. */
+/** The shapes for the other clients, because the usual load of a run may roll back all its transactions. */
 const committing = ['optimistic', 'early', 'pessimistic'] as const
 const callsOfReader: Calls = ['timestamp', 'read', 'read 2']
 const callsOfResolver: Calls = ['check', 'check 2', 'resolve']
@@ -49,7 +49,7 @@ const callsOfRequest: ReadonlyArray<readonly [LoadRequest, Calls]> = [
   ),
 ]
 const requestsAfterRest = ['put', 'insert', 'compare-and-set', 'delete', 'batch', 'scan', 'get'] as const
-/** With those that look up regions and leaders. */
+/** Includes the calls that look up regions and leaders. */
 const MOST_CALLS = 14
 
 /** The shortest and longest time of a stop: within the life of its locks, about as long, and longer. */
@@ -59,15 +59,15 @@ const STOP_MS = [
   [SHORT_TTL_MS + 500, 4_000],
   [SHORT_TTL_MS + 500, 4_000],
 ] as const
-/** For the write that gives a key its first value. */
+/** Time for the write that gives a key its first value. */
 const LEAD_MS = 300
-/** Until clients have ended the transactions of those that stopped at the beginning of a rest. */
+/** Time for other clients to end the transactions of those that stopped at the beginning of a rest. */
 const BEFORE_REST_MS = 3_000
-/** Times the time that versions are kept: stores look for old ones four times as often, and rows need two looks. */
+/** A multiple of the time that versions are kept. Stores collect four times in that time, and rows need two passes. */
 const REST_FACTOR = 1.5
 /** Clocks differ by up to 5 s. */
 const REST_MARGIN_MS = 6_000
-/** In which the clients begin before a rest, and continue after it. */
+/** Clients start within this time before a rest, and resume within it afterwards. */
 const SPREAD_MS = 500
 const REST_CHANCE = 0.9
 /** Counted in events, as the length of a run is: under load, a whole run may last less time than versions are kept. */
@@ -215,13 +215,13 @@ export class StopSource {
     const read = action('read KEY and KEY', ...lists)
     const append = (to: readonly string[]) => transactions.append(to, random.pick(committing))
     const othersMs = this.#meanwhile(atMs, forMs)
-    // The client that ends the transaction can stop, too. Without any, the coordinators end it.
+    // The client that ends the transaction can stop, too. If no client does, the coordinators end it.
     const reader = random.pick([[], [read], [read], [this.#stopAt(callsOfResolver, forMs), read]])
     // A newer value lets stores collect the older ones, but also refuses a late writer. So often only one list gets one.
     const [first, second] = lists
     const [, third] = this.#lists(transactions)
     const written = random.pick([lists, [second, first], [first, third], [first, third], [second, third]])
-    // Two, because only each second one deletes the row after a list.
+    // Up to two writes, because only every second one deletes the row after a list.
     const writes = Array.from({ length: random.pick(isReader ? [1, 2] : [0, 1, 1, 1, 2]) }, (_, place) =>
       at(othersMs + LEAD_MS * (place + 1), append(written)),
     )
@@ -257,7 +257,7 @@ export class StopSource {
     ]
   }
 
-  /** The last transaction before the rest is that of a client that dies. Those of the usual load have left versions, too. */
+  /** The client of the last transaction before the rest dies. The usual load has left versions behind, too. */
   #restingLists(atMs: number, forMs: number): readonly DrawnAction[] {
     const transactions = this.#transactions
     if (transactions === undefined) return []
@@ -269,7 +269,7 @@ export class StopSource {
     ]
   }
 
-  /** Those of the usual load are often locked, and would rarely let a transaction reach its last calls. */
+  /** The lists of the usual load are often locked, so a transaction would rarely reach its last calls. */
   #lists(transactions: TransactionSource): readonly [string, string] {
     this.#ownLists += 1
     const own = (name: string) => transactions.list(`${name}${String(this.#ownLists)}`)
@@ -289,7 +289,7 @@ export class StopSource {
     return atMs + LEAD_MS + earliestMs + this.#random.fraction() * (latestMs - earliestMs)
   }
 
-  /** Sometimes the key has another region or leader when it is used again, which must know what was collected. */
+  /** Sometimes gives the key another region or leader before its next use. The new one must know what was collected. */
   #change(key: string, atMs: number, forMs: number): readonly DrawnAction[] {
     const random = this.#random
     if (forMs < SHORT_TTL_MS || random.chance(0.85)) return []

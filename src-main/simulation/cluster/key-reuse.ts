@@ -21,9 +21,9 @@ export class KeyReuse {
   readonly #kinds = new Map<string, 'a deletion' | 'a rollback'>()
   /** By stored key. Every replica removes each version, and may do so again after a restart. */
   readonly #removed = new Set<string>()
-  /** By key: the names of the counts to which its next use adds. */
+  /** By key: the names of the counters that its next use increments. */
   readonly #collected = new Map<string, Set<string>>()
-  /** By key: since when it is locked, unless that was counted. */
+  /** By key: when it was locked, unless this lock is already counted. */
   readonly #locks = new Map<string, number>()
   /** The start of each transaction that has locked a key, followed by the key. */
   readonly #seenLocks = new Set<string>()
@@ -53,7 +53,7 @@ export class KeyReuse {
     this.#count('rows used under an old lock')
   }
 
-  /** Counts nothing more: the final checks read every key after a collection. */
+  /** Stops counting: the final checks read every key after a collection. */
   end(): void {
     this.#hasEnded = true
   }

@@ -151,7 +151,7 @@ export class KeyValueWorkload {
     return [...found.values()].slice(0, most)
   }
 
-  /** In one request, or in one for each key if they are in different regions. @returns the answer for each key */
+  /** Sends one request, or one per key if the keys are in different regions. @returns the answer for each key */
   async askTogether(requests: readonly KeyRequest[]): Promise<SandboxError | readonly KeyValueOutput[]> {
     const { client, name } = this.#options.clients.next()
     const asked = requests.map(({ table, key, input }) => ({

@@ -23,7 +23,7 @@ export interface RunPartsOptions {
   /** Called for each run of a node before it starts. Tests use it to inject defects. */
   readonly onOpen?: (node: OpenNode) => void
   readonly observer?: RunObserver
-  /** Lets a defect run on until another check notices it. */
+  /** These checks are off, so the run continues until another one notices the defect. */
   readonly ignoredChecks?: readonly string[]
 }
 
@@ -56,7 +56,7 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
   const { observer, ignoredChecks } = options
   const trace = new RunTrace(clock, options.print)
   const logs = random.fork('logs')
-  // By default, the log of a short run is never cut.
+  // With the default limits, the log of a short run would never be cut.
   const watch = new ClusterWatch(
     trace,
     {

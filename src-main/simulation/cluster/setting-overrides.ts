@@ -13,7 +13,7 @@ interface OverrideRule extends ArgumentRule {
   readonly drawn: readonly string[]
 }
 
-/** With longer times, a run would consist of waiting. */
+/** With longer times, a run would do little but wait. */
 const MOST_MS = 60_000
 const MEBIBYTE = 1024 * 1024
 

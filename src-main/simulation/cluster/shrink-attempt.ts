@@ -8,7 +8,7 @@ import { replayRun } from './simulate-cluster'
 /** A violation may come later when its messages take another course. */
 const EXTRA_MS = 5_000
 
-/** What shortening needs to know about one execution of a run. It can be sent between threads. */
+/** The result of one execution of a run, for shortening. It can be sent between threads. */
 export interface RunAttempt {
   readonly violation: RunViolation | undefined
   readonly events: number
@@ -16,9 +16,9 @@ export interface RunAttempt {
   readonly actionsBeforeCause: number | undefined
   /** One for each action that was performed, in their order. */
   readonly actions: ReadonlyArray<{
-    /** Since the start of the run. With this time alone, the action comes after the same events, if any time does that. */
+    /** Time since the start of the run, chosen so that the action follows the same events, if that is possible. */
     readonly atMs: number
-    /** Of the region of the action's first key, at that time. */
+    /** The leader of the action's first key at that time. */
     readonly leader: KeyLeader | undefined
   }>
 }
@@ -42,7 +42,7 @@ export async function attemptRun(run: SimulationRun, options: RunOptions = {}): 
     onAction(action, replay) {
       const [key] = keysNamedBy(action)
       const { isAtEvent, nowUs } = replay.cluster.simulation.clock
-      // With only its time, it would come before the event that it follows.
+      // Placed by its time alone, the action would come before the event that it should follow.
       const followsEvent = isAtEvent && replay.event > lastEvent
       const atMs = Math.max(actions.at(-1)?.atMs ?? 0, (nowUs + (followsEvent ? 1 : 0)) / 1000)
       lastEvent = replay.event

@@ -37,7 +37,7 @@ export const isRequest = (of: Action): boolean => requests.has(verbOf(of))
 export const isWrite = (of: Action): boolean => isRequest(of) && !/^(get|scan|read)/.test(of.form)
 export const changesRegions = (of: Action): boolean => ['split', 'merge', 'move', 'add-store'].includes(verbOf(of))
 
-/** What a seed does once, at its start. */
+/** Whether a seed performs this action only once, at its start. */
 export const isSetUp = (of: Action): boolean => createsTable(of) || ['eager-client', 'schedulers'].includes(verbOf(of))
 
 /** Such as `people/ada`, also in `leader of people/ada`. */
@@ -55,7 +55,7 @@ export function namingStore(of: Action, store: string): Action {
   return { ...of, values: of.values.map((value) => (value === leader ? store : value)) }
 }
 
-/** Undefined if that removes nothing. */
+/** Returns undefined if nothing is removed. */
 export function removing(
   run: SimulationRun,
   isRemoved: (action: Action, atMs: number) => boolean,
@@ -131,7 +131,7 @@ const withoutOverride = (name: string): RunEdit =>
     return { overrides: others.length > 0 ? Object.fromEntries(others) : undefined }
   })
 
-/** Edits that give each setting its default, and take the chance out of the network and the disks. */
+/** Edits that give each setting its default, and remove randomness from the network and the disks. */
 export const plainSettings = ({ overrides = {} }: RunSettings): readonly RunEdit[] => [
   changing(() => ({ overrides: undefined })),
   ...Object.keys(overrides).map(withoutOverride),
@@ -147,7 +147,7 @@ export const plainSettings = ({ overrides = {} }: RunSettings): readonly RunEdit
   ...(['messageBytes', 'segmentBytes', 'engine'] as const).map((name) => changing(() => ({ [name]: undefined }))),
 ]
 
-/** Also removes the actions of the nodes that go. */
+/** Also removes the actions of the removed nodes. */
 export const withNodes =
   (role: 'stores' | 'coordinators', count: number): RunEdit =>
   (run) =>
@@ -158,7 +158,7 @@ export const withNodes =
           settings: { ...run.settings, [role]: count },
         }
 
-/** Plainer actions that may do instead, the plainest first. */
+/** Simpler actions that may replace this one, the simplest first. */
 export function plainerActions({ form, values }: Action): readonly Action[] {
   const [first = '', second = '', third = '', fourth = ''] = values
   const plainer: Partial<Record<ActionForm, readonly Action[]>> = {

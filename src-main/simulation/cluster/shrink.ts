@@ -34,15 +34,15 @@ import {
 const EVENTS_PER_CANDIDATE = [1_500, 5_000, 15_000, 45_000] as const
 /** A candidate with half of the actions may take twice as many events, and so on up to this factor. */
 const MOST_GAIN = 4
-/** For a pass through all actions in the first round; each round doubles it. Long runs thus lose only large parts. */
+/** The budget for one pass through all actions; it doubles each round. So long runs lose only large parts. */
 const EVENTS_PER_PASS = 100_000
-/** Between two tries of a candidate. Longer than a moment of `TimedRandom`, and no multiple of Raft's tick. */
+/** The shift between two tries of a candidate: longer than a moment of `TimedRandom`, and not a multiple of Raft's tick. */
 const LATER_MS = 53
-/** Of the actions of a run, when its end is cut off. */
+/** The shares of a run's actions to keep when its end is cut off. */
 const KEPT_SHARES = [1 / 8, 1 / 4, 1 / 2, 3 / 4, 7 / 8] as const
 /** With so few actions, another round is not worth the wait. */
 const FEW_ACTIONS = 7
-/** For a transfer of the leadership, and for clients to learn of it. */
+/** Time for a leadership transfer, and for clients to learn of it. */
 const TRANSFER_MS = 300
 
 export interface ShrinkRunOptions {
@@ -50,7 +50,7 @@ export interface ShrinkRunOptions {
   readonly attempt: (run: SimulationRun, lane: number) => Promise<RunAttempt>
   /** How many attempts run at once. Default 1, which always gives the same result. */
   readonly lanes?: number
-  /** After each candidate, with the shortest run so far. */
+  /** Called after each candidate, with the shortest run so far. */
   readonly onProgress?: (best: SimulationRun, attempts: number) => void
   /** Ends the search after the current attempts. */
   readonly signal?: Pick<AbortSignal, 'aborted'>
@@ -80,7 +80,7 @@ class RunShrinker {
   readonly #check: string | undefined
   /** For each candidate as text, the tries that did not fail, and their events. */
   readonly #passed = new Map<string, { tries: number; events: number }>()
-  /** Of the runs that fail. */
+  /** The attempts of the runs that fail. */
   readonly #attempts = new WeakMap<SimulationRun, RunAttempt>()
   /** The given run up to its violation, and the same with times alone, which need not fail. */
   readonly #given: { readonly exact: SimulationRun; readonly timed: SimulationRun }
@@ -113,7 +113,7 @@ class RunShrinker {
       if (after >= before * 0.8) this.#round += 1
     }
     this.#round = Math.min(this.#round, 1)
-    // Details are worth an attempt each only in a run that somebody can read.
+    // Simplifying each detail pays off only if the run is short enough to read.
     const { length } = shrinker.best.actions
     if (length <= FEW_ACTIONS || this.#smallestShare * length <= 1) await this.#simplify()
     return this.#result
@@ -148,14 +148,14 @@ class RunShrinker {
     await shrinker.omit(actionsOf, withoutActions)
   }
 
-  /** Of all actions, the least that is worth an attempt. */
+  /** The smallest share of the actions that is worth an attempt. */
   get #smallestShare(): number {
     return (this.#attempts.get(this.#shrinker.best)?.events ?? 0) / (EVENTS_PER_PASS * 2 ** this.#round)
   }
 
   async #attempt(candidate: SimulationRun, lane: number): Promise<SimulationRun | undefined> {
     const { settings, actions } = candidate
-    // It names a store that it no longer adds.
+    // The candidate names a store that it no longer adds.
     if (requiredTopology(actions.map((each) => each.action)).stores > settings.stores) return undefined
     const key = formatRun({ settings, actions, notes: [], branches: [] })
     const passed = this.#passed.get(key) ?? { tries: 0, events: 0 }
@@ -204,11 +204,11 @@ class RunShrinker {
           : { ...whole, actions: [...actions.slice(0, count), { ...finish, atMs: actions[count]?.atMs ?? 0 }] }
     const known = this.#attempts.get(whole)?.actionsBeforeCause
     if (known !== undefined && (await this.#shrinker.apply([cutAt(known)]))) return
-    // Short ones first: they take little time. The next round looks closer.
+    // Try short candidates first, because they are quick. The next round looks closer.
     await this.#shrinker.applyFirst(KEPT_SHARES.map((share) => cutAt(Math.ceil(share * actions.length))))
   }
 
-  /** Keeps the last moments. Of what came before, it keeps less and less, and puts the same stores in the lead. */
+  /** Keeps the last moments and as little as possible of what came before, with the same stores as leaders. */
   async #cutStart(): Promise<void> {
     const run = this.#shrinker.best
     const lastMs = run.actions.findLast((each) => !isFinish(each.action))?.atMs ?? 0
@@ -231,7 +231,7 @@ class RunShrinker {
     await this.#shrinker.applyFirst(edits)
   }
 
-  /** A transfer for each region stands for all the faults that gave it the leader that it had from `fromMs` on. */
+  /** One transfer per region replaces all the faults that gave the region its leader from `fromMs` on. */
   #withLeaders(cut: SimulationRun, whole: SimulationRun, fromMs: number): SimulationRun {
     const performed = this.#attempts.get(whole)?.actions ?? []
     const atMs = Math.max(0, Math.floor(fromMs - TRANSFER_MS))
@@ -248,7 +248,7 @@ class RunShrinker {
     }
   }
 
-  /** Each with its requests. Faults that hit the leaders of its regions stay, with the names of these stores. */
+  /** Omits tables with their requests. Faults that hit their leaders stay, and name the stores instead. */
   #omitTables(): Promise<boolean> {
     const without = (name: string) => (run: SimulationRun) => {
       const performed = this.#attempts.get(run)?.actions ?? []

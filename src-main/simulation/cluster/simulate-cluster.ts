@@ -46,7 +46,7 @@ export type RunOptions = ReplayOptions & {
 }
 
 const FINISH: Action = { form: 'finish', values: [] }
-/** A run may be this many times as long to end a rest, whose events would otherwise be wasted. */
+/** A run may grow by this factor to finish a rest, whose events would otherwise be wasted. */
 const REST_OVERRUN = 1.25
 
 /** Written into runs: another version may behave differently. */

@@ -1,13 +1,13 @@
 import type { NodeSettings } from '../../cluster/node/node-settings'
 import { DEFAULT_NODE_SETTINGS } from '../../cluster/node/node-settings'
 
-/** How long the final checks of a run wait, in ms of whole seconds. */
+/** How long the final checks of a run wait, in ms, rounded to whole seconds. */
 export interface FinalCheckLimits {
-  /** For a repaired cluster to recover. */
+  /** Time for a repaired cluster to recover. */
   readonly recoveryMs: number
-  /** For old versions to become old enough, for locks without a client to end, and for stores to remove both. */
+  /** Time for old versions and abandoned locks to expire, and for stores to remove both. */
   readonly collectionMs: number
-  /** For a repair, or for all last reads. Without a limit, a search would wait for ever for a node that never starts. */
+  /** Time for a repair, or for all final reads. Without it, a search would wait forever for a node that never starts. */
   readonly workMs: number
 }
 

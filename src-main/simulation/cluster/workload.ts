@@ -30,7 +30,7 @@ export interface WorkloadFault {
 }
 
 export interface WorkloadOptions {
-  /** Of each table. Default: as the client chooses. */
+  /** The number of replicas of each table. By default, the client chooses. */
   readonly replicas: number | undefined
   /** See {@link Workload.turnSchedulersOn}. */
   readonly scheduling: Readonly<Record<string, string>>

@@ -53,7 +53,7 @@ async function measure(
 ): Promise<Omit<Measurement, 'workload' | 'storedPerByte' | 'writtenPerByte'> & Pick<ProcessUsage, 'writtenBytes'>> {
   const { name, operations, clients, sync, isLoad } = workload
   const client = new WorkloadClient(engine, workload, data, new SeededRandom(name))
-  // The stopwatch does not count its waits for a processor. But threads of an engine wait, too, which it cannot know.
+  // The stopwatch does not count its waits for a processor. But it cannot see the waits of an engine's threads.
   const clock = new RealClock()
   const operationsPerSecond: number[] = []
   const latencies: number[] = []

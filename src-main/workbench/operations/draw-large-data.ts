@@ -12,7 +12,7 @@ const columnFamily = 'default'
 const FIRST_KEY = 100_000
 /** A length that needs more than 24 bits, and more than many logs and buffers allow. */
 const LONG_BYTES = 2 ** 24
-/** With their keys, some divide a block evenly. */
+/** Together with their keys, some of these lengths divide a block evenly. */
 const equalLengths = [10, 58, 100, 250, 1_000] as const
 const EQUAL_KEYS = 2_000
 const EQUAL_ROUNDS = 4
@@ -37,7 +37,7 @@ class ListBuilder {
     this.#operations.push(...operations)
   }
 
-  /** New values, which all have this length, or the longest that the engine takes. */
+  /** Writes new values of this length, or of the greatest length that the engine accepts. */
   put(first: number, count: number, bytes: number, { step = 1, batch = 100 } = {}): void {
     const length = Math.min(bytes, this.#support.limits.maxValueBytes)
     const keys = { columnFamily, from: FIRST_KEY + first, to: FIRST_KEY + first + count, step, batch }
@@ -72,10 +72,10 @@ export function drawLongValue(random: Random, support: DrawnSupport): OperationL
   const list = new ListBuilder(random, support)
   list.put(0, 5, 20)
   list.put(2, 1, LONG_BYTES + random.integer(0, 100))
-  // At once, because the next write would make most engines flush it.
+  // Kill it at once, because the next write would make most engines flush it.
   list.reopen('kill')
   list.scan()
-  // Entries behind it begin at offsets of more than 24 bits.
+  // Entries after it begin at offsets of more than 24 bits.
   list.put(3, 5, 20)
   list.reopen('reopen')
   list.get(2)

@@ -15,7 +15,7 @@ export interface EnginePlace {
 export type SimulatedPlace = Required<EnginePlace>
 
 const TICK_MS = 100
-/** For an answer of an engine on a simulated disk. */
+/** How long an engine on a simulated disk may take to answer. */
 export const ANSWER_MS = 3_000
 
 export const SIMULATED_DIRECTORY = '/engine'
@@ -73,7 +73,7 @@ export function answerOf<T>(clock: Clock, call: Promise<T>, patienceMs = ANSWER_
  * Timers also fire while the engine waits for a processor, and the clock also runs while the engine computes in this thread.
  * So a wait is too long only if both say so.
  *
- * @returns call it after each pause of `tickMs`: whether the wait is too long
+ * @returns a function to call after each pause of `tickMs`, which says whether the wait is too long
  */
 export function waitLimit(clock: Pick<Clock, 'monotonicMs'>, limitMs: number, tickMs: number): () => boolean {
   let tickedMs = 0

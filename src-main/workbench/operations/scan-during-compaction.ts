@@ -4,7 +4,7 @@ import type { RawEngine, RawReader } from '../../raw-engines/raw-engine'
 import type { KeyValue } from '../../shared/bytes'
 import { isSameAnswer } from './same-answer'
 
-/** An engine may wait with its compaction until nothing is read. */
+/** Scans are limited, because an engine may put off its compaction until the reads stop. */
 const MOST_SCANS = 12
 /** Later scans pause after each page, for a compaction that waits for timers. */
 const SCANS_WITHOUT_PAUSE = 6

@@ -19,7 +19,7 @@ import { prepareTask } from './prepare-task'
 const REPORT_EVERY_MS = 100
 /** For random operations, if the user sets no limit. */
 const RANDOM_MS = 10_000
-/** Each of its lists takes seconds, and the first four all differ in kind. */
+/** Each list of `volume` takes seconds, and the first four all differ in kind. */
 const VOLUME_MS = 15_000
 /** A comparison uses two at the same time. */
 const KEPT_DIRECTORIES = 2

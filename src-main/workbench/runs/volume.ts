@@ -13,9 +13,9 @@ import { search } from './search'
 /** A kind of list in one size. */
 interface Shape {
   draw(random: Random, support: DrawnSupport): OperationList
-  /** Only of random operations on many keys. */
+  /** Set only for random operations on many keys. */
   readonly keys?: number
-  /** Its time predicts that of this one. Without it, this one is always tried. */
+  /** A smaller shape, whose time predicts the time of this one. A shape without one is always tried. */
   readonly smaller?: Shape | undefined
 }
 
@@ -35,7 +35,7 @@ const equalRecords: Shape = { draw: drawEqualRecords }
 const scans: Shape = { draw: (random, support) => drawLongScans(random, 12 * 2 ** 20, support) }
 const longerScans: Shape = { draw: (random, support) => drawLongScans(random, 40 * 2 ** 20, support), smaller: scans }
 
-/** For one seed after another. The first result is quick, and no shape takes most of the time. */
+/** The shapes for successive seeds. The first result is quick, and no shape takes most of the time. */
 const order = [
   ...[few, longValue, equalRecords, scans, more, few, many, equalRecords],
   ...[longerScans, few, more, most, few, more, few, many],

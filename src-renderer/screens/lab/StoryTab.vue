@@ -26,7 +26,7 @@ const sentences = computed(() =>
 )
 const isLong = computed(() => (sentences.value.find(({ number }) => number !== undefined)?.number ?? 1) > 1)
 const isShortening = computed(() => lab.view?.search?.opened !== undefined && !lab.view.search.isDone)
-/** It would replace a search, or the offer of a shorter run. */
+/** Shortening would replace a running search, or the offer of a shorter run. */
 const mayShorten = computed(() => lab.view?.search === undefined && (isLong.value || lab.view?.isFinding !== true))
 const shorten = () => runAction(t('lab.shorten'), () => lab.shorten(branch.name))
 

@@ -35,7 +35,7 @@ export function useLabTabs() {
   )
 
   const isWide = useMediaQuery('(min-width: 1240px)')
-  /** Sentences need room. The same for all branches and tabs, so that the stores keep their places. */
+  /** Sentences need room. The width is the same for all branches and tabs, so that the stores keep their places. */
   const asideWidth = computed((): 300 | 344 | 420 => {
     if (lesson.inLab !== undefined || lab.branches.every(({ story }) => story === undefined)) return 300
     return isWide.value ? 420 : 344

@@ -12,7 +12,7 @@ export class CoordinatorPromises {
   safePoint = 0n
   /** Stores may remove records of transactions up to here: older locks are resolved. */
   transactionSafePoint = 0n
-  /** All timestamps must be below it, because the next leader begins there. */
+  /** All timestamps must be below this bound, because the next leader begins there. */
   #bound = 0n
   #index = 0
   readonly #report: ReportPromise

@@ -8,7 +8,7 @@ import { whenDone } from './promise-checks'
 
 const SNAPSHOT_NAME = /^snapshot_(\d+)_\d+$/
 
-/** In one run of a node: the entries that the cut of a log drops are durable in the engine, or in a snapshot. */
+/** Checks, for one run of a node, that a log drops only entries that are durable in the engine or in a snapshot. */
 export class DurableCuts {
   readonly #nodeId: NodeId
   readonly #report: ReportPromise

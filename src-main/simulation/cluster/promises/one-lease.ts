@@ -16,7 +16,7 @@ interface Member {
   timeSetAtMs: number
 }
 
-/** In one group: no leader holds a lease once another one has been elected in a later term. */
+/** Checks that no leader of a group holds a lease once another one has been elected in a later term. */
 export class OneLease {
   readonly #regionId: number
   readonly #report: ReportPromise
@@ -29,7 +29,7 @@ export class OneLease {
     this.#report = report
   }
 
-  /** Creates the core of a member, and observes its lease. @param clock of the run, which also counts while machines sleep */
+  /** Creates the core of a member, and observes its lease. @param clock the run's clock, which keeps going while machines sleep */
   createCore(config: RaftConfig, clock: Pick<Clock, 'monotonicMs'>, isCurrent: () => boolean): RawNode {
     const core = new RawNode(config)
     const member = { core, isCurrent, timeSetAtMs: 0 }

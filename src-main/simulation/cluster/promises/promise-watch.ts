@@ -18,7 +18,7 @@ export interface PromisingNode {
   readonly nodeId: NodeId
   /** False when the run has ended. The node may still be working, but that has no effect. */
   readonly isCurrent: () => boolean
-  /** Of the whole run. */
+  /** The clock of the whole run. */
   readonly clock: Pick<Clock, 'monotonicMs'>
   /** The files of a directory that a power loss would leave now. */
   readonly durableNames: (directory: string) => readonly string[]
@@ -33,7 +33,7 @@ export interface PromiseHooks {
   ): Required<Pick<RaftNodeOptions<Result>, 'createCore'>> & { readonly observer: RaftNodeObserver }
 }
 
-/** Runs the `promiseChecks`. They only look: they never wait, draw a number or send a message. */
+/** Runs the `promiseChecks`. They only observe: they never wait, draw a number or send a message. */
 export class PromiseWatch {
   readonly coordinators: CoordinatorPromises
   readonly #outcomes = new OneOutcome()

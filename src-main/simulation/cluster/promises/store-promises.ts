@@ -110,7 +110,7 @@ export function watchReads({ nodeId, store, machineOf, committedIndex, report }:
     const { region, epoch, readMode } = context
     const committed = committedIndex(region.id)
     return whenDone(newRegionReader(context), () => {
-      // A change that is committed during the read may count as later than it.
+      // A change that is committed during the read may count as happening after the read.
       if (promisesNothing(readMode) || (machineOf(region.id)?.snapshotsFrom ?? Infinity) > committed) return
       const place = { node: nodeId, region: region.id }
       if (region.frozen !== undefined) report('frozen-regions', text('violations.frozenRead', place), nodeId, region.id)

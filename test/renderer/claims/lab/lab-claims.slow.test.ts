@@ -10,7 +10,7 @@ import { simulated } from './simulated'
 
 /** Such as `7,9` or `201-300`. Then only these runs are played. */
 const seeds = process.env['CLAIM_SEEDS']
-/** In these, a move ends in time, which is rare in short runs. */
+/** In these seeds, a move ends in time, which is rare in short runs. */
 const WITH_MOVES = '221,236,241'
 const randomRuns = (seeds ?? `1-200,${WITH_MOVES}`).split(',').flatMap((range) => {
   const [first = 1, last = first] = range.split('-').map(Number)

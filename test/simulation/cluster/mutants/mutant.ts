@@ -9,7 +9,7 @@ export interface ClusterMutant {
   readonly name: string
   /** The checks that may be the first to notice; this differs between seeds. */
   readonly caughtBy: readonly string[]
-  /** They show the defect, whatever seeds draw. In the language of run files. */
+  /** Actions that show the defect without depending on seeds, written as in a run file. */
   readonly actions: string
   /** Called for each run of a node before it starts. */
   readonly plant: (node: OpenNode) => void
