@@ -29,10 +29,19 @@ const killedDirectory = (directory: string) => `${directory}/killed`
 const LOCK_WAIT_MS = 1_000
 const VALUE_STEP_BYTES = 64 * 1024
 
+/** Some engines stay open. Node 26 would end the process if the garbage collector had to close their files. */
+const keptEngines: object[] = []
+
+async function keptAlive<Engine extends object>(opening: Promise<Engine>): Promise<Engine> {
+  const engine = await opening
+  keptEngines.push(engine)
+  return engine
+}
+
 /** The first step. Kill the process afterwards. */
 export async function writeBeforeKill({ open, directory, doing }: ObservationOptions): Promise<void> {
   doing(text('engines.openAndWrite'))
-  const engine = await open({ directory: killedDirectory(directory) })
+  const engine = await keptAlive(open({ directory: killedDirectory(directory) }))
   await engine.write(probeBatch).catch(() => undefined)
 }
 
@@ -65,7 +74,7 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
   /** @returns undefined if it cannot read its files: the runs report that */
   const keepsProbe = async (where: string) => {
     try {
-      const again = await open({ directory: where })
+      const again = await keptAlive(open({ directory: where }))
       const value = await again.get(probe)
       await again.close()
       return value !== undefined
@@ -76,7 +85,7 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
   }
   doing(text('engines.writeOpenAgain'))
   const closed = { directory: `${directory}/closed` }
-  const persistent = await open(closed)
+  const persistent = await keptAlive(open(closed))
     .then(async (engine) => {
       await engine.write(probeBatch)
       await engine.close()
@@ -105,7 +114,7 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
 async function observeLimits({ open, directory, doing }: ObservationOptions): Promise<EngineCapabilities['limits']> {
   // An engine may store the column family's name in each key.
   const columnFamily = 'f'.repeat(63)
-  const engine = await open({ directory: `${directory}/limits`, columnFamilies: [columnFamily] })
+  const engine = await keptAlive(open({ directory: `${directory}/limits`, columnFamilies: [columnFamily] }))
   const { maxKeyBytes, maxValueBytes } = engine.supports.limits
   const observe = async (most: number, step: number, lengthsOf: (bytes: number) => readonly [number, number]) => {
     let isDamaged = false
@@ -162,7 +171,7 @@ async function observeLock(
   await disk.makeDirectory(place)
   const { settings = {} } = spec
   const options = { directory: place, columnFamilies: ['default'], disk, settings }
-  const open = async () => storageEngineFrom(await module.open(options), module.name, options)
+  const open = async () => keptAlive(storageEngineFrom(await module.open(options), module.name, options))
   await open()
   const isRefused = open().then(
     () => false,

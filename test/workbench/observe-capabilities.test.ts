@@ -1,7 +1,11 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import type { DiskFile, OpenOptions } from '../../src-main/env'
 import { RealClock } from '../../src-main/env'
 import { RealDisk } from '../../src-main/env/real'
 import type { EngineModule } from '../../src-main/raw-engines/module/storage-engine'
@@ -12,16 +16,37 @@ import type { ObservationOptions } from '../../src-main/workbench/observe-capabi
 import type { TestedEngineView } from '../../src-main/workbench/run-events'
 import { lsmEngine } from './planted/lsm-engine'
 
+setFlagsFromString('--expose-gc')
+const collectGarbage = runInNewContext('gc') as () => void
+
+/** Knows the open files, without keeping them from the garbage collector. */
+class WatchedDisk extends RealDisk {
+  readonly openFiles = new Set<WeakRef<DiskFile>>()
+
+  override async open(path: string, options: OpenOptions): Promise<DiskFile> {
+    const file = await super.open(path, options)
+    const [reference, close] = [new WeakRef(file), file.close.bind(file)]
+    this.openFiles.add(reference)
+    file.close = () => close().finally(() => this.openFiles.delete(reference))
+    return file
+  }
+}
+
 let directory: string
+let disk: WatchedDisk
 
 beforeEach(async () => {
+  disk = new WatchedDisk()
   directory = (await mkdtemp(join(tmpdir(), 'observed-'))).replaceAll('\\', '/')
 })
 
-afterEach(() => rm(directory, { recursive: true }))
+afterEach(async () => {
+  // In the program, they end with the process.
+  for (const file of disk.openFiles) await file.deref()?.close()
+  await rm(directory, { recursive: true })
+})
 
 async function observe(module: EngineModule) {
-  const disk = new RealDisk()
   const options: ObservationOptions = {
     ...{ engine: { module: 'mine.mjs' }, env: { clock: new RealClock(), disk }, directory, doing: () => undefined },
     open: ({ disk: place = disk, ...options }) => openModuleEngine(module, { ...options, disk: place, settings: {} }),
@@ -45,4 +70,17 @@ it('does not call it a missing ability if an engine cannot open its files again'
   const view = await observe(opensOnce)
   expect(view?.observed).toEqual({ limits: expect.anything(), locksDirectory: expect.any(Boolean) })
   expect(english(view?.notReopened ?? '')).toMatch(/cannot read its own files .*The header is wrong\./)
+})
+
+it('keeps the files of engines that stay open from the garbage collector, which would end the process in Node 26', async () => {
+  // With low limits, no long values are tried.
+  const limits = { maxKeyBytes: 100, maxValueBytes: 100 }
+  await observe({
+    ...lsmEngine,
+    open: async (options) => Object.assign((await lsmEngine.open(options)) as object, { capabilities: { limits } }),
+  })
+  await setImmediate()
+  collectGarbage()
+  expect(disk.openFiles.size).toBeGreaterThan(0)
+  expect([...disk.openFiles].filter((file) => file.deref() === undefined)).toHaveLength(0)
 })
