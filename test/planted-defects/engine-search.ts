@@ -1,0 +1,101 @@
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { extname, join, resolve } from 'node:path'
+import { createInterface } from 'node:readline'
+import { text } from 'node:stream/consumers'
+import { processorWait } from '../../src-main/env/real/processor-wait'
+import type { Finding } from '../../src-main/workbench/run-events'
+import type { defects } from './engines/defects.mjs'
+
+type Defect = (typeof defects)[number]
+
+interface RunLine {
+  readonly run: string
+  readonly findings: ReadonlyArray<Pick<Finding, 'shortened'> & { readonly title: string; readonly file: string }>
+}
+
+const program = resolve('src-main/cli/dingo-sandbox.mjs')
+/** Seven runs use all their time. The eighth share is for the search with the default times. */
+const SHARES = 8
+const LONGEST_DEFAULT_S = 15
+const MEASURE_EVERY_MS = 250
+
+/**
+ * Tests an engine with a defect, first with the default times, and prints the first finding. It counts only if it can
+ * be repeated with the defect, and not without it.
+ *
+ * @param seconds for all tests together
+ * @param work a directory for the engines and their findings
+ */
+export async function isFoundInEngine([file, name, edits]: Defect, seconds: number, work: string): Promise<boolean> {
+  const engine = planted([file, name, edits], work)
+  const longS = Math.ceil(seconds / SHARES)
+  let usedMs = 0
+  for (const times of longS > LONGEST_DEFAULT_S ? [[], ['--time', String(longS)]] : [[]]) {
+    const { failed, tookMs } = await firstFailure([engine, ...times], work)
+    usedMs += tookMs
+    const finding = failed?.findings[0]
+    if (failed === undefined || finding === undefined) continue
+    const { title, shortened } = finding
+    const statusOn = (other: string) =>
+      spawnSync(process.execPath, [program, 'engine', 'replay', finding.file, '--engine', other], { cwd: work }).status
+    const isCaused = statusOn(engine) === 1 && statusOn(planted([file, 'sound', []], work)) === 0
+    const by = `by ${failed.run} after ${inSeconds(usedMs)} (${times.join(' ') || 'default times'})`
+    const length =
+      shortened === undefined
+        ? 'no list of operations'
+        : `${String(shortened.left)} of ${String(shortened.all)} operations${shortened.isUnfinished ? ' so far' : ''}`
+    console.log(`${isCaused ? 'found  ' : 'UNSURE '} engines/${name}: ${by}, ${length}\n        ${title}`)
+    if (!isCaused)
+      console.log(
+        `        It does not fail again, or also without the defect:\n${readFileSync(join(work, finding.file), 'utf8')}`,
+      )
+    return isCaused
+  }
+  console.log(`MISSED  engines/${name}: after ${inSeconds(usedMs)}`)
+  return false
+}
+
+const inSeconds = (ms: number) => `${String(Math.round(ms / 1000))} s`
+
+/** @returns the engine, as the command line names it */
+function planted([file, name, edits]: Defect, work: string): string {
+  let code = readFileSync(resolve('test/planted-defects/engines', file), 'utf8')
+  for (const [before, after] of edits) {
+    if (code.split(before).length !== 2) throw new Error(`The defect ${name} does not fit ${file}: ${before}`)
+    code = code.replace(before, () => after)
+  }
+  mkdirSync(work, { recursive: true })
+  const path = `./${name}${extname(file)}`
+  writeFileSync(join(work, path), code)
+  if (extname(file) !== '.cpp') return path
+  execFileSync('g++', ['-std=c++17', '-O2', path, '-o', name], { cwd: work })
+  return `exec:./${name}`
+}
+
+/** @returns also the time until then, with the shortening, and without waits for a processor */
+async function firstFailure(args: readonly string[], work: string) {
+  const startedMs = performance.now()
+  const command = [program, 'engine', 'test', ...args, '--json']
+  const child = spawn(process.execPath, command, { cwd: work, stdio: ['ignore', 'pipe', 'pipe'] })
+  const errors = text(child.stderr)
+  const closed = once(child, 'close')
+  const waitSinceLast = processorWait(child.pid ?? 0)
+  let waitedMs = 0
+  const measuring = setInterval(() => void waitSinceLast().then((ms) => (waitedMs += ms)), MEASURE_EVERY_MS)
+  let failed: RunLine | undefined
+  for await (const line of createInterface({ input: child.stdout })) {
+    const result = line.startsWith('{"run"') ? (JSON.parse(line) as RunLine) : undefined
+    if (result === undefined || result.findings.length === 0) continue
+    failed = result
+    break
+  }
+  clearInterval(measuring)
+  const tookMs = performance.now() - startedMs - waitedMs
+  if (failed !== undefined) child.kill('SIGINT')
+  child.stdout.resume()
+  await closed
+  if (failed === undefined && child.exitCode !== 0) throw new Error(`The tests did not run: ${await errors}`)
+  return { failed, tookMs }
+}
