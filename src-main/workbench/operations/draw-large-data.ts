@@ -17,6 +17,10 @@ const equalLengths = [10, 58, 100, 250, 1_000] as const
 const EQUAL_KEYS = 2_000
 const EQUAL_ROUNDS = 4
 const GETS = 20
+/** More than half of a page of 4 KiB, so that no two share one. */
+const PAGE_VALUE_BYTES = 2_100
+/** A list of them needs more than 64 KiB, with 8 bytes for each. */
+const HOLES = 10_000
 
 /** Collects operations on keys of one length. Keys are numbers from 0. */
 class ListBuilder {
@@ -42,6 +46,11 @@ class ListBuilder {
     const length = Math.min(bytes, this.#support.limits.maxValueBytes)
     const keys = { columnFamily, from: FIRST_KEY + first, to: FIRST_KEY + first + count, step, batch }
     this.add({ kind: 'put-many', ...keys, leastBytes: length, mostBytes: length, seed: this.#operations.length })
+  }
+
+  delete(first: number, count: number, step: number): void {
+    const keys = { columnFamily, from: FIRST_KEY + first, to: FIRST_KEY + first + count, step, batch: 1_000 }
+    this.add({ kind: 'delete-many', ...keys })
   }
 
   get(number: number, at: ReadPoint = 'now'): void {
@@ -112,6 +121,21 @@ export function drawEqualRecords(random: Random, support: DrawnSupport): Operati
     }
     list.scan({ reverse: round > 1 && random.chance(0.5) })
   }
+  return list.list
+}
+
+/** Deletes every second of many values, so that an engine must remember thousands of free places, and then fills some of them. */
+export function drawHoles(random: Random, support: DrawnSupport): OperationList {
+  const list = new ListBuilder(random, support)
+  const keys = 2 * HOLES
+  list.put(0, keys, PAGE_VALUE_BYTES)
+  list.add({ kind: 'flush' })
+  list.delete(random.integer(0, 1), keys, 2)
+  list.add({ kind: 'flush' })
+  list.reopen('reopen')
+  list.put(keys, HOLES / 10, PAGE_VALUE_BYTES)
+  list.reopen()
+  list.scan()
   return list.list
 }
 

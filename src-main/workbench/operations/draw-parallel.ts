@@ -9,13 +9,20 @@ import { formatOperation } from '../../raw-engines/operations/operation-text'
 // whether it saw a part of a batch, and each group behaves like a single register.
 
 const columnFamilies = ['default', 'a'] as const
-const GROUPS = 3
+/** The first ones are used all the time, the other two only for old files. */
+const BUSY_GROUPS = 3
+const [RESTING_GROUP, FILLING_GROUP] = [BUSY_GROUPS, BUSY_GROUPS + 1]
+const GROUPS = BUSY_GROUPS + 2
 const KEYS = 3
 const FIRST_GROUP = 0x61
 const FIRST_KEY = 0x30
 /** With these, a list writes about 30 MB, so that most engines flush and merge their files during other operations. */
 const LONG_BYTES = 250_000
 const LONG_PROBABILITY = 0.25
+/** Of a list that begins with old files. The rest has short values, so that it has time for many merges. */
+const OLD_FILES_PROBABILITY = 0.3
+/** Of long values. Together 4.5 MB, after which most engines begin a new file. */
+const FILLING_WRITES = 3
 /** Added to some values, so that they are longer than a sector of the disk. */
 const MORE_BYTES = 600
 
@@ -57,21 +64,36 @@ export function isWholeGroup(operation: EngineOperation): boolean {
 
 export function drawParallel(random: Random, count: number, { maxValueBytes }: RawEngineLimits): OperationList {
   const mostBytes = Math.max(0, maxValueBytes - count - MORE_BYTES)
-  let written = random.chance(LONG_PROBABILITY) ? Math.min(LONG_BYTES, mostBytes) : 0
+  const longBytes = Math.min(LONG_BYTES, mostBytes)
+  const style = random.fraction()
+  const hasOldFiles = style >= 1 - OLD_FILES_PROBABILITY
+  let written = style < LONG_PROBABILITY ? longBytes : 0
   const write = (): EngineOperation => {
     written += 1
-    const group = random.integer(0, GROUPS - 1)
+    const group = random.integer(0, BUSY_GROUPS - 1)
     // Told apart by their lengths.
     const value = new Uint8Array(written + random.pick([0, 0, MORE_BYTES])).fill(0x76)
     const kind = random.pick(['put', 'put', 'put', 'delete', 'delete-range'] as const)
-    return { kind: 'write', changes: changesOf(group, kind, value), sync: random.chance(0.3) }
+    // A sync would hide that a merge has relied on writes that were not durable.
+    return { kind: 'write', changes: changesOf(group, kind, value), sync: random.chance(hasOldFiles ? 0.05 : 0.3) }
   }
+  const early = (group: number, kind: 'put' | 'delete', bytes = 0): EngineOperation => {
+    written += 1
+    return { kind: 'write', changes: changesOf(group, kind, new Uint8Array(written + bytes).fill(0x76)), sync: true }
+  }
+  const first = hasOldFiles
+    ? [
+        ...Array.from({ length: RESTING_GROUP + 1 }, (_, group) => early(group, 'put')),
+        ...Array.from({ length: FILLING_WRITES }, () => early(FILLING_GROUP, 'put', longBytes)),
+        early(FILLING_GROUP, 'delete'),
+      ]
+    : []
   const snapshots: number[] = []
   let snapshotsTaken = 0
   const moment = (): ReadPoint => (snapshots.length > 0 && random.chance(0.4) ? random.pick(snapshots) : 'now')
   const draw = (): EngineOperation => {
     const chance = random.fraction()
-    const group = random.integer(0, GROUPS - 1)
+    const group = random.integer(0, BUSY_GROUPS - 1)
     const columnFamily = random.pick(columnFamilies)
     if (chance < 0.4) return write()
     if (chance < 0.55) {
@@ -91,5 +113,6 @@ export function drawParallel(random: Random, count: number, { maxValueBytes }: R
     }
     return { kind: chance < 0.85 ? 'flush' : 'compact' }
   }
-  return { columnFamilies: columnFamilies.slice(1), operations: Array.from({ length: count }, draw) }
+  const operations = [...first, ...Array.from({ length: count - first.length }, draw)]
+  return { columnFamilies: columnFamilies.slice(1), operations }
 }

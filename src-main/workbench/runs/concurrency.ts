@@ -2,6 +2,7 @@ import type { Clock } from '../../env'
 import { endOfTurn } from '../../env/end-of-turn'
 import { SeededRandom } from '../../env/seeded-random'
 import { SimulatedClock, SimulatedDisk } from '../../env/simulated'
+import type { ActiveDiskFault, CrashOptions, DiskFault } from '../../env/simulated'
 import { readContent } from '../operations/content'
 import { drawParallel, isWholeGroup } from '../operations/draw-parallel'
 import { reasonOf } from '../operations/engine-error'
@@ -25,9 +26,17 @@ const MOST_AT_ONCE = 6
 const OPERATIONS_IN_ALL = 4 * OPERATIONS
 /** For a defect that is repeated or shortened. It must begin with the same attempts. */
 const PATIENCE = 5
-const POWER_LOSSES = 4
+/** At any moment. */
+const POWER_LOSSES = 3
+/** Directly after a flush or compaction, before a later sync hides what it has left undone. */
+const AIMED_POWER_LOSSES = 5
 /** Limits of the delays of a disk operation in ms. Each kind has its own, so that work in the background can end during a slow read. */
 const mostDelays = [3, 3, 30] as const
+/** So long that writes, a flush and a whole compaction can pass a single read or sync. */
+const stall: DiskFault = { kind: 'delay', delayMs: 1_000 }
+/** Each attempt draws one. */
+const stalledKinds = [undefined, 'read', 'sync', 'read'] as const
+const SYNC_STALL_PROBABILITY = 0.15
 
 /** Runs operations at the same time; if the engine uses `disk`, on one with random delays and power losses. */
 export const concurrency: WorkbenchRun = async (context) => {
@@ -64,13 +73,17 @@ class ParallelTest {
   readonly #list: OperationList
   readonly #random: SeededRandom
   readonly #calls: Call[] = []
-  readonly #powerLosses: Array<{ readonly disk: SimulatedDisk; readonly at: number }> = []
+  readonly #powerLosses: Array<{ readonly disk: SimulatedDisk; readonly at: number; readonly loss: CrashOptions }> = []
+  readonly #stalled: (typeof stalledKinds)[number]
+  /** Delays the first disk read of a running call. */
+  #slowRead: ActiveDiskFault | undefined
   #events = 0
 
   constructor(context: RunContext, list: OperationList, seed: string) {
     this.#context = context
     this.#list = list
     this.#random = new SeededRandom(seed)
+    this.#stalled = this.#random.pick(stalledKinds)
   }
 
   async run(): Promise<Failure | undefined> {
@@ -80,6 +93,8 @@ class ParallelTest {
     const delay = () => ({ kind: 'uniform', minMs: 0, maxMs: this.#random.pick(mostDelays) }) as const
     const latency = { read: delay(), write: delay(), name: delay(), sync: delay() }
     const disk = new SimulatedDisk({ random: this.#random, clock, latency, silentAfterEnd: true })
+    if (this.#stalled === 'sync')
+      disk.faults.add({ operations: ['sync'], fault: stall, probability: SYNC_STALL_PROBABILITY })
     try {
       await drive(clock, env.clock, this.#runAll(placeOn(disk, engine, this.#list.columnFamilies), disk))
     } catch (thrown) {
@@ -119,17 +134,25 @@ class ParallelTest {
     const lossAt = new Set(
       Array.from({ length: POWER_LOSSES }, () => this.#random.integer(0, this.#list.operations.length)),
     )
+    const tidying = this.#list.operations.flatMap(({ kind }, index) =>
+      kind === 'flush' || kind === 'compact' ? [index] : [],
+    )
+    const lossAfter = new Set(tidying.filter(() => this.#random.fraction() * tidying.length < AIMED_POWER_LOSSES))
     for (const [index, operation] of this.#list.operations.entries()) {
       // Its reads must end first.
       if (operation.kind === 'release') await Promise.all(running)
-      while (running.size >= this.#random.integer(1, MOST_AT_ONCE)) await Promise.race(running)
+      // Other operations continue during a slow read.
+      while (running.size >= this.#random.integer(this.#slowRead?.hits === 1 ? 2 : 1, MOST_AT_ONCE))
+        await Promise.race(running)
       doing(() => formatOperation(operation))
-      const call = this.#call(session, operation).finally(() => running.delete(call))
+      const call = this.#stalling(operation, disk, () => this.#call(session, operation))
+        .then(() => {
+          if (disk === undefined || !lossAfter.has(index) || disk.unsyncedFiles().length === 0) return
+          this.#losePower(disk, { writes: 'none', names: this.#random.pick(['none', 'all'] as const) })
+        })
+        .finally(() => running.delete(call))
       running.add(call)
-      if (disk !== undefined && lossAt.has(index)) {
-        this.#events += 1
-        this.#powerLosses.push({ disk: disk.fork({ random: this.#random, silentAfterEnd: true }), at: this.#events })
-      }
+      if (disk !== undefined && lossAt.has(index)) this.#losePower(disk, {})
     }
     await Promise.all(running)
     const readAll = async () => {
@@ -139,6 +162,27 @@ class ParallelTest {
     await session.run({ kind: 'reopen' })
     await readAll()
     await session.close({ flush: false })
+  }
+
+  async #stalling(
+    { kind }: EngineOperation,
+    disk: SimulatedDisk | undefined,
+    call: () => Promise<void>,
+  ): Promise<void> {
+    const isRead = kind === 'get' || kind === 'scan'
+    if (disk === undefined || this.#stalled !== 'read' || !isRead || this.#slowRead !== undefined) return call()
+    const slowRead = disk.faults.add({ operations: ['read'], fault: stall, count: 1 })
+    this.#slowRead = slowRead
+    await call().finally(() => {
+      slowRead.remove()
+      this.#slowRead = undefined
+    })
+  }
+
+  /** On a copy, which is judged later. */
+  #losePower(disk: SimulatedDisk, loss: CrashOptions): void {
+    this.#events += 1
+    this.#powerLosses.push({ disk: disk.fork({ random: this.#random, silentAfterEnd: true }), at: this.#events, loss })
   }
 
   async #call(session: EngineSession, operation: EngineOperation): Promise<void> {
@@ -151,9 +195,9 @@ class ParallelTest {
   }
 
   async #findLoss(): Promise<Failure | undefined> {
-    for (const { disk, at } of this.#powerLosses) {
+    for (const { disk, at, loss } of this.#powerLosses) {
       this.#context.doing(() => text('engines.openAfterPowerLoss'))
-      disk.crash()
+      disk.crash(loss)
       const place = placeOn(disk, this.#context.engine, this.#list.columnFamilies)
       try {
         const session = await EngineSession.start(place)

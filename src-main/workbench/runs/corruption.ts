@@ -26,7 +26,10 @@ const mix = { write: 10, flush: 1, compact: 1, reopen: 1 }
 const OPERATIONS = 10
 /** Their keys fill several blocks of each index and filter. */
 const MANY_ENTRIES = 300
-const MANY_PROBABILITY = 0.2
+const MANY_PROBABILITY = 0.1
+/** Some seeds always put them into a table of several blocks. Also an early one, because an executable has time only for few. */
+const hasTable = (seed: number): boolean => seed % 5 === 2
+const TABLE_VALUE_BYTES = 20
 /** The most keys that are read one by one after a bit was flipped. */
 const MOST_GETS = 50
 const FLIPS = 200
@@ -46,8 +49,13 @@ export const corruption: WorkbenchRun = async (context) => {
   if (reason !== undefined) return { skipped: reason }
   return search(context, {
     name: 'corruption',
-    draw: (random) => {
+    draw: (random, seed) => {
       const drawn = drawOperations(random, { count: OPERATIONS, limits, mix, syncProbability: 1 })
+      if (hasTable(seed)) {
+        const entries = putNeighbours(MANY_ENTRIES, new Uint8Array(TABLE_VALUE_BYTES).fill(0x61), true)
+        // Engines differ in which of these writes a table.
+        return { ...drawn, operations: [entries, { kind: 'flush' }, { kind: 'compact' }, ...drawn.operations] }
+      }
       if (!random.chance(MANY_PROBABILITY)) return drawn
       return { ...drawn, operations: [putNeighbours(MANY_ENTRIES, Uint8Array.of(0x61), true), ...drawn.operations] }
     },

@@ -18,7 +18,7 @@ export interface CaseAttempt {
 
 export interface RandomRun {
   readonly name: string
-  draw(random: Random): OperationList
+  draw(random: Random, seed: number): OperationList
   /** Why the run cannot judge these operations; default: it always can. Asked before an attempt to shrink them. */
   refuses?(list: OperationList): Text | undefined
   /** The same operations fail only now and then, so the user's time is well spent on more attempts. */
@@ -37,7 +37,7 @@ export async function search(
   const refusal = given && run.refuses?.(given)
   if (refusal !== undefined) return { skipped: refusal }
   for (const seed of seeds()) {
-    const list = given ?? run.draw(new SeededRandom(seed))
+    const list = given ?? run.draw(new SeededRandom(seed), seed)
     const { checks: tried, failure } = await run.attempt(list, seed)
     checks += tried
     if (failure === undefined) continue

@@ -1,7 +1,7 @@
 import type { Random } from '../../env'
 import { keysIn } from '../../raw-engines/operations/many-keys'
 import type { OperationList } from '../../raw-engines/operations/operation'
-import { drawEqualRecords, drawLongScans, drawLongValue } from '../operations/draw-large-data'
+import { drawEqualRecords, drawHoles, drawLongScans, drawLongValue } from '../operations/draw-large-data'
 import type { DrawnSupport } from '../operations/draw-large-data'
 import { drawMany } from '../operations/draw-many'
 import { tryOperations } from '../operations/try-operations'
@@ -34,10 +34,11 @@ const equalRecords: Shape = { draw: drawEqualRecords }
 // LevelDB has a cache of 8 MiB, RocksDB one of 32 MiB.
 const scans: Shape = { draw: (random, support) => drawLongScans(random, 12 * 2 ** 20, support) }
 const longerScans: Shape = { draw: (random, support) => drawLongScans(random, 40 * 2 ** 20, support), smaller: scans }
+const holes: Shape = { draw: drawHoles, smaller: scans }
 
 /** The shapes for successive seeds. The first result is quick, and no shape takes most of the time. */
 const order = [
-  ...[few, longValue, equalRecords, scans, more, few, many, equalRecords],
+  ...[few, longValue, equalRecords, scans, more, holes, many, equalRecords],
   ...[longerScans, few, more, most, few, more, few, many],
 ]
 /** Fewer are easy to see in the operations. */
