@@ -62,7 +62,7 @@ export class Shrinker<Case> {
   }
 
   /** Tries alternatives until one is kept. @returns whether there was one */
-  applyFirst(edits: readonly Edit<Case>[]): Promise<boolean> {
+  applyFirst(edits: ReadonlyArray<Edit<Case>>): Promise<boolean> {
     const before = this.#best
     return this.apply(edits.map((edit) => (best) => (best === before ? edit(best) : undefined)))
   }
@@ -88,7 +88,7 @@ export class Shrinker<Case> {
       const items = itemsOf(this.#best)
       size = Math.ceil(Math.min(size, items.length) / 2)
       if (size === 0 || size < smallest * items.length) break
-      const edits: Edit<Case>[] = []
+      const edits: Array<Edit<Case>> = []
       // Try the last items first: the earlier ones do not depend on them.
       for (let end = items.length; end > 0; end -= size) edits.push(omitting(items.slice(Math.max(0, end - size), end)))
       if (!(await this.apply(edits)) && size === 1) break
