@@ -36,16 +36,16 @@ export function actionSentence(action: Action, leaders: LeadersThen): Text {
   return (table[action.form] as (...values: ReadonlyArray<string | number>) => Text)(...values)
 }
 
-/** @param place `First` at the beginning of a sentence */
-function nodeWords(name: string, { named, only }: LeadersThen, place: '' | 'First' = ''): TextValue {
+/** @param place `first` at the beginning of a sentence */
+function nodeWords(name: string, { named, only }: LeadersThen, place: 'within' | 'first' = 'within'): TextValue {
   if (!name.startsWith(LEADER_OF)) {
     const node = shortNodeName(name)
-    return node === shortNodeName(only) ? text(`story.node.leader${place}`, { node }) : node
+    return node === shortNodeName(only) ? text(`story.node.${place}.leader`, { node }) : node
   }
   const key = shownWord(name.slice(LEADER_OF.length))
   const nodeId = named.get(name) ?? 0
-  if (nodeId === 0) return text(`story.node.unknown${place}`, { key })
-  return text(`story.node.leaderOf${place}`, { node: shortNodeName(nodeId), key })
+  if (nodeId === 0) return text(`story.node.${place}.unknown`, { key })
+  return text(`story.node.${place}.leaderOf`, { node: shortNodeName(nodeId), key })
 }
 
 const conditionOf = (value: string) =>
@@ -111,8 +111,8 @@ const requests = {
 function changes(leaders: LeadersThen) {
   return {
     'add-store': () => text('story.change.addStore'),
-    'remove-store NODE': (name) => text('story.change.removeStore', { node: nodeWords(name, leaders, 'First') }),
-    'snapshot NODE': (name) => text('story.change.snapshot', { node: nodeWords(name, leaders, 'First') }),
+    'remove-store NODE': (name) => text('story.change.removeStore', { node: nodeWords(name, leaders, 'first') }),
+    'snapshot NODE': (name) => text('story.change.snapshot', { node: nodeWords(name, leaders, 'first') }),
     'transfer KEY to NODE': (key, name) => text('story.change.transferTo', { key, node: nodeWords(name, leaders) }),
     'transfer KEY': (key) => text('story.change.transfer', { key }),
     'split KEY': (key) => text('story.change.split', { key }),
@@ -125,7 +125,7 @@ function changes(leaders: LeadersThen) {
 }
 
 function faults(leaders: LeadersThen) {
-  const subject = (name: string) => ({ node: nodeWords(name, leaders, 'First') })
+  const subject = (name: string) => ({ node: nodeWords(name, leaders, 'first') })
   const object = (name: string) => ({ node: nodeWords(name, leaders) })
   const peer = (name: string) => ({ peer: nodeWords(name, leaders) })
   const time = (ms: number) => ({ time: shownTime(ms) })

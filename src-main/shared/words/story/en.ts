@@ -7,12 +7,16 @@ export const en = {
   answered: '{action} {answer}.',
   answeredLater: '{action} {answer} (after step {step}).',
   node: {
-    leader: '{node} (the leader)',
-    leaderOf: '{node} (leader of {key})',
-    unknown: 'the leader of {key}',
-    leaderFirst: '{node}, the leader,',
-    leaderOfFirst: '{node}, the leader of {key},',
-    unknownFirst: 'The leader of {key}',
+    within: {
+      leader: '{node} (the leader)',
+      leaderOf: '{node} (leader of {key})',
+      unknown: 'the leader of {key}',
+    },
+    first: {
+      leader: '{node}, the leader,',
+      leaderOf: '{node}, the leader of {key},',
+      unknown: 'The leader of {key}',
+    },
   },
   setup: {
     all: 'Setup: {settings}.',

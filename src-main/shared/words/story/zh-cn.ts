@@ -9,12 +9,16 @@ export const zhCN: Texts<typeof en> = {
   answered: '{action}{answer}。',
   answeredLater: '{action}第 {step} 步之后，{answer}。',
   node: {
-    leader: '{node}（leader）',
-    leaderOf: '{node}（{key} 的 leader）',
-    unknown: '{key} 的 leader',
-    leaderFirst: 'Leader {node}',
-    leaderOfFirst: '{key} 的 leader {node}',
-    unknownFirst: '{key} 的 leader',
+    within: {
+      leader: '{node}（leader）',
+      leaderOf: '{node}（{key} 的 leader）',
+      unknown: '{key} 的 leader',
+    },
+    first: {
+      leader: 'Leader {node}',
+      leaderOf: '{key} 的 leader {node}',
+      unknown: '{key} 的 leader',
+    },
   },
   setup: {
     all: '设置：{settings}。',
