@@ -1,5 +1,8 @@
+import { mkdtemp } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { RealClock, SeededRandom } from '../../src-main/env'
+import { RealClock, RealDisk, SeededRandom } from '../../src-main/env'
 import { recordChooser } from '../../src-main/workbench/bench/choose-record'
 import { Turns } from '../../src-main/workbench/bench/turns'
 import { bench } from '../../src-main/workbench/bench/bench'
@@ -70,8 +73,9 @@ describe('bench', () => {
     const nothing = () => undefined
     await bench(withLoads([parseWorkload('mine', text)]))({
       engine: await testedMemoryEngine(),
-      env: { clock: new RealClock(), disk: { remove: () => Promise.resolve() } },
-      directory: () => Promise.resolve('/bench'),
+      env: { disk: new RealDisk() },
+      stopwatch: new RealClock(),
+      directory: () => mkdtemp(join(tmpdir(), 'bench-')),
       ...{ doing: nothing, progress: nothing, report: nothing },
       post: (event: ProcessEvent) => events.push(event),
       pause: () => Promise.resolve(void (pauses += 1)),
