@@ -51,7 +51,6 @@ button {
 }
 
 .tight button {
-  padding-block: 1px;
   font-size: var(--text-small);
   line-height: 16px;
 }
