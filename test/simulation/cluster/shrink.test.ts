@@ -110,7 +110,7 @@ describe('shrinkRun', () => {
     expect(linesOf(result)).toEqual(['kill store-2'])
   })
 
-  it('goes on after a candidate whose cluster does not start', async () => {
+  it('continues after a candidate whose cluster does not start', async () => {
     const { result } = await shrink(runWith(4), (candidate) => {
       if (candidate.settings.coordinators === 1) throw new SandboxError('CLUSTER_NOT_READY', 'It did not start.')
       return needs('t/2')(candidate)
