@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
+import { setFlagsFromString } from 'node:v8'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import type { Coverage } from '../../src-main/simulation/cluster/coverage'
 import { coverCluster } from '../../src-main/simulation/cluster/coverage'
@@ -45,12 +46,14 @@ export async function runSeed(request: SeedRequest, print?: (line: string) => vo
 
 /** Runs requests on all processors, and yields the reports as they come. */
 export async function* runSeeds(requests: Iterator<SeedRequest>): AsyncGenerator<SeedReport> {
+  // Otherwise each full garbage collection drops the shapes of short-lived objects, and all code that was optimized for them.
+  setFlagsFromString('--retain-maps-for-n-gc=1000000')
   const workers = Array.from(
     { length: availableParallelism() },
     () =>
       new Worker(fileURLToPath(import.meta.url), {
         workerData: SEEDS,
-        resourceLimits: { maxYoungGenerationSizeMb: 64 },
+        resourceLimits: { maxYoungGenerationSizeMb: 384 },
       }),
   )
   try {
