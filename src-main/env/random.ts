@@ -20,13 +20,3 @@ export interface Random {
   /** A new generator. Does not advance this one, so components do not affect each other's numbers. */
   fork(name: string): Random
 }
-
-/** One fork for each name, made when it is first needed. */
-export function forksOf(random: Random): (name: string) => Random {
-  const forks = new Map<string, Random>()
-  return (name) => {
-    let fork = forks.get(name)
-    if (fork === undefined) forks.set(name, (fork = random.fork(name)))
-    return fork
-  }
-}

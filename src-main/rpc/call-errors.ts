@@ -1,4 +1,5 @@
 import type { DescMethodUnary } from '@bufbuild/protobuf'
+import { oncePerKey } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import type { TextValue } from '../shared/words/text'
 import { english, text } from '../shared/words/text'
@@ -11,10 +12,11 @@ export const DEFAULT_MAX_MESSAGE_BYTES = 64 * 1024 * 1024
 
 export const DEFAULT_CALL_TIMEOUT_MS = 30_000
 
-/** Such as `dingodb.pb.store.StoreService/KvGet`. */
-export function methodName(method: Pick<DescMethodUnary, 'parent' | 'name'>): string {
-  return `${method.parent.typeName}/${method.name}`
-}
+/** Such as `dingodb.pb.store.StoreService/KvGet`. Always the same string, which a `Map` finds much faster than a new one. */
+export const methodName = oncePerKey(
+  (method: Pick<DescMethodUnary, 'parent' | 'name'>) => `${method.parent.typeName}/${method.name}`,
+  new WeakMap(),
+)
 
 /**
  * Why no connection was made. `closed`: the server closes it immediately. `other-protocol`: it does not speak gRPC without TLS.

@@ -1,6 +1,7 @@
 import type { DescField, DescMessage, Message } from '@bufbuild/protobuf'
 import { create, toBinary } from '@bufbuild/protobuf'
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
+import { oncePerKey } from '../shared/collections'
 import type { Clock } from '../env'
 import { endOfTurn } from '../env/end-of-turn'
 
@@ -28,13 +29,20 @@ export async function encodeInSlices(
 
 type MessageField = DescField & { readonly message: DescMessage }
 
+/** Those that can be divided. */
+const nestedFieldsOf = oncePerKey(
+  ({ fields }: DescMessage) =>
+    fields.filter(({ message, oneof }) => message !== undefined && oneof === undefined) as MessageField[],
+  new WeakMap(),
+)
+
 function isLong(schema: DescMessage, message: Message): boolean {
-  return schema.fields.some((field) => isLongField(field, valueOf(message, field)))
+  return nestedFieldsOf(schema).some((field) => isLongField(field, valueOf(message, field)))
 }
 
 /** Whether a field holds a long list or map, at any depth. */
-function isLongField(field: DescField, value: unknown): field is MessageField {
-  if (value === undefined || field.message === undefined || field.oneof !== undefined) return false
+function isLongField(field: MessageField, value: unknown): boolean {
+  if (value === undefined) return false
   const { message: inner } = field
   switch (field.fieldKind) {
     case 'message':
@@ -56,7 +64,7 @@ async function addMessage(
   clock: Pick<Clock, 'atEndOfTurn'>,
 ): Promise<void> {
   const short = { ...message } as Record<string, unknown>
-  const long = schema.fields.filter((field) => isLongField(field, valueOf(message, field))) as MessageField[]
+  const long = nestedFieldsOf(schema).filter((field) => isLongField(field, valueOf(message, field)))
   for (const { localName, fieldKind } of long) short[localName] = emptyOf(fieldKind)
   pieces.push(toBinary(schema, short as unknown as Message))
   for (const field of long) {

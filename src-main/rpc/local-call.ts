@@ -14,7 +14,8 @@ export interface LocalCallOptions {
   readonly clock: Clock
   readonly caller: string
   readonly address: string
-  readonly path: string
+  /** Such as `dingodb.pb.store.StoreService/KvGet`. */
+  readonly method: string
   readonly request: Uint8Array
   /** Infinity for none. */
   readonly timeoutMs: number
@@ -55,7 +56,7 @@ export class LocalCall implements CallContext {
 
   constructor(options: LocalCallOptions) {
     this.#options = options
-    this.#method = options.path.slice(1)
+    this.#method = options.method
     this.#deadlineMs = options.clock.monotonicMs() + options.timeoutMs
     this.#remainingMs = options.timeoutMs
   }
@@ -122,7 +123,8 @@ export class LocalCall implements CallContext {
   }
 
   #arrive(): void {
-    const { request, maxMessageBytes, path } = this.#options
+    const { request, maxMessageBytes } = this.#options
+    const path = `/${this.#method}`
     const server = this.#options.findServer()
     if (server === undefined) {
       this.#settle(nodeUnavailable(this.#options.address, this.#method, false, text('requestErrors.noNode')))

@@ -1,6 +1,7 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
 import { create, toBinary } from '@bufbuild/protobuf'
 import { decodeMessage } from './decode-message'
+import { oncePerKey } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { formatHostPort } from '../shared/host-port'
@@ -41,7 +42,14 @@ export class LocalNetwork {
   onHandlerError: ((error: SandboxError, method: string, address: string) => void) | undefined
   readonly #travelMs: (message: LocalMessage) => number
   #servers = new Map<string, LocalServer>()
-  readonly #links = new Map<string, DirectedLink>()
+  readonly #links: DirectedLink[] = []
+  readonly #linksFrom = oncePerKey((_from: string) =>
+    oncePerKey((_to: string) => {
+      const link = new DirectedLink()
+      this.#links.push(link)
+      return link
+    }),
+  )
   #messageCount = 0
 
   constructor(clock: Clock, options: LocalNetworkOptions = {}) {
@@ -104,7 +112,7 @@ export class LocalNetwork {
 
   /** Reconnects all links, and removes their delays. */
   reconnectAll(): void {
-    for (const link of this.#links.values()) link.change({ isCut: false, delayMs: 0 })
+    for (const link of this.#links) link.change({ isCut: false, delayMs: 0 })
   }
 
   /** @returns the time in ms that the message travels, without the delay of its link */
@@ -115,13 +123,7 @@ export class LocalNetwork {
   }
 
   link(from: string, to: string): DirectedLink {
-    const name = `${from}>${to}`
-    let link = this.#links.get(name)
-    if (link === undefined) {
-      link = new DirectedLink()
-      this.#links.set(name, link)
-    }
-    return link
+    return this.#linksFrom(from)(to)
   }
 
   findServer(address: string): LocalServer | undefined {
@@ -198,7 +200,7 @@ class LocalChannel implements RpcChannel {
         clock: network.clock,
         caller: this.#caller,
         address: this.address,
-        path: `/${name}`,
+        method: name,
         request: toBinary(method.input, create(method.input, request)),
         timeoutMs: untimed ? Infinity : timeoutMs,
         traceId,

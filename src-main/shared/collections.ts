@@ -11,6 +11,22 @@ export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
 }
 
 /**
+ * Returns a function that makes the value of each key once, when it is first needed.
+ *
+ * @param known a `WeakMap` if the keys must not stay in memory
+ */
+export function oncePerKey<Key, Value extends object | string | number>(
+  make: (key: Key) => Value,
+  known: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown } = new Map(),
+): (key: Key) => Value {
+  return (key) => {
+    let value = known.get(key)
+    if (value === undefined) known.set(key, (value = make(key)))
+    return value
+  }
+}
+
+/**
  * Binary search in a sorted list.
  *
  * @param isBefore true for the first items, false for all others

@@ -31,7 +31,11 @@ const MOST_NAME_CHARACTERS = 253
 /** RFC 1123, section 2.1. Names of containers often have underscores as well. */
 const namePattern = /^[a-z\d_](?:[a-z\d_-]{0,61}[a-z\d_])?(?:\.[a-z\d_](?:[a-z\d_-]{0,61}[a-z\d_])?)*$/i
 
+const usualIpv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
+
 function isHostName(name: string): boolean {
+  // Clients check the address of each call, and `URL` is slow.
+  if (usualIpv4Pattern.test(name)) return true
   const text = name.replace(/\.$/, '')
   // `URL` refuses numbers that are not an IPv4 address, such as 1.2.3.256.
   return text.length <= MOST_NAME_CHARACTERS && namePattern.test(text) && canonicalHost(text) !== undefined

@@ -31,8 +31,9 @@ export function withoutRepeatedAdvice(words: Sentences, advice: Sentences | unde
 
   function shortenSentences(said: Sentences): Sentences {
     if (!('id' in said)) return said.filter((each) => !isRepeated(each)).map(shorten)
-    const parameters = Object.entries(said.parameters).map(([name, value]) => [name, shorten(value)] as const)
-    return { id: said.id, parameters: Object.fromEntries(parameters) }
+    const parameters = { ...said.parameters }
+    for (const name in parameters) parameters[name] = shorten(parameters[name] as TextValue)
+    return { id: said.id, parameters }
   }
 
   return shortenSentences(words)

@@ -1,8 +1,11 @@
+import { oncePerKey } from '../shared/collections'
+
 /** To compare runs (FNV-1a and a multiplicative hash). Not for secrets. */
 export class TraceHash {
-  #first = 0x811c9dc5
-  #second = 0x9e3779b9
-  readonly #texts = new Map<string, number>()
+  #first = 0x811c9dc5 | 0
+  #second = 0x9e3779b9 | 0
+  /** The same few texts recur. */
+  readonly #hashOf = oncePerKey(hashText)
 
   /** Adds a whole number up to 2^53 to the hash. */
   number(value: number): void {
@@ -10,23 +13,18 @@ export class TraceHash {
     if (value > 0x7fffffff) this.#word(Math.floor(value / 0x100000000))
   }
 
-  /** Cached, because the same few texts recur. */
   text(value: string): void {
-    let hash = this.#texts.get(value)
-    if (hash === undefined) {
-      hash = hashText(value)
-      this.#texts.set(value, hash)
-    }
-    this.#word(hash)
+    this.#word(this.#hashOf(value))
   }
 
   bytes(value: Uint8Array): void {
-    const { buffer, byteOffset, length } = value
+    const { length } = value
     this.#word(length)
-    const view = new DataView(buffer, byteOffset, length)
-    const end = length - (length % 4)
-    for (let position = 0; position < end; position += 4) this.#word(view.getInt32(position))
-    for (let position = end; position < length; position += 1) this.#word(view.getUint8(position))
+    const byte = (position: number) => value[position] as number
+    let at = 0
+    for (; at + 4 <= length; at += 4)
+      this.#word((byte(at) << 24) | (byte(at + 1) << 16) | (byte(at + 2) << 8) | byte(at + 3))
+    for (; at < length; at += 1) this.#word(byte(at))
   }
 
   /** 16 hexadecimal digits. */

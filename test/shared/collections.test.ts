@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { groupBy, lowerBound } from '../../src-main/shared/collections'
+import { groupBy, lowerBound, oncePerKey } from '../../src-main/shared/collections'
 
 test('groupBy keeps the order of groups and of their items', () => {
   const groups = groupBy(['pear', 'apple', 'plum', 'avocado'], ([letter]) => letter)
@@ -18,4 +18,14 @@ test('lowerBound finds the first item that is not before a value', () => {
       expect(found).toBe(sorted.filter((number) => number < value).length)
     }),
   )
+})
+
+test('oncePerKey makes the value of each key once, also if it is 0', () => {
+  const made: string[] = []
+  const lengthOf = oncePerKey((key: string) => {
+    made.push(key)
+    return key.length
+  })
+  expect(['', 'ab', '', 'ab'].map(lengthOf)).toEqual([0, 2, 0, 2])
+  expect(made).toEqual(['', 'ab'])
 })

@@ -66,9 +66,9 @@ export function askRegion<Input extends DescMessage, Output extends DescMessage>
 ): Promise<RegionAnswer<Output>> {
   const effect = committing.has(method.name) ? 'idempotent' : 'read'
   const methodIn = (route: RegionRoute) => {
-    const own = Object.values<DescMethod>(serviceOf(route)).find(({ name }) => name === method.name)
+    const methods: Readonly<Record<string, DescMethod>> = serviceOf(route)
     // Index and document services have the same methods, with the same messages.
-    return (own as typeof method | undefined) ?? method
+    return (methods[method.localName] as typeof method | undefined) ?? method
   }
   return core.caller.call({ method, methodIn, key, stage, effect, request }, deadline)
 }

@@ -27,10 +27,19 @@ export const TIMESTAMP_BYTES = 8
 
 export const versionKeyLength = (plainLength: number): number => encodedKeyLength(plainLength) + TIMESTAMP_BYTES
 
+/** A view of the key itself would be slow: V8 moves a small array out of its heap when its `buffer` is used. */
+const scratchBytes = new Uint8Array(TIMESTAMP_BYTES)
+const scratch = new DataView(scratchBytes.buffer)
+
+function writeTimestamp(target: Uint8Array, at: number, ts: bigint): void {
+  scratch.setBigUint64(0, ~ts)
+  target.set(scratchBytes, at)
+}
+
 /** @param ts from 0, below 2^63. @returns the position after it */
 export function writeVersionKey(target: Uint8Array, at: number, plain: Uint8Array, ts: bigint): number {
   const end = writeKey(target, at, plain)
-  new DataView(target.buffer, target.byteOffset).setBigUint64(end, ~ts)
+  writeTimestamp(target, end, ts)
   return end + TIMESTAMP_BYTES
 }
 
@@ -77,15 +86,18 @@ export function decodeKey(encoded: Uint8Array, length = encoded.length): Uint8Ar
   return plain
 }
 
+/** @throws SandboxError ENGINE_CORRUPTION for a key that is too short */
 export function versionTimestamp(stored: Uint8Array): bigint {
-  const view = new DataView(stored.buffer, stored.byteOffset)
-  return BigInt.asUintN(64, ~view.getBigUint64(stored.length - TIMESTAMP_BYTES))
+  const at = stored.length - TIMESTAMP_BYTES
+  if (at < 0) throw notEncoded(stored)
+  for (let byte = 0; byte < TIMESTAMP_BYTES; byte += 1) scratch.setUint8(byte, ~(stored[at + byte] as number))
+  return scratch.getBigUint64(0)
 }
 
 /** The stored key of another version of the same key. */
 export function versionKeyAt(stored: Uint8Array, ts: bigint): Uint8Array {
   const other = stored.slice()
-  new DataView(other.buffer, other.byteOffset).setBigUint64(stored.length - TIMESTAMP_BYTES, ~ts)
+  writeTimestamp(other, stored.length - TIMESTAMP_BYTES, ts)
   return other
 }
 

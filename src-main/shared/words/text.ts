@@ -47,13 +47,37 @@ export function english(said: TextValue): string {
   if (typeof said !== 'object') return String(said)
   if (!('id' in said)) return said.map(english).join(' ')
   const { id, parameters } = said
-  const words = wordsAt(id) ?? id
-  const [singular = '', plural = singular] = words.split(' | ')
-  const form = parameters['count'] === 1 || parameters['count'] === '1' ? singular : plural
-  return form.replace(/\{(\w+)\}/g, (whole, name: string) => {
-    const value = parameters[name]
-    return value === undefined ? whole : english(value)
+  const { singular, plural } = formsAt(id) ?? formsOf(id)
+  const parts = parameters['count'] === 1 || parameters['count'] === '1' ? singular : plural
+  return parts.reduce((words, part, position) => {
+    if (position % 2 === 0) return words + part
+    const value = parameters[part]
+    return words + (value === undefined ? `{${part}}` : english(value))
   })
+}
+
+/** In both forms, words alternate with the names of parameters. */
+interface Forms {
+  readonly singular: readonly string[]
+  readonly plural: readonly string[]
+  readonly names: readonly string[]
+}
+
+function formsOf(words: string): Forms {
+  const forms = words.split(' | ').map((form) => form.split(/\{(\w+)\}/))
+  const [singular = [''], plural = singular] = forms
+  return { singular, plural, names: forms.flatMap((parts) => parts.filter((_, position) => position % 2 === 1)) }
+}
+
+/** Nodes refuse many requests, each with a text. Only ids of the catalogue are kept: others can come from any program. */
+const knownForms = new Map<string, Forms>()
+
+function formsAt(id: string): Forms | undefined {
+  if (!knownForms.has(id)) {
+    const words = wordsAt(id)
+    if (words !== undefined) knownForms.set(id, formsOf(words))
+  }
+  return knownForms.get(id)
 }
 
 function wordsAt(id: string): string | undefined {
@@ -75,12 +99,15 @@ export function readSentences(value: unknown, depth = 1): Sentences | undefined 
     return sentences.length === value.length ? sentences : undefined
   }
   const { id, parameters } = value
-  const words = typeof id === 'string' && id.length <= MOST_CHARACTERS ? wordsAt(id) : undefined
-  if (words === undefined || !isObject(parameters)) return undefined
-  const names = Array.from(words.matchAll(/\{(\w+)\}/g), ([, name = '']) => name)
-  const values = names.map((name) => [name, readValue(parameters[name], depth)] as const)
-  if (values.some(([, each]) => each === undefined)) return undefined
-  return { id: id as TextId, parameters: Object.fromEntries(values) as Text['parameters'] }
+  const forms = typeof id === 'string' && id.length <= MOST_CHARACTERS ? formsAt(id) : undefined
+  if (forms === undefined || !isObject(parameters)) return undefined
+  const values: Record<string, TextValue> = {}
+  for (const name of forms.names) {
+    const each = readValue(parameters[name], depth)
+    if (each === undefined) return undefined
+    values[name] = each
+  }
+  return { id: id as TextId, parameters: values }
 }
 
 function readValue(value: unknown, depth: number): TextValue | undefined {

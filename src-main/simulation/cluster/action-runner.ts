@@ -108,6 +108,7 @@ export class ActionRunner {
 
   /** The planned fate of the next message on a link. It applies only once. */
   takeFate(from: NodeId, to: NodeId, regionId: number): MessageDisturbance | undefined {
+    if (this.#planned.size === 0) return undefined
     const link = linkOf(from, to, regionId)
     const fate = this.#planned.get(link)
     this.#planned.delete(link)

@@ -1,5 +1,5 @@
 import type { Random } from '../../env'
-import { forksOf } from '../../env/random'
+import { oncePerKey } from '../../shared/collections'
 import type { SimulatedClock, SimulatedNodeClock } from '../../env/simulated'
 import type { NodeId } from '../../raft/core/model/node-id'
 import type { PeerMessage, PeerMessageHandler, RaftPeerMessage } from '../../raft/transport/peer-message'
@@ -35,7 +35,7 @@ export class DisturbedTransport implements RaftTransport {
   constructor(inner: RaftTransport, control: MessageControl) {
     this.#inner = inner
     this.#control = control
-    this.#randomOf = forksOf(control.random)
+    this.#randomOf = oncePerKey((link) => control.random.fork(link))
   }
 
   get nodeId(): NodeId {

@@ -1,5 +1,5 @@
 import type { Env, Random } from '../../env'
-import { forksOf } from '../../env/random'
+import { oncePerKey } from '../../shared/collections'
 import type { CrashOptions, Simulation, SimulatedNode } from '../../env/simulated'
 import type { NodeId } from '../../raft/core/model/node-id'
 import { methodName } from '../../rpc/call-errors'
@@ -34,8 +34,14 @@ export interface SimulatedClusterOptions
 interface Travel {
   ms: readonly [least: number, most: number]
   reorder: number
-  randomOf: (link: string) => Random
+  randomOf: ReturnType<typeof forksOf>
 }
+
+/** One fork for each link and method. Joining the three names for each message would be slow. */
+const forksOf = (random: Random) =>
+  oncePerKey((from: string) =>
+    oncePerKey((to: string) => oncePerKey((method: string) => random.fork(`${from} ${to} ${method}`))),
+  )
 
 /**
  * The nodes of {@link ClusterHost} on simulated machines: time passes only in {@link run}, and the same seed and calls
@@ -61,7 +67,7 @@ export class SimulatedCluster {
     const network = new LocalNetwork(simulation.clock, {
       travelMs: ({ from, to, method }) => {
         const [least, most] = travel.ms
-        const random = travel.randomOf(`${from} ${to} ${method}`)
+        const random = travel.randomOf(from)(to)(method)
         const isLate = travel.reorder > 0 && method !== ORDERED && random.chance(travel.reorder)
         return least + random.fraction() * (isLate ? most * REORDER_FACTOR : most - least)
       },
