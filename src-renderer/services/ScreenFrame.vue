@@ -23,7 +23,7 @@ const {
   /** Names the right column; needed with the slot `aside`. */
   asideLabel?: string | undefined
   /** In px. */
-  asideWidth?: 300 | 344 | 420
+  asideWidth?: 300 | 344 | 420 | 480
   /** Without padding, for contents that scroll by themselves. */
   flush?: boolean
 }>()

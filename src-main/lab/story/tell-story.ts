@@ -15,9 +15,12 @@ import { setupSentences } from './setting-sentences'
 export const MOST_TOLD_ACTIONS = 30
 /** For a longer run, it lists only the last ones. */
 const LAST_ACTIONS = 12
-/** This many sentences fit into a window 800 px high. Actions take priority over news. */
-const SENTENCES_ON_SCREEN = 25
-const LEAST_NEWS = 2
+/** This many sentences fit between the setup and the broken rule in a window 800 px high, even if a few of them wrap. */
+const SENTENCES_ON_SCREEN = 24
+/** Without reasons, the message of the check takes the room of this many sentences. */
+const SENTENCES_OF_MESSAGE = 3
+/** Actions take priority over news. */
+const LEAST_NEWS = 1
 
 /** A recorded branch that breaks a rule. */
 export interface FailedRun {
@@ -43,7 +46,7 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
 
   const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? regions[0] ?? {}
   const reasons = explainViolation(violation, actions, replicas, settings.bug === 'double-writes')
-  const room = Math.max(LEAST_NEWS, SENTENCES_ON_SCREEN - actions.length - reasons.length)
+  const room = Math.max(LEAST_NEWS, SENTENCES_ON_SCREEN - actions.length - (reasons.length || SENTENCES_OF_MESSAGE))
   const news = newsOf(run, actions).filter(({ event }) => count === 0 || event > (actions[0]?.event ?? 0))
   const steps = actions.map((each) => ({ ...stepOf(each, all, journal), regionId: journal.regionAt(each.action) }))
   const rule = text('story.broken', { rule: text(`lab.broken.${ruleOf(violation)}`, {}) })

@@ -272,22 +272,24 @@ const retry = () =>
       <LessonAside :progress="lesson.inLab" />
     </template>
     <template v-else-if="branch && timeline" #aside>
-      <ChallengeCard />
-      <TabStrip v-model="tab" :tabs="tabs" :label="t('lab.tools')" />
-      <div class="tab" :class="{ story: tab === 'story' }">
-        <StoryTab v-if="tab === 'story'" :branch="branch" :event="event" @seek="seek" />
-        <RulesTab v-else-if="tab === 'rules'" :branch="branch" :bug="lab.view?.run?.bug" @seek="seek" />
-        <BreakTab v-else-if="tab === 'break'" :stores="stage.stores.value" :table-name="tableName" />
-        <StopTab v-else-if="tab === 'stop'" :news="news" :event="event" @seek="seek" />
-        <BranchesTab
-          v-else
-          :shown="branch.name"
-          :compared="lab.compared?.name"
-          :differences="comparison.differences.value"
-          :at-ms="atMs"
-          @seek="seek"
-          @compare="compare"
-        />
+      <div :class="{ 'column full-height': tab === 'story' }">
+        <ChallengeCard />
+        <TabStrip v-model="tab" :tabs="tabs" :label="t('lab.tools')" />
+        <div class="tab" :class="{ story: tab === 'story' }">
+          <StoryTab v-if="tab === 'story'" :branch="branch" :event="event" @seek="seek" />
+          <RulesTab v-else-if="tab === 'rules'" :branch="branch" :bug="lab.view?.run?.bug" @seek="seek" />
+          <BreakTab v-else-if="tab === 'break'" :stores="stage.stores.value" :table-name="tableName" />
+          <StopTab v-else-if="tab === 'stop'" :news="news" :event="event" @seek="seek" />
+          <BranchesTab
+            v-else
+            :shown="branch.name"
+            :compared="lab.compared?.name"
+            :differences="comparison.differences.value"
+            :at-ms="atMs"
+            @seek="seek"
+            @compare="compare"
+          />
+        </div>
       </div>
     </template>
     <OpenRunDialog v-model:open="isOpening" />
@@ -360,8 +362,11 @@ header :deep(.menu-button) {
 }
 
 .tab.story {
+  display: flex;
+  flex-direction: column;
+  min-height: 0;
   margin: 0 -12px -16px 0;
-  padding-top: 8px;
+  padding-top: 4px;
 }
 
 @media (max-width: 599px), (max-height: 479px) {

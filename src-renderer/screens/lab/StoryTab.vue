@@ -38,23 +38,24 @@ function goToSentence(at: number, place: number): void {
 </script>
 
 <template>
-  <div>
-    <p v-if="isLong" class="long row gap-2 spread quiet">
+  <div class="story-tab column">
+    <p v-if="isLong" class="long row rigid gap-2 spread quiet">
       {{ t(isShortening ? 'lab.beingShortened' : 'lab.isLong') }}
       <ActionButton v-if="mayShorten" primary @click="shorten">{{ t('lab.shorten') }}</ActionButton>
     </p>
-    <SentenceList :sentences :position="event" :label="t('lab.tab.story')" @seek="goToSentence" />
-    <ActionButton v-if="mayShorten && !isLong" class="shorten" @click="shorten">{{ t('lab.shorten') }}</ActionButton>
+    <SentenceList :sentences :position="event" :label="t('lab.tab.story')" @seek="goToSentence">
+      <ActionButton v-if="mayShorten && !isLong" @click="shorten">{{ t('lab.shorten') }}</ActionButton>
+    </SentenceList>
   </div>
 </template>
 
 <style scoped>
+.story-tab {
+  min-height: 0;
+}
+
 /* The same height with and without its button. */
 .long {
   height: 40px;
-}
-
-.shorten {
-  margin-top: 8px;
 }
 </style>

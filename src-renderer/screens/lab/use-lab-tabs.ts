@@ -35,9 +35,11 @@ export function useLabTabs() {
   )
 
   const isWide = useMediaQuery('(min-width: 1240px)')
+  const isWider = useMediaQuery('(min-width: 1280px)')
   /** Sentences need room. The width is the same for all branches and tabs, so that the stores keep their places. */
-  const asideWidth = computed((): 300 | 344 | 420 => {
+  const asideWidth = computed((): 300 | 344 | 420 | 480 => {
     if (lesson.inLab !== undefined || lab.branches.every(({ story }) => story === undefined)) return 300
+    if (isWider.value) return 480
     return isWide.value ? 420 : 344
   })
 

@@ -87,7 +87,7 @@ async function checkPanels(player: LabPlayer): Promise<void> {
   for (const [action, mark] of player.all('.time-bar circle.action').entries()) player.check(mark, end, { action })
 
   if (branch.violation !== undefined) {
-    for (const line of (await player.openTab('story')).querySelectorAll<HTMLElement>('ol button')) {
+    for (const line of (await player.openTab('story')).querySelectorAll<HTMLElement>('button.sentence-row')) {
       const then = end.at(Number(player.sentences.in(line.title)[0]?.parameters['event']))
       player.check(line.title + line.textContent, then)
     }

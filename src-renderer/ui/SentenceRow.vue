@@ -1,0 +1,84 @@
+<script setup lang="ts">
+import type { ListedSentence } from './listed-sentence'
+
+/** A line of `SentenceList`, which sets `--digits`. */
+defineProps<{ sentence: ListedSentence; isCurrent: boolean; tight: boolean }>()
+</script>
+
+<template>
+  <button
+    type="button"
+    class="sentence-row"
+    :class="{ tight, aside: sentence.number === undefined, alarm: sentence.isAlarm }"
+    :aria-current="isCurrent ? 'step' : undefined"
+    :title="sentence.hint"
+  >
+    <span class="number">{{ sentence.number }}</span>
+    <span class="breaks">
+      <span class="sentence">{{ sentence.text }}</span>
+      <small v-if="sentence.detail" class="small">{{ sentence.detail }}</small>
+    </span>
+  </button>
+</template>
+
+<style scoped>
+button {
+  display: grid;
+  grid-template-columns: calc(var(--digits) * 1ch) minmax(0, 1fr);
+  align-content: center;
+  gap: 8px;
+  width: 100%;
+  min-height: 24px;
+  padding: 4px 4px 4px 5px;
+  border-left: 2px solid transparent;
+  border-radius: 0 4px 4px 0;
+  line-height: 18px;
+  text-align: left;
+
+  /* The list would cut off a ring around it. */
+  outline-offset: -2px;
+}
+
+.tight {
+  padding-block: 2px;
+  font-size: var(--text-small);
+  line-height: 15px;
+}
+
+button:hover {
+  background: var(--color-hover);
+}
+
+.number {
+  font-variant-numeric: tabular-nums;
+  text-align: right;
+}
+
+.number,
+.aside {
+  color: var(--color-text-muted);
+}
+
+button[aria-current] {
+  border-color: var(--color-accent);
+}
+
+button.alarm {
+  min-height: 32px;
+  padding-block: 5px;
+  background: var(--color-alarm-surface);
+  color: var(--color-text);
+}
+
+.alarm .sentence {
+  color: var(--color-alarm);
+  font-weight: 600;
+}
+
+small {
+  display: -webkit-box;
+  overflow: hidden;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 4;
+}
+</style>
