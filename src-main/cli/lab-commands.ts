@@ -115,8 +115,11 @@ const searchCommand: Command = {
 
 const shrinkCommand: Command = {
   details:
-    'Uses all processors. Interrupt it to get the shortest run so far: "dingo-sandbox lab shrink run.lab > short.lab".',
-  options: [limitOption],
+    'Uses all processors. Its time and the events of its attempts have no limit. Interrupt it to get the shortest run so far: ' +
+    '"dingo-sandbox lab shrink run.lab > short.lab".',
+  options: [
+    { ...limitOption, help: `give up if the given run has more events (default: ${String(EVENTS_WITHOUT_CONSENT)})` },
+  ],
   async run(options, world) {
     const found = await replayRun(await readRun(options, world), limitsOf(options, world))
     const shortest = parseRun(
