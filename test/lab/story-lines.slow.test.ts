@@ -97,6 +97,43 @@ it('says when a fault or a request has no effect', async () => {
   ])
 })
 
+it('says when a table is not created or deleted, and when a node is not started', async () => {
+  const actions = `@0/3000ms table t
+@0/3000ms drop nosuch
+@0/3000ms get nosuch/a as of 10
+@0/3000ms batch delete nosuch/a and nosuch/b
+@0/3000ms start store-1
+@0/3000ms kill store-2
+@0/3100ms start store-2
+@0/3200ms disk store-2 hang
+@0/3200ms kill store-2
+@0/3300ms start store-2
+@0/3300ms disk store-3 slow 1
+@0/3300ms start store-3
+@0/3400ms disk store-2 sound
+@0/3400ms table u
+@0/5500ms insert t/c 1
+@0/6000ms kill coordinator-1
+@0/6100ms drop u
+@0/6100ms table v
+@0/40000ms finish`
+  const lines = (await told(twice + actions)).replaceAll(', the leader,', '').split('\n')
+  expect(lines.filter((line) => /^ +\d+\. .*(table|nosuch|starts)/.test(line)).map((line) => line.trim())).toEqual([
+    '1. A client creates the table t.',
+    '2. A client creates the table t. That fails.',
+    '3. A client deletes the table nosuch. That fails.',
+    '4. A client reads nosuch/a as it was 10 ms ago. That fails.',
+    '5. A batch deletes nosuch/a and nosuch/b. That fails.',
+    '6. S1 starts again. That is skipped: it is already up.',
+    '8. S2 starts again.',
+    '11. S2 starts again. That fails.',
+    '13. S3 starts again.',
+    '15. A client creates the table u.',
+    '18. A client deletes the table u. That fails (after step 19).',
+    '19. A client creates the table v. That fails.',
+  ])
+})
+
 it('lists only the last actions of a long branch, also those of its parent, and gives it as a run of its own', async () => {
   const reads = Array.from({ length: 40 }, (_, place) => `@0/${3_000 + 10 * place}ms get t/k\n`).join('')
   const lab = LabRun.open(`${twice + reads}@0/3500ms finish`)

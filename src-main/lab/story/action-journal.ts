@@ -14,7 +14,7 @@ const MOST_ROWS = 3
 /** How many values of a list are shown. Transactions append to its end. */
 const MOST_VALUES = 3
 /** The actions whose clients wait for an answer. */
-const requests = /^(put|get|insert|delete|delete-range|scan|batch|append|read|read-all) /
+const requests = /^(put|get|insert|delete|delete-range|scan|batch|append|read|read-all|table|transactional-table|drop) /
 
 /** How an action has ended. */
 export interface ActionEnd {
@@ -33,6 +33,8 @@ export class ActionJournal {
   readonly #leaderOf: (regionId: number) => number
   readonly #leaders = new Map<Action, LeadersThen>()
   readonly #regionIds = new Map<Action, number | undefined>()
+  /** For each `start`, its event, and whether the node was up then. */
+  readonly #starts = new Map<Action, { readonly event: number; readonly wasUp: boolean }>()
   readonly #ends = new Map<Action, ActionEnd>()
 
   /** @param leaderOf the member that leads a region now; 0 if none does */
@@ -45,10 +47,14 @@ export class ActionJournal {
   begins(action: Action): void {
     const nodes = valuesOf(action, 'NODE')
     const led = nodes.filter((name) => name.startsWith(LEADER_OF)).map((name) => name.slice(LEADER_OF.length))
-    const { workload, metadata } = this.#replay
+    const { workload, metadata, cluster, event } = this.#replay
     const [path] = [...valuesOf(action, 'KEY'), ...led]
     if (path !== undefined) this.#regionIds.set(action, workload.regionIdOf(path))
     if (nodes.length === 0) return
+    if (action.form === 'start NODE') {
+      const state = cluster.host.nodes().find(({ name }) => name === nodes[0])?.state
+      this.#starts.set(action, { event, wasUp: led.length > 0 || state === 'running' || state === 'starting' })
+    }
     const leaderOf = (regionId?: number) => (regionId === undefined ? 0 : nodeOfMember(this.#leaderOf(regionId)))
     const named = led.map((key) => [LEADER_OF + key, leaderOf(workload.regionIdOf(key))] as const)
     const [first, second] = metadata?.list(regions) ?? []
@@ -59,7 +65,7 @@ export class ActionJournal {
   ended(action: Action, answer: unknown): void {
     const { event, cluster } = this.#replay
     if (typeof answer !== 'object' || answer === null || !('output' in answer)) {
-      this.#ends.set(action, { event, words: wordsOf(action, answer) })
+      this.#ends.set(action, { event, words: wordsOf(action, answer) ?? this.#skippedStart(action) })
       return
     }
     const { output, from } = answer as KeyValueAnswer
@@ -86,6 +92,13 @@ export class ActionJournal {
   endOf(action: Action): ActionEnd {
     const words = requests.test(action.form) ? text('story.answer.none') : undefined
     return this.#ends.get(action) ?? { event: 0, words }
+  }
+
+  /** A real start takes time. The state alone does not decide it: a running node with a faulty disk is restarted. */
+  #skippedStart(action: Action): Text | undefined {
+    const start = this.#starts.get(action)
+    if (start?.event !== this.#replay.event) return undefined
+    return text(start.wasUp ? 'story.answer.alreadyUp' : 'story.answer.failed')
   }
 }
 

@@ -90,8 +90,14 @@ export class Workload {
     return this.#tables.get(name) !== undefined
   }
 
-  async createTable(name: string, partitions: number, { isTransactional = false } = {}): Promise<void> {
-    if (this.#tables.has(name)) return
+  /** @returns why it has failed */
+  async createTable(
+    name: string,
+    partitions: number,
+    { isTransactional = false } = {},
+  ): Promise<SandboxError | undefined> {
+    if (this.#tables.has(name))
+      return new SandboxError('INVALID_ARGUMENT', `The run has created a table ${visibleText(name)} before.`)
     this.#tables.set(name, undefined)
     const { client } = this.clients.next()
     try {
@@ -102,22 +108,27 @@ export class Workload {
         ...(isTransactional && { namespace: 'x' }),
       })
       this.#tables.set(name, new UsedTable(name, table, client.tables.keys(table), this.#options.onUse))
+      return undefined
     } catch (thrown) {
       // Whether the table exists is unknown, so no client uses it.
       if (!SandboxError.is(thrown)) throw thrown
+      return thrown
     }
   }
 
-  async drop(name: string): Promise<void> {
+  /** @returns why it has failed */
+  async drop(name: string): Promise<SandboxError | undefined> {
     const used = this.#tables.get(name)
-    if (used === undefined) return
+    if (used === undefined) return noTable(name)
     this.#tables.delete(name)
     used.isDropped = true
     try {
       await this.clients.next().client.tables.drop(used.table)
+      return undefined
     } catch (thrown) {
       // The coordinators may still drop it. No key of it is read again.
       if (!SandboxError.is(thrown)) throw thrown
+      return thrown
     }
   }
 
@@ -134,7 +145,7 @@ export class Workload {
       const table = this.#tables.get(name)
       return table === undefined ? [] : [{ table, key, input }]
     })
-    return found.length === 0 ? undefined : this.keyValues.askTogether(found)
+    return found.length === 0 ? noTable(splitPath(requests[0]?.[0] ?? '')[0]) : this.keyValues.askTogether(found)
   }
 
   async scan(start: string, end: string, paging: ScanPaging): Promise<unknown> {
@@ -150,7 +161,7 @@ export class Workload {
   async getAsOf(path: string, ageMs: number): Promise<unknown> {
     const [name, key] = splitPath(path)
     const table = this.#tables.get(name)
-    return table && this.keyValues.getAsOf(table, key, ageMs)
+    return table === undefined ? noTable(name) : this.keyValues.getAsOf(table, key, ageMs)
   }
 
   /** Reads all keys of all tables. @returns the keys whose reads got no answer */

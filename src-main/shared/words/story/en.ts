@@ -164,6 +164,7 @@ export const en = {
     failed: 'That fails',
     diskKept: 'That is skipped: the cluster might not survive it',
     logKept: 'The damage is skipped',
+    alreadyUp: 'That is skipped: it is already up',
     noLeader: 'But there is no leader now',
   },
   news: {

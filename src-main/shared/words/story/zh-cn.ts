@@ -165,6 +165,7 @@ export const zhCN: Texts<typeof en> = {
     failed: '操作失败',
     diskKept: '此步被跳过：集群可能无法承受',
     logKept: '损坏日志这一步被跳过',
+    alreadyUp: '此步被跳过：它已在运行',
     noLeader: '但此时没有 leader',
   },
   news: {
