@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import type { RuleName } from '../../src-main/shared/lab-rules'
+import { CurrentSearch } from '../../src-main/session/lab/current-search'
 import { RunSearch } from '../../src-main/session/lab/lab-search'
 import type { StartLabThread } from '../../src-main/lab/lab-thread'
 
@@ -28,4 +29,51 @@ it.each(['writes', 'reads'] as const)('starts no thread again if it is stopped w
   await Promise.all(stopped)
   expect(search.view).toMatchObject({ runs: 1, broken: rule, actions: undefined })
   expect(search.shortest).toBe('a run')
+})
+
+/** A search whose shortening has begun. The test reports its results. */
+async function shortening(given?: { text: string; rule: RuleName; actions: number }) {
+  type Report = (text: string, actions: number) => void
+  let begun: (report: Report) => void
+  const nextBegin = () => new Promise<Report>((resolve) => (begun = resolve))
+  const startThread: StartLabThread = (listener) => ({
+    ...threadBreaking('writes')(listener),
+    post: (message) =>
+      message.name === 'shrink'
+        ? begun((text, actions) => listener.received({ kind: 'shorter', text, actions }))
+        : threadBreaking('writes')(listener).post(message),
+  })
+  const current = new CurrentSearch({ startThread, threads: 1, onChange: () => undefined })
+  const [report] = await Promise.all([
+    nextBegin(),
+    current.start({ bug: undefined, firstSeed: 1, ...(given && { given }) }),
+  ])
+  async function pauseAndResume(): Promise<Report> {
+    await current.setShown(false)
+    return (await Promise.all([nextBegin(), current.setShown(true)]))[0]
+  }
+  return { current, report, pauseAndResume }
+}
+
+it.each([undefined, { text: 'a run', rule: 'writes', actions: 9 } as const])(
+  'offers a simpler run of the same length after a pause (given: %j)',
+  async (given) => {
+    const { current, report, pauseAndResume } = await shortening(given)
+    report('short', 5)
+    const reportAgain = await pauseAndResume()
+    reportAgain('short, written differently', 5)
+    expect(current.search?.shortest).toBe('short')
+    reportAgain('short and simple', 5)
+    expect(current.search?.shortest).toBe('short and simple')
+    await current.end()
+  },
+)
+
+it('offers nothing as long as the run that the user wants shortened, even after a pause', async () => {
+  const { current, pauseAndResume } = await shortening({ text: 'a run', rule: 'writes', actions: 9 })
+  const report = await pauseAndResume()
+  report('a run, written differently', 9)
+  report('a run with default settings', 9)
+  expect(current.search?.shortest).toBe('a run')
+  await current.end()
 })

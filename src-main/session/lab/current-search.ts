@@ -19,6 +19,8 @@ export class CurrentSearch {
   #isShown = true
   /** The threads have ended because the Lab is hidden, but users still see the search as unfinished. */
   #isPaused = false
+  /** The length of the run that the user wants shortened. It stays the same after a pause. */
+  #fewerThan: number | undefined
 
   constructor(options: CurrentSearchOptions) {
     this.#options = options
@@ -29,11 +31,16 @@ export class CurrentSearch {
   }
 
   /** Replaces the search at once. @param opened see {@link RunSearch.markOpened} @returns when the earlier one has ended */
-  async start(from: SearchStart, opened?: string): Promise<void> {
+  start(from: SearchStart, opened?: string): Promise<void> {
+    this.#fewerThan = from.given?.actions
+    return this.#begin(from, opened)
+  }
+
+  async #begin(from: SearchStart, opened: string | undefined): Promise<void> {
     this.#drop()
     const { startThread, threads, onChange } = this.#options
     const search: RunSearch = new RunSearch({
-      ...{ ...from, startThread, threads },
+      ...{ ...from, startThread, threads, fewerThan: this.#fewerThan },
       onProgress: () => {
         if (this.#search !== search) return
         onChange(this.#isPaused ? { ...search.view, isDone: false } : search.view)
@@ -58,7 +65,7 @@ export class CurrentSearch {
     const { bug, broken: rule, actions } = search?.view ?? {}
     const text = search?.shortest
     if (isShown && this.#isPaused && text !== undefined && rule !== undefined && actions !== undefined) {
-      await this.start({ bug, firstSeed: 0, given: { text, rule, actions } }, search?.opened)
+      await this.#begin({ bug, firstSeed: 0, given: { text, rule, actions } }, search?.opened)
     }
     await this.#ended
   }

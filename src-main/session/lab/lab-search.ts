@@ -21,6 +21,8 @@ export interface SearchOptions {
   readonly bug: PlantedBugName | undefined
   /** A run that breaks a rule. If it is given, the search shortens it and tries no seeds. */
   readonly given?: { readonly text: string; readonly rule: RuleName; readonly actions: number }
+  /** Only runs with fewer actions are offered. By default, any simpler run is. */
+  readonly fewerThan?: number | undefined
   readonly onProgress: () => void
 }
 
@@ -42,22 +44,24 @@ export class RunSearch {
     this.#options = options
     this.#nextSeed = options.firstSeed
     this.#view = { bug: options.bug, runs: 0, events: 0, broken: undefined, actions: undefined, isDone: false }
-    const { given } = options
+    const { given, fewerThan = Infinity } = options
     if (given !== undefined) {
       this.#shortest = given.text
       this.#runsLeft = 0
       this.#view = { ...this.#view, broken: given.rule, actions: given.actions }
     }
     this.#underWay = Array.from({ length: options.threads }, () => 0)
+    let results = 0
     const listener = (at: number) => ({
       progress: (events: number) => {
         this.#underWay[at] = events
         this.#report()
       },
       shorter: (text: string, actions: number) => {
+        results += 1
         if (text === this.#shortest && actions === this.#view.actions) return
         // The first result is only the given run, written differently.
-        if (actions >= (given?.actions ?? Infinity)) return
+        if (actions >= fewerThan || (results === 1 && actions === given?.actions)) return
         this.#shortest = text
         this.#report({ actions })
       },
