@@ -40,7 +40,7 @@ describe('ClusterHost.start', () => {
     })
   })
 
-  it('tells a node that it has lost its folder, and warns the user', async () => {
+  it('informs a node that it has lost its folder, and warns the user', async () => {
     const told: string[] = []
     host.subscribe((event) => {
       if (event.kind === 'warning') told.push(`${String(event.nodeId)} ${event.warning.code}`)
@@ -68,7 +68,7 @@ describe('ClusterHost.start', () => {
     expect(told).toEqual(['CLUSTER_LOCAL_ONLY'])
   })
 
-  it('tells nodes whether all of them start together, with none left from before', async () => {
+  it('informs nodes whether all of them start together, with none left from before', async () => {
     const startsWithAll = () =>
       ['coordinator-1', 'store-1', 'store-2'].map((name) => cluster.life(name).config?.startsWithAll)
     await cluster.run(host.start())

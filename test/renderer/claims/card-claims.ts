@@ -47,7 +47,7 @@ const tile =
     return (entry.key ?? '') === key && (kind !== 'put' || row === `${entry.key} = ${entry.value}`)
   }
 
-/** What the card of a store says: its role, its line, and the tiles of its log. */
+/** The texts on the card of a store: its role, its line, and the tiles of its log. */
 export const cardClaims: Claims = {
   'live.role.leader': role('StateLeader'),
   'live.role.candidate': role('StateCandidate'),

@@ -48,7 +48,7 @@ export class Truth {
     return this.replica(store)?.life === this.node(store)?.life
   }
 
-  /** What the store finds on its disk when it next opens the replica; undefined if it never does. */
+  /** The replica as the store finds it on its disk when it next opens it; undefined if it never does. */
   reopened(store: Store): TrueReplica | undefined {
     const life = this.replica(store)?.life ?? Infinity
     const next = this.#history(store)?.find(

@@ -78,7 +78,7 @@ const did =
 
 const write = ([path, value]: Values) => `write ${value} to ${rowOf(path)}`
 
-/** The names of actions, wherever they are: in the headline, on the time bar, in a story, or as the name of a branch. */
+/** The names of actions in the headline, on the time bar, in a story, or as the name of a branch. */
 export const actionClaims = inLab({
   ...claimsFor('lab.action', Object.keys(meanings), (name) => did(meanings[name]!)),
   ...claimsFor('lab.messageFate', ['lost', 'twice', 'late'], (fate) =>
