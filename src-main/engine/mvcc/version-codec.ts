@@ -31,15 +31,11 @@ export const versionKeyLength = (plainLength: number): number => encodedKeyLengt
 const scratchBytes = new Uint8Array(TIMESTAMP_BYTES)
 const scratch = new DataView(scratchBytes.buffer)
 
-function writeTimestamp(target: Uint8Array, at: number, ts: bigint): void {
-  scratch.setBigUint64(0, ~ts)
-  target.set(scratchBytes, at)
-}
-
 /** @param ts from 0, below 2^63. @returns the position after it */
 export function writeVersionKey(target: Uint8Array, at: number, plain: Uint8Array, ts: bigint): number {
   const end = writeKey(target, at, plain)
-  writeTimestamp(target, end, ts)
+  scratch.setBigUint64(0, ~ts)
+  target.set(scratchBytes, end)
   return end + TIMESTAMP_BYTES
 }
 
@@ -97,7 +93,8 @@ export function versionTimestamp(stored: Uint8Array): bigint {
 /** The stored key of another version of the same key. */
 export function versionKeyAt(stored: Uint8Array, ts: bigint): Uint8Array {
   const other = stored.slice()
-  writeTimestamp(other, stored.length - TIMESTAMP_BYTES, ts)
+  scratch.setBigUint64(0, ~ts)
+  other.set(scratchBytes, stored.length - TIMESTAMP_BYTES)
   return other
 }
 

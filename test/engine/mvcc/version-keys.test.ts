@@ -96,6 +96,10 @@ describe('encoded keys', () => {
     expect(encodedKeyLength(MAX_KEY_BYTES + 1) + 8).toBeGreaterThan(rawEngineLimits.maxKeyBytes)
   })
 
+  it('refuses to read the timestamp of a key that is too short for one', () => {
+    expect(() => versionTimestamp(new Uint8Array(7))).toThrow(expect.objectContaining({ code: 'ENGINE_CORRUPTION' }))
+  })
+
   it('refuses to decode other bytes as a key', () => {
     for (const bytes of [
       '',
