@@ -1,4 +1,4 @@
-import { availableParallelism } from 'node:os'
+import { availableParallelism, totalmem } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
@@ -44,12 +44,15 @@ export async function runSeed(request: SeedRequest, print?: (line: string) => vo
   }
 }
 
+/** A worker needs about 600 MB. */
+const BYTES_PER_WORKER = 1e9
+
 /** Runs requests on all processors, and yields the reports as they come. */
 export async function* runSeeds(requests: Iterator<SeedRequest>): AsyncGenerator<SeedReport> {
   // Otherwise each full garbage collection drops the shapes of short-lived objects, and all code that was optimized for them.
   setFlagsFromString('--retain-maps-for-n-gc=1000000')
   const workers = Array.from(
-    { length: availableParallelism() },
+    { length: Math.max(1, Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_PER_WORKER))) },
     () =>
       new Worker(fileURLToPath(import.meta.url), {
         workerData: SEEDS,
