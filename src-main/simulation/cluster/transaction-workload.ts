@@ -170,16 +170,33 @@ export class TransactionWorkload {
       report('no-needless-abort', text('violations.failsAlone', said))
     }
     const final = new Map<string, readonly string[]>()
-    const transaction = await client.transactions.begin({ timeoutMs: LAST_READ_MS })
-    for (const { path, key } of keys) {
-      const list = listOf(await transaction.get(key))
-      this.#checkMarker(transaction, path, list, (await transaction.get(keyAfter(key))) !== undefined)
-      final.set(path, list)
-    }
+    while (final.size < keys.length) await this.#readFinal(client, keys.slice(final.size), final)
     const fault = this.history.findFault(final)
     if (fault !== undefined) report('snapshot-isolation', fault)
     const needless = this.history.findNeedlessConflict()
     if (needless !== undefined) report('no-needless-abort', needless)
+  }
+
+  /** With many lists and a slow network, stores collect the snapshot before the end. Nobody writes, so the next one is the same. */
+  async #readFinal(
+    client: ClusterClient,
+    keys: readonly TransactionalKey[],
+    final: Map<string, readonly string[]>,
+  ): Promise<void> {
+    const transaction = await client.transactions.begin({ timeoutMs: LAST_READ_MS })
+    const before = final.size
+    try {
+      for (const { path, key } of keys) {
+        const list = listOf(await transaction.get(key))
+        this.#checkMarker(transaction, path, list, (await transaction.get(keyAfter(key))) !== undefined)
+        final.set(path, list)
+      }
+    } catch (thrown) {
+      const isCollected =
+        errnoOf(SandboxError.from(thrown)) === Errno.EILLEGAL_PARAMTETERS &&
+        transaction.startTs <= this.#options.safePoint()
+      if (!isCollected || final.size === before) throw thrown
+    }
   }
 
   #checkMarker({ startTs }: Transaction, key: string, list: readonly string[], hasMarker: boolean): void {

@@ -50,3 +50,16 @@ it('gives no wrong answer to a client that repeats its commit after the record o
   await replay.finish()
   expect(replay.violation).toBeUndefined()
 })
+
+it('finishes a run whose last reads take longer than old versions are kept', async () => {
+  const appends = Array.from(
+    { length: 8 },
+    (_, at) => `append ${String(at)} to lists/a${String(at)} and lists/b${String(at)}`,
+  )
+  const replay = await run([1_000, ...appends])
+  // `finish` would repair a slow network.
+  const { workload, cluster } = replay
+  cluster.setTravelMs([300, 300])
+  await Promise.all([workload.checkTransactions(), replay.runTo({ event: 0, atMs: replay.atMs + 120_000 })])
+  expect(replay.violation).toBeUndefined()
+})
