@@ -56,6 +56,8 @@ export const en = {
   readAfterSplit: 'Node {node} serves a read of region {region} with the range that it had before a split or merge.',
   pastSafePoint:
     'Node {node} removes versions of region {region} up to timestamp {timestamp}, but the coordinators allow that only up to {allowed}.',
+  lockPassed:
+    'The coordinators let stores remove records up to timestamp {timestamp}, but the lock of transaction {transaction} on key {key} is neither committed nor rolled back.',
   limitFell: 'The coordinators lower {limit} from {before} to {now}.',
   safePoint: 'a safe point',
   timestampBound: 'the limit of their timestamps',

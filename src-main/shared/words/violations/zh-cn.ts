@@ -45,6 +45,8 @@ export const zhCN: Texts<typeof en> = {
   readAfterSplit: '节点 {node} 按分裂或合并之前的范围处理了 Region {region} 的读请求。',
   pastSafePoint:
     '节点 {node} 删除了 Region {region} 到时间戳 {timestamp} 为止的版本，但 Coordinator 只允许删除到 {allowed}。',
+  lockPassed:
+    'Coordinator 允许 Store 删除到时间戳 {timestamp} 为止的记录，但事务 {transaction} 在 key {key} 上的锁既未提交也未回滚。',
   limitFell: 'Coordinator 把一个界限（{limit}）从 {before} 降到了 {now}。',
   safePoint: 'safe point',
   timestampBound: '时间戳上限',

@@ -1,9 +1,11 @@
 import type { MetaStateMachine } from '../../../coordinator/meta/meta-state-machine'
-import { counterOf, timestampBounds } from '../../../coordinator/meta/meta-table'
+import { counterOf, regions, timestampBounds } from '../../../coordinator/meta/meta-table'
 import type { NodeId } from '../../../raft/core/model/node-id'
 import { IdEpochType } from '../../../rpc/generated/dingodb/coordinator_pb'
+import { bytesToHex } from '../../../shared/hex'
 import { LOGICAL_BITS } from '../../../shared/timestamp'
 import { text } from '../../../shared/words/text'
+import type { OpenLock } from './one-outcome'
 import type { ReportPromise } from './promise-checks'
 
 /** The limits that the coordinators have committed. They only rise, and all nodes stay below them. */
@@ -15,14 +17,22 @@ export class CoordinatorPromises {
   /** All timestamps must be below this bound, because the next leader begins there. */
   #bound = 0n
   #index = 0
+  /**
+   * When {@link transactionSafePoint} last rose. The next search for old locks begins after that, unless the leader changes. A newer
+   * lock may have come after this search.
+   */
+  #earlier: { readonly term: number; readonly locks: readonly OpenLock[] } | undefined
   readonly #report: ReportPromise
+  readonly #openLocks: () => readonly OpenLock[]
 
-  constructor(report: ReportPromise) {
+  constructor(report: ReportPromise, openLocks: () => readonly OpenLock[]) {
+    this.#openLocks = openLocks
     this.#report = report
   }
 
   /** Call it when a coordinator has applied entries, before it answers. */
-  applied(nodeId: NodeId, { state, lastIncrementIndex }: MetaStateMachine): void {
+  applied(nodeId: NodeId, machine: MetaStateMachine): void {
+    const { state, lastIncrementIndex } = machine
     if (lastIncrementIndex <= this.#index) return
     this.#index = lastIncrementIndex
     const risen = (check: 'safe-points' | 'reserved-timestamps', before: bigint, now: bigint): bigint => {
@@ -34,9 +44,26 @@ export class CoordinatorPromises {
     }
     const resolvedUntil = counterOf(state, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT)
     const bound = BigInt(state.get(timestampBounds, 0) ?? 0) << LOGICAL_BITS
+    if (resolvedUntil > this.transactionSafePoint) this.#checkLocks(nodeId, machine, resolvedUntil)
     this.safePoint = risen('safe-points', this.safePoint, counterOf(state, IdEpochType.ID_GC_SAFE_POINT))
     this.transactionSafePoint = risen('safe-points', this.transactionSafePoint, resolvedUntil)
     this.#bound = risen('reserved-timestamps', this.#bound, bound)
+  }
+
+  #checkLocks(nodeId: NodeId, { state, applied }: MetaStateMachine, resolvedUntil: bigint): void {
+    const open = this.#openLocks()
+    const { term } = applied.last
+    const passed = (this.#earlier?.term === term ? this.#earlier.locks : []).find(
+      ({ startTs, key }) =>
+        startTs <= resolvedUntil &&
+        open.some((lock) => lock.startTs === startTs && lock.key === key) &&
+        // Otherwise, its table was dropped.
+        state.list(regions).some(({ range }) => key >= bytesToHex(range.start) && key < bytesToHex(range.end)),
+    )
+    this.#earlier = { term, locks: open }
+    if (passed === undefined) return
+    const said = { timestamp: String(resolvedUntil), transaction: String(passed.startTs), key: passed.key }
+    this.#report('safe-points', text('violations.lockPassed', said), nodeId)
   }
 
   /** Call it with the greatest timestamp of each answer. */

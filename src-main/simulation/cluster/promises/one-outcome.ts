@@ -14,6 +14,12 @@ interface Transaction {
   readonly ends: Map<string, bigint>
 }
 
+export interface OpenLock {
+  readonly startTs: bigint
+  /** In hexadecimal form. */
+  readonly key: string
+}
+
 const describeEnd = (commitTs: bigint): Text =>
   commitTs === 0n ? text('violations.rolledBack') : text('violations.committedAt', { timestamp: String(commitTs) })
 
@@ -49,6 +55,13 @@ export class OneOutcome {
         return text('violations.beforePrimary', { transaction: String(startTs), key, primary })
     }
     return undefined
+  }
+
+  /** The prewritten locks that are neither committed nor rolled back. */
+  openLocks(): readonly OpenLock[] {
+    return [...this.#transactions].flatMap(([startTs, { prewritten, ends }]) =>
+      [...prewritten.keys()].filter((key) => !ends.has(key)).map((key) => ({ startTs, key })),
+    )
   }
 
   #locks(stored: Uint8Array): void {

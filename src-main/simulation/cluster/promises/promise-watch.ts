@@ -44,7 +44,7 @@ export class PromiseWatch {
 
   /** @param committedIndex the greatest index of a region that any replica knows to be committed */
   constructor(committedIndex: (regionId: number) => number, report: ReportPromise) {
-    this.coordinators = new CoordinatorPromises(report)
+    this.coordinators = new CoordinatorPromises(report, () => this.#outcomes.openLocks())
     this.#committedIndex = committedIndex
     this.#report = report
   }

@@ -5,6 +5,7 @@ import { timestampAt } from '../../../../src-main/shared/timestamp'
 import { plantedBugs } from '../../../../src-main/simulation/cluster/planted-bugs'
 import type { ClusterMutant } from './mutant'
 import { engineOf, inCoordinator, inStore, replaceMethod, withStateMachines } from './mutant'
+import { withHandlers } from './with-handlers'
 
 // These runs have no final check, and no client gets a wrong answer in most of them: only the check of the promise can fail.
 
@@ -44,6 +45,15 @@ cluster 1+1
 @0/5500ms  append 1 to lists/a and lists/z as optimistic
 @0/6000ms  append 2 to lists/a and lists/z as optimistic
 @0/12000ms reconnect`
+
+const forgottenLocks = `
+cluster 1+1
+@0/2000ms  transactional-table lists
+@0/5000ms  append 1 to lists/b and lists/c as optimistic
+@0/5500ms  suspend-client for 60000 before commit
+@0/5500ms  append 2 to lists/a and lists/z as optimistic
+@0/12000ms append 3 to lists/b and lists/c as optimistic
+@0/40000ms reconnect`
 
 const WAIT_MS = 2_000
 
@@ -133,6 +143,17 @@ export const promiseMutants: readonly ClusterMutant[] = [
         const now = () => timestampAt(store.options.env.clock.wallTimeMs())
         replaceMethod(collector, 'collect', (collect) => (context, _safePoint, pause) => collect(context, now(), pause))
         return collector
+      })
+    }),
+  },
+  {
+    name: 'the search for old locks finds none',
+    caughtBy: ['safe-points'],
+    actions: forgottenLocks,
+    plant: inStore((store) => {
+      withHandlers(store, (handler) => async (request, call) => {
+        const response = await handler(request, call)
+        return request.$typeName.endsWith('.TxnScanLockRequest') ? { ...response, locks: [] } : response
       })
     }),
   },
