@@ -25,7 +25,7 @@ export function drawSettings(seed: string, random: Random, { isDurable, stores }
     coordinators: random.pick([1, 1, 2, 3, 3, 3, 3, 4, 4, 5]),
     stores: size.chance(ANY_SIZE_CHANCE) ? size.integer(1, TOPOLOGY_LIMITS.stores) : random.pick(stores),
     network: {
-      delay: [least, least * random.pick([1, 3, 10])],
+      delay: [least, (10 * least * random.pick([1, 3, 10])) / 10],
       ...{ loss: 0, duplicate: 0, reorder: random.fork('reorder').pick([0, 0.01, 0.1, 0.1]) },
     },
     disk: {
