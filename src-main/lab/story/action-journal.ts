@@ -14,7 +14,8 @@ const MOST_ROWS = 3
 /** How many values of a list are shown. Transactions append to its end. */
 const MOST_VALUES = 3
 /** The actions whose clients wait for an answer. */
-const requests = /^(put|get|insert|delete|delete-range|scan|batch|append|read|read-all|table|transactional-table|drop) /
+const requests =
+  /^(put|get|get-many|insert|delete|delete-range|scan|batch|append|read|read-all|table|transactional-table|drop) /
 
 /** How an action has ended. */
 export interface ActionEnd {

@@ -68,6 +68,7 @@ const requests = {
     text('story.request.putIf', { key, value, condition: text('story.request.ifMissing') }),
   'get KEY': (key) => text('story.request.get', { key }),
   'get KEY as of MS': (key, ms) => text('story.request.getAsOf', { key, time: shownTime(ms) }),
+  'get-many KEY and KEY and KEY': (key, other, third) => text('story.request.batchGet', { key, other, third }),
   'delete KEY': (key) => text('story.request.delete', { key }),
   'delete-range KEY to KEY': (key, other) => text('story.request.deleteRange', { key, other }),
   'scan KEY to KEY PAGING? PAGING? PAGING?': (key, other, ...words) => {

@@ -18,6 +18,8 @@ export const actionForms = [
   'insert KEY VALUE',
   /** The value that the key had this time ago. */
   'get KEY as of MS',
+  /** In one request for each region. */
+  'get-many KEY and KEY and KEY',
   /** Of all keys from the first to the second, which is excluded. */
   'delete-range KEY to KEY',
   'scan KEY to KEY PAGING? PAGING? PAGING?',

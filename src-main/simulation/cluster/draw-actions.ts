@@ -8,6 +8,7 @@ import { ClockFaults } from './draw-clock-faults'
 import type { Weights } from './draw-focus'
 import type { DrawnAction } from './draw-load'
 import { LoadSource } from './draw-load'
+import { absences, drawOutage, MAX_DELAYS_MS } from './draw-outage'
 import { StopSource } from './draw-stops'
 import { TransactionSource } from './draw-transactions'
 import { messageKinds } from './message-kind'
@@ -49,16 +50,8 @@ const FAULTS_DURING_CHANGES = [
   'snapshot',
   'transfer',
 ] as const
-/** Faults that hit one node after the other, each until its groups have new leaders. */
-const ROLLING_FAULTS: ReadonlyArray<(node: string) => readonly [begin: Action, end: Action]> = [
-  (node: string) => [action('pause NODE', node), action('resume NODE', node)],
-  (node: string) => [action('kill NODE', node), action('start NODE', node)],
-  (node: string) => [action('disconnect NODE', node), action('reconnect')],
-]
 /** Faults that aim at a lease may last this much longer. */
 const AFTER_LEASE_MS = 150
-/** From the beginning of a change to such a fault: within a step, or some steps later. */
-const MAX_DELAYS_MS = [5, 30, 100, 400, 1_500] as const
 type ClusterFault = keyof typeof MEAN_INTERVAL_MS
 const clusterFaults = Object.keys(MEAN_INTERVAL_MS) as readonly ClusterFault[]
 
@@ -69,6 +62,8 @@ const MOST_READ_MS = [2, 50] as const
 const MEAN_FAULT_MS = [500, 2_000, 5_000] as const
 const MAX_AHEAD_MS = 5_000
 const MAX_TABLES = 4
+/** The share of the rests that have one. In the others, stores are sure to collect old versions. */
+const OUTAGE_CHANCE = 0.6
 /** After a rest, faults begin first, so a node may restart between the collection of a key's versions and its next use. */
 const FAULTS_BEFORE_REQUESTS_MS = 2_000
 /** For a store to create its replicas of a new table, and to lose them. */
@@ -93,6 +88,7 @@ export class ActionSource {
   readonly #transactions: TransactionSource
   /** Draws the bursts of transactions. */
   readonly #bursts: Random
+  readonly #outages: Random
   readonly #clocks: ClockFaults
   readonly #stops: StopSource
   readonly #tables: string[] = []
@@ -124,6 +120,7 @@ export class ActionSource {
       this.#next.set('transactions', startMs)
     }
     this.#bursts = random.fork('bursts')
+    this.#outages = random.fork('outages')
     this.#clocks = new ClockFaults(random.fork('clocks'), this.#nodes)
     if (random.fork('clock faults').chance(weights.chanceOf('clocks'))) {
       this.#next.set('clocks', this.#clocks.nextMs(startMs))
@@ -206,8 +203,13 @@ export class ActionSource {
     const repairedMs = Math.max(atMs, this.#planned.at(-1)?.atMs ?? 0)
     this.#startAll(repairedMs)
     this.#planAll(this.#stops.prepare(repairedMs + this.#longestElectionMs / 2))
-    const { actions, endMs } = this.#stops.rest(repairedMs + this.#longestElectionMs + CREATION_MS / 2)
+    const { actions, quietMs, endMs } = this.#stops.rest(repairedMs + this.#longestElectionMs + CREATION_MS / 2)
     this.#planAll(actions)
+    if (this.#outages.chance(OUTAGE_CHANCE)) {
+      const coordinators = this.#nodes.filter((node) => !this.#stores.includes(node))
+      const parts = { stores: this.#stores, coordinators, longestElectionMs: this.#longestElectionMs }
+      this.#planAll(drawOutage(this.#outages, { ...parts, key: this.#drawKey() }, quietMs))
+    }
     this.#restEndMs = endMs
     for (const [kind, nextMs] of this.#next) {
       const isFault = kind in MEAN_INTERVAL_MS
@@ -371,7 +373,7 @@ export class ActionSource {
   /** Each store or each coordinator fails in turn, so that all groups change their leaders. */
   #planRollingFault(atMs: number): void {
     const random = this.#random
-    const fault = random.pick(ROLLING_FAULTS)
+    const fault = random.pick(absences)
     const role = random.pick(['store', 'coordinator'])
     let startMs = atMs
     for (const node of this.#nodes.filter((each) => each.startsWith(role))) {

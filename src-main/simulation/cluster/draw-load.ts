@@ -8,10 +8,14 @@ export interface DrawnAction {
   readonly action: Action
 }
 
+/** Draws these actions for the same time. */
+export const actionsAt = (atMs: number, ...actions: readonly Action[]): readonly DrawnAction[] =>
+  actions.map((each) => ({ atMs, action: each }))
+
 /** The requests that every run makes, with their weights. */
 const usualRequests = { get: 4, put: 3, 'compare-and-set': 2, delete: 1 } as const
 /** In about half of the runs. */
-const rareRequests = ['insert', 'as-of', 'scan', 'batch', 'delete-range'] as const
+const rareRequests = ['insert', 'as-of', 'scan', 'batch', 'delete-range', 'batch-get'] as const
 export type LoadRequest = keyof typeof usualRequests | (typeof rareRequests)[number]
 
 /** Longer than a Raft message of some runs, a value that is stored apart, a chunk of a snapshot, and a page of a scan. */
@@ -133,6 +137,11 @@ export class LoadSource {
         return this.#scan(path)
       case 'delete-range':
         return action('delete-range KEY to KEY', path, `${path}${random.pick(['0', '~'])}`)
+      case 'batch-get': {
+        // Neighbours in no order, so that a split may come between them.
+        const neighbour = () => path.replace(/\d+$/, String(random.integer(1, this.#mix.keys)))
+        return action('get-many KEY and KEY and KEY', path, neighbour(), neighbour())
+      }
       case 'batch':
         return this.#batch(path, other())
     }

@@ -5,6 +5,7 @@ import { action, SHORT_TTL_MS } from './actions'
 import type { ClientStop, StopCall, StopMoment } from './client-process'
 import { stopMoments } from './client-process'
 import type { DrawnAction, LoadSource, LoadRequest } from './draw-load'
+import { actionsAt } from './draw-load'
 import type { TransactionSource } from './draw-transactions'
 import { splitPath } from './used-table'
 
@@ -81,6 +82,14 @@ interface StoppedTransaction {
   readonly isReader: boolean
 }
 
+export interface Rest {
+  readonly actions: readonly DrawnAction[]
+  /** In this time, no client does anything. */
+  readonly quietMs: readonly [from: number, until: number]
+  /** Other requests must wait until then. */
+  readonly endMs: number
+}
+
 export interface StopSourceParts {
   readonly load: LoadSource
   /** Undefined if the run has none. */
@@ -120,7 +129,7 @@ export class StopSource {
   /** Often puts the two lists of a transaction that stops into different regions, even if their table has one partition. */
   prepare(atMs: number): readonly DrawnAction[] {
     const isNeeded = Math.min(this.#meanStopIntervalMs, this.#restEvent) < Infinity && this.#random.chance(0.7)
-    return isNeeded && this.#transactions ? at(atMs, action('split KEY', this.#transactions.list('m'))) : []
+    return isNeeded && this.#transactions ? actionsAt(atMs, action('split KEY', this.#transactions.list('m'))) : []
   }
 
   /** Infinity if the run has no stops. */
@@ -140,9 +149,8 @@ export class StopSource {
    * others use the same keys again.
    *
    * @param atMs when the cluster works again
-   * @returns `endMs`: until when other requests must wait
    */
-  rest(atMs: number): { readonly actions: readonly DrawnAction[]; readonly endMs: number } {
+  rest(atMs: number): Rest {
     const random = this.#random
     this.#restEvent += random.integer(...EVENTS_BETWEEN_RESTS)
     const forMs = BEFORE_REST_MS + REST_FACTOR * this.#keepVersionsMs + REST_MARGIN_MS
@@ -150,12 +158,15 @@ export class StopSource {
       Array.from({ length: count }, () => draw(atMs + random.fraction() * SPREAD_MS)).flat()
     const actions = [
       ...lateCalls.flatMap((late) => some(1, (startMs) => this.#stopLateCall(late, startMs, forMs))),
+      // These continue while the records of their transactions still exist.
+      ...some(2, (startMs) => this.#stopLateCall(random.pick(lateCalls), startMs, SHORT_TTL_MS + 3 * LEAD_MS)),
       ...some(4, (startMs) => this.#stop(startMs, forMs)),
       ...some(4, (startMs) => this.#restingLists(startMs, forMs)),
       ...some(5, (startMs) => this.#restingKey(startMs, forMs)),
       ...some(12, (startMs) => this.#useAgain(this.#load.earlierKey(), startMs, forMs)),
     ]
-    return { actions, endMs: atMs + forMs + SPREAD_MS + 3 * LEAD_MS }
+    const quietMs = [atMs + SPREAD_MS + BEFORE_REST_MS + LEAD_MS, atMs + forMs - LEAD_MS] as const
+    return { actions, quietMs, endMs: atMs + forMs + SPREAD_MS + 3 * LEAD_MS }
   }
 
   #stop(atMs: number, forMs: number): readonly DrawnAction[] {
@@ -165,11 +176,11 @@ export class StopSource {
     const key = this.#load.key()
     const [request, calls] = random.pick(callsOfRequest)
     return [
-      ...at(atMs, this.#load.request('put', key)),
-      ...at(atMs + LEAD_MS, this.#stopAt(calls, forMs), this.#longRequest(request, key)),
-      ...at(this.#meanwhile(atMs, forMs), this.#load.request(random.pick(['put', 'delete']), key)),
+      ...actionsAt(atMs, this.#load.request('put', key)),
+      ...actionsAt(atMs + LEAD_MS, this.#stopAt(calls, forMs), this.#longRequest(request, key)),
+      ...actionsAt(this.#meanwhile(atMs, forMs), this.#load.request(random.pick(['put', 'delete']), key)),
       ...this.#change(key, atMs, forMs),
-      ...at(atMs + 2 * LEAD_MS + forMs, action('get KEY', key)),
+      ...actionsAt(atMs + 2 * LEAD_MS + forMs, action('get KEY', key)),
     ]
   }
 
@@ -223,37 +234,43 @@ export class StopSource {
     const written = random.pick([lists, [second, first], [first, third], [first, third], [second, third]])
     // Up to two writes, because only every second one deletes the row after a list.
     const writes = Array.from({ length: random.pick(isReader ? [1, 2] : [0, 1, 1, 1, 2]) }, (_, place) =>
-      at(othersMs + LEAD_MS * (place + 1), append(written)),
+      actionsAt(othersMs + LEAD_MS * (place + 1), append(written)),
     )
     const endMs = atMs + LEAD_MS + forMs + random.fraction() * random.pick([10, LEAD_MS])
+    const halfway = [stopAction('pause', 2 * LEAD_MS, 'before', 'commit'), transactions.append(written, 'optimistic')]
     return [
       // A reader can only go wrong if there is a value in its snapshot.
-      ...(isReader || random.chance(0.3) ? at(atMs, transactions.append(lists, 'early')) : []),
-      ...at(atMs + LEAD_MS, ...stopped),
-      ...at(othersMs, ...reader),
+      ...(isReader || random.chance(0.3) ? actionsAt(atMs, transactions.append(lists, 'early')) : []),
+      ...actionsAt(atMs + LEAD_MS, ...stopped),
+      ...actionsAt(othersMs, ...reader),
       ...writes.flat(),
       ...this.#change(random.pick(lists), atMs, forMs),
-      ...at(endMs, read),
-      ...(random.chance(0.2) ? at(endMs + LEAD_MS, append(written)) : []),
+      // When the client continues, another one may have locked its rows.
+      ...(forMs > LEAD_MS && forMs < BEFORE_REST_MS && random.chance(0.5) ? actionsAt(atMs + forMs, ...halfway) : []),
+      ...actionsAt(endMs, read),
+      ...(random.chance(0.2) ? actionsAt(endMs + LEAD_MS, append(written)) : []),
     ]
   }
 
   #restingKey(atMs: number, forMs: number): readonly DrawnAction[] {
     const key = this.#load.earlierKey()
     return [
-      ...at(atMs, this.#load.request('put', key)),
-      ...at(atMs + BEFORE_REST_MS - 500, this.#load.request(this.#random.pick(['put', 'delete', 'delete']), key)),
+      ...actionsAt(atMs, this.#load.request('put', key)),
+      ...actionsAt(
+        atMs + BEFORE_REST_MS - 500,
+        this.#load.request(this.#random.pick(['put', 'delete', 'delete']), key),
+      ),
       ...this.#change(key, atMs, forMs),
       // Asks for the first value, which is collected.
-      ...at(atMs + forMs, action('get KEY as of MS', key, String(forMs - 2 * LEAD_MS))),
+      ...actionsAt(atMs + forMs, action('get KEY as of MS', key, String(forMs - 2 * LEAD_MS))),
       ...this.#useAgain(key, atMs, forMs),
     ]
   }
 
   #useAgain(key: string, atMs: number, forMs: number): readonly DrawnAction[] {
     return [
-      ...at(atMs + forMs, this.#load.request(this.#random.pick(requestsAfterRest), key)),
-      ...at(atMs + forMs + 100, action('get KEY', key)),
+      ...actionsAt(atMs + forMs, this.#load.request(this.#random.pick(requestsAfterRest), key)),
+      ...actionsAt(atMs + forMs + 100, action('get KEY', key)),
     ]
   }
 
@@ -263,9 +280,9 @@ export class StopSource {
     if (transactions === undefined) return []
     const lists = this.#lists(transactions)
     return [
-      ...at(atMs + LEAD_MS, transactions.dyingAppend(lists)),
-      ...at(atMs + forMs, transactions.append(lists)),
-      ...at(atMs + forMs, action('read KEY and KEY', transactions.list(), transactions.list())),
+      ...actionsAt(atMs + LEAD_MS, transactions.dyingAppend(lists)),
+      ...actionsAt(atMs + forMs, transactions.append(lists)),
+      ...actionsAt(atMs + forMs, action('read KEY and KEY', transactions.list(), transactions.list())),
     ]
   }
 
@@ -296,16 +313,13 @@ export class StopSource {
     const changeMs = atMs + forMs - random.fraction() * Math.min(forMs, 3_000)
     const split = action('split KEY', key)
     return random.pick([
-      at(changeMs, split),
-      [...at(atMs + forMs / 8, split), ...at(changeMs, action('merge KEY', key))],
-      at(changeMs, action('move KEY to NODE', key, random.pick(this.#stores))),
-      at(changeMs, action('transfer KEY', key)),
+      actionsAt(changeMs, split),
+      [...actionsAt(atMs + forMs / 8, split), ...actionsAt(changeMs, action('merge KEY', key))],
+      actionsAt(changeMs, action('move KEY to NODE', key, random.pick(this.#stores))),
+      actionsAt(changeMs, action('transfer KEY', key)),
     ])
   }
 }
 
 const stopAction = (how: ClientStop['how'], forMs: number, moment: StopMoment, call: string): Action =>
   action(`${how}-client for MS MOMENT CALL COUNT?`, String(forMs), moment, ...call.split(' '))
-
-const at = (atMs: number, ...actions: readonly Action[]): readonly DrawnAction[] =>
-  actions.map((each) => ({ atMs, action: each }))

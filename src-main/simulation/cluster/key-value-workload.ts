@@ -174,6 +174,23 @@ export class KeyValueWorkload {
     return ends.find((end) => SandboxError.is(end)) ?? ends.flatMap((end) => (SandboxError.is(end) ? [] : end))
   }
 
+  /** Reads keys with one request for each region. @returns the values that exist, by path */
+  async getTogether(keys: readonly WrittenKey[]): Promise<SandboxError | ReadonlyMap<string, string>> {
+    const { clients } = this.#options
+    const { client, name } = clients.next()
+    const found = client.kv.batchGet(keys.map(({ table, key }) => table.encode(key)))
+    const rows = new Map<string, string>()
+    const reads = keys.map(({ table, key }) =>
+      this.record(name, { table, key, input: (named) => ({ kind: 'get', key: named }) }, async (encoded) => {
+        const pair = (await found).find((each) => compareBytes(each.key, encoded) === 0)
+        const output = pair === undefined ? null : decodeClientValue(pair.value)
+        if (output !== null) rows.set(`${table.name}/${key}`, output)
+        return { output, from: clients.lastAddressOf(name) }
+      }),
+    )
+    return (await Promise.all(reads)).find((answer) => SandboxError.is(answer)) ?? rows
+  }
+
   /** Checks the order of the keys. @returns the values by key */
   async scan(
     table: UsedTable,

@@ -24,6 +24,7 @@ export function requestPerformers(workload: Workload) {
     'delete KEY': (path) => workload.ask(path, remove),
     'insert KEY VALUE': (path, value) => workload.ask(path, insert(value)),
     'get KEY as of MS': (path, ms) => workload.getAsOf(path, ms),
+    'get-many KEY and KEY and KEY': (...paths) => workload.getTogether(paths),
     'delete-range KEY to KEY': (start, end) => workload.deleteRange(start, end),
     'scan KEY to KEY PAGING? PAGING? PAGING?': (start, end, ...paging) => {
       const given = new Map(paging.map((word = '') => word.split('=') as [string, string]))

@@ -23,6 +23,7 @@ export const kindOf = (of: Action): string => kinds[verbOf(of)] ?? verbOf(of)
 const requests = new Set([
   'put',
   'get',
+  'get-many',
   'delete',
   'insert',
   'delete-range',
@@ -165,6 +166,7 @@ export function plainerActions({ form, values }: Action): readonly Action[] {
     'table NAME REGIONS?': values.length > 1 ? [action(form, first)] : [],
     'transactional-table NAME REGIONS?': values.length > 1 ? [action(form, first)] : [],
     'put KEY VALUE if VALUE': [action('put KEY VALUE', first, second)],
+    'get-many KEY and KEY and KEY': values.map((key) => action('get KEY', key)),
     'insert KEY VALUE': [action('put KEY VALUE', first, second)],
     'batch put KEY VALUE and KEY VALUE': [
       action('put KEY VALUE', first, second),

@@ -10,7 +10,7 @@ import type { KeyValueOperation } from '../client-history'
 import { unknownOutput } from '../linearizability/model'
 import { keyValueModel } from '../linearizability/models/key-value'
 import { ClientPool, LAST_READ_MS, OPERATION_MS } from './client-pool'
-import type { KeyValueAnswer, KeyRequest, ScanPaging } from './key-value-workload'
+import type { KeyValueAnswer, KeyRequest, ScanPaging, WrittenKey } from './key-value-workload'
 import { KeyValueWorkload } from './key-value-workload'
 import type { SimulatedCluster } from './simulated-cluster'
 import type { AppendOptions, TransactionalKey, TransactionResult } from './transaction-workload'
@@ -146,6 +146,17 @@ export class Workload {
       return table === undefined ? [] : [{ table, key, input }]
     })
     return found.length === 0 ? noTable(splitPath(requests[0]?.[0] ?? '')[0]) : this.keyValues.askTogether(found)
+  }
+
+  /** @param paths TABLE/KEY */
+  async getTogether(paths: readonly string[]): Promise<unknown> {
+    const keys: WrittenKey[] = []
+    for (const [name, key] of [...new Set(paths)].map(splitPath)) {
+      const table = this.#tables.get(name)
+      if (table === undefined) return noTable(name)
+      keys.push({ table, key })
+    }
+    return this.keyValues.getTogether(keys)
   }
 
   async scan(start: string, end: string, paging: ScanPaging): Promise<unknown> {

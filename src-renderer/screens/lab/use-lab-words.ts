@@ -43,6 +43,7 @@ const namedActions = [
     'delete-range',
     'batch',
     'read-all',
+    'get-many',
     'suspend',
     'disk slow',
     'disk fail',

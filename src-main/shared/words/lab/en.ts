@@ -211,6 +211,7 @@ export const en = {
     read: 'read {target} in one transaction',
     'read-all': 'read all of {target} in one transaction',
     'delete-range': 'delete a range from {target} on',
+    'get-many': 'read {target} and two other keys together',
     batch: 'change {target} and another key together',
     suspend: 'let the machine of {target} sleep',
     'add-store': 'add a store',

@@ -210,6 +210,7 @@ export const zhCN: Texts<typeof en> = {
     read: '在一个事务中读取 {target}',
     'read-all': '在一个事务中读取 {target} 的全部内容',
     'delete-range': '从 {target} 起删除一个范围',
+    'get-many': '同时读取 {target} 和另外两个 key',
     batch: '同时修改 {target} 和另一个 key',
     suspend: '让 {target} 所在的机器休眠',
     'add-store': '添加一个 Store',

@@ -47,6 +47,7 @@ export const en = {
     page: 'pages of {rows}',
     limit: 'at most {rows}',
     pause: '{time} per row',
+    batchGet: 'A batch reads {key}, {other} and {third}.',
     batchPut: 'A batch writes {value} to {key} and {otherValue} to {other}.',
     batchPutIf: 'A batch writes {value} to {key} {condition}, and {otherValue} to {other} {otherCondition}.',
     batchInsert: 'A batch inserts {key} = {value} and {other} = {otherValue}.',

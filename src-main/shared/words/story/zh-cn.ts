@@ -49,6 +49,7 @@ export const zhCN: Texts<typeof en> = {
     page: '每页 {rows} 行',
     limit: '最多 {rows} 行',
     pause: '每行 {time}',
+    batchGet: '一个批量请求读取 {key}、{other} 和 {third}。',
     batchPut: '一个批量请求把 {value} 写入 {key}，把 {otherValue} 写入 {other}。',
     batchPutIf: '一个批量请求把 {value} 写入 {key}（{condition}），把 {otherValue} 写入 {other}（{otherCondition}）。',
     batchInsert: '一个批量请求插入 {key} = {value} 和 {other} = {otherValue}。',

@@ -25,6 +25,7 @@ const isZero = ([, ms]: Values) => ms === '0'
 const meanings: Readonly<Record<string, Meaning>> = {
   put: ofRow(/^put /),
   get: ofRow(/^get KEY$/),
+  'get-many': ofRow(/^get-many /),
   'get as of': ofRow(/^get KEY as of/),
   delete: ofRow(/^delete KEY$/),
   insert: ofRow(/^insert /),

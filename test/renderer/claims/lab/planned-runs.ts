@@ -135,6 +135,7 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
       ...['5300ms disk store-2 slow 50', '5300ms delay store-1 to store-3 20', '5400ms put people/bob 1'],
       ...['5420ms power-loss store-2', '5500ms start store-2', '5600ms stop store-3', '5900ms start store-3'],
       ...['5900ms reconnect', '6000ms scan people/a to people/z', '6100ms batch put people/a 1 and people/b 2'],
+      '6150ms get-many people/b and people/ada and people/a',
       ...['6200ms delete-range people/a to people/b', '6300ms append 1 to lists/1 and lists/2'],
       ...['6500ms read lists/1 and lists/2', '6600ms read-all lists', '6900ms drop lists', '6950ms get leader/x'],
       ...['7000ms transfer people/ada to store-3', '7500ms move people/ada to store-4', '9000ms get people/ada'],

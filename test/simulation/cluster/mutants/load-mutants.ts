@@ -1,6 +1,8 @@
+import type { KvBatchGetRequest } from '../../../../src-main/rpc/generated/dingodb/store_pb'
 import { timestampAt } from '../../../../src-main/shared/timestamp'
 import type { ClusterMutant } from './mutant'
 import { engineOf, inStore, replaceMethod } from './mutant'
+import { withHandlers } from './with-handlers'
 
 const scanned = `
 @0/3000ms  table t 2
@@ -11,6 +13,13 @@ const scanned = `
 @0/6000ms  finish`
 
 /** Old versions are removed after 10 s. */
+const readTogether = `
+cluster 1+1
+@0/3000ms table t
+@0/5000ms put t/a 1
+@0/5100ms get-many t/z and t/a and t/m
+@0/5200ms finish`
+
 const readLater = `
 @0/3000ms  table t
 @0/5000ms  put t/a 1
@@ -73,6 +82,19 @@ export const loadMutants: readonly ClusterMutant[] = [
         const reader = await newReader(context)
         replaceMethod(reader, 'kvGet', (get) => (key) => get(key))
         return reader
+      })
+    }),
+  },
+  {
+    name: 'a store reads only the first key of a batch',
+    caughtBy: ['linearizability'],
+    actions: readTogether,
+    plant: inStore((store) => {
+      withHandlers(store, (handler) => (request, call) => {
+        if (!request.$typeName.endsWith('.KvBatchGetRequest')) return handler(request, call)
+        const { keys } = request as KvBatchGetRequest
+        const first = { ...request, keys: keys.slice(0, 1) }
+        return handler(first, call)
       })
     }),
   },
