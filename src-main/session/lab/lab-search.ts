@@ -61,7 +61,7 @@ export class RunSearch {
         results += 1
         if (text === this.#shortest && actions === this.#view.actions) return
         // The first result is only the given run, written differently.
-        if (actions >= fewerThan || (results === 1 && actions === given?.actions)) return
+        if (actions >= fewerThan || (results === 1 && actions >= (given?.actions ?? Infinity))) return
         this.#shortest = text
         this.#report({ actions })
       },
