@@ -53,6 +53,8 @@ export interface RegionAnswer<Output extends DescMessage> {
   readonly response: MessageShape<Output>
   readonly route: RegionRoute
   readonly address: string
+  /** An earlier attempt got no answer, and may have written. After a split, it may have had more keys than the last one. */
+  readonly isRepeated: boolean
 }
 
 /** After more redirects, wait until the nodes agree on the leader and the epoch. */
@@ -122,7 +124,7 @@ export class RegionCaller {
       const error = errorIn(response)
       if (error === undefined) {
         this.#router.cache.setLeader(route, address)
-        return { response, route, address }
+        return { response, route, address, isRepeated: attempt.isOutcomeUnknown }
       }
       await this.#react(error, attempt, route, address)
     }
@@ -237,12 +239,12 @@ class Attempts {
   lastFailure: unknown
   redirects = 0
   failures = 0
+  isOutcomeUnknown = false
   readonly #method: string
   readonly #key: Uint8Array
   readonly #random: Random
   #pauses = 0
   readonly #isRead: boolean
-  #outcomeUnknown = false
 
   constructor(
     call: { readonly method: DescMethodUnary; readonly key: Uint8Array; readonly effect: CallEffect },
@@ -298,7 +300,7 @@ class Attempts {
   mayHaveHappened(): void {
     if (this.#isRead) return
     markCovered('a client does not learn whether it has written')
-    this.#outcomeUnknown = true
+    this.isOutcomeUnknown = true
     if (!this.mayRepeat) throw this.#unknown(this.lastFailure)
   }
 
@@ -320,18 +322,24 @@ class Attempts {
 
   /** An earlier attempt may have written. */
   final(failure: unknown): unknown {
-    return this.#outcomeUnknown ? this.#unknown(failure) : failure
+    return this.isOutcomeUnknown ? this.#unknown(failure) : failure
   }
 
   #unknown(failure: unknown): SandboxError {
-    if (SandboxError.is(failure, 'CLIENT_OUTCOME_UNKNOWN')) return failure
-    const mayBeWritten = text('requestErrors.mayBeWritten', { what: this.#what })
-    return new SandboxError('CLIENT_OUTCOME_UNKNOWN', [mayBeWritten, ...lastError(failure)], {
-      advice: text('advice.readKey'),
-      details: { method: this.#method, key: bytesToHex(this.#key) },
-      cause: failure,
-    })
+    return outcomeUnknown(this.#method, this.#key, failure)
   }
+}
+
+/** The error CLIENT_OUTCOME_UNKNOWN, for a call that has failed after an attempt that may have written. */
+export function outcomeUnknown(method: string, key: Uint8Array, failure: unknown): SandboxError {
+  if (SandboxError.is(failure, 'CLIENT_OUTCOME_UNKNOWN')) return failure
+  const what = text('requestErrors.forKey', { method, key: storeKeyText(key) })
+  const mayBeWritten = text('requestErrors.mayBeWritten', { what })
+  return new SandboxError('CLIENT_OUTCOME_UNKNOWN', [mayBeWritten, ...lastError(failure)], {
+    advice: text('advice.readKey'),
+    details: { method, key: bytesToHex(key) },
+    cause: failure,
+  })
 }
 
 /** Undefined if the response succeeded, which includes errcode OK. */

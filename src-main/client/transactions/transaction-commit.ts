@@ -1,4 +1,5 @@
-import type { Mutation, TxnResultInfo } from '../../rpc/generated/dingodb/store_pb'
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { ContextSchema, Mutation, TxnPrewriteResponse, TxnResultInfo } from '../../rpc/generated/dingodb/store_pb'
 import {
   StoreService,
   TxnPrewriteRequest_PessimisticCheck as PessimisticCheck,
@@ -16,9 +17,10 @@ import type { ClientCore } from '../client-core'
 import type { Deadline } from '../deadline'
 import { PollPace } from '../deadline'
 import { forEachRegion } from '../kv-client'
+import { outcomeUnknown } from '../region-caller'
 import type { RegionRoute } from '../region-route'
 import type { LockResolver } from './lock-resolver'
-import { callRegion, isolated, newTimestamp } from './transaction-calls'
+import { askRegion, callRegion, isolated, newTimestamp } from './transaction-calls'
 import { markCovered } from '../../shared/coverage-points'
 
 /** DingoDB's C++ client has the same limit. */
@@ -53,6 +55,8 @@ export class TransactionCommit {
   readonly #primaryKey: Uint8Array
   /** From now on, an answer that gets lost could say that the transaction is committed. */
   #mayBeCommitted = false
+  /** A prewrite whose answer was lost may have locked them. If a split moves some to a later call, its failure proves nothing. */
+  readonly #keysInDoubt = new Set<Uint8Array>()
   /** 0 until the transaction is committed in one request. */
   #onePcCommitTs = 0n
   /** Why a region has not locked its rows. Without them, the transaction cannot commit. */
@@ -125,17 +129,10 @@ export class TransactionCommit {
     key: Uint8Array,
     deadline: Deadline,
   ): Promise<void> {
-    const { txnPrewrite } = StoreService.method
     const { startTs, keepAlive } = this.#parts
     const pace = new PollPace(deadline, text('requestErrors.locking', { key: storeKeyText(key) }))
     for (;;) {
-      const { txnResult, keysAlreadyExist, onePcCommitTs, minCommitTs } = await callRegion(
-        this.#core,
-        txnPrewrite,
-        key,
-        (context, route) => ({ context: isolated(context), ...this.#prewriteOf(take(route)) }),
-        deadline,
-      )
+      const { txnResult, keysAlreadyExist, onePcCommitTs, minCommitTs } = await this.#sendPrewrite(take, key, deadline)
       if (keysAlreadyExist[0] !== undefined) throw alreadyExists(keysAlreadyExist[0].key)
       // A pessimistic lock of its own has another time than expected: the transaction may not have seen the newest value.
       const conflict = txnResult.find(({ locked }) => locked === undefined || locked.lockTs === startTs)
@@ -157,6 +154,27 @@ export class TransactionCommit {
         throw conflictAt(newer.key, text('requestErrors.newerLock', { key: storeKeyText(newer.key) }))
       }
       if (held.length > 0) await pace.pause(lockedByAnother())
+    }
+  }
+
+  async #sendPrewrite(
+    take: (route: RegionRoute) => readonly Mutation[],
+    key: Uint8Array,
+    deadline: Deadline,
+  ): Promise<TxnPrewriteResponse> {
+    const { txnPrewrite } = StoreService.method
+    const sent = new Set<Uint8Array>()
+    const request = (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => {
+      const mutations = take(route)
+      for (const each of mutations) sent.add(each.key)
+      return { context: isolated(context), ...this.#prewriteOf(mutations) }
+    }
+    try {
+      const { response, isRepeated } = await askRegion(this.#core, txnPrewrite, key, request, deadline)
+      if (isRepeated) for (const each of sent) this.#keysInDoubt.add(each)
+      return response
+    } catch (thrown) {
+      throw this.#keysInDoubt.has(key) ? outcomeUnknown(txnPrewrite.name, key, thrown) : thrown
     }
   }
 
