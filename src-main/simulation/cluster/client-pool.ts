@@ -1,7 +1,9 @@
 import { ClusterClient } from '../../client/cluster-client'
 import { wrapChannels } from '../../rpc/rpc-channel'
+import { StoreService } from '../../rpc/generated/dingodb/store_pb'
 import type { ClientStop } from './client-process'
 import { ClientProcess } from './client-process'
+import { whenDone } from './promises/promise-checks'
 import type { SimulatedCluster } from './simulated-cluster'
 
 const CLIENTS = 3
@@ -85,10 +87,14 @@ export class ClientPool {
       channels: wrapChannels(this.#cluster.createChannels(), (channel) => (method, request, options) => {
         if (left === 0) void client.close()
         left -= 1
-        this.#lastAddresses.set(name, channel.address)
-        return process === undefined
-          ? channel.unary(method, request, options)
-          : process.through(channel)(method, request, options)
+        const answer =
+          process === undefined
+            ? channel.unary(method, request, options)
+            : process.through(channel)(method, request, options)
+        // Meanwhile, the client may call other nodes: for other requests, or to ask who leads.
+        return whenDone(answer, () => {
+          if (method.parent === StoreService) this.#lastAddresses.set(name, channel.address)
+        })
       }),
       coordinators: this.#cluster.host.addresses().coordinators,
       timeoutMs: OPERATION_MS,
@@ -96,7 +102,7 @@ export class ClientPool {
     return { client, name, process }
   }
 
-  /** `host:port` of the node that a client has called last. */
+  /** `host:port` of the store that has answered a client last. */
   lastAddressOf(name: string): string {
     return this.#lastAddresses.get(name) ?? ''
   }
