@@ -127,7 +127,7 @@ it('says when a table is not created or deleted, and when a node is not started'
     '6. S1 starts again. That is skipped: it is already up.',
     '8. S2 starts again.',
     '11. S2 starts again. That fails.',
-    '13. S3 starts again.',
+    '13. S3 starts again. It is killed first, because its disk had a fault.',
     '15. A client creates the table u.',
     '18. A client deletes the table u. That fails (after step 19).',
     '19. A client creates the table v. That fails.',

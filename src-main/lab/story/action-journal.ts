@@ -66,7 +66,7 @@ export class ActionJournal {
   ended(action: Action, answer: unknown): void {
     const { event, cluster } = this.#replay
     if (typeof answer !== 'object' || answer === null || !('output' in answer)) {
-      this.#ends.set(action, { event, words: wordsOf(action, answer) ?? this.#skippedStart(action) })
+      this.#ends.set(action, { event, words: wordsOf(action, answer) ?? this.#unusualStart(action) })
       return
     }
     const { output, from } = answer as KeyValueAnswer
@@ -96,9 +96,10 @@ export class ActionJournal {
   }
 
   /** A real start takes time. The state alone does not decide it: a running node with a faulty disk is restarted. */
-  #skippedStart(action: Action): Text | undefined {
+  #unusualStart(action: Action): Text | undefined {
     const start = this.#starts.get(action)
-    if (start?.event !== this.#replay.event) return undefined
+    if (start === undefined) return undefined
+    if (start.event !== this.#replay.event) return start.wasUp ? text('story.answer.killedFirst') : undefined
     return text(start.wasUp ? 'story.answer.alreadyUp' : 'story.answer.failed')
   }
 }

@@ -165,6 +165,7 @@ export const en = {
     failed: 'That fails',
     diskKept: 'That is skipped: the cluster might not survive it',
     logKept: 'The damage is skipped',
+    killedFirst: 'It is killed first, because its disk had a fault',
     alreadyUp: 'That is skipped: it is already up',
     noLeader: 'But there is no leader now',
   },

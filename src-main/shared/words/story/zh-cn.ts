@@ -166,6 +166,7 @@ export const zhCN: Texts<typeof en> = {
     failed: '操作失败',
     diskKept: '此步被跳过：集群可能无法承受',
     logKept: '损坏日志这一步被跳过',
+    killedFirst: '它的磁盘出过故障，所以先被强制终止',
     alreadyUp: '此步被跳过：它已在运行',
     noLeader: '但此时没有 leader',
   },
