@@ -121,18 +121,22 @@ const shrinkCommand: Command = {
     { ...limitOption, help: `give up if the given run has more events (default: ${String(EVENTS_WITHOUT_CONSENT)})` },
   ],
   async run(options, world) {
-    const found = await replayRun(await readRun(options, world), limitsOf(options, world))
+    const given = await readRun(options, world)
+    world.output.progress(`${counted(given.actions.length, 'action', 'actions')} left`)
+    const found = await replayRun(given, limitsOf(options, world))
     const shortest = parseRun(
       await shrinkInThreads(world, formatRun({ ...found.run, branches: [] }), (actions) => {
         world.output.progress(`${counted(actions, 'action', 'actions')} left`)
       }),
     )
+    const isInterrupted = world.signal.aborted
+    if (isInterrupted) world.output.note('Interrupted. This is the shortest run so far.')
     const report = await replayRun(shortest, { untilMs: patienceOf(shortest) })
     world.output.progress(undefined)
     world.output.note(`${String(found.run.actions.length)} actions became ${String(shortest.actions.length)}.`)
     for (const line of [...(await storyLines(report.run)), ...violationText(report)]) world.output.note(line)
     await world.output.write(formatRun(report.run))
-    return exitStatus.ok
+    return isInterrupted ? exitStatus.interrupted : exitStatus.ok
   },
 }
 

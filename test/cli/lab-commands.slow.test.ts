@@ -65,6 +65,17 @@ bug double-writes
     expect(actions.map(({ action }) => action.form)).toEqual(['table NAME REGIONS?', 'insert KEY VALUE', 'finish'])
     expect(violation?.check).toBe('linearizability')
   })
+
+  it('prints the shortest run so far when it is interrupted, and ends with status 130', async () => {
+    const commands = commandLine(
+      `${head}bug double-writes\n@0/1000ms table t\n@0/5100ms insert t/k 1\n@0/5200ms finish`,
+    )
+    // The first replay is too short to notice it.
+    commands.interrupt.abort()
+    const { status, stdout, stderr } = await commands.run('lab', 'shrink', 'run.lab')
+    expect([status, parseRun(stdout).violation?.check]).toEqual([130, 'linearizability'])
+    expect(stderr).toContain('Interrupted')
+  })
 })
 
 describe('lab open', () => {
