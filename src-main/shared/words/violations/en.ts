@@ -75,7 +75,8 @@ export const en = {
     'At event {event}, {store} gave {client} a wrong answer for region {region}: {operation}, although {write} was confirmed at event {since}.',
   scanOrder: 'A scan of {client} returned the key {key} twice, out of order, or outside of its range.',
   scanFails: 'A scan of the table {table} fails, although there are no faults: {reason}',
-  otherPast: '{client} wrote {written} to {key} at {timestamp}, but a read as of that time returned {value}.',
+  otherPast:
+    '{client} wrote {written} to {key} with the timestamp {timestamp}, but a read as of this timestamp returned {value}.',
   pastTooEarlyGone:
     '{client} was refused a read of {key} as of {timestamp}, although the coordinators still keep versions of that time.',
   tooLong: 'The history of key {key} needs too much memory to check.',

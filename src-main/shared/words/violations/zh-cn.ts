@@ -61,7 +61,7 @@ export const zhCN: Texts<typeof en> = {
     '在事件 {event}，{store} 为 Region {region} 给了 {client} 错误的结果：{operation}，但 {write} 在事件 {since} 已确认。',
   scanOrder: '{client} 的扫描返回的 key {key} 重复、顺序错误或超出范围。',
   scanFails: '虽然没有故障，但表 {table} 的扫描失败：{reason}',
-  otherPast: '{client} 在 {timestamp} 向 {key} 写入了 {written}，但读取该时刻的值时得到 {value}。',
+  otherPast: '{client} 以时间戳 {timestamp} 向 {key} 写入了 {written}，但按该时间戳读取时得到 {value}。',
   pastTooEarlyGone: '{client} 读取 {key} 在 {timestamp} 的值时被拒绝，但 Coordinator 仍保留该时刻的版本。',
   tooLong: '检查 key {key} 的历史需要太多内存。',
   noAnswer: '虽然没有故障，但没有节点应答对 {key} 的读取。',
