@@ -53,7 +53,7 @@ export interface RegionAnswer<Output extends DescMessage> {
   readonly response: MessageShape<Output>
   readonly route: RegionRoute
   readonly address: string
-  /** An earlier attempt got no answer, and may have written. After a split, it may have had more keys than the last one. */
+  /** An earlier attempt got no response and may have written. If the region has split since, it may have covered more keys than the last attempt. */
   readonly isRepeated: boolean
 }
 
@@ -330,7 +330,7 @@ class Attempts {
   }
 }
 
-/** The error CLIENT_OUTCOME_UNKNOWN, for a call that has failed after an attempt that may have written. */
+/** Creates the CLIENT_OUTCOME_UNKNOWN error for a call that failed after an attempt that may have written. */
 export function outcomeUnknown(method: string, key: Uint8Array, failure: unknown): SandboxError {
   if (SandboxError.is(failure, 'CLIENT_OUTCOME_UNKNOWN')) return failure
   const what = text('requestErrors.forKey', { method, key: storeKeyText(key) })

@@ -29,7 +29,7 @@ export async function encodeInSlices(
 
 type MessageField = DescField & { readonly message: DescMessage }
 
-/** Those that can be divided. */
+/** The fields that can be split into slices. */
 const nestedFieldsOf = oncePerKey(
   ({ fields }: DescMessage) =>
     fields.filter(({ message, oneof }) => message !== undefined && oneof === undefined) as MessageField[],

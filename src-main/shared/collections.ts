@@ -11,9 +11,9 @@ export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
 }
 
 /**
- * Returns a function that makes the value of each key once, when it is first needed.
+ * Returns a function that computes the value for each key once, on first use.
  *
- * @param known a `WeakMap` if the keys must not stay in memory
+ * @param known the cache; pass a `WeakMap` if it must not keep the keys alive
  */
 export function oncePerKey<Key, Value extends object | string | number>(
   make: (key: Key) => Value,

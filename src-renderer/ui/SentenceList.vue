@@ -4,7 +4,7 @@ import type { ListedSentence } from './listed-sentence'
 import SentenceRow from './SentenceRow.vue'
 
 /**
- * A list of what happened. A click on a sentence goes to its moment. In a flex column that is too low, the list scrolls,
+ * A list of what happened. A click on a sentence goes to its moment. If its flex column is too short, the list scrolls,
  * but an alarm at its end stays visible, and so does the slot.
  */
 const { sentences, position, label } = defineProps<{
@@ -54,7 +54,7 @@ const listed = computed(() => (alarm.value === undefined ? sentences : sentences
   min-height: 0;
 }
 
-/* In very low windows, the column around the list scrolls instead. */
+/* In very short windows, the column around the list scrolls instead. */
 ol {
   min-height: 72px;
 }
@@ -63,7 +63,7 @@ ol {
   margin-top: 4px;
 }
 
-/* The slot moves beside the alarm, which saves a row. */
+/* The slot sits next to the alarm to save a row. */
 .end.tight .alarm {
   flex: 1 1 280px;
 }

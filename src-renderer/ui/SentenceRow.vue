@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import type { ListedSentence } from './listed-sentence'
 
-/** A line of `SentenceList`, which sets `--digits`. */
+/** A row of `SentenceList`, which sets `--digits`. */
 defineProps<{ sentence: ListedSentence; isCurrent: boolean; tight: boolean }>()
 </script>
 
@@ -35,7 +35,7 @@ button {
   line-height: 18px;
   text-align: left;
 
-  /* The list would cut off a ring around it. */
+  /* The list would clip a focus ring drawn outside the row. */
   outline-offset: -2px;
 }
 

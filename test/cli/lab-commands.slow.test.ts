@@ -66,11 +66,11 @@ bug double-writes
     expect(violation?.check).toBe('linearizability')
   })
 
-  it('prints the shortest run so far when it is interrupted, and ends with status 130', async () => {
+  it('prints the shortest run so far and exits with status 130 when interrupted', async () => {
     const commands = commandLine(
       `${head}bug double-writes\n@0/1000ms table t\n@0/5100ms insert t/k 1\n@0/5200ms finish`,
     )
-    // The first replay is too short to notice it.
+    // The first replay is too short to notice the interrupt.
     commands.interrupt.abort()
     const { status, stdout, stderr } = await commands.run('lab', 'shrink', 'run.lab')
     expect([status, parseRun(stdout).violation?.check]).toEqual([130, 'linearizability'])

@@ -23,7 +23,7 @@ it('the run in docs/simulation.md shows its violation', async () => {
   const [, text = ''] = /```text\n(dingo-lab 1\n.*?)```/s.exec(readFileSync('docs/simulation.md', 'utf8')) ?? []
   const run = parseRun(text)
   expect(run.violation?.check).toBe('linearizability')
-  // The old leader gives the wrong answer, while the client also asks the others who leads.
+  // The old leader gives the wrong answer while the client is also asking the other nodes for the leader.
   expect((await replayRun(run)).violation).toMatchObject({ message: run.violation?.message })
 })
 

@@ -31,7 +31,7 @@ it.each(['writes', 'reads'] as const)('starts no thread again if it is stopped w
   expect(search.shortest).toBe('a run')
 })
 
-/** A search whose shortening has begun. The test reports its results. */
+/** A search that has started shortening. The test supplies its results. */
 async function shortening(given?: { text: string; rule: RuleName; actions: number }) {
   type Report = (text: string, actions: number) => void
   let begun: (report: Report) => void
@@ -69,7 +69,7 @@ it.each([undefined, { text: 'a run', rule: 'writes', actions: 9 } as const])(
   },
 )
 
-it('offers nothing as long as the run that the user wants shortened, even after a pause', async () => {
+it('offers only runs that are shorter than the one the user asked to shorten, even after a pause', async () => {
   const { current, pauseAndResume } = await shortening({ text: 'a run', rule: 'writes', actions: 9 })
   const report = await pauseAndResume()
   report('a run, written differently', 9)

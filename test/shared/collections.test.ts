@@ -20,7 +20,7 @@ test('lowerBound finds the first item that is not before a value', () => {
   )
 })
 
-test('oncePerKey makes the value of each key once, also if it is 0', () => {
+test('oncePerKey computes the value for each key once, even if the value is 0', () => {
   const made: string[] = []
   const lengthOf = oncePerKey((key: string) => {
     made.push(key)

@@ -49,7 +49,7 @@ const BYTES_PER_WORKER = 1e9
 
 /** Runs requests on all processors, and yields the reports as they come. */
 export async function* runSeeds(requests: Iterator<SeedRequest>): AsyncGenerator<SeedReport> {
-  // Otherwise each full garbage collection drops the shapes of short-lived objects, and all code that was optimized for them.
+  // Otherwise each full garbage collection drops the shapes of short-lived objects, along with all code optimized for them.
   setFlagsFromString('--retain-maps-for-n-gc=1000000')
   const workers = Array.from(
     { length: Math.max(1, Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_PER_WORKER))) },

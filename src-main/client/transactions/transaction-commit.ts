@@ -55,7 +55,7 @@ export class TransactionCommit {
   readonly #primaryKey: Uint8Array
   /** From now on, an answer that gets lost could say that the transaction is committed. */
   #mayBeCommitted = false
-  /** A prewrite whose answer was lost may have locked them. If a split moves some to a later call, its failure proves nothing. */
+  /** A prewrite whose response was lost may have locked these keys. If a split moves some to a later call, that call's failure proves nothing. */
   readonly #keysInDoubt = new Set<Uint8Array>()
   /** 0 until the transaction is committed in one request. */
   #onePcCommitTs = 0n

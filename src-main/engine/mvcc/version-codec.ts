@@ -27,7 +27,7 @@ export const TIMESTAMP_BYTES = 8
 
 export const versionKeyLength = (plainLength: number): number => encodedKeyLength(plainLength) + TIMESTAMP_BYTES
 
-/** A view of the key itself would be slow: V8 moves a small array out of its heap when its `buffer` is used. */
+/** A view of the key itself would be slow: V8 moves a small array off the heap when its `buffer` is accessed. */
 const scratchBytes = new Uint8Array(TIMESTAMP_BYTES)
 const scratch = new DataView(scratchBytes.buffer)
 
@@ -82,7 +82,7 @@ export function decodeKey(encoded: Uint8Array, length = encoded.length): Uint8Ar
   return plain
 }
 
-/** @throws SandboxError ENGINE_CORRUPTION for a key that is too short */
+/** @throws SandboxError ENGINE_CORRUPTION if the key is too short */
 export function versionTimestamp(stored: Uint8Array): bigint {
   const at = stored.length - TIMESTAMP_BYTES
   if (at < 0) throw notEncoded(stored)

@@ -34,7 +34,7 @@ export class ActionJournal {
   readonly #leaderOf: (regionId: number) => number
   readonly #leaders = new Map<Action, LeadersThen>()
   readonly #regionIds = new Map<Action, number | undefined>()
-  /** For each `start`, its event, and whether the node was up then. */
+  /** The event of each `start`, and whether the node was up at that point. */
   readonly #starts = new Map<Action, { readonly event: number; readonly wasUp: boolean }>()
   readonly #ends = new Map<Action, ActionEnd>()
 
@@ -95,7 +95,7 @@ export class ActionJournal {
     return this.#ends.get(action) ?? { event: 0, words }
   }
 
-  /** A real start takes time. The state alone does not decide it: a running node with a faulty disk is restarted. */
+  /** A real start takes time. The node's state alone is not enough to detect one: a running node with a faulty disk is restarted. */
   #unusualStart(action: Action): Text | undefined {
     const start = this.#starts.get(action)
     if (start === undefined) return undefined

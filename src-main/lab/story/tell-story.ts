@@ -17,7 +17,7 @@ export const MOST_TOLD_ACTIONS = 30
 const LAST_ACTIONS = 12
 /** This many sentences fit between the setup and the broken rule in a window 800 px high, even if a few of them wrap. */
 const SENTENCES_ON_SCREEN = 24
-/** Without reasons, the message of the check takes the room of this many sentences. */
+/** If there are no reasons, the check's message takes up as much space as this many sentences. */
 const SENTENCES_OF_MESSAGE = 3
 /** Actions take priority over news. */
 const LEAST_NEWS = 1

@@ -19,7 +19,7 @@ export class CurrentSearch {
   #isShown = true
   /** The threads have ended because the Lab is hidden, but users still see the search as unfinished. */
   #isPaused = false
-  /** The length of the run that the user wants shortened. It stays the same after a pause. */
+  /** The length of the run that the user asked to shorten. Pausing does not change it. */
   #fewerThan: number | undefined
 
   constructor(options: CurrentSearchOptions) {

@@ -56,7 +56,7 @@ export function english(said: TextValue): string {
   })
 }
 
-/** In both forms, words alternate with the names of parameters. */
+/** In both forms, literal text alternates with parameter names. */
 interface Forms {
   readonly singular: readonly string[]
   readonly plural: readonly string[]
@@ -69,7 +69,7 @@ function formsOf(words: string): Forms {
   return { singular, plural, names: forms.flatMap((parts) => parts.filter((_, position) => position % 2 === 1)) }
 }
 
-/** Nodes refuse many requests, each with a text. Only ids of the catalogue are kept: others can come from any program. */
+/** Cached because nodes refuse many requests, each with a text. Holds only catalogue ids: any program can send other ids. */
 const knownForms = new Map<string, Forms>()
 
 function formsAt(id: string): Forms | undefined {

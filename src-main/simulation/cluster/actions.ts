@@ -18,7 +18,7 @@ export const actionForms = [
   'insert KEY VALUE',
   /** The value that the key had this time ago. */
   'get KEY as of MS',
-  /** In one request for each region. */
+  /** Sends one request per region. */
   'get-many KEY and KEY and KEY',
   /** Of all keys from the first to the second, which is excluded. */
   'delete-range KEY to KEY',

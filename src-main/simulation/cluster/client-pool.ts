@@ -91,7 +91,7 @@ export class ClientPool {
           process === undefined
             ? channel.unary(method, request, options)
             : process.through(channel)(method, request, options)
-        // Meanwhile, the client may call other nodes: for other requests, or to ask who leads.
+        // Meanwhile, the client may call other nodes: for other requests, or to find the leader.
         return whenDone(answer, () => {
           if (method.parent === StoreService) this.#lastAddresses.set(name, channel.address)
         })
@@ -102,7 +102,7 @@ export class ClientPool {
     return { client, name, process }
   }
 
-  /** `host:port` of the store that has answered a client last. */
+  /** `host:port` of the store that last answered a client. */
   lastAddressOf(name: string): string {
     return this.#lastAddresses.get(name) ?? ''
   }

@@ -62,7 +62,7 @@ const MOST_READ_MS = [2, 50] as const
 const MEAN_FAULT_MS = [500, 2_000, 5_000] as const
 const MAX_AHEAD_MS = 5_000
 const MAX_TABLES = 4
-/** The share of the rests that have one. In the others, stores are sure to collect old versions. */
+/** The fraction of rests with an outage. The other rests guarantee that stores collect old versions. */
 const OUTAGE_CHANCE = 0.6
 /** After a rest, faults begin first, so a node may restart between the collection of a key's versions and its next use. */
 const FAULTS_BEFORE_REQUESTS_MS = 2_000

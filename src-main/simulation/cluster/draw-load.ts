@@ -8,7 +8,7 @@ export interface DrawnAction {
   readonly action: Action
 }
 
-/** Draws these actions for the same time. */
+/** Schedules these actions for the same time. */
 export const actionsAt = (atMs: number, ...actions: readonly Action[]): readonly DrawnAction[] =>
   actions.map((each) => ({ atMs, action: each }))
 
@@ -138,7 +138,7 @@ export class LoadSource {
       case 'delete-range':
         return action('delete-range KEY to KEY', path, `${path}${random.pick(['0', '~'])}`)
       case 'batch-get': {
-        // Neighbours in no order, so that a split may come between them.
+        // Nearby keys in random order, so that a split can fall between them.
         const neighbour = () => path.replace(/\d+$/, String(random.integer(1, this.#mix.keys)))
         return action('get-many KEY and KEY and KEY', path, neighbour(), neighbour())
       }

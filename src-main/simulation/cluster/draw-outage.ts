@@ -5,10 +5,10 @@ import { action } from './actions'
 import type { DrawnAction } from './draw-load'
 import { actionsAt } from './draw-load'
 
-/** From the beginning of a change to a fault that aims at it: within a step, or some steps later. */
+/** The delay from the start of a change to a fault that targets it: within one step, or a few steps later. */
 export const MAX_DELAYS_MS = [5, 30, 100, 400, 1_500] as const
 
-/** The ways in which a node can be away for a while. */
+/** The ways to make a node temporarily unavailable. */
 export const absences: ReadonlyArray<(node: string) => readonly [begin: Action, end: Action]> = [
   (node) => [action('pause NODE', node), action('resume NODE', node)],
   (node) => [action('kill NODE', node), action('start NODE', node)],
@@ -27,10 +27,11 @@ export interface OutageParts {
 }
 
 /**
- * Draws faults that last longer than nodes wait for each other: for a heartbeat, the freeze of a merge, or the receiver of a
- * snapshot. Under load, these seconds would cost most events of a run, so they belong into a rest.
+ * Draws faults that outlast the timeouts of nodes waiting for a heartbeat, the freeze of a merge, or the receiver of a
+ * snapshot. Under load, such a wait would use up most of a run's events, so these faults belong in a rest.
  *
- * @param fromMs when the first fault may begin @param untilMs when all faults have ended
+ * @param fromMs when the first fault may begin
+ * @param untilMs when all faults have ended
  */
 export function drawOutage(
   random: Random,
@@ -41,10 +42,10 @@ export function drawOutage(
     const [begin, end] = absence(node)
     return [...actionsAt(beginMs, begin), ...actionsAt(endMs, end)]
   }
-  /** Perhaps they are the majority of a region. */
+  /** These stores may hold a majority of a region's replicas. */
   const storesAway = (beginMs: number) =>
     Array.from({ length: random.pick([1, 2, 2, 3]) }, () => away(random.pick(stores), beginMs, untilMs)).flat()
-  /** The node stops in the middle of a conversation. If it sends no such message during the rest, it stops later. */
+  /** The node stops in the middle of an exchange. If it sends no such message during the rest, it stops later. */
   const fallsSilent = (node: string, message: string) => [
     ...actionsAt(
       fromMs,
@@ -59,7 +60,7 @@ export function drawOutage(
   ]
   const store = random.pick(stores)
   const move = actionsAt(fromMs, action('move KEY to NODE', key, store))
-  /** Each is away in turn, again and again, so that the leadership returns to those that had it. */
+  /** The coordinators take turns being unavailable, so that former leaders are elected again. */
   const coordinatorsInTurn = () => {
     const absence = random.pick(absences)
     const turns = Math.floor((untilMs - fromMs) / longestElectionMs)

@@ -84,7 +84,7 @@ interface StoppedTransaction {
 
 export interface Rest {
   readonly actions: readonly DrawnAction[]
-  /** In this time, no client does anything. */
+  /** All clients are idle during this period. */
   readonly quietMs: readonly [from: number, until: number]
   /** Other requests must wait until then. */
   readonly endMs: number
@@ -158,7 +158,7 @@ export class StopSource {
       Array.from({ length: count }, () => draw(atMs + random.fraction() * SPREAD_MS)).flat()
     const actions = [
       ...lateCalls.flatMap((late) => some(1, (startMs) => this.#stopLateCall(late, startMs, forMs))),
-      // These continue while the records of their transactions still exist.
+      // These clients resume while their transaction records still exist.
       ...some(2, (startMs) => this.#stopLateCall(random.pick(lateCalls), startMs, SHORT_TTL_MS + 3 * LEAD_MS)),
       ...some(4, (startMs) => this.#stop(startMs, forMs)),
       ...some(4, (startMs) => this.#restingLists(startMs, forMs)),
@@ -245,7 +245,7 @@ export class StopSource {
       ...actionsAt(othersMs, ...reader),
       ...writes.flat(),
       ...this.#change(random.pick(lists), atMs, forMs),
-      // When the client continues, another one may have locked its rows.
+      // By the time the client resumes, another client may have locked its rows.
       ...(forMs > LEAD_MS && forMs < BEFORE_REST_MS && random.chance(0.5) ? actionsAt(atMs + forMs, ...halfway) : []),
       ...actionsAt(endMs, read),
       ...(random.chance(0.2) ? actionsAt(endMs + LEAD_MS, append(written)) : []),

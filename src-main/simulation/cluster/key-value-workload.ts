@@ -174,7 +174,7 @@ export class KeyValueWorkload {
     return ends.find((end) => SandboxError.is(end)) ?? ends.flatMap((end) => (SandboxError.is(end) ? [] : end))
   }
 
-  /** Reads keys with one request for each region. @returns the values that exist, by path */
+  /** Reads keys with one request per region. @returns the values that exist, by path */
   async getTogether(keys: readonly WrittenKey[]): Promise<SandboxError | ReadonlyMap<string, string>> {
     const { clients } = this.#options
     const { client, name } = clients.next()

@@ -90,7 +90,7 @@ export class Workload {
     return this.#tables.get(name) !== undefined
   }
 
-  /** @returns why it has failed */
+  /** @returns the error, if it failed */
   async createTable(
     name: string,
     partitions: number,
@@ -116,7 +116,7 @@ export class Workload {
     }
   }
 
-  /** @returns why it has failed */
+  /** @returns the error, if it failed */
   async drop(name: string): Promise<SandboxError | undefined> {
     const used = this.#tables.get(name)
     if (used === undefined) return noTable(name)

@@ -96,7 +96,7 @@ describe('encoded keys', () => {
     expect(encodedKeyLength(MAX_KEY_BYTES + 1) + 8).toBeGreaterThan(rawEngineLimits.maxKeyBytes)
   })
 
-  it('refuses to read the timestamp of a key that is too short for one', () => {
+  it('refuses to read a timestamp from a key that is too short to hold one', () => {
     expect(() => versionTimestamp(new Uint8Array(7))).toThrow(expect.objectContaining({ code: 'ENGINE_CORRUPTION' }))
   })
 

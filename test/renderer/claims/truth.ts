@@ -48,7 +48,7 @@ export class Truth {
     return this.replica(store)?.life === this.node(store)?.life
   }
 
-  /** The replica as the store finds it on its disk when it next opens it; undefined if it never does. */
+  /** The replica as found on disk when the store next opens it; undefined if the store never does. */
   reopened(store: Store): TrueReplica | undefined {
     const life = this.replica(store)?.life ?? Infinity
     const next = this.#history(store)?.find(

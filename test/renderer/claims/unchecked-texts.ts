@@ -1,4 +1,4 @@
-/** @param names by the beginning of their ids. `_` means a space in an id */
+/** @param names by the beginning of their ids. `_` represents a space in an id */
 const idsOf = (names: Readonly<Record<string, string>>): readonly string[] =>
   Object.entries(names).flatMap(([start, ends]) =>
     (ends.match(/\S+/g) ?? []).map((end) => `${start}.${end.replaceAll('_', ' ')}`),

@@ -64,12 +64,12 @@ it('finishes a run whose last reads take longer than old versions are kept', asy
   expect(replay.violation).toBeUndefined()
 })
 
-it('gives no wrong answer to a client whose lost prewrite is repeated in parts, of which one is too old', async () => {
+it('gives no wrong answer to a client whose lost prewrite is retried in parts, one of which is too old', async () => {
   const early = (value: number, second: string) => `append ${String(value)} to lists/a and lists/${second} as early`
   const replay = await run(
     [3_000, 'split lists/m'],
     [2_500, 'suspend-client for 30000 during prewrite 2', early(1, 'z')],
-    // Between the list and the row after it, so that only the region of this row has something to remove.
+    // Between the list and the row after it, so that only that row's region has anything to remove.
     [3_000, 'read lists/a and lists/z', 'split "lists/z\\u0000"'],
     [1_000, early(2, 'zz')],
     [26_000, early(3, 'zz')],

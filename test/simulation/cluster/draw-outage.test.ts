@@ -16,7 +16,7 @@ test.each([
   ['kill NODE', 'start NODE'],
   ['pause NODE', 'resume NODE'],
   ['disconnect NODE', 'reconnect'],
-])('after "%s", an outage has "%s" before the clients continue', (fault, repair) => {
+])('an outage follows "%s" with "%s" before the clients resume', (fault, repair) => {
   const faults = outages.flatMap((drawn) =>
     drawn.filter(({ action }) => action.form === fault).map((begin) => ({ begin, drawn })),
   )

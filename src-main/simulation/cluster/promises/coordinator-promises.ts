@@ -18,8 +18,8 @@ export class CoordinatorPromises {
   #bound = 0n
   #index = 0
   /**
-   * When {@link transactionSafePoint} last rose. The next search for old locks begins after that, unless the leader changes. A newer
-   * lock may have come after this search.
+   * The term and the open locks when {@link transactionSafePoint} last rose. The next search for old locks starts after that, unless
+   * the leader changes. Newer locks may have been written after that search.
    */
   #earlier: { readonly term: number; readonly locks: readonly OpenLock[] } | undefined
   readonly #report: ReportPromise
@@ -57,7 +57,7 @@ export class CoordinatorPromises {
       ({ startTs, key }) =>
         startTs <= resolvedUntil &&
         open.some((lock) => lock.startTs === startTs && lock.key === key) &&
-        // Otherwise, its table was dropped.
+        // If no region contains the key, its table was dropped.
         state.list(regions).some(({ range }) => key >= bytesToHex(range.start) && key < bytesToHex(range.end)),
     )
     this.#earlier = { term, locks: open }

@@ -16,7 +16,7 @@ interface Transaction {
 
 export interface OpenLock {
   readonly startTs: bigint
-  /** In hexadecimal form. */
+  /** Hex-encoded. */
   readonly key: string
 }
 

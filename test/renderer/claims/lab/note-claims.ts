@@ -23,7 +23,7 @@ const viewOf = ({ scene, branch }: LabTruth) => scene.view.run?.branches.find(({
 const isRunning = (truth: LabTruth) => viewOf(truth)?.state === 'running'
 const pausedAfter = ({ scene }: LabTruth) => scene.view.run?.pausedAfter
 
-/** The event that a link has pointed to does not happen. Links to actions, answers and messages mean one of them. */
+/** The event that a link pointed to does not happen. Links to actions, answers and messages refer to a specific one. */
 const isMissed =
   (kind: string): LabClaim =>
   ({ node, sight }, truth) => {

@@ -23,7 +23,7 @@ import type { LivePlace, ShownSentence } from './read-screen'
 import { readScreen } from './read-screen'
 import type { PageCall, ProgramAnswer } from './simulated-program'
 
-/** The contents of the screen during a period. Times are events of the truth. */
+/** The contents of the screen over a period of time. Times are events of the truth. */
 export interface Screen {
   readonly since: number
   until: number

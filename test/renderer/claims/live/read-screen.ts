@@ -2,7 +2,7 @@ import type { StageMessageView } from '../../../../src-renderer/screens/live/sta
 import type { Place, Sentence, Sentences } from '../sentences'
 import { idOf } from '../truth'
 
-/** The state that the picture beside a text shows. */
+/** The state shown in the picture next to a text. */
 export interface LivePlace extends Place {
   /** The store of a line in the table of votes, and the store that asks for them. */
   readonly voter?: number
