@@ -28,6 +28,12 @@ const rollBack =
     keys.rollBack(key, START_TS)
   }
 
+/** A replica that catches up applies several commands in one batch. */
+const unlockAndRollBack: Step = (keys) => {
+  keys.unlock(primary)
+  keys.rollBack(primary, START_TS)
+}
+
 test.each<readonly [string, readonly Step[], string | undefined]>([
   [
     'reports a rollback of a committed transaction',
@@ -38,6 +44,11 @@ test.each<readonly [string, readonly Step[], string | undefined]>([
   ['reports a commit before that of the primary key', [prewrite(), commit(secondary)], 'violations.beforePrimary'],
   ['allows an asynchronous commit in any order', [prewrite(true), commit(secondary), commit(primary)], undefined],
   ['allows a rollback that removes no lock', [prewrite(), commit(primary), rollBack(primary)], undefined],
+  [
+    'allows a late rollback right after another transaction has removed its lock',
+    [prewrite(), commit(primary), unlockAndRollBack],
+    undefined,
+  ],
 ])('the check one-outcome %s', async (_name, steps, expected) => {
   const engine = await RawMemEngine.open({ columnFamilies: ['data', 'lock', 'write'] })
   const check = new OneOutcome()

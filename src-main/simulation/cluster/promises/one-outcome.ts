@@ -42,7 +42,10 @@ export class OneOutcome {
       const key = bytesToHex(decodeVersionKey(operation.key))
       const commitTs = op === Op.Rollback ? 0n : versionTimestamp(operation.key)
       // A rollback that removes no prewritten lock only stops late requests. It may follow a commit whose records are removed.
-      if (commitTs === 0n && !(this.#of(startTs).prewritten.has(key) && unlocks(operations[place - 1], key))) continue
+      const { prewritten, ends } = this.#of(startTs)
+      // If the lock has ended before, the deletion is that of another transaction's lock, in the same batch.
+      const isOpen = prewritten.has(key) && !ends.has(key)
+      if (commitTs === 0n && !(isOpen && unlocks(operations[place - 1], key))) continue
       const differs = this.#ends(startTs, key, commitTs)
       if (differs !== undefined) return differs
       if (commitTs !== 0n) committed.push([startTs, key])
