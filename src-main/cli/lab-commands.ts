@@ -115,7 +115,7 @@ const searchCommand: Command = {
 
 const shrinkCommand: Command = {
   details:
-    'Uses all processors. Its time and the events of its attempts have no limit. Interrupt it to get the shortest run so far: ' +
+    'Uses all processors. There is no time limit, and its attempts have no event limit. Interrupt it to get the shortest run so far: ' +
     '"dingo-sandbox lab shrink run.lab > short.lab".',
   options: [
     { ...limitOption, help: `give up if the given run has more events (default: ${String(EVENTS_WITHOUT_CONSENT)})` },

@@ -12,7 +12,6 @@ const scanned = `
 @0/5500ms  scan t/a to t/z page=1
 @0/6000ms  finish`
 
-/** Old versions are removed after 10 s. */
 const readTogether = `
 cluster 1+1
 @0/3000ms table t
@@ -20,6 +19,7 @@ cluster 1+1
 @0/5100ms get-many t/z and t/a and t/m
 @0/5200ms finish`
 
+/** Old versions are removed after 10 s. */
 const readLater = `
 @0/3000ms  table t
 @0/5000ms  put t/a 1
