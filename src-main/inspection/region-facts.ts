@@ -1,6 +1,7 @@
 import { compareBytes } from '../shared/bytes'
 import type { Clock } from '../env'
 import { sortInSlices, inSlices } from '../env/in-slices'
+import type { IndexSummary } from '../shared/index-summary'
 import type { Voter } from '../shared/words/problems'
 import type { RegionConcern } from '../shared/region-choices'
 import type { MappedRegion } from '../shared/model/mapped-region'
@@ -126,6 +127,14 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
     figures,
     concerns: concerns.length === 0 ? NO_CONCERNS : concerns,
   }
+}
+
+/** The state of a region's vector index, from the last report of its leader. Undefined for a region without vectors. */
+export function indexOfRegion({ entry, leaderStoreId, figures }: RegionFacts): IndexSummary | undefined {
+  if (entry.vectorIndex === undefined) return undefined
+  if (leaderStoreId === undefined) return { state: 'leaderless' }
+  // The store sent that report before it became the leader.
+  return figures?.index === undefined || figures.index.state === 'absent' ? { state: 'unreported' } : figures.index
 }
 
 /**

@@ -1,5 +1,7 @@
 import { noBytes } from '../shared/bytes'
 import { USER_KEY_AT } from '../shared/store-key'
+import { VECTOR_ID_END, vectorIdsOf } from '../shared/vector-key'
+import type { KeyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
 import { layoutOf } from '../client/table-description'
 import type { CatalogueTable } from './catalogue'
@@ -7,17 +9,19 @@ import { boundaryText } from './key-view'
 
 /**
  * The keys of its table that a region has: a range, whose open ends are empty, or a part of all hashes. Undefined if the
- * table does not say.
+ * table does not say. With `areIds`, the ends are the ids of vectors.
  */
 export type RegionKeys =
-  | { readonly from: string; readonly to: string }
+  | { readonly from: string; readonly to: string; readonly areIds?: true }
   | { readonly hashPart: number; readonly hashParts: number }
   | undefined
 
 /** By partition id. Tables are objects of a cache, so their keys are decoded once. */
 const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>>()
 
-export function regionKeys({ partitionId, range }: Region, table: CatalogueTable | undefined): RegionKeys {
+export function regionKeys(region: Region, table: CatalogueTable | undefined): RegionKeys {
+  const { partitionId, range, vectorIndex } = region
+  if (vectorIndex !== undefined) return idsOf(range)
   if (table === undefined) return undefined
   let keys = keysOfTables.get(table)
   if (keys === undefined) keysOfTables.set(table, (keys = partitionKeys(table)))
@@ -28,6 +32,11 @@ export function regionKeys({ partitionId, range }: Region, table: CatalogueTable
   if (from === '' && to === '') return partition
   const whole = partition !== undefined && 'from' in partition ? partition : { from: '', to: '' }
   return { from: from || whole.from, to: to || whole.to }
+}
+
+function idsOf(range: KeyRange): RegionKeys {
+  const { start, end } = vectorIdsOf(range)
+  return { from: start > 0n ? String(start) : '', to: end < VECTOR_ID_END ? String(end) : '', areIds: true }
 }
 
 function partitionKeys({ definition, rows, partitions }: CatalogueTable): ReadonlyMap<number, RegionKeys> {

@@ -1,5 +1,6 @@
 // The shape of a region in the API. CONTRIBUTING.md says how to add a column to Regions.
 import { bytesToHex } from '../shared/hex'
+import type { IndexSummary } from '../shared/index-summary'
 import type { Epoch } from '../shared/model/epoch'
 import type { MeasuredSize } from '../shared/model/mapped-region'
 import type { RegionConcern } from '../shared/region-choices'
@@ -7,6 +8,7 @@ import { isTransactionalKey } from '../shared/store-key'
 import type { Catalogue } from './catalogue'
 import { keyViewOf } from './key-view'
 import type { RegionFacts } from './region-facts'
+import { indexOfRegion } from './region-facts'
 import type { RegionKeys } from './region-keys'
 import { regionKeys } from './region-keys'
 import type { ReplicaRaft } from './replica-raft'
@@ -36,6 +38,8 @@ export interface RegionRow extends MeasuredSize {
   readonly tableId: number | undefined
   readonly tableName: string | undefined
   readonly partitionId: number
+  /** Only for a region with vectors: the state of its leader's index. */
+  readonly index?: IndexSummary | undefined
 
   /** Undefined unless the leader's store and a majority of the voters run. */
   readonly leaderStoreId: number | undefined
@@ -87,6 +91,7 @@ export type RegionTile = Pick<
   | 'learnerStoreIds'
   | 'hasRaft'
   | 'term'
+  | 'index'
 >
 
 export function regionRow(facts: RegionFacts, names: Catalogue): RegionRow {
@@ -116,6 +121,7 @@ export function regionRow(facts: RegionFacts, names: Catalogue): RegionRow {
 
 export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
   const { entry } = facts
+  const index = indexOfRegion(facts)
   return {
     regionId: entry.id,
     name: entry.name,
@@ -129,5 +135,6 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     learnerStoreIds: facts.learnerStoreIds,
     hasRaft: entry.storeEngine !== 'STORE_ENG_MONO_STORE',
     term: facts.figures?.raft?.term,
+    ...(index && { index }),
   }
 }

@@ -1,10 +1,12 @@
 import type { Message } from '@bufbuild/protobuf'
 import { isMessage } from '@bufbuild/protobuf'
 import { Budget, MOST_REGIONS } from '../shared/budget'
+import type { IndexSummary } from '../shared/index-summary'
 import type { Epoch } from '../shared/model/epoch'
 import type { MeasuredSize } from '../shared/model/mapped-region'
 import type { RegionMetrics, StoreMetrics, StoreOwnMetrics } from '../rpc/generated/dingodb/common_pb'
 import { StoreMetricsSchema } from '../rpc/generated/dingodb/common_pb'
+import { reportedIndexOf } from '../rpc/messages/index-state'
 import { lenient } from '../rpc/messages/lenient'
 import { measuredSizeOf } from '../rpc/messages/mapped-region'
 import type { Plain } from '../rpc/messages/plain'
@@ -35,6 +37,8 @@ export interface LeaderFigures extends MeasuredSize {
   readonly metricsIndex: number
   /** Undefined for a region without Raft. */
   readonly raft: ReplicaRaft | undefined
+  /** Only if the store reports the status of a vector index. */
+  readonly index?: IndexSummary
 }
 
 const lenientEpochOf = lenient(epochOf)
@@ -95,6 +99,7 @@ export class ReportReducer {
     const { sizeBytes, keyCount } = measuredSizeOf(metrics)
     const raft = metrics.braftStatus && replicaRaftOf(metrics.braftStatus, this.#storeIdOf)
     this.#kept.take(0, raft?.followers.length ?? 0)
-    return { sizeBytes, keyCount, metricsIndex: Number(metrics.lastUpdateMetricsLogIndex), raft }
+    const figures = { sizeBytes, keyCount, metricsIndex: Number(metrics.lastUpdateMetricsLogIndex), raft }
+    return metrics.vectorIndexStatus === undefined ? figures : { ...figures, index: reportedIndexOf(metrics) }
   }
 }

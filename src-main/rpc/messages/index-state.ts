@@ -1,9 +1,11 @@
 import { create } from '@bufbuild/protobuf'
+import type { IndexSummary } from '../../shared/index-summary'
+import { summarizeIndex } from '../../shared/index-summary'
 import type { RegionIndexState } from '../../shared/model/index-state'
 import type { VectorIndexDefinition } from '../../shared/model/vector-index'
 import { vectorIdOf } from '../../shared/vector-key'
 import type { RegionMetrics, VectorIndexStatus } from '../generated/dingodb/common_pb'
-import { VectorIndexMetricsSchema, VectorIndexStatusSchema } from '../generated/dingodb/common_pb'
+import { RaftNodeState, VectorIndexMetricsSchema, VectorIndexStatusSchema } from '../generated/dingodb/common_pb'
 import { IndexBuildProgressSchema } from '../generated/sandbox/replica_report_pb'
 import { vectorIndexTypeOf } from './vector-index'
 
@@ -31,6 +33,23 @@ export function indexStateOf(message: RegionMetrics): RegionIndexState | undefin
     build: build && { done: Number(build.done), total: build.total === undefined ? undefined : Number(build.total) },
     failure: status.isRebuildError ? (sandbox?.indexFailure ?? '') : undefined,
   }
+}
+
+/**
+ * What a replica's report says about its index. A store of DingoDB reports late: its status is empty until it has had an index,
+ * even if searches already work, and it keeps the log ids of one that it has dropped. It counts every five minutes, also as a follower.
+ */
+export function reportedIndexOf(message: RegionMetrics): IndexSummary {
+  const { vectorIndexStatus: status, braftStatus, sandbox } = message
+  if (sandbox?.isClosed === true) return { state: 'closed' }
+  const isFollower = braftStatus !== undefined && braftStatus.raftState !== RaftNodeState.STATE_LEADER
+  // A failure stays in the status when the store stops leading.
+  if (isFollower && status?.isReady !== true) return { state: 'absent' }
+  const index = indexStateOf(message)
+  if (index === undefined) return { state: (status?.applyLogId ?? 0n) > 0n ? 'not-ready' : 'unreported' }
+  const isCounted = sandbox !== undefined || (index.counts?.count ?? 0) > 0
+  const version = Number(message.regionDefinition?.epoch?.version ?? 0n)
+  return summarizeIndex(isCounted ? index : { ...index, counts: undefined }, version)
 }
 
 /** Without a snapshot's log id, because the index is never saved. */

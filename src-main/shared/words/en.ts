@@ -40,6 +40,7 @@ import { en as vectorTables } from './vector-tables/en'
 import { en as engines } from './engines/en'
 import { en as error } from './errors/en'
 import { glossary } from './glossary/en'
+import { en as indexState } from './index-state/en'
 import { en as history } from './history/en'
 import { en as shell } from './shell/en'
 
@@ -128,6 +129,7 @@ export const en = {
   data,
   newTable,
   regions,
+  indexState,
   history,
   glossary,
   storage,

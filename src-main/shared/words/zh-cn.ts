@@ -41,6 +41,7 @@ import { zhCN as engines } from './engines/zh-cn'
 import { zhCN as error } from './errors/zh-cn'
 import type { Messages } from './messages'
 import { glossary } from './glossary/zh-cn'
+import { zhCN as indexState } from './index-state/zh-cn'
 import { zhCN as history } from './history/zh-cn'
 import { zhCN as shell } from './shell/zh-cn'
 
@@ -128,6 +129,7 @@ export const zhCN: Messages = {
   data,
   newTable,
   regions,
+  indexState,
   history,
   glossary,
   storage,

@@ -1,0 +1,63 @@
+import type { RegionIndexState } from './model/index-state'
+import type { Text } from './words/text'
+import { text } from './words/text'
+
+/**
+ * In the first three states, searches work. `rebuilding`: the index from before a split, or one with many deleted vectors, still
+ * answers. `not-ready`: a store of DingoDB loads or builds it. `closed`: the store has not opened the region since it started.
+ * `absent`: of a follower.
+ */
+export type IndexCondition =
+  | 'ready'
+  | 'rebuilding'
+  | 'rebuild-failed'
+  | 'building'
+  | 'not-ready'
+  | 'failed'
+  | 'unreported'
+  | 'leaderless'
+  | 'closed'
+  | 'absent'
+
+/** The vector index of a region or replica, as screens and commands show it. */
+export interface IndexSummary {
+  readonly state: IndexCondition
+  /** The vectors that a search can find. Only in the state `ready`, and only if they were counted. */
+  readonly count?: number | undefined
+  /** Only in the state `building`. */
+  readonly build?: RegionIndexState['build']
+  /** Why the last build failed. Stores of DingoDB do not say. */
+  readonly failure?: string | undefined
+}
+
+/** @param version of the region's epoch */
+export function summarizeIndex(index: RegionIndexState, version: number): IndexSummary {
+  const { isReady, counts, builtForVersion = 1, build, failure } = index
+  if (failure !== undefined) return { state: isReady ? 'rebuild-failed' : 'failed', failure: failure || undefined }
+  if (!isReady) return build === undefined ? { state: 'not-ready' } : { state: 'building', build }
+  // After a split, the old index also counts the vectors of the other region.
+  if (build !== undefined || builtForVersion < version) return { state: 'rebuilding' }
+  return { state: 'ready', count: counts?.count }
+}
+
+/** Whether the index is known to answer searches. */
+export const indexAnswers = ({ state }: IndexSummary): boolean =>
+  state === 'ready' || state === 'rebuilding' || state === 'rebuild-failed'
+
+type FormatCount = (count: number) => string
+
+const inEnglish: FormatCount = (count) => count.toLocaleString('en')
+
+/** `139 vectors` */
+export function vectorCountText(count: number, format = inEnglish): Text {
+  const { id, parameters } = text('indexState.vectors', { number: format(count) })
+  // It chooses the plural.
+  return { id, parameters: { ...parameters, count } }
+}
+
+/** Such as `ready, 139 vectors` or `not ready: searches fail`. */
+export function indexSummaryText({ state, count, build }: IndexSummary, format = inEnglish): Text {
+  if (count !== undefined) return text('indexState.state.readyWith', { vectors: vectorCountText(count, format) })
+  if (build?.total === undefined) return text(`indexState.state.${state}`)
+  return text('indexState.state.buildingWith', { done: format(build.done), total: format(build.total) })
+}

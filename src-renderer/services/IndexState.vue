@@ -1,0 +1,20 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { IndexSummary } from '../../src-main/shared/index-summary'
+import { indexAnswers } from '../../src-main/shared/index-summary'
+import StatusBadge from '../ui/StatusBadge.vue'
+import { useIndexWords } from './index-words'
+
+/** The state of a vector index in words, with a sign: `ready, 139 vectors`. */
+const { index } = defineProps<{ index: IndexSummary }>()
+
+const words = useIndexWords()
+const sign = computed(() => {
+  if (index.state === 'failed' || index.state === 'rebuild-failed' || index.state === 'not-ready') return 'alarm'
+  return indexAnswers(index) ? 'ok' : 'waiting'
+})
+</script>
+
+<template>
+  <StatusBadge :state="sign" :title="index.failure">{{ words.state(index) }}</StatusBadge>
+</template>
