@@ -11,7 +11,7 @@ import type { FoundVector, IndexSearch, VectorIndex, VectorIndexData, VectorInde
 import { bytesOfIndex, hashVectorId, VectorSlots } from './vector-slots'
 
 /** As in a new graph of DingoDB. */
-const DEFAULT_EF = 10
+export const DEFAULT_EF = 10
 
 /** Follows links between near vectors, so it compares a query with few of them and may miss some. */
 export class HnswIndex implements VectorIndex {

@@ -104,6 +104,6 @@ export interface VectorIndex {
    * inner product and cosine, as in DingoDB. @throws SandboxError INTERNAL for a wrong length
    */
   search(query: IndexedValues, search: IndexSearch): FoundVector[]
-  /** For `restoreVectorIndex`, in this thread or another. Do not use this index afterwards. */
+  /** For `restoreVectorIndex`, in this thread or another; do not use this index afterwards. Reading the data does no harm. */
   toData(): VectorIndexData
 }

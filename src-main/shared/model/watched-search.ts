@@ -1,0 +1,164 @@
+// What "Watch it search" shows. Plain JSON: ids of vectors are decimal strings, and all numbers are finite.
+import type { VectorMetric } from './vector-index'
+
+/** The limits of a watched search. */
+export const WATCH_LIMITS = {
+  /** Results. */
+  count: 100,
+  efSearch: 1_024,
+  /** Vectors in the picture. */
+  drawn: 400,
+  /** Steps of the kind `expand`. One step `more` stands for the later ones. */
+  hops: 150,
+  /** Up to this dimension, drawn vectors have their numbers. */
+  dimensionWithValues: 4,
+  /** Vectors of a remote table that the program copies. */
+  copied: 10_000,
+} as const
+
+/** A vector and its distance from the query, as DingoDB answers it: squared for L2, and maybe negative for the inner product. */
+export interface RankedVector {
+  readonly id: string
+  readonly distance: number
+}
+
+/** A vector in the picture. */
+export interface DrawnVector extends RankedVector {
+  /** Its direction from the query in radians, from -π to π, in the plane in which the drawn vectors differ most. */
+  readonly angle: number
+  /** The highest level of HNSW that has it; 0 in a flat index. */
+  readonly level: number
+  /** Its scalar value `name`, or else its first text. */
+  readonly name?: string | undefined
+  /** Only for few dimensions. With the metric `cosine`, they are scaled to the length 1. */
+  readonly values?: readonly number[] | undefined
+  /** Why it can lead the way, but not be in the answer. `filter`: it is the query's own row, or belongs to another region since a split. */
+  readonly excluded?: 'deleted' | 'filter' | undefined
+}
+
+/** What every step says about the search after it. */
+export interface SearchProgress {
+  /** 0 in a flat index. */
+  readonly level: number
+  /** The drawn ones among the vectors that this step has compared with the query, in that order. */
+  readonly compared: readonly string[]
+  /** How many it has compared, drawn or not. A hop leaves out the neighbours that were already seen on its level. */
+  readonly comparedCount: number
+  /** Different vectors that were compared up to here. */
+  readonly comparedSoFar: number
+  /** The nearest of those that are drawn and not excluded, the nearest first; at most `count`. */
+  readonly nearest: readonly string[]
+}
+
+/**
+ * HNSW: `enter`, `expand` and `descend` down to level 0, `expand` there, perhaps `more`, and `stop`. A flat index: `compare-all` and `stop`.
+ * An empty index: only `stop`.
+ */
+export type WatchedMove =
+  /** Starts at this vector on the top level, and compares it. */
+  | { readonly kind: 'enter'; readonly id: string }
+  /**
+   * One hop: compares the neighbours of `id`. The link from `from` has led there; it is missing for the first vector of a level. On level
+   * 0, it need not be the vector of the step before. `nearer` is the best neighbour, if it beats all that were compared before; `insteadOf` was the best of those.
+   */
+  | {
+      readonly kind: 'expand'
+      readonly id: string
+      readonly from?: string | undefined
+      readonly nearer?: string | undefined
+      readonly insteadOf?: string | undefined
+    }
+  /** No neighbour of `id` is nearer, so the search goes down to `level` there. */
+  | { readonly kind: 'descend'; readonly id: string }
+  /** The hops after {@link WATCH_LIMITS}.hops, together. */
+  | { readonly kind: 'more'; readonly hops: number }
+  | { readonly kind: 'compare-all' }
+  /** `no-nearer`: the vectors whose neighbours it has not seen are farther than the `efSearch` nearest. `no-candidates`: there are none. */
+  | { readonly kind: 'stop'; readonly reason: 'no-nearer' | 'no-candidates' | 'compared-all' }
+
+/** A step of a watched search. */
+export type WatchedStep = WatchedMove & SearchProgress
+
+/** One search of one index. Each id in it is among `drawn`. */
+export interface RecordedSearch {
+  readonly type: 'hnsw' | 'flat'
+  readonly metric: VectorMetric
+  readonly dimension: number
+  /** Only for HNSW: the most links of a vector on the upper levels; twice as many on level 0. */
+  readonly nlinks?: number | undefined
+  /** Only for HNSW: how many vectors the search kept. It is at least `count`, whatever was asked for. */
+  readonly efSearch?: number | undefined
+  /** How many results were asked for. */
+  readonly count: number
+  /** The numbers of the query; only for few dimensions. */
+  readonly query?: readonly number[] | undefined
+  /** The vectors on each level, from level 0, which has all. Includes the deleted ones that still lead the way. */
+  readonly levelCounts: readonly number[]
+  readonly steps: readonly WatchedStep[]
+  /** The nearest first. */
+  readonly answer: readonly RankedVector[]
+  /** Different vectors that the search has compared. */
+  readonly comparedCount: number
+  /** Distances that it has computed. It can meet a vector again on a lower level. */
+  readonly distanceCount: number
+  /** Compare with all: an exact search of the same index at the same moment. */
+  readonly exact: {
+    readonly answer: readonly RankedVector[]
+    /** Ids of its answer that the search has missed. A vector does not count if another one at the same distance took its place. */
+    readonly missed: readonly string[]
+    readonly distanceCount: number
+  }
+  /**
+   * The nearest first. If there is no room for all, these come first: both answers, the way, the nearest so far of each step, the other
+   * compared vectors from the nearest, and an even sample of the rest.
+   */
+  readonly drawn: readonly DrawnVector[]
+  /** How many of `drawn` the search has compared. */
+  readonly drawnComparedCount: number
+}
+
+/** A region that has answered a search of its table. */
+export interface SearchedRegion {
+  readonly regionId: number
+  /** Its leader. */
+  readonly storeId: number
+  /** How many of its vectors are in the answer of the table. */
+  readonly inAnswer: number
+}
+
+/** A result that need not be drawn. */
+export type NamedResult = RankedVector & Pick<DrawnVector, 'name'>
+
+/** Whose index was watched. */
+export type WatchedSource =
+  /** That of a region's leader, while it answered. The answers of all `regions` were merged into `tableAnswer`. */
+  | {
+      readonly kind: 'leader'
+      readonly regionId: number
+      readonly storeId: number
+      readonly regions: readonly SearchedRegion[]
+    }
+  /**
+   * The index of a remote cluster cannot be watched. This one was built by the program from all vectors of the table, so its steps are
+   * not the cluster's. `clusterMissed` has the ids of `exact.answer` that the cluster's own answer, `tableAnswer`, lacks.
+   */
+  | { readonly kind: 'copy'; readonly clusterMissed: readonly string[] }
+
+/** A search of a table, with the record of one index. */
+export interface WatchedSearch extends RecordedSearch {
+  readonly table: string
+  readonly source: WatchedSource
+  /** What the cluster has answered for the whole table, the nearest first. */
+  readonly tableAnswer: readonly NamedResult[]
+}
+
+/** The ids of an exact answer that another answer has missed. Among equal distances, any vector is as good as another. */
+export function missedNearest(exact: readonly RankedVector[], answer: readonly RankedVector[]): string[] {
+  const found = new Set(answer.map(({ id }) => id))
+  const wanted = new Set(exact.map(({ id }) => id))
+  const last = exact.at(-1)?.distance
+  const standIns = answer.filter(({ id, distance }) => !wanted.has(id) && distance === last).length
+  const lacking = exact.filter(({ id }) => !found.has(id))
+  const excused = lacking.filter(({ distance }) => distance === last).slice(0, standIns)
+  return lacking.filter((vector) => !excused.includes(vector)).map(({ id }) => id)
+}

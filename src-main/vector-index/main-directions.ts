@@ -1,0 +1,53 @@
+/** The picture only needs directions that separate well, not exact ones. */
+const MOST_ROUNDS = 20
+const FEWEST_ROUNDS = 2
+/** Numbers that the rounds for one direction may read, so that long vectors do not block the thread. */
+const WORK = 4_000_000
+
+/** The angle of each vector around the centre, in the plane of their first two principal components. */
+export function anglesAround(centre: Float32Array, vectors: readonly Float32Array[]): number[] {
+  const mean = new Float64Array(centre.length)
+  for (const vector of vectors) addScaled(mean, vector, 1 / vectors.length)
+  const rests = vectors.map((vector) => addScaled(Float64Array.from(vector), mean, -1))
+  const first = mainDirection(rests, centre.length)
+  for (const rest of rests) addScaled(rest, first, -dot(rest, first))
+  const second = mainDirection(rests, centre.length)
+  // If the vectors lie on a line, the rests are rounding errors, which can point along it.
+  addScaled(second, first, -dot(second, first))
+  const [x, y] = [dot(centre, first), dot(centre, second)]
+  // Rounded, because `atan2` can differ between machines.
+  return vectors.map(
+    (vector) => Math.trunc(1_000 * Math.atan2(dot(vector, second) - y, dot(vector, first) - x)) / 1_000 || 0,
+  )
+}
+
+/** Power iteration from the longest row. Zero if all rows are. */
+function mainDirection(rows: readonly Float64Array[], length: number): Float64Array {
+  const zero = new Float64Array(length)
+  let direction = unit(rows.reduce((longest, row) => (dot(row, row) > dot(longest, longest) ? row : longest), zero))
+  const rounds = Math.max(FEWEST_ROUNDS, Math.min(MOST_ROUNDS, WORK / (rows.length * length)))
+  for (let round = 0; round < rounds; round++) {
+    const next = new Float64Array(length)
+    for (const row of rows) addScaled(next, row, dot(row, direction))
+    direction = unit(next)
+  }
+  // A rule for the sign keeps the picture from flipping between searches.
+  const largest = direction.reduce((most, value) => (Math.abs(value) > Math.abs(most) ? value : most), 0)
+  return largest < 0 ? direction.map((value) => -value) : direction
+}
+
+function unit(vector: Float64Array): Float64Array {
+  const length = Math.sqrt(dot(vector, vector))
+  return vector.map((value) => (length > 0 ? value / length : 0))
+}
+
+function dot(a: ArrayLike<number>, b: ArrayLike<number>): number {
+  let sum = 0
+  for (let i = 0; i < a.length; i++) sum += (a[i] as number) * (b[i] as number)
+  return sum
+}
+
+function addScaled(sum: Float64Array, vector: ArrayLike<number>, factor: number): Float64Array {
+  for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + factor * (vector[i] as number)
+  return sum
+}
