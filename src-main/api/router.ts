@@ -9,6 +9,7 @@ import { keyspaceRouter, tablesRouter } from './procedures/tables'
 import { lessonsRouter, nodesRouter, sessionRouter, writeLoadRouter } from './procedures/cluster'
 import { labRouter } from './procedures/lab'
 import { raftBenchRouter } from './procedures/raft-bench'
+import { vectorsRouter } from './procedures/vectors'
 import { workbenchRouter } from './procedures/workbench'
 import { router } from './trpc'
 
@@ -26,6 +27,7 @@ export const apiRouter = router({
   scheduling: schedulingRouter,
   tables: tablesRouter,
   keyspace: keyspaceRouter,
+  vectors: vectorsRouter,
   tracing: tracingRouter,
   writeLoad: writeLoadRouter,
   lessons: lessonsRouter,

@@ -11,10 +11,12 @@ import type { Schema } from '../rpc/generated/dingodb/meta_pb'
 import { TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
 import { messageOf } from '../rpc/messages/plain'
 import { keyRangeOf, wireRangeOf } from '../rpc/messages/region'
+import { indexParameterMessage } from '../rpc/messages/vector-index'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import { PASSING_ERRORS } from '../client/region-creations'
 import type { DefinedTable } from '../client/table-client'
 import type { VectorTable } from '../client/vectors/vector-table'
+import { vectorTableOfDefinition } from '../client/vectors/vector-table'
 import { isKeyValueTable, rowColumnsOf } from '../client/table-description'
 import type { TableNames, TableSource } from './key-view'
 import { ownTableIdOf } from './region-map'
@@ -23,6 +25,8 @@ export interface CatalogueTable extends DefinedTable {
   readonly source: TableSource
   /** Undefined for a key-value table, and if the columns are unknown. */
   readonly rows: RowFormat | undefined
+  /** Set for a vector table, and for a vector index of the SQL layer. */
+  readonly vectors?: VectorTable | undefined
   /** In the order of the definition. */
   readonly partitions: readonly TablePartition[]
   /** The indexes of the SQL layer are tables of their own. */
@@ -47,10 +51,10 @@ export interface Catalogue extends TableNames {
   readonly schemas: readonly ListedSchema[]
   /** All tables, without their indexes. */
   readonly tables: readonly CatalogueTable[]
-  /** They are not among `tables`, because they have neither rows nor pairs. */
+  /** Those of the coordinators. They are not among `tables`, because they have neither rows nor pairs. */
   readonly vectorTables: readonly VectorTable[]
   vectorTableOfPartition(partitionId: number): VectorTable | undefined
-  /** Finds a table or an index by its id. */
+  /** Finds a table, a vector table or an index by its id. */
   table(tableId: number): CatalogueTable | undefined
   /** Finds the table or index to which a partition belongs. */
   tableOfPartition(partitionId: number): CatalogueTable | undefined
@@ -80,13 +84,14 @@ export function catalogueOf(
 ): Catalogue {
   const zone = timeZoneOf(timeZone)
   const withRows = (table: DefinedTable, source: TableSource, indexes: readonly CatalogueTable[]): CatalogueTable => {
-    const isUnknown = source === 'regions' || isKeyValueTable(table.definition)
+    const vectors = vectorTableOfDefinition(table)
+    const isUnknown = source === 'regions' || vectors !== undefined || isKeyValueTable(table.definition)
     const rows = isUnknown ? undefined : rowFormatOf(rowColumnsOf(table.definition), zone)
     const partitions = (table.definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
       partitionId: Number(id?.entityId ?? 0n),
       range: keyRangeOf(range),
     }))
-    return { ...table, source, rows, partitions, indexes }
+    return { ...table, source, rows, partitions, indexes, ...(vectors && { vectors }) }
   }
   const tables = lists.flatMap((list) =>
     list.tables.map((table) => {
@@ -96,17 +101,15 @@ export function catalogueOf(
   )
   const byTableId = new Map<number, CatalogueTable>()
   const byPartition = new Map<number, CatalogueTable>()
-  for (const table of tables.flatMap((each) => [each, ...each.indexes])) {
+  const vectorTables = lists.flatMap((list) => list.vectorTables ?? [])
+  const withVectors = vectorTables.map((table) => withRows(definedVectorTable(table), 'coordinator', []))
+  for (const table of [...withVectors, ...tables.flatMap((each) => [each, ...each.indexes])]) {
     byTableId.set(table.tableId, table)
     for (const { partitionId } of table.partitions) if (partitionId !== 0) byPartition.set(partitionId, table)
   }
-  const vectorTables = lists.flatMap((list) => list.vectorTables ?? [])
-  const withVectors = new Map(
-    vectorTables.flatMap((table) => table.partitions.map(({ partitionId }) => [partitionId, table] as const)),
-  )
   return {
     vectorTables,
-    vectorTableOfPartition: (partitionId) => withVectors.get(partitionId),
+    vectorTableOfPartition: (partitionId) => byPartition.get(partitionId)?.vectors,
     schemas: lists.flatMap(({ schemas }) => schemas),
     tables,
     table: (tableId) => byTableId.get(tableId),
@@ -114,6 +117,20 @@ export function catalogueOf(
     ...problems,
   }
 }
+
+/** In the form of other tables, and of the SQL layer's vector indexes. */
+export function definedVectorTable(table: VectorTable): DefinedTable {
+  const { indexId: tableId, name, schemaId, schema, replicas: replica } = table
+  const tablePartition = { partitions: table.partitions.map(partitionMessage) }
+  const definition = messageOf(TableDefinitionSchema, { name, replica, tablePartition })
+  definition.indexParameter = indexParameterMessage(table.index)
+  return { tableId, name, schemaId, schema, definition }
+}
+
+const partitionMessage = ({ partitionId, range }: TablePartition) => ({
+  id: { entityId: partitionId },
+  range: wireRangeOf(range),
+})
 
 /** None if the cluster refuses the call, or was saved by a version that did not make it. @throws if it does not answer */
 export async function readVectorTables(client: ClusterClient, options: OperationOptions): Promise<VectorTable[]> {
@@ -149,11 +166,10 @@ export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: 
     const [{ name: regionName, schemaId, tableId } = { name: '', schemaId: 0, tableId: 0 }] = own
     const [, name] = REGION_NAME.exec(regionName) ?? []
     if (name === undefined || ownId === 0) continue
-    const partitions = own.map(({ partitionId, range }) => ({
-      id: { entityId: partitionId },
-      range: wireRangeOf(range),
-    }))
+    const partitions = own.map(partitionMessage)
     const definition = messageOf(TableDefinitionSchema, { name, tablePartition: { partitions } })
+    const vectorIndex = own[0]?.vectorIndex
+    if (vectorIndex !== undefined) definition.indexParameter = indexParameterMessage(vectorIndex)
     const schema = String(schemaId)
     schemas.set(schemaId, { schemaId, name: schema })
     listed.set(ownId, { tableId: ownId, name, schemaId, schema, definition, parentId: tableId })

@@ -387,7 +387,6 @@ export class ClusterReader {
 /** The ids of the tables that regions belong to, and that the catalogue lacks. */
 function missingTables(names: Catalogue, regions: readonly MappedRegion[]): ReadonlySet<number> {
   const tableIds = new Set(regions.map(({ entry }) => entry.tableId || entry.indexId))
-  for (const { indexId } of names.vectorTables) tableIds.delete(indexId)
   return new Set([...tableIds].filter((tableId) => tableId > 0 && names.table(tableId) === undefined))
 }
 

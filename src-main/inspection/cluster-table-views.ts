@@ -2,9 +2,10 @@ import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import type { TableDescription } from '../shared/table-description'
 import { checkTable, DEFAULT_SCHEMA, invalidTable, partitionCountOf } from '../shared/table-description'
-import type { ClusterClient } from '../client/cluster-client'
+import type { ClusterClient, VectorTableDescription } from '../client/cluster-client'
+import type { CreateTableOptions } from '../client/table-client'
 import { exampleTable, writeExampleRows } from './example-table'
-import { managedBySql } from './catalogue'
+import { definedVectorTable, managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import { runCreation, runDrop, TableJobs } from './table-jobs'
 import type { DropPreview, SchemaNode, TableDetail, TablePreview } from './table-answers'
@@ -16,8 +17,6 @@ export interface TableCompleteness {
   readonly unreadableEntries: number
   /** Why the SQL layer's tables are missing, old, or known by name only. */
   readonly sqlError: SerializedSandboxError | undefined
-  /** The tree leaves them out. */
-  readonly vectorTables: number
 }
 
 export class ClusterTableViews {
@@ -41,8 +40,8 @@ export class ClusterTableViews {
 
   /** How complete {@link tree} is. */
   async completeness(): Promise<TableCompleteness> {
-    const { unreadableEntries, sqlError, vectorTables } = await this.#reader.catalogue()
-    return { unreadableEntries, sqlError: sqlError?.serialize(), vectorTables: vectorTables.length }
+    const { unreadableEntries, sqlError } = await this.#reader.catalogue()
+    return { unreadableEntries, sqlError: sqlError?.serialize() }
   }
 
   /** @throws SandboxError CLIENT_NOT_FOUND */
@@ -66,8 +65,25 @@ export class ClusterTableViews {
     const total = partitionCountOf(description)
     const job = { client, kind: 'create', schema, table, tableId: undefined, total } as const
     return this.#jobs.begin(job, (progress) =>
-      runCreation(progress, writer, { ...description, replicas }, this.#reader),
+      runCreation(progress, (options) => writer.tables.create({ ...description, replicas }, options), this.#reader),
     )
+  }
+
+  /** As {@link create}, for a vector table with one partition. */
+  async createVectors(description: Pick<VectorTableDescription, 'name' | 'dimension' | 'metric' | 'type'>) {
+    const client = this.#reader.client()
+    const writer = this.#client()
+    const { name } = description
+    // Vectors are on other nodes than tables, so only the name is checked here.
+    const problems = [...checkTable({ name }), ...(await previewTable(client, { name })).problems]
+    const ofName = problems.filter(({ path }) => path === 'name')
+    if (ofName.length > 0) throw invalidTable(name, ofName)
+    const create = async (options: CreateTableOptions) => {
+      const vectors = await writer.vectors.create(description, options)
+      return { ...definedVectorTable(vectors), vectors }
+    }
+    const job = { client, kind: 'create', schema: DEFAULT_SCHEMA, table: name, tableId: undefined, total: 1 } as const
+    return this.#jobs.begin(job, (progress) => runCreation(progress, create, this.#reader))
   }
 
   /** Creates the table `people` with its rows, in the background. */
@@ -78,7 +94,7 @@ export class ClusterTableViews {
     const job = { client, kind: 'create', schema: DEFAULT_SCHEMA, table, tableId: undefined, total } as const
     return this.#jobs.begin(job, async (progress) => {
       const writer = this.#client()
-      await runCreation(progress, writer, exampleTable, this.#reader)
+      await runCreation(progress, (options) => writer.tables.create(exampleTable, options), this.#reader)
       await writeExampleRows(writer)
     })
   }

@@ -2,6 +2,7 @@ import type { KeyValue } from '../shared/bytes'
 import { keyAfter } from '../shared/bytes'
 import { hexToBytes } from '../shared/hex'
 import { SandboxError } from '../shared/sandbox-error'
+import { parseVectorId } from '../shared/row-files/vector-json'
 import type { RowFileFormat } from '../shared/row-files/file-table'
 import type { Cell, RowValue } from '../shared/rows/cells'
 import { cellText } from '../shared/rows/cells'
@@ -15,6 +16,7 @@ import { text } from '../shared/words/text'
 import type { ClusterClient } from '../client/cluster-client'
 import type { TableKeys } from '../client/table-description'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../client/table-description'
+import { keyOfVector } from '../client/vectors/vector-table'
 import type { CatalogueTable } from './catalogue'
 import { checkNotOfSql, managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
@@ -336,6 +338,8 @@ export async function keyOfInput(input: KeyInput, reader: ClusterReader): Promis
     return keyOfRow(table, cells, codecForNewRows(table.definition), reader)
   }
   const key = readTyped(input.kind === 'table' ? input.text : input)
+  const vectors = input.kind === 'table' ? (await tableOf(input.tableId, reader)).vectors : undefined
+  if (vectors !== undefined) return keyOfVector(vectors, parseVectorId(new TextDecoder().decode(key)))
   if (input.kind === 'table') return (await tableKeys(input.tableId, reader)).encode(key)
   if (key.length > 0) return key
   throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyKey'), {

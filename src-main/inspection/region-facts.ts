@@ -11,7 +11,7 @@ import type { Peer } from '../shared/model/peer'
 import { isSameEpoch } from '../shared/model/epoch'
 import { formatLocation } from '../client/region-route'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
-import { isPlanned, ownTableIdOf } from './region-map'
+import { isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
 import type { ReplicaRaft } from './replica-raft'
 import { lagOf } from './replica-raft'
 import type { LeaderFigures } from './report-reducer'
@@ -119,7 +119,7 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
   return {
     entry,
     status,
-    tableName: maps.names.table(entry.tableId)?.name ?? tableNameIn(entry.name),
+    tableName: maps.names.table(listedTableIdOf(entry))?.name ?? tableNameIn(entry.name),
     ownTableName: maps.names.table(ownTableIdOf(entry))?.name ?? tableNameIn(entry.name),
     leaderStoreId,
     storeIds,

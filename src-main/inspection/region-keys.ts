@@ -1,6 +1,6 @@
 import { noBytes } from '../shared/bytes'
 import { USER_KEY_AT } from '../shared/store-key'
-import { VECTOR_ID_END, vectorIdsOf } from '../shared/vector-key'
+import { VECTOR_ID_END, vectorIdOf, vectorIdsOf } from '../shared/vector-key'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
 import { layoutOf } from '../client/table-description'
@@ -21,7 +21,7 @@ const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>
 
 export function regionKeys(region: Region, table: CatalogueTable | undefined): RegionKeys {
   const { partitionId, range, vectorIndex } = region
-  if (vectorIndex !== undefined) return idsOf(range)
+  if (vectorIndex !== undefined) return vectorIdRange(range, table?.partitions ?? [])
   if (table === undefined) return undefined
   let keys = keysOfTables.get(table)
   if (keys === undefined) keysOfTables.set(table, (keys = partitionKeys(table)))
@@ -34,9 +34,12 @@ export function regionKeys(region: Region, table: CatalogueTable | undefined): R
   return { from: from || whole.from, to: to || whole.to }
 }
 
-function idsOf(range: KeyRange): RegionKeys {
+/** The ids of a region with vectors. Each partition's keys reach to the largest id, but the next one gets those from its own first id. */
+export function vectorIdRange(range: KeyRange, partitions: CatalogueTable['partitions']) {
   const { start, end } = vectorIdsOf(range)
-  return { from: start > 0n ? String(start) : '', to: end < VECTOR_ID_END ? String(end) : '', areIds: true }
+  const firstIds = partitions.map((partition) => vectorIdOf(partition.range.start))
+  const to = firstIds.reduce((least, id) => (id > start && id < least ? id : least), end)
+  return { from: start > 0n ? String(start) : '', to: to < VECTOR_ID_END ? String(to) : '', areIds: true } as const
 }
 
 function partitionKeys({ definition, rows, partitions }: CatalogueTable): ReadonlyMap<number, RegionKeys> {

@@ -39,6 +39,9 @@ export const isPlanned = (entry: RegionEntry): boolean =>
 /** The id of the index if the region belongs to one, otherwise that of its table; 0 for neither. */
 export const ownTableIdOf = ({ indexId, tableId }: Region): number => indexId || tableId
 
+/** The table under which a region is listed: that of its index, or the index itself if it is a vector table. 0 if there is none. */
+export const listedTableIdOf = ({ indexId, tableId }: Region): number => tableId || indexId
+
 /** The size of the buffers that keys are copied into. */
 const KEY_BUFFER_BYTES = 64 * 1024
 

@@ -11,6 +11,7 @@ import type { RegionFacts } from './region-facts'
 import { indexOfRegion } from './region-facts'
 import type { RegionKeys } from './region-keys'
 import { regionKeys } from './region-keys'
+import { listedTableIdOf, ownTableIdOf } from './region-map'
 import type { ReplicaRaft } from './replica-raft'
 import { lagOf } from './replica-raft'
 
@@ -127,8 +128,8 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     name: entry.name,
     state: entry.state,
     concerns: facts.concerns,
-    keys: regionKeys(entry, names.table(entry.tableId)),
-    tableId: entry.tableId === 0 ? undefined : entry.tableId,
+    keys: regionKeys(entry, names.table(entry.vectorIndex ? ownTableIdOf(entry) : entry.tableId)),
+    tableId: listedTableIdOf(entry) || undefined,
     tableName: facts.tableName,
     leaderStoreId: facts.leaderStoreId,
     storeIds: facts.storeIds,

@@ -2,6 +2,7 @@ import type { Clock } from '../env'
 import { sortInSlices, inSlices } from '../env/in-slices'
 import type { ClusterMaps } from './cluster-reader'
 import type { TableNames } from './key-view'
+import { listedTableIdOf } from './region-map'
 import { keyViewOf } from './key-view'
 import type { RegionConcern, RegionGrouping, RegionSortField } from '../shared/region-choices'
 import type { FactsOfMaps, RegionFacts } from './region-facts'
@@ -123,7 +124,7 @@ function wantedBy(choice: RegionChoice, names: TableNames): (facts: RegionFacts)
   const text = choice.text.trim().toLowerCase()
   const concerns = new Set(choice.concerns)
   return (facts) =>
-    (tableId === undefined || facts.entry.tableId === tableId) &&
+    (tableId === undefined || listedTableIdOf(facts.entry) === tableId) &&
     (storeId === undefined || facts.storeIds.includes(storeId)) &&
     (concerns.size === 0 || facts.concerns.some((concern) => concerns.has(concern))) &&
     (text === '' || hasText(facts, text, names))
@@ -187,13 +188,13 @@ type Grouping = Exclude<RegionChoice['groupBy'], 'none'>
 /** Two schemas may have tables of the same name. */
 function compareGroups(left: RegionFacts, right: RegionFacts, groupBy: Grouping): number {
   if (groupBy === 'leader') return compareValues(left.leaderStoreId, right.leaderStoreId, 1)
-  return compareValues(left.tableName, right.tableName, 1) || left.entry.tableId - right.entry.tableId
+  return compareValues(left.tableName, right.tableName, 1) || listedTableIdOf(left.entry) - listedTableIdOf(right.entry)
 }
 
 const groupOf = ({ entry, tableName = '', leaderStoreId }: RegionFacts, groupBy: Grouping) =>
   groupBy === 'leader'
     ? { key: String(leaderStoreId ?? 0), label: leaderStoreId?.toString() ?? '' }
-    : { key: String(entry.tableId), label: tableName }
+    : { key: String(listedTableIdOf(entry)), label: tableName }
 
 function addToGroup(groups: RegionGroup[], group: Pick<RegionGroup, 'key' | 'label'>, offset: number): void {
   const last = groups.at(-1)

@@ -5,7 +5,7 @@ import { squareStates } from '../shared/region-choices'
 import type { ClusterMaps } from './cluster-reader'
 import type { FactsOfMaps, RegionFacts } from './region-facts'
 import { factsInKeyOrder } from './region-facts'
-import { ownTableIdOf } from './region-map'
+import { listedTableIdOf, ownTableIdOf } from './region-map'
 import { runningStoreIds } from './read-stores'
 
 /** The health of a large cluster at a glance. */
@@ -113,7 +113,11 @@ async function squaresOfTables(
   const own = large.length === bySize.length && large.length <= MOST_TABLES ? large : large.slice(0, MOST_TABLES - 1)
   const others = bySize.slice(own.length)
   const groups = [
-    ...own.map(([, regions]) => ({ tableId: regions[0]?.entry.tableId || undefined, otherTables: 0, regions })),
+    ...own.map(([, regions]) => ({
+      tableId: (regions[0] && listedTableIdOf(regions[0].entry)) || undefined,
+      otherTables: 0,
+      regions,
+    })),
     ...(others.length === 0
       ? []
       : [{ tableId: undefined, otherTables: others.length, regions: others.flatMap(([, regions]) => regions) }]),

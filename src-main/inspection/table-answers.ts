@@ -1,3 +1,4 @@
+import type { VectorIndexDefinition } from '../shared/model/vector-index'
 import type { RowColumn } from '../shared/rows/row-columns'
 import type { TableProblem } from '../shared/table-description'
 import type { KeyView, TableSource } from './key-view'
@@ -18,7 +19,9 @@ export interface TableNode {
   readonly schema: string
   readonly source: TableSource
   /** `key-value`: keys and values have no columns. `unknown`: the definition cannot be read. */
-  readonly rowFormat: 'columns' | 'key-value' | 'unknown'
+  readonly rowFormat: 'columns' | 'key-value' | 'vectors' | 'unknown'
+  /** Set if `rowFormat` is `vectors`. */
+  readonly vectorIndex?: VectorIndexDefinition | undefined
   /** Indexes can be read like tables. */
   readonly indexes: Array<{ readonly tableId: number; readonly name: string }>
   /** The number of partitions. A partition that was split has several regions. */

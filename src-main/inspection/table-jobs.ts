@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Emitter } from '../shared/emitter'
 import { SandboxError } from '../shared/sandbox-error'
-import type { TableDescription } from '../shared/table-description'
 import { text } from '../shared/words/text'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import { storeIdsOf } from '../shared/model/region'
@@ -10,7 +9,8 @@ import type { ClusterClient } from '../client/cluster-client'
 import { Deadline } from '../client/deadline'
 import { PollPace } from '../client/deadline'
 import { PASSING_ERRORS } from '../client/region-creations'
-import type { DefinedTable } from '../client/table-client'
+import type { CreateTableOptions, DefinedTable } from '../client/table-client'
+import type { CatalogueTable } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import type { TableJob } from './tables'
 import { readRegionsById, readTableRegions } from './tables'
@@ -175,18 +175,17 @@ class JobProgress {
 /**
  * Creates a table and follows its regions until each has a leader.
  *
- * @param writer sends only the change, so that a paused deadline does not stop the reports of progress
+ * @param create sends only the change, with a client of its own, so that a paused deadline does not stop the reports of progress
  * @throws SandboxError what TableClient.create throws; CLIENT_NOT_FOUND if the table is dropped meanwhile; CANCELLED
  */
 export async function runCreation(
   progress: JobProgress,
-  writer: ClusterClient,
-  description: TableDescription,
+  create: (options: CreateTableOptions) => Promise<DefinedTable & Pick<CatalogueTable, 'vectors'>>,
   reader: ClusterReader,
 ): Promise<void> {
   const { client, signal } = progress
   const { total } = progress.job
-  const table = await writer.tables.create(description, { wait: false, signal })
+  const table = await create({ wait: false, signal })
   progress.step({ tableId: table.tableId })
   reader.forgetTables()
   const look = async () => {
@@ -223,18 +222,18 @@ const isBeingDeleted = ({ entry: { state } }: MappedRegion): boolean =>
 /**
  * Drops a table, and resolves when the coordinators have removed its regions.
  *
- * @param writer as for {@link runCreation}
+ * @param writer sends only the change, as in {@link runCreation}
  * @throws SandboxError CANCELLED, and the errors of TableClient.drop
  */
 export async function runDrop(
   progress: JobProgress,
   writer: ClusterClient,
-  table: DefinedTable,
+  table: CatalogueTable,
   regionIds: readonly number[],
   reader: ClusterReader,
 ): Promise<void> {
   const { client, signal } = progress
-  await writer.tables.drop(table, { signal })
+  await (table.vectors ? writer.vectors.drop(table.vectors, { signal }) : writer.tables.drop(table, { signal }))
   reader.forgetTables()
   const pace = new PollPace(
     new Deadline(reader.clock, WAIT_AT_MOST_MS, { signal }),

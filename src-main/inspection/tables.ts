@@ -33,6 +33,7 @@ import { boundaryText, keyViewOf, NO_TABLES } from './key-view'
 import { messageJson } from './plain-message'
 import { readStores, runningStoreIds } from './read-stores'
 import { runningLeader } from './region-facts'
+import { vectorIdRange } from './region-keys'
 import type {
   DropPreview,
   PartitionView,
@@ -70,8 +71,12 @@ export interface TableJob {
 }
 
 /** Schemas with their tables, without the root schema, which cannot have tables. */
-export function tableTree({ schemas, tables }: Catalogue): SchemaNode[] {
-  const tablesBySchema = groupBy(tables, ({ schema }) => schema)
+export function tableTree({ schemas, tables, vectorTables, table }: Catalogue): SchemaNode[] {
+  const withVectors = [
+    ...vectorTables.flatMap(({ indexId }) => table(indexId) ?? []),
+    ...tables.flatMap(({ indexes }) => indexes.filter(({ vectors }) => vectors !== undefined)),
+  ]
+  const tablesBySchema = groupBy([...tables, ...withVectors], ({ schema }) => schema)
   // The coordinators and the SQL layer have schemas of the same names.
   return [...groupBy(schemas, ({ name }) => name)]
     .map(([name, [schema]]) => ({ schemaId: schema?.schemaId ?? 0, name }))
@@ -85,12 +90,22 @@ export function tableTree({ schemas, tables }: Catalogue): SchemaNode[] {
     }))
 }
 
-const tableNode = ({ tableId, name, schema, definition, source, rows, indexes }: CatalogueTable): TableNode => ({
+const tableNode = ({
+  tableId,
+  name,
+  schema,
+  definition,
+  source,
+  rows,
+  indexes,
+  vectors,
+}: CatalogueTable): TableNode => ({
   tableId,
   name,
   schema,
   source,
-  rowFormat: rowFormatName(source, rows),
+  rowFormat: vectors === undefined ? rowFormatName(source, rows) : 'vectors',
+  ...(vectors && { vectorIndex: vectors.index }),
   indexes: indexes.map((index) => ({ tableId: index.tableId, name: index.name })),
   partitions: definition.tablePartition?.partitions.length ?? 0,
   replicas: definition.replica,
@@ -138,10 +153,13 @@ export async function readTableDetail(
     strategy: keys.layout.strategy,
     partitions: table.partitions.flatMap(({ partitionId, range }, index) => {
       const own = regions.filter(({ entry }) => entry.partitionId === partitionId)
-      const userRange = userRangeOf(keys, index, table.rows)
+      const userRange = (of: KeyRange) =>
+        table.vectors ? vectorIdRange(of, table.partitions) : userRangeOf(keys, index, table.rows)
       // A split partition has several regions, a new one none.
-      if (own.length === 0) return [partitionView(partitionId, undefined, range, userRange, names, running)]
-      return own.map((region) => partitionView(partitionId, region, region.entry.range, userRange, names, running))
+      if (own.length === 0) return [partitionView(partitionId, undefined, range, userRange(range), names, running)]
+      return own.map((region) =>
+        partitionView(partitionId, region, region.entry.range, userRange(region.entry.range), names, running),
+      )
     }),
     ...sizeOf(regions),
     example: exampleKey(keys, table, names),
@@ -219,16 +237,18 @@ const PARALLEL_READS = 8
 /** Reads the regions of a table, in any order; empty if the table was dropped. @throws the errors of the client */
 export async function readTableRegions(
   client: ClusterClient,
-  table: DefinedTable & { readonly source?: TableSource },
+  table: DefinedTable & Partial<Pick<CatalogueTable, 'source' | 'vectors'>>,
   options: OperationOptions = {},
 ): Promise<MappedRegion[]> {
   if ((table.source ?? 'coordinator') !== 'coordinator') return readRegionsByRange(client, table, options)
   try {
-    const ranges = await client.tables.regions(table, options)
+    const ranges = await (table.vectors
+      ? client.vectors.regions(table.vectors, options)
+      : client.tables.regions(table, options))
     const regionIds = ranges.map(({ id }) => Number(id?.entityId ?? 0n))
     return await readRegionsById(client, regionIds, options)
   } catch (thrown) {
-    if (errnoOf(thrown) === Errno.ETABLE_NOT_FOUND) return []
+    if (errnoOf(thrown) === (table.vectors ? Errno.EINDEX_NOT_FOUND : Errno.ETABLE_NOT_FOUND)) return []
     throw thrown
   }
 }

@@ -9,6 +9,7 @@ import { RegionRowsReader } from '../inspection/region-rows'
 import { ClusterKeyspaceViews } from '../inspection/keyspace'
 import { ClusterRegionChanges } from '../inspection/cluster-region-changes'
 import { ClusterScheduling } from '../inspection/cluster-scheduling'
+import { ClusterVectors } from '../inspection/cluster-vectors'
 import { ClusterTableViews } from '../inspection/cluster-table-views'
 import { keyViewOf } from '../inspection/key-view'
 import type { HourRecorder } from '../inspection/last-hour/hour-recorder'
@@ -83,6 +84,7 @@ export interface Sandbox {
   readonly savedClusters: SavedClusters
   readonly files: FileOpener
   readonly keyspace: ClusterKeyspaceViews
+  readonly vectors: ClusterVectors
   readonly metrics: ClusterMetricsRecorder
   readonly history: ClusterHistory
   readonly liveRegions: LiveRegions
@@ -258,6 +260,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     else if (!wasRunning) void lessons.clusterOpened()
     wasRunning = isRunning
   })
+  const writer = () => (session.view.remote === undefined ? stepping.running().client : session.running().client)
   const stopLogging = onListenerError((thrown) => logDefect(log, thrown, 'listener'))
   return {
     env,
@@ -294,9 +297,8 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     }),
     savedClusters,
     files: new FileOpener({ disk: env.disk, session, savedClusters, lab, workbench }),
-    keyspace: new ClusterKeyspaceViews(reader, () =>
-      session.view.remote === undefined ? stepping.running().client : session.running().client,
-    ),
+    keyspace: new ClusterKeyspaceViews(reader, writer),
+    vectors: new ClusterVectors(reader, writer),
     metrics,
     history: new ClusterHistory(clock, session),
     liveRegions: new LiveRegions({

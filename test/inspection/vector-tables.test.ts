@@ -23,10 +23,10 @@ beforeAll(async () => {
 })
 
 describe('the screens, in a cluster with a vector table', () => {
-  it('say that the list of tables leaves it out, and refuse its name for a new table', async () => {
+  it('list it, and refuse its name for a new table', async () => {
     const tables = new ClusterTableViews(reader)
-    expect(JSON.stringify(await cluster.run(tables.tree()))).not.toContain('points')
-    expect(await cluster.run(tables.completeness())).toMatchObject({ vectorTables: 1 })
+    const listed = (await cluster.run(tables.tree())).flatMap((schema) => schema.tables)
+    expect(listed).toMatchObject([{ name: 'points', rowFormat: 'vectors', vectorIndex: { dimension: 1 } }])
     expect((await cluster.run(tables.preview({ name: 'points' }))).problems).toMatchObject([{ code: 'nameTaken' }])
   })
 

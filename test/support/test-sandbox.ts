@@ -53,6 +53,7 @@ export async function openTestSandbox(entries: readonly RawEngineEntry[] = memor
     regionChanges: absentPart(),
     scheduling: absentPart(),
     tables: absentPart(),
+    vectors: absentPart(),
     keyspace: absentPart(),
     metrics: absentPart<ClusterMetricsRecorder>({ watch: () => () => undefined }),
     history: absentPart(),

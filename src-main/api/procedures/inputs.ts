@@ -30,7 +30,13 @@ export const typedBytes = z.union([
 /** In characters; the limit of a value in the protocol. */
 const LONGEST_TEXT = 8 * 1024 * 1024
 
-const scalar = z.union([z.boolean(), z.number(), z.bigint(), z.string().max(LONGEST_TEXT), bytesUpTo(LONGEST_TEXT)])
+export const scalar = z.union([
+  z.boolean(),
+  z.number(),
+  z.bigint(),
+  z.string().max(LONGEST_TEXT),
+  bytesUpTo(LONGEST_TEXT),
+])
 
 const cell = z.union([z.null(), scalar, z.array(scalar).max(100_000)]) satisfies z.ZodType<RowValue>
 

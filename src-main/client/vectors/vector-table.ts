@@ -5,7 +5,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { checkTable, invalidTable } from '../../shared/table-description'
 import { vectorIdOf, vectorKeyIn } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
-import type { CreateIndexRequest, IndexDefinitionWithId } from '../../rpc/generated/dingodb/meta_pb'
+import type { CreateIndexRequest, IndexDefinitionWithId, TableDefinition } from '../../rpc/generated/dingodb/meta_pb'
 import { EntityType } from '../../rpc/generated/dingodb/meta_pb'
 import { toNumber } from '../../rpc/int64'
 import type { PlainFields } from '../../rpc/messages/plain'
@@ -56,21 +56,32 @@ export interface VectorPartition {
 /** Undefined for a full-text index, and for the empty message that some coordinators send for an unknown name. */
 export function vectorTableOf(schema: NamedSchema, found: IndexDefinitionWithId | undefined): VectorTable | undefined {
   const definition = found?.indexDefinition
-  const index = vectorIndexOf(definition?.indexParameter)
-  if (definition === undefined || index === undefined) return undefined
-  const partitions = (definition.indexPartition?.partitions ?? []).map(({ id, range }) => ({
-    partitionId: toNumber(id?.entityId ?? 0n, 'The id of a partition'),
-    range: keyRangeOf(range),
-  }))
-  return {
-    indexId: toNumber(found?.indexId?.entityId ?? 0n, 'The id of an index'),
+  if (definition === undefined) return undefined
+  return vectorTableOfDefinition({
+    tableId: toNumber(found?.indexId?.entityId ?? 0n, 'The id of an index'),
     name: definition.name,
     schemaId: schema.id,
     schema: schema.name,
-    replicas: definition.replica,
-    index,
-    partitions: partitions.sort((left, right) => Number(firstIdOf(left) - firstIdOf(right))),
-  }
+    definition: { ...definition, tablePartition: definition.indexPartition },
+  })
+}
+
+/** The SQL layer defines its vector indexes like tables. Undefined for a table without vectors. */
+export function vectorTableOfDefinition(
+  table: Pick<VectorTable, 'name' | 'schemaId' | 'schema'> & {
+    readonly tableId: number
+    readonly definition: Pick<TableDefinition, 'indexParameter' | 'tablePartition' | 'replica'>
+  },
+): VectorTable | undefined {
+  const { tableId: indexId, name, schemaId, schema, definition } = table
+  const index = vectorIndexOf(definition.indexParameter)
+  if (index === undefined) return undefined
+  const partitions = (definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
+    partitionId: toNumber(id?.entityId ?? 0n, 'The id of a partition'),
+    range: keyRangeOf(range),
+  }))
+  partitions.sort((left, right) => Number(firstIdOf(left) - firstIdOf(right)))
+  return { indexId, name, schemaId, schema, replicas: definition.replica, index, partitions }
 }
 
 const firstIdOf = ({ range }: VectorPartition): bigint => vectorIdOf(range.start)

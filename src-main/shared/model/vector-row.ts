@@ -25,6 +25,16 @@ export interface NearRow extends VectorRow {
   readonly distance: number
 }
 
+/** The most results that the page asks for. */
+export const MOST_SIMILAR = 100
+
+/** The scalar value that names a row: `name`, `title` or `label` in any case, or else the first text by key. */
+export function nameKeyOf(scalars: ScalarCells = {}): string | undefined {
+  const keys = Object.keys(scalars).filter((key) => typeof scalars[key] === 'string')
+  const usual = ['name', 'title', 'label'].flatMap((word) => keys.filter((key) => key.toLowerCase() === word))
+  return usual[0] ?? keys.sort()[0]
+}
+
 const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
 
 /** INVALID_ARGUMENT for something that was given as the id of a vector. */

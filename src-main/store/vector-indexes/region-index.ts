@@ -1,4 +1,5 @@
 import type { Env, Timer } from '../../env'
+import { COLOUR_SEED, isColourIndex } from '../../shared/colour-vector'
 import { measureRange } from '../../engine/mvcc/measure-range'
 import type { RawReader } from '../../raw-engines/raw-engine'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
@@ -223,7 +224,8 @@ export class RegionIndex {
     if (this.#isEnded || isEmptyRange(range)) return
     const { env, openIndex } = this.#context
     const { id, epoch } = this.#region
-    const index = openIndex(this.#definition, env.random.fork(`index of region ${String(id)}`).integer(0, 2 ** 31))
+    const drawn = env.random.fork(`index of region ${String(id)}`).integer(0, 2 ** 31)
+    const index = openIndex(this.#definition, isColourIndex(this.#definition) ? COLOUR_SEED : drawn)
     const counts = { count: 0, deletedCount: 0, memoryBytes: 0 }
     const generation = { index, range, epochVersion: epoch.version, counts }
     const cancel = new AbortController()

@@ -4,17 +4,14 @@ import { useI18n } from 'vue-i18n'
 import { useTablesStore } from '../../services/tables-store'
 import { formatCount } from '../../ui/format'
 
-/** One line if tables of the SQL layer may be missing from the list, or vector tables are. */
+/** One line if tables of the SQL layer may be missing from the list. */
 const { t, locale } = useI18n()
 const tables = useTablesStore()
 const reason = computed(() => {
-  const { sqlError, unreadableEntries = 0, vectorTables = 0 } = tables.completeness ?? {}
+  const { sqlError, unreadableEntries = 0 } = tables.completeness ?? {}
   if (sqlError !== undefined) return t('data.incomplete.unread', { why: sqlError.message })
-  if (unreadableEntries > 0) {
-    return t('data.incomplete.entries', { count: formatCount(unreadableEntries, locale.value) }, unreadableEntries)
-  }
-  if (vectorTables === 0) return undefined
-  return t('data.incomplete.vectors', { count: formatCount(vectorTables, locale.value) }, vectorTables)
+  if (unreadableEntries === 0) return undefined
+  return t('data.incomplete.entries', { count: formatCount(unreadableEntries, locale.value) }, unreadableEntries)
 })
 </script>
 

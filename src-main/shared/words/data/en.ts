@@ -24,8 +24,6 @@ export const en = {
     unread: 'The list of SQL tables could not be read, so tables or columns may be missing: {why}',
     entries:
       '{count} entry of the list of SQL tables could not be read, so tables may be missing. | {count} entries of the list of SQL tables could not be read, so tables may be missing.',
-    vectors:
-      '{count} vector table is not shown here. Use it from the command line. | {count} vector tables are not shown here. Use them from the command line.',
   },
   rows: '{count} row | {count} rows',
   about: 'about {count}',

@@ -26,7 +26,6 @@ export const zhCN: Texts<typeof en> = {
   incomplete: {
     unread: '无法读取 SQL 层的表清单，可能缺少部分表或列：{why}',
     entries: 'SQL 层的表清单中有 {count} 项无法读取，可能缺少部分表。',
-    vectors: '有 {count} 张向量表未在此显示。请通过命令行使用。',
   },
   rows: '{count} 行',
   about: '约 {count}',

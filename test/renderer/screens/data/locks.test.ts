@@ -55,7 +55,7 @@ beforeEach(() => {
   locks = { holders: [holder({})], hasMore: false, failures: [], tookMs: 5 }
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'SHOP', tables: [table(1), table(2)] }])
   api.answers.set('tables.detail', ({ tableId }: { tableId: number }) => detail(tableId))
-  api.answers.set('tables.completeness', () => ({ unreadableEntries: 0, sqlError: undefined, vectorTables: 0 }))
+  api.answers.set('tables.completeness', () => ({ unreadableEntries: 0, sqlError: undefined }))
   api.answers.set('inspection.locks', () => locks)
 })
 
@@ -287,13 +287,7 @@ it('names the store that does not answer, in place of its rows', async () => {
 })
 
 it('says that the list of SQL tables is not complete', async () => {
-  api.answers.set('tables.completeness', () => ({ unreadableEntries: 2, sqlError: undefined, vectorTables: 0 }))
+  api.answers.set('tables.completeness', () => ({ unreadableEntries: 2, sqlError: undefined }))
   await open('/data/1')
   expect(screen.get('.incomplete').text()).toContain('2 entries of the list of SQL tables could not be read')
-})
-
-it('says that vector tables are missing from the list', async () => {
-  api.answers.set('tables.completeness', () => ({ unreadableEntries: 0, sqlError: undefined, vectorTables: 1 }))
-  await open('/data/1')
-  expect(screen.get('.incomplete').text()).toContain('1 vector table is not shown here')
 })

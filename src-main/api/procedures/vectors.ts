@@ -1,0 +1,54 @@
+import { z } from 'zod'
+import { MAX_VECTOR_DIMENSION } from '../../shared/model/vector-index'
+import { MOST_SIMILAR } from '../../shared/model/vector-row'
+import { VECTOR_ID_END } from '../../shared/vector-key'
+import { procedure, router } from '../trpc'
+import { id, scalar } from './inputs'
+
+const vectorId = z
+  .bigint()
+  .min(1n)
+  .max(VECTOR_ID_END - 1n)
+const values = z.array(z.number()).max(MAX_VECTOR_DIMENSION)
+const name = z.string().max(8192)
+const ofRow = z.strictObject({ tableId: id, id: vectorId })
+
+export const vectorsRouter = router({
+  /** The topic `tableJob` reports progress. `tables.drop` drops it. */
+  create: procedure
+    .input(
+      z.strictObject({
+        name,
+        dimension: z.int().min(1).max(MAX_VECTOR_DIMENSION),
+        metric: z.enum(['l2', 'inner-product', 'cosine']),
+        type: z.enum(['hnsw', 'flat']),
+      }),
+    )
+    .mutation(({ ctx, input }) => ctx.tables.createVectors(input)),
+  /** Creates the example `colours` unless it exists. Returns its id when it has all its rows. */
+  createColours: procedure.mutation(({ ctx }) => ctx.vectors.createColours()),
+  page: procedure
+    .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
+    .query(({ ctx, input }) => ctx.vectors.page(input.tableId, input.from, input.limit)),
+  row: procedure.input(ofRow).query(({ ctx, input }) => ctx.vectors.row(input.tableId, input.id)),
+  search: procedure
+    .input(
+      z.strictObject({
+        tableId: id,
+        like: z.union([z.strictObject({ id: vectorId }), z.strictObject({ name }), z.strictObject({ values })]),
+        count: z.int().min(1).max(MOST_SIMILAR),
+      }),
+    )
+    .query(({ ctx, input }) => ctx.vectors.search(input.tableId, input.like, input.count)),
+  put: procedure
+    .input(
+      ofRow.extend({
+        values,
+        scalars: z.record(name, z.union([scalar, z.array(scalar).max(100_000)])),
+        replaces: z.boolean(),
+      }),
+    )
+    .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.vectors.put(tableId, row, replaces)),
+  /** Returns the row that was deleted. */
+  delete: procedure.input(ofRow).mutation(({ ctx, input }) => ctx.vectors.delete(input.tableId, input.id)),
+})

@@ -1,0 +1,157 @@
+import type { VectorRow } from '../shared/model/vector-row'
+import { nameKeyOf } from '../shared/model/vector-row'
+import { vectorValuesOf } from '../shared/row-files/vector-json'
+import { SandboxError } from '../shared/sandbox-error'
+import { isBinaryIndex } from '../shared/model/vector-index'
+import { text } from '../shared/words/text'
+import { errnoOf } from '../rpc/dingo-error'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { ClusterClient, OperationOptions, VectorTable } from '../client/cluster-client'
+import { ensureColourTable } from '../client/vectors/colour-table'
+import { firstVectors } from '../client/vectors/vector-pages'
+import { managedBySql } from './catalogue'
+import type { ClusterReader } from './cluster-reader'
+import type { SearchSubject, SimilarVectors, VectorPage, WaitingForRegion } from './vector-answers'
+
+/** Lists get no more of a vector. */
+const LISTED_NUMBERS = 8
+/** After this time, the page says what a read waits for. Remote clusters keep the time limit of their client. */
+const PATIENCE_MS = 2_500
+
+/** The vectors of the open cluster, for the page. Every method throws the errors of the client, and CLIENT_NOT_FOUND for an unknown table. */
+export class ClusterVectors {
+  readonly #reader: ClusterReader
+  readonly #writer: () => ClusterClient
+
+  /** @param writer its requests can be paused at breakpoints */
+  constructor(reader: ClusterReader, writer: () => ClusterClient = reader.client) {
+    this.#reader = reader
+    this.#writer = writer
+  }
+
+  /** A vector table, or a vector index of the SQL layer. */
+  async table(tableId: number): Promise<VectorTable> {
+    return (await this.#listed(tableId)).vectors
+  }
+
+  /** See {@link ensureColourTable}. @returns the id of the table */
+  async createColours(): Promise<number> {
+    try {
+      return (await ensureColourTable(this.#writer())).indexId
+    } finally {
+      this.#reader.forgetTables()
+    }
+  }
+
+  /** @param from the lowest id */
+  async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
+    const rows = await firstVectors(this.#reader.client(), await this.table(tableId), { start: from, limit: limit + 1 })
+    return { rows: rows.slice(0, limit).map(shortened), next: rows[limit]?.id }
+  }
+
+  /** With all its numbers; undefined if there is none. */
+  async row(tableId: number, id: bigint): Promise<VectorRow | undefined> {
+    return this.#row(await this.table(tableId), id, {})
+  }
+
+  /**
+   * Changes nothing, so it never sends `efSearch`.
+   *
+   * @throws SandboxError CLIENT_NOT_FOUND for an unknown row, INVALID_ARGUMENT for numbers that do not fit the table
+   */
+  async search(tableId: number, subject: SearchSubject, count: number): Promise<SimilarVectors | WaitingForRegion> {
+    const table = await this.table(tableId)
+    const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : PATIENCE_MS }
+    try {
+      const { like, values } = await this.#resolve(table, subject, options)
+      const wanted = like === undefined ? count : count + 1
+      const found = await this.#reader.client().vectors.search(table, values, { ...options, count: wanted })
+      const others = found.filter(({ id }) => id !== like?.id)
+      return { values, like, rows: others.slice(0, count).map(shortened) }
+    } catch (thrown) {
+      const waitsFor = obstacleOf(thrown)
+      if (waitsFor === undefined) throw thrown
+      return { waitsFor }
+    }
+  }
+
+  /**
+   * Stores cannot write a vector only if it is absent, so without `replaces` it looks first.
+   *
+   * @throws SandboxError CLIENT_KEY_EXISTS; INVALID_ARGUMENT for a row that does not fit, and for an index of the SQL layer
+   */
+  async put(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
+    const table = await this.#toChange(tableId)
+    const { vectors } = this.#writer()
+    const [present] = replaces ? [] : await vectors.get(table, [row.id], { idsOnly: true })
+    if (present !== undefined) {
+      throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
+    }
+    await vectors.put(table, [{ ...row, values: vectorValuesOf(table.index, row.values) }])
+  }
+
+  /** @returns the row that it had, to undo it. @throws SandboxError INVALID_ARGUMENT for an index of the SQL layer */
+  async delete(tableId: number, id: bigint): Promise<VectorRow | undefined> {
+    const table = await this.#toChange(tableId)
+    const row = await this.#row(table, id, {})
+    if (row !== undefined) await this.#writer().vectors.delete(table, [id])
+    return row
+  }
+
+  async #listed(tableId: number) {
+    const listed = (await this.#reader.catalogue()).table(tableId) ?? (await this.#reader.freshTable(tableId))
+    if (listed.vectors !== undefined) return { ...listed, vectors: listed.vectors }
+    throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: listed.name }))
+  }
+
+  async #toChange(tableId: number): Promise<VectorTable> {
+    const listed = await this.#listed(tableId)
+    if (listed.source !== 'coordinator') throw managedBySql(listed)
+    return listed.vectors
+  }
+
+  /** A scan also finds it in a table that is partitioned by hash. */
+  async #row(table: VectorTable, id: bigint, options: OperationOptions): Promise<VectorRow | undefined> {
+    return (await firstVectors(this.#reader.client(), table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+  }
+
+  async #resolve(table: VectorTable, subject: SearchSubject, options: OperationOptions) {
+    if ('values' in subject) return { like: undefined, values: vectorValuesOf(table.index, subject.values) }
+    const id = 'id' in subject ? subject.id : await this.#idOfName(table, subject.name, options)
+    const like = id === undefined ? undefined : await this.#row(table, id, options)
+    if (like !== undefined) return { like, values: like.values }
+    const missing =
+      'id' in subject
+        ? text('vectorTables.noRowWithId', { table: table.name, id: String(subject.id) })
+        : text('vectorTables.noRowWithName', { table: table.name, name: subject.name })
+    throw new SandboxError('CLIENT_NOT_FOUND', missing)
+  }
+
+  /** The stores filter by the name, so that the vectors need not be read. The first row shows which scalar value is the name. */
+  async #idOfName(table: VectorTable, name: string, options: OperationOptions): Promise<bigint | undefined> {
+    const client = this.#reader.client()
+    const [first] = await firstVectors(client, table, { ...options, limit: 1 })
+    if (first === undefined) return undefined
+    const key = nameKeyOf(first.scalars) ?? 'name'
+    const { index } = table
+    const any = isBinaryIndex(index) ? new Uint8Array(index.dimension / 8) : new Float32Array(index.dimension).fill(1)
+    for (const spelling of new Set([name, name.toLowerCase()])) {
+      const where = { [key]: spelling }
+      const [found] = await client.vectors.search(table, any, { ...options, where, count: 1, withoutValues: true })
+      if (found !== undefined) return found.id
+    }
+    return undefined
+  }
+}
+
+const shortened = <Row extends VectorRow>(row: Row): Row => ({ ...row, values: row.values.slice(0, LISTED_NUMBERS) })
+
+/** Undefined for an error that will not pass by itself, and for a search that was only slow. */
+function obstacleOf(thrown: unknown): WaitingForRegion['waitsFor'] | undefined {
+  if (!SandboxError.is(thrown, 'CLIENT_TIMED_OUT')) return undefined
+  const { cause } = thrown
+  const errno = errnoOf(cause)
+  if (errno === Errno.EVECTOR_INDEX_NOT_READY) return 'index'
+  const lacksLeader = errno === Errno.ERAFT_NOTLEADER || errno === Errno.EREGION_NEW
+  return lacksLeader || SandboxError.is(cause, 'RPC_UNAVAILABLE') ? 'leader' : undefined
+}

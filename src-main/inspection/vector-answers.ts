@@ -1,0 +1,27 @@
+import type { NearRow, VectorRow } from '../shared/model/vector-row'
+
+/** What a search is for: a row of the table, by its id or its name, or any numbers. */
+export type SearchSubject = { readonly id: bigint } | { readonly name: string } | { readonly values: readonly number[] }
+
+/** Consecutive rows by id, each with only its first numbers. */
+export interface VectorPage {
+  readonly rows: readonly VectorRow[]
+  /** The id with which the next page begins; undefined after the last row. */
+  readonly next: bigint | undefined
+}
+
+/** The result of a search. */
+export interface SimilarVectors {
+  readonly waitsFor?: undefined
+  /** The whole vector that was searched for. */
+  readonly values: VectorRow['values']
+  /** The row that was searched for, if any. It is not among `rows`. */
+  readonly like: VectorRow | undefined
+  /** The nearest first, each with only its first numbers. */
+  readonly rows: readonly NearRow[]
+}
+
+/** A region cannot answer yet, but a later call may succeed. */
+export interface WaitingForRegion {
+  readonly waitsFor: 'index' | 'leader'
+}
