@@ -9,6 +9,8 @@ export interface EngineListener {
   readonly leaderStopped?: (regionId: number) => void
   /** 0 if unknown. */
   readonly leaderChanged?: (regionId: number, leaderStoreId: number) => void
+  /** From now on, reads may show the next commands. `written` follows, without operations if the write fails, unless the replica fails. */
+  readonly writing?: (regionId: number) => void
   /** Commands were applied with these operations. Called in order, before their clients get an answer. */
   readonly written?: (regionId: number, operations: readonly RawWriteOperation[]) => void
   /** Not repeated after a crash. @param trace undefined unless the change is traced */

@@ -48,7 +48,7 @@ export interface StateMachineOptions {
   readonly region: Replica
   readonly store: MvccStore
   readonly records: ReplicaRecords
-  readonly listener?: Pick<EngineListener, 'regionsChanged' | 'written'> | undefined
+  readonly listener?: Pick<EngineListener, 'regionsChanged' | 'writing' | 'written'> | undefined
   readonly probe?: TraceProbe | undefined
   /** Measures {@link ApplyMoments}. */
   readonly clock?: Pick<Clock, 'monotonicMs'> | undefined
@@ -62,7 +62,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
   readonly #region: Replica
   readonly #store: MvccStore
   readonly #records: ReplicaRecords
-  readonly #listener: Pick<EngineListener, 'regionsChanged' | 'written'>
+  readonly #listener: Pick<EngineListener, 'regionsChanged' | 'writing' | 'written'>
   readonly #probe: TraceProbe
   readonly #clock: Pick<Clock, 'monotonicMs'> | undefined
   readonly #recordKey: Uint8Array
@@ -167,6 +167,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     const jobId = jobOfPeerChange(changeContext)
     const changesPeers =
       last.type !== 'EntryNormal' && (jobId > 0 || !samePeers(membersOf(this.#region), peersOf(confState)))
+    this.#listener.writing?.(this.#region.id)
     if (changesPeers) await this.#changePeers(last, jobId, batch, record)
     else await this.#write(entries, batch, record, moments)
     this.#listener.written?.(this.#region.id, batch.operations)

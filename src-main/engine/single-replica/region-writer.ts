@@ -48,7 +48,7 @@ export interface RegionWriterOptions {
   readonly store: MvccStore
   readonly timestamps: TimestampProvider
   readonly probe: TraceProbe
-  readonly listener?: Pick<EngineListener, 'written'> | undefined
+  readonly listener?: Pick<EngineListener, 'writing' | 'written'> | undefined
 }
 
 /** Serializes the writes of a region without replicas, and combines those that arrive during another one. */
@@ -201,7 +201,14 @@ export class RegionWriter {
       batch.put(recordKey(this.region.id), encodeRaftRecord(this.region.id, record), META_FAMILY)
       const write = (cause: CallCause) => this.#store.write(batch, { sync: rawEngine.supports.syncWrites, ...cause })
       const traces = writes.flatMap(({ context: { trace } }) => (trace === undefined ? [] : [this.#untilEnded(trace)]))
-      await stageOfRawWrite(traces, batch, () => text('causes.engine.rawWriteAlone', { changes: writes.length }), write)
+      const cause = () => text('causes.engine.rawWriteAlone', { changes: writes.length })
+      this.#listener?.writing?.(this.region.id)
+      try {
+        await stageOfRawWrite(traces, batch, cause, write)
+      } catch (thrown) {
+        this.#listener?.written?.(this.region.id, [])
+        throw thrown
+      }
       this.#record = record
       this.#listener?.written?.(this.region.id, batch.operations)
     }

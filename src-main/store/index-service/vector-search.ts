@@ -91,16 +91,29 @@ async function search(
   const reader = await context.storage.newReader(call)
   const read = <Result>(use: (vectors: VectorReader) => Promise<Result>) => reader.readVectors(region, undefined, use)
   const { before, after, ids } = filtering
-  const filter = before === undefined ? ids : { ids: await read((vectors) => idsThatPass(vectors, before)) }
-  // The snapshot is taken when the search joins the queue of the index. A later one could have other values than the distances.
-  const { found, stored } = await read(async (vectors) => {
-    const found = await index.search(call.epoch, { ...options, filter, queries: queries.map(indexedValuesOf) })
-    const most = rangeResultsPerQuery(queries.length)
-    if (found.some(({ length }) => length > most)) {
-      throw dingoError(Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT, text('vectorRequests.manyResults', { most }))
-    }
-    return { found, stored: await readFound(found, parameter, after, vectors) }
-  })
+  // The snapshot is taken when the search joins the queue of the index. Another one could have other values than the distances.
+  const find = (narrow: () => Pick<RegionSearch, 'k' | 'filter'> & { readonly check: StoredVectorFilter | undefined }) =>
+    index.writes.between(() =>
+      read(async (vectors) => {
+        const { check, ...among } = narrow()
+        const found = await index.search(call.epoch, { ...options, ...among, queries: queries.map(indexedValuesOf) })
+        const most = rangeResultsPerQuery(queries.length)
+        if (parameter.enableRangeSearch && found.some(({ length }) => length > most)) {
+          throw dingoError(Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT, text('vectorRequests.manyResults', { most }))
+        }
+        return { found, stored: await readFound(found, parameter, check, vectors) }
+      }),
+    )
+  const { found, stored } = await (before === undefined
+    ? find(() => ({ k: options.k, filter: ids, check: after }))
+    : index.writes.collecting(async (written) => {
+        const passing = await read((vectors) => idsThatPass(vectors, before))
+        // Vectors that were written since that snapshot may pass or not. They get extra places, and are checked afterwards.
+        return find(() => {
+          for (const id of written) passing.add(id)
+          return { k: options.k + written.size, filter: { ids: passing }, check: written.size > 0 ? before : undefined }
+        })
+      }))
   // As in DingoDB, where a search that reads all vectors answers nothing if there are none.
   const isEmpty = options.exact === true && stored.size === 0 && (await index.counts()).count === 0
   checkRegionUnchanged(context, call, request)
@@ -130,13 +143,13 @@ function searchOptionsOf(
 export const indexedValuesOf = ({ valueType, floatValues, binaryValues }: Vector): IndexedValues =>
   valueType === ValueType.FLOAT ? new Float32Array(floatValues) : Uint8Array.from(binaryValues, ([byte = 0]) => byte)
 
-async function idsThatPass(vectors: VectorReader, { parts, passes }: StoredVectorFilter): Promise<ReadonlySet<bigint>> {
+async function idsThatPass(vectors: VectorReader, { parts, passes }: StoredVectorFilter): Promise<Set<bigint>> {
   const ids = new Set<bigint>()
   for await (const page of vectors.scan(parts)) for (const vector of page) if (passes(vector)) ids.add(vector.id)
   return ids
 }
 
-/** Reads each found vector once. Leaves out those that do not pass, or were deleted since the index found them. */
+/** Reads each found vector once. Leaves out those that do not pass, or have just expired. */
 async function readFound(
   found: RegionSearchResults,
   parameter: VectorSearchParameter,

@@ -16,6 +16,7 @@ import type { VectorIndexDefinition } from '../../shared/model/vector-index'
 import { SandboxError } from '../../shared/sandbox-error'
 import { vectorIdsOf } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
+import { IndexWrites } from './index-writes'
 import type { OpenIndex, RegionSearch, RegionSearchResults, RunningIndex, VectorChange } from './running-index'
 import { readVectorVersions, versionChangesOf } from './vector-versions'
 
@@ -58,6 +59,7 @@ interface Build {
  * After every `await`, it checks that the generation it worked for is still one of these two.
  */
 export class RegionIndex {
+  readonly writes = new IndexWrites()
   readonly #region: Replica
   readonly #definition: VectorIndexDefinition
   readonly #context: RegionIndexContext
@@ -157,6 +159,11 @@ export class RegionIndex {
   written(operations: readonly RawWriteOperation[]): void {
     this.followRange()
     const changes = versionChangesOf(operations)
+    this.#pass(changes)
+    this.writes.end(changes === 'unknown' ? [] : changes)
+  }
+
+  #pass(changes: ReturnType<typeof versionChangesOf>): void {
     if (changes === 'unknown') {
       this.#dropServing()
       this.#beginBuild()
@@ -184,6 +191,7 @@ export class RegionIndex {
     this.#dropServing()
     this.#cancelBuild()
     this.#wake()
+    this.writes.end([])
     await this.#reading
   }
 

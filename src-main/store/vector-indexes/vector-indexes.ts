@@ -48,6 +48,7 @@ export class VectorIndexes {
         this.#end(regionId)
         next.leaderStopped?.(regionId)
       },
+      writing: (regionId) => this.find(regionId)?.writes.begin(),
       written: (regionId, operations) => this.find(regionId)?.written(operations),
       regionsChanged: (event, trace) => {
         this.find(event.regionId)?.followRange()
