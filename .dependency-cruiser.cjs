@@ -39,7 +39,11 @@ const table = [
     mayImportTypes: ['raft/core', 'raft/transport'],
   },
   { folder: 'client', mayImport: ['shared', 'env', 'rpc'] },
-  { folder: 'inspection', mayImport: ['shared', 'env', 'rpc', 'client'], mayImportTypes: ['raft/core'] },
+  {
+    folder: 'inspection',
+    mayImport: ['shared', 'env', 'rpc', 'vector-index', 'client'],
+    mayImportTypes: ['raft/core'],
+  },
   {
     folder: 'cluster',
     mayImport: ['shared', 'env', 'rpc', 'tracing', 'raft/', 'raw-engines', 'engine/', 'store', 'coordinator', 'client'],

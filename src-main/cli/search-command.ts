@@ -1,4 +1,5 @@
 import type { ScalarCells, VectorRow } from '../shared/model/vector-row'
+import { WATCH_LIMITS } from '../shared/model/watched-search'
 import {
   parseScalarWord,
   parseVectorId,
@@ -10,8 +11,9 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import { MOST_NEAREST } from '../client/vectors/vector-reads'
 import type { Command } from './command'
-import { exitStatus } from './command'
+import { exitStatus, jsonLine } from './command'
 import { requireOwnCluster, withClient } from './connection'
+import { explainedSearchText } from './explain-search'
 import { findTable, findVectorTable, shortName } from './find-table'
 import type { ParsedOptions } from './options'
 import { clusterOptions, refused } from './options'
@@ -32,6 +34,7 @@ export const searchCommand: Command = {
     },
     { name: 'exact', help: 'compare with all vectors instead of using the index' },
     { name: 'ef', placeholder: 'N', help: 'candidates that HNSW keeps (efSearch): more are slower and miss less' },
+    { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it has missed' },
     { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' },
     ...clusterOptions,
   ],
@@ -42,7 +45,10 @@ export const searchCommand: Command = {
     if ((like === undefined) === (list === undefined)) throw refused('Give either --like ID or --vector LIST')
     const likeId = like === undefined ? undefined : parseVectorId(like)
     const words = list === '-' ? new TextDecoder().decode(await world.readStandardInput()) : (list ?? '')
-    const limit = options.wholeNumber('limit', 1, MOST_NEAREST - 1) ?? 10
+    const explains = options.flag('explain')
+    const clash = ['exact', 'where'].find((option) => options.flag(option))
+    if (explains && clash !== undefined) throw refused(`--explain cannot be combined with --${clash}`)
+    const limit = options.wholeNumber('limit', 1, explains ? WATCH_LIMITS.count : MOST_NEAREST - 1) ?? 10
     const efSearch = options.wholeNumber('ef', 1, 1_024)
     if (efSearch !== undefined && options.flag('connection')) throw refused('--ef cannot be combined with --connection')
     // DingoDB's own nodes keep efSearch for later searches, so the guard counts it as a change.
@@ -52,12 +58,18 @@ export const searchCommand: Command = {
         const other = await findTable(reader, name, options.text('schema'), signal)
         throw refused(`${shortName(other)} is not a vector table`, 'Create one with "table create NAME --vector N"')
       }
-      if (efSearch !== undefined) {
-        if (table.index.type !== 'hnsw') throw refused(`--ef needs an HNSW index, but that of ${name} is exact`)
-        await requireOwnCluster(client, signal)
+      if (efSearch !== undefined && table.index.type !== 'hnsw') {
+        throw refused(`--ef needs an HNSW index, but that of ${name} is exact`)
       }
-      const values =
-        likeId === undefined ? parseVectorValues(table.index, words) : await valuesOf(client, table, likeId, signal)
+      if (efSearch !== undefined || explains) await requireOwnCluster(client, signal)
+      const row = likeId === undefined ? undefined : await rowOf(client, table, likeId, signal)
+      const values = row?.values ?? parseVectorValues(table.index, words)
+      if (explains) {
+        const wanted = { signal, efSearch, isRequested: true, count: limit, like: row }
+        const watched = await client.vectors.watch(table, values, wanted)
+        await output.write(options.flag('json') ? jsonLine(watched) : `${explainedSearchText(watched)}\n`)
+        return exitStatus.ok
+      }
       const found = await client.vectors.search(table, values, {
         ...{ signal, efSearch, isRequested: true, withoutValues: true },
         count: likeId === undefined ? limit : limit + 1,
@@ -81,14 +93,9 @@ export const searchCommand: Command = {
   },
 }
 
-async function valuesOf(
-  client: ClusterClient,
-  table: VectorTable,
-  id: bigint,
-  signal: AbortSignal,
-): Promise<VectorRow['values']> {
+async function rowOf(client: ClusterClient, table: VectorTable, id: bigint, signal: AbortSignal): Promise<VectorRow> {
   const [row] = await client.vectors.get(table, [id], { signal })
-  if (row !== undefined) return row.values
+  if (row !== undefined) return row
   const message = `${shortName(table)} has no vector ${String(id)}. Find its ids with "scan".`
   throw new SandboxError('CLIENT_NOT_FOUND', message, { details: { id: String(id) } })
 }

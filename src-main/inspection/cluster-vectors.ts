@@ -1,5 +1,6 @@
 import type { VectorRow } from '../shared/model/vector-row'
 import { nameKeyOf } from '../shared/model/vector-row'
+import type { WatchedSearch } from '../shared/model/watched-search'
 import { vectorValuesOf } from '../shared/row-files/vector-json'
 import { SandboxError } from '../shared/sandbox-error'
 import { isBinaryIndex } from '../shared/model/vector-index'
@@ -9,9 +10,11 @@ import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { ClusterClient, OperationOptions, VectorTable } from '../client/cluster-client'
 import { ensureColourTable } from '../client/vectors/colour-table'
 import { firstVectors } from '../client/vectors/vector-pages'
+import type { WatchOptions } from '../client/vectors/watch-search'
 import { managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import type { SearchSubject, SimilarVectors, VectorPage, WaitingForRegion } from './vector-answers'
+import { SearchWatching } from './watch-searches'
 
 /** Lists get no more of a vector. */
 const LISTED_NUMBERS = 8
@@ -22,11 +25,13 @@ const PATIENCE_MS = 2_500
 export class ClusterVectors {
   readonly #reader: ClusterReader
   readonly #writer: () => ClusterClient
+  readonly #watching: SearchWatching
 
   /** @param writer its requests can be paused at breakpoints */
   constructor(reader: ClusterReader, writer: () => ClusterClient = reader.client) {
     this.#reader = reader
     this.#writer = writer
+    this.#watching = new SearchWatching(reader)
   }
 
   /** A vector table, or a vector index of the SQL layer. */
@@ -75,6 +80,24 @@ export class ClusterVectors {
     }
   }
 
+  /** As {@link search}, with the steps of one index. @throws as `SearchWatching.watch`, too */
+  async watch(
+    tableId: number,
+    subject: SearchSubject,
+    wanted: Pick<WatchOptions, 'count' | 'efSearch' | 'regionId'>,
+  ): Promise<(WatchedSearch & { readonly waitsFor?: undefined }) | WaitingForRegion> {
+    const table = await this.table(tableId)
+    const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : PATIENCE_MS }
+    try {
+      const { like, values } = await this.#resolve(table, subject, options)
+      return await this.#watching.watch(table, values, { ...options, ...wanted, like })
+    } catch (thrown) {
+      const waitsFor = obstacleOf(thrown)
+      if (waitsFor === undefined) throw thrown
+      return { waitsFor }
+    }
+  }
+
   /**
    * Stores cannot write a vector only if it is absent, so without `replaces` it looks first.
    *
@@ -107,6 +130,7 @@ export class ClusterVectors {
   async #toChange(tableId: number): Promise<VectorTable> {
     const listed = await this.#listed(tableId)
     if (listed.source !== 'coordinator') throw managedBySql(listed)
+    this.#watching.forget()
     return listed.vectors
   }
 

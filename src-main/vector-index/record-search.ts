@@ -1,5 +1,5 @@
 import type { DrawnVector, RankedVector, RecordedSearch } from '../shared/model/watched-search'
-import { missedNearest, WATCH_LIMITS } from '../shared/model/watched-search'
+import { finiteDistance, missedNearest, WATCH_LIMITS } from '../shared/model/watched-search'
 import { nearestFirst } from './compare-all'
 import type { IndexedValues } from './distance'
 import { HnswGraph } from './hnsw-graph'
@@ -9,7 +9,6 @@ import type { FoundVector, IndexSearch, VectorIndex } from './vector-index'
 import { VectorSlots } from './vector-slots'
 import { StepRecorder } from './watched-steps'
 
-const LARGEST_FLOAT = 3.4028234663852886e38
 /** See `prepareVector`. */
 const BITS_PER_NUMBER = 24
 
@@ -76,10 +75,9 @@ export function recordSearch(
 
 const idsOf = (vectors: readonly FoundVector[]) => vectors.map(({ id }) => id)
 
-/** JSON has no infinity. */
-export const rankedOf = ({ id, distance }: FoundVector): RankedVector => ({
+const rankedOf = ({ id, distance }: FoundVector): RankedVector => ({
   id: String(id),
-  distance: Math.max(-LARGEST_FLOAT, Math.min(LARGEST_FLOAT, distance)),
+  distance: finiteDistance(distance),
 })
 
 /** Reads what a search does not report. Valid until the index changes. */

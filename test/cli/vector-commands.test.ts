@@ -51,6 +51,15 @@ describe('commands for vector tables', () => {
     expect(await printed('scan --table points --count')).toBe('4\n')
   })
 
+  it('explain a search', async () => {
+    const lines = (await printed('search points --like 2 --limit 2 --explain')).split('\n')
+    expect(lines[0]).toMatch(/^Region \d+ on store \d+: HNSW, efSearch 10$/)
+    expect(lines[2]).toMatch(/Starts at [ab]: \d\.$/)
+    expect(lines.join()).toMatch(/It compared \d of \d vectors\. Missed among the nearest: none\./)
+    expect(await json('search points --vector [13,0] --explain')).toMatchObject({ answer: [{ id: '13', distance: 0 }] })
+    expect((await run('search points --like 2 --explain --exact')).stderr).toContain('cannot be combined')
+  })
+
   it('search for what is like a vector, without that one, or like given numbers', async () => {
     expect(await printed('search points --like 2 --limit 2')).toBe(
       'ID  DISTANCE  SCALARS\n 1         1  {"tag":"a"}\n 4         4  {"tag":"a"}\n',

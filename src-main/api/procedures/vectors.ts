@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { MAX_VECTOR_DIMENSION } from '../../shared/model/vector-index'
 import { MOST_SIMILAR } from '../../shared/model/vector-row'
+import { WATCH_LIMITS } from '../../shared/model/watched-search'
 import { VECTOR_ID_END } from '../../shared/vector-key'
 import { procedure, router } from '../trpc'
 import { id, scalar } from './inputs'
@@ -12,6 +13,11 @@ const vectorId = z
 const values = z.array(z.number()).max(MAX_VECTOR_DIMENSION)
 const name = z.string().max(8192)
 const ofRow = z.strictObject({ tableId: id, id: vectorId })
+const search = z.strictObject({
+  tableId: id,
+  like: z.union([z.strictObject({ id: vectorId }), z.strictObject({ name }), z.strictObject({ values })]),
+  count: z.int().min(1).max(MOST_SIMILAR),
+})
 
 export const vectorsRouter = router({
   /** The topic `tableJob` reports progress. `tables.drop` drops it. */
@@ -31,15 +37,11 @@ export const vectorsRouter = router({
     .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
     .query(({ ctx, input }) => ctx.vectors.page(input.tableId, input.from, input.limit)),
   row: procedure.input(ofRow).query(({ ctx, input }) => ctx.vectors.row(input.tableId, input.id)),
-  search: procedure
-    .input(
-      z.strictObject({
-        tableId: id,
-        like: z.union([z.strictObject({ id: vectorId }), z.strictObject({ name }), z.strictObject({ values })]),
-        count: z.int().min(1).max(MOST_SIMILAR),
-      }),
-    )
-    .query(({ ctx, input }) => ctx.vectors.search(input.tableId, input.like, input.count)),
+  search: procedure.input(search).query(({ ctx, input }) => ctx.vectors.search(input.tableId, input.like, input.count)),
+  /** A search with the steps of one region's index. For a remote cluster, they are those of a copy, which `efSearch` applies to. */
+  watch: procedure
+    .input(search.extend({ efSearch: z.int().min(1).max(WATCH_LIMITS.efSearch).optional(), regionId: id.optional() }))
+    .query(({ ctx, input: { tableId, like, ...wanted } }) => ctx.vectors.watch(tableId, like, wanted)),
   put: procedure
     .input(
       ofRow.extend({

@@ -1,5 +1,6 @@
 import type { NearRow, VectorRow } from '../../shared/model/vector-row'
 import { checkRowId, checkRowValues } from '../../shared/model/vector-row'
+import type { WatchedSearch } from '../../shared/model/watched-search'
 import { SandboxError } from '../../shared/sandbox-error'
 import { DEFAULT_SCHEMA } from '../../shared/table-description'
 import { text } from '../../shared/words/text'
@@ -23,6 +24,8 @@ import type { NearestOptions, VectorIdBounds, VectorListOptions } from './vector
 import { countVectors, scanVectors, searchVectors, vectorsPerCall } from './vector-reads'
 import type { VectorTable, VectorTableDescription } from './vector-table'
 import { checkVectorTable, createIndexRequest, keyOfVector, vectorTableOf } from './vector-table'
+import type { WatchOptions } from './watch-search'
+import { watchVectorSearch } from './watch-search'
 
 type InSchema = OperationOptions & { readonly schema?: string | undefined }
 
@@ -199,6 +202,11 @@ export class VectorClient {
   /** Asks every region, and returns the nearest of all, the nearest first. A read-only client needs `isRequested`. */
   async search(table: VectorTable, values: VectorRow['values'], options: NearestOptions = {}): Promise<NearRow[]> {
     return searchVectors(this.#core, table, values, options)
+  }
+
+  /** A {@link search} whose leaders record their steps. @throws SandboxError RPC_FAILED unless the stores are those of this program */
+  async watch(table: VectorTable, values: VectorRow['values'], options: WatchOptions = {}): Promise<WatchedSearch> {
+    return watchVectorSearch(this.#core, table, values, options)
   }
 
   #inRegions<Item extends { readonly id: bigint }>(

@@ -118,12 +118,21 @@ export async function countVectors(
   return count
 }
 
+/** Makes a search ask for its steps. */
+export interface SearchWatcher {
+  /** The search can pass this vector, but does not return it. */
+  readonly except: bigint | undefined
+  /** @param steps the field `sandbox` of the answer */
+  readonly answered: (regionId: number, steps: string) => void
+}
+
 /** See `VectorClient.search`. */
 export async function searchVectors(
   core: ClientCore,
   table: VectorTable,
   values: VectorRow['values'],
   options: NearestOptions,
+  watcher?: SearchWatcher,
 ): Promise<NearRow[]> {
   checkRowValues(table, values)
   const { count = 10, efSearch, where = {} } = options
@@ -142,6 +151,11 @@ export async function searchVectors(
       vectorFilter: VectorFilter.SCALAR_FILTER,
       vectorFilterType: VectorFilterType.QUERY_PRE,
     }),
+    ...(watcher?.except !== undefined && {
+      vectorFilter: VectorFilter.VECTOR_ID_FILTER,
+      vectorIds: [watcher.except],
+      isNegation: true,
+    }),
   }
   const vectorWithIds = [vectorRowMessage(table.index, { id: 0n, values, scalars: where })]
   const deadline = core.deadline(options)
@@ -153,10 +167,11 @@ export async function searchVectors(
         method: IndexService.method.vectorSearch,
         key,
         effect: 'read',
-        request: (context) => ({ context, parameter, vectorWithIds }),
+        request: (context) => ({ context, parameter, vectorWithIds, sandbox: watcher !== undefined }),
       },
       deadline,
     )
+    watcher?.answered(route.id, response.sandbox)
     for (const { vectorWithId, distance } of response.batchResults[0]?.vectorWithDistances.slice(0, count) ?? []) {
       if (vectorWithId !== undefined) found.set(vectorWithId.id, { ...vectorRowOf(vectorWithId), distance })
     }

@@ -1,19 +1,25 @@
-// What "Watch it search" shows. Plain JSON: ids of vectors are decimal strings, and all numbers are finite.
+// The record for "Watch it search". Plain JSON: ids of vectors are decimal strings, and all numbers are finite.
 import type { VectorMetric } from './vector-index'
+import type { ScalarCells } from './vector-row'
+import { MOST_SIMILAR, nameKeyOf } from './vector-row'
 
 /** The limits of a watched search. */
 export const WATCH_LIMITS = {
   /** Results. */
-  count: 100,
+  count: MOST_SIMILAR,
   efSearch: 1_024,
   /** Vectors in the picture. */
   drawn: 400,
-  /** Steps of the kind `expand`. One step `more` stands for the later ones. */
+  /** Steps of the kind `expand`. One step `more` sums up the later ones. */
   hops: 150,
   /** Up to this dimension, drawn vectors have their numbers. */
   dimensionWithValues: 4,
   /** Vectors of a remote table that the program copies. */
   copied: 10_000,
+  /** Their numbers together, so fewer vectors are copied if they are very long. */
+  copiedNumbers: 16_000_000,
+  /** Characters. */
+  name: 80,
 } as const
 
 /** A vector and its distance from the query, as DingoDB answers it: squared for L2, and maybe negative for the inner product. */
@@ -28,7 +34,7 @@ export interface DrawnVector extends RankedVector {
   readonly angle: number
   /** The highest level of HNSW that has it; 0 in a flat index. */
   readonly level: number
-  /** Its scalar value `name`, or else its first text. */
+  /** See {@link nameKeyOf}. */
   readonly name?: string | undefined
   /** Only for few dimensions. With the metric `cosine`, they are scaled to the length 1. */
   readonly values?: readonly number[] | undefined
@@ -36,7 +42,7 @@ export interface DrawnVector extends RankedVector {
   readonly excluded?: 'deleted' | 'filter' | undefined
 }
 
-/** What every step says about the search after it. */
+/** The state of the search after a step. */
 export interface SearchProgress {
   /** 0 in a flat index. */
   readonly level: number
@@ -86,7 +92,7 @@ export interface RecordedSearch {
   readonly dimension: number
   /** Only for HNSW: the most links of a vector on the upper levels; twice as many on level 0. */
   readonly nlinks?: number | undefined
-  /** Only for HNSW: how many vectors the search kept. It is at least `count`, whatever was asked for. */
+  /** Only for HNSW: how many vectors the search kept. It is at least `count`, even if fewer were asked for. */
   readonly efSearch?: number | undefined
   /** How many results were asked for. */
   readonly count: number
@@ -115,6 +121,12 @@ export interface RecordedSearch {
   readonly drawn: readonly DrawnVector[]
   /** How many of `drawn` the search has compared. */
   readonly drawnComparedCount: number
+}
+
+/** A store adds this to its answer if it is asked for the steps. */
+export interface LeaderRecord {
+  readonly storeId: number
+  readonly record: RecordedSearch
 }
 
 /** A region that has answered a search of its table. */
@@ -147,9 +159,23 @@ export type WatchedSource =
 /** A search of a table, with the record of one index. */
 export interface WatchedSearch extends RecordedSearch {
   readonly table: string
+  /** The row that was searched for, if any. It is in no answer. */
+  readonly like?: Pick<DrawnVector, 'id' | 'name'> | undefined
   readonly source: WatchedSource
-  /** What the cluster has answered for the whole table, the nearest first. */
+  /** The cluster's answer for the whole table, the nearest first. */
   readonly tableAnswer: readonly NamedResult[]
+}
+
+const LARGEST_FLOAT = 3.4028234663852886e38
+
+/** JSON has no infinity. */
+export const finiteDistance = (distance: number): number => Math.max(-LARGEST_FLOAT, Math.min(LARGEST_FLOAT, distance))
+
+/** The `name` of a vector with these scalar values, if it has one. */
+export function namePartOf(scalars: ScalarCells | undefined): Pick<DrawnVector, 'name'> {
+  const key = nameKeyOf(scalars)
+  const name = key === undefined ? undefined : scalars?.[key]
+  return typeof name === 'string' ? { name: name.slice(0, WATCH_LIMITS.name) } : {}
 }
 
 /** The ids of an exact answer that another answer has missed. Among equal distances, any vector is as good as another. */

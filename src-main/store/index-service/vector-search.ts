@@ -11,6 +11,7 @@ import { metricTypeOf } from '../../rpc/messages/vector-index'
 import { noBytes } from '../../shared/bytes'
 import type { VectorIndexDefinition } from '../../shared/model/vector-index'
 import { isBinaryIndex } from '../../shared/model/vector-index'
+import type { LeaderRecord } from '../../shared/model/watched-search'
 import { text } from '../../shared/words/text'
 import type { IndexedValues } from '../../vector-index/distance'
 import { POST_FILTER_FACTOR } from '../coprocessor/vector-filters'
@@ -32,6 +33,7 @@ import type { SearchFiltering, StoredVectorFilter } from './vector-filtering'
 import { searchFilteringOf } from './vector-filtering'
 import type { VectorRequest } from './vector-region'
 import { checkRegionUnchanged, requireIndex } from './vector-region'
+import { checkWatchable, withStoredNames } from './watched-searches'
 
 /** Of `top_n` times the number of queries. */
 const MAX_RESULTS = 10 * MAX_VECTORS_AT_ONCE
@@ -44,15 +46,15 @@ const MAX_EF_SEARCH = 1_024
 interface SearchRequest extends VectorRequest {
   readonly parameter?: VectorSearchParameter | undefined
   readonly vectorWithIds: readonly VectorWithId[]
+  /** Asks for the steps. */
+  readonly sandbox?: boolean
 }
 
 type QueryResult = MessageInitShape<typeof VectorWithDistanceResultSchema>
 
 /** VectorSearch, and VectorSearchDebug without its times. */
 export function vectorSearchHandlers(context: StoreServiceContext) {
-  const answer = async (request: SearchRequest, call: RegionRequestContext) => ({
-    batchResults: await search(context, call, request),
-  })
+  const answer = (request: SearchRequest, call: RegionRequestContext) => search(context, call, request)
   return {
     vectorSearch: regionHandler('vectorSearch', context, { kind: 'read', answer }),
     vectorSearchDebug: regionHandler('vectorSearchDebug', context, { kind: 'read', answer }),
@@ -63,9 +65,9 @@ async function search(
   context: StoreServiceContext,
   call: RegionRequestContext,
   request: SearchRequest,
-): Promise<QueryResult[]> {
+): Promise<{ batchResults: QueryResult[]; sandbox?: string }> {
   const { region } = call
-  const { parameter = create(VectorSearchParameterSchema), vectorWithIds: asked } = request
+  const { parameter = create(VectorSearchParameterSchema), vectorWithIds: asked, sandbox: isWatched = false } = request
   const definition = indexDefinitionOf(region)
   checkEpoch(region, request.context?.regionEpoch, context.server)
   checkVectorCount('top_n', parameter.topN)
@@ -83,16 +85,19 @@ async function search(
     region,
     asked.map(({ id }) => id).filter((id) => id > 0n),
   )
-  if (parameter.topN === 0) return []
+  if (parameter.topN === 0) return { batchResults: [] }
   const filtering = searchFilteringOf(parameter, asked[0])
-  const options = searchOptionsOf(definition, parameter, filtering, queries.length)
+  if (isWatched) checkWatchable(parameter, filtering, queries.length)
+  const options = { ...searchOptionsOf(definition, parameter, filtering, queries.length), isWatched }
   for (const query of queries) checkVectorValues(definition, query)
 
   const reader = await context.storage.newReader(call)
   const read = <Result>(use: (vectors: VectorReader) => Promise<Result>) => reader.readVectors(region, undefined, use)
   const { before, after, ids } = filtering
   // The snapshot is taken when the search joins the queue of the index. Another one could have other values than the distances.
-  const find = (narrow: () => Pick<RegionSearch, 'k' | 'filter'> & { readonly check: StoredVectorFilter | undefined }) =>
+  const find = (
+    narrow: () => Pick<RegionSearch, 'k' | 'filter'> & { readonly check: StoredVectorFilter | undefined },
+  ) =>
     index.writes.between(() =>
       read(async (vectors) => {
         const { check, ...among } = narrow()
@@ -101,10 +106,11 @@ async function search(
         if (parameter.enableRangeSearch && found.some(({ length }) => length > most)) {
           throw dingoError(Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT, text('vectorRequests.manyResults', { most }))
         }
-        return { found, stored: await readFound(found, parameter, check, vectors) }
+        const record = found.record && (await withStoredNames(found.record, vectors))
+        return { found, record, stored: await readFound(found, parameter, check, vectors) }
       }),
     )
-  const { found, stored } = await (before === undefined
+  const { found, record, stored } = await (before === undefined
     ? find(() => ({ k: options.k, filter: ids, check: after }))
     : index.writes.collecting(async (written) => {
         const passing = await read((vectors) => idsThatPass(vectors, before))
@@ -117,7 +123,9 @@ async function search(
   // As in DingoDB, where a search that reads all vectors answers nothing if there are none.
   const isEmpty = options.exact === true && stored.size === 0 && (await index.counts()).count === 0
   checkRegionUnchanged(context, call, request)
-  return isEmpty ? [] : resultsOf(found, stored, definition, parameter)
+  const batchResults = isEmpty ? [] : resultsOf(found, stored, definition, parameter)
+  if (record === undefined) return { batchResults }
+  return { batchResults, sandbox: JSON.stringify({ storeId: context.server.storeId, record } satisfies LeaderRecord) }
 }
 
 const rangeResultsPerQuery = (queries: number): number => Math.floor(MAX_RANGE_RESULTS / queries)

@@ -1,5 +1,6 @@
 import type { IndexCounts } from '../../shared/model/index-state'
 import type { VectorIndexDefinition } from '../../shared/model/vector-index'
+import type { RecordedSearch } from '../../shared/model/watched-search'
 import type { IndexedValues } from '../../vector-index/distance'
 import type { FoundVector, IndexSearch } from '../../vector-index/vector-index'
 
@@ -18,6 +19,8 @@ export interface VectorChange {
 export interface RegionSearch extends Pick<IndexSearch, 'k' | 'ef' | 'radius' | 'exact'> {
   /** Each must have the dimension of the index. */
   readonly queries: readonly IndexedValues[]
+  /** Records the search. Only for one query without a radius. */
+  readonly isWatched?: boolean | undefined
   /** Finds only these ids, or with `isNegated` all others. */
   readonly filter?: { readonly ids: ReadonlySet<bigint>; readonly isNegated?: boolean | undefined } | undefined
 }
@@ -28,8 +31,8 @@ export interface IndexedIds {
   readonly end: bigint
 }
 
-/** The results of a {@link RegionSearch}, one list per query. */
-export type RegionSearchResults = ReadonlyArray<readonly FoundVector[]>
+/** The results of a {@link RegionSearch}, one list per query. With `isWatched`, also the record, without names. */
+export type RegionSearchResults = ReadonlyArray<readonly FoundVector[]> & { readonly record?: RecordedSearch }
 
 /** An index that works on one call at a time, in the order of the calls, without blocking the store. */
 export interface RunningIndex {

@@ -5,9 +5,11 @@ import { VectorSchema } from '../../rpc/generated/dingodb/common_pb'
 import type { IndexCounts } from '../../shared/model/index-state'
 import type { VectorIndexDefinition } from '../../shared/model/vector-index'
 import { isBinaryIndex } from '../../shared/model/vector-index'
+import type { RecordedSearch } from '../../shared/model/watched-search'
 import { SandboxError } from '../../shared/sandbox-error'
 import { createVectorIndex } from '../../vector-index/create-index'
 import type { IndexedValues } from '../../vector-index/distance'
+import { recordSearch } from '../../vector-index/record-search'
 import type { FoundVector, VectorIndex } from '../../vector-index/vector-index'
 import type { IndexedIds, RegionSearch, RegionSearchResults, RunningIndex, VectorChange } from './running-index'
 
@@ -54,14 +56,18 @@ export class SlicedIndex implements RunningIndex {
     })
   }
 
-  search({ queries, filter, ...options }: RegionSearch, within?: IndexedIds): Promise<RegionSearchResults> {
+  search({ queries, filter, isWatched, ...options }: RegionSearch, within?: IndexedIds): Promise<RegionSearchResults> {
     const accepts = (id: bigint) =>
       (within === undefined || (id >= within.start && id < within.end)) &&
       (filter === undefined || filter.ids.has(id) !== (filter.isNegated === true))
     const search = { ...options, filter: (filter ?? within) && accepts }
     return this.#inOrder(async (index) => {
-      const results: FoundVector[][] = []
-      await this.#inSlices(queries, (query) => results.push(index.search(query, search)))
+      const results: FoundVector[][] & { record?: RecordedSearch } = []
+      await this.#inSlices(queries, (query) => {
+        const watched = isWatched === true ? recordSearch(index, query, search) : undefined
+        results.push(watched?.found ?? index.search(query, search))
+        if (watched !== undefined) results.record = watched.record
+      })
       return results
     })
   }

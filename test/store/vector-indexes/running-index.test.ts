@@ -31,6 +31,9 @@ describe('a running index', () => {
     expect(before).toEqual([[{ id: 1n, distance: 1 }]])
     expect(after[0]?.map(({ id }) => id)).toEqual([4n, 5n])
 
+    const watched = await index.search({ queries, k: 1, isWatched: true })
+    expect(watched.record?.answer).toEqual([{ id: '1', distance: 1 }])
+
     await expect(index.search({ queries: [Float32Array.of(0)], k: 1 })).rejects.toThrow('dimension')
     expect(await index.change([], 0)).toMatchObject({ count: 599 })
     index.close()

@@ -26,6 +26,12 @@ export const en = {
   notFinite: 'A vector can only have finite numbers that fit into 32 bits.',
   scalarValue: 'The scalar value {key} must have the type {type}.',
   count: 'A search finds 1 to {most} vectors, not {given}.',
+  notWatchable:
+    'Only a search with one query, at most {most} results, no radius and no filter on values can be watched.',
+  noSteps: 'The stores of this cluster do not record the steps of a search.',
+  tooManyToWatch:
+    'The index of a remote cluster cannot be watched. The program can watch a copy of up to {most} vectors, but {table} has more.',
+  watchElsewhere: 'Watch a smaller table, or import some of its vectors into a cluster on this computer.',
   notBytes: 'A binary vector is a list of bytes, each from 0 to 255.',
   notAList: 'A vector is a list of numbers, such as [0.5, 1].',
   notARow: '"{words}" is not a row of a vector table. Give a JSON object with "id" and "vector".',
