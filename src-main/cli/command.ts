@@ -101,6 +101,9 @@ export interface Output {
   progress(line: string | undefined): void
 }
 
+/** Commands collect this much text before they write it, because one write per row is slow. */
+export const WRITE_CHARACTERS = 64 * 1024
+
 /** 64-bit integers become strings, because many parsers lose their digits. */
 export const jsonLine = (value: unknown): string =>
   `${JSON.stringify(value, (_name, each: unknown) => (typeof each === 'bigint' ? String(each) : each))}\n`

@@ -10,19 +10,17 @@ import { importRows } from '../inspection/import-rows'
 import { importVectors } from '../inspection/import-vectors'
 import { fileTableOf, rowOfPair } from '../inspection/row-files'
 import type { Command } from './command'
-import { errorLine, exitStatus, jsonLine, printResult } from './command'
+import { exitStatus, jsonLine, printResult, WRITE_CHARACTERS } from './command'
 import { withClient } from './connection'
 import { findOwnTable, findTable, findVectorTable, shortName } from './find-table'
 import type { Option } from './options'
 import { clusterOptions, refused, writingOptions } from './options'
 import { incomplete, readByRegion } from './pairs-by-region'
+import { RefusedLines } from './refused-lines'
 import { expectColumns } from './table-rows'
 import { exportVectors, vectorBatches } from './vector-files'
 
 const schemaOption: Option = { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' }
-
-/** Writing each row on its own is slow. */
-const WRITE_CHARACTERS = 64 * 1024
 
 const exportCommand: Command = {
   details: `Changes made during the export may be missing. In CSV, NULL is an empty field, and the empty text is "".
@@ -94,7 +92,8 @@ and "" is the empty text. If some rows cannot be written, they are listed with t
 and the exit status is 1.
 
 For a vector table, a CSV file has the columns id and vector, such as "[0.5, 1]", and any others as scalar values; or only
-numbers, without a first line. JSON lines are rows as for "put", or lists of numbers. A .npy file has one vector in each row.`,
+numbers. Columns named 0, 1, 2 and so on can replace vector. JSON lines are rows as for "put", or lists of numbers.
+A .npy file has one vector in each row.`,
   options: [
     schemaOption,
     { name: 'format', placeholder: 'csv|json|npy', help: 'default: by the name of the file, or else csv' },
@@ -107,7 +106,7 @@ numbers, without a first line. JSON lines are rows as for "put", or lists of num
     const [name = '', path = ''] = options.expectWords('NAME', 'FILE')
     const format =
       options.choice('format', ['csv', 'json', 'npy'] as const) ??
-      (/\.npy$/i.test(path) ? 'npy' : formatOfFile(path)) ??
+      (/\.np[yz]$/i.test(path) ? 'npy' : formatOfFile(path)) ??
       'csv'
     if (format === 'sql') throw refused('INSERT statements cannot be imported', 'Export the rows as CSV or JSON')
     const isDry = options.flag('check')
@@ -118,11 +117,14 @@ numbers, without a first line. JSON lines are rows as for "put", or lists of num
       let [accepted, refusals] = [0, 0]
       /** Others of its batch may be written if one fails. */
       let isWriting = false
+      const lines = new RefusedLines(world.output)
+      const codes = new Set<string>()
       const report = async ({ line, error }: RefusedRow) => {
         refusals += 1
+        codes.add(error.code)
         const { code, message, details } = error.serialize()
         if (options.flag('json')) await world.output.write(jsonLine({ line, error: { code, message, details } }))
-        else world.output.note(`Line ${String(line)}: ${errorLine(error, false)}`)
+        else lines.add({ line, error })
       }
       const take = async <Row>(
         rows: readonly Row[],
@@ -149,10 +151,17 @@ numbers, without a first line. JSON lines are rows as for "put", or lists of num
           }
         }
       } catch (thrown) {
+        lines.flush()
         const least = isWriting ? 'at least ' : ''
         if (accepted > 0 && !isDry) world.output.note(`Wrote ${least}${counted(accepted, 'row')} before this error.`)
         else if (isWriting) world.output.note('Some rows may have been written before this error.')
         throw thrown
+      }
+      lines.flush()
+      if ('indexId' in table && codes.has('CLIENT_KEY_EXISTS') && !options.flag('json')) {
+        world.output.note(
+          'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',
+        )
       }
       const result = isDry ? { accepted } : { written: accepted }
       await printResult(world, options, { ...result, refused: refusals }, () => {

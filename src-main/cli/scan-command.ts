@@ -11,7 +11,7 @@ import type { RegionFailure } from '../inspection/region-reads'
 import type { KeyWords } from './byte-arguments'
 import { hexOption, keyOptions, keyWords, readable, bytesOf } from './byte-arguments'
 import type { Command, Output } from './command'
-import { exitStatus, jsonLine } from './command'
+import { exitStatus, jsonLine, WRITE_CHARACTERS } from './command'
 import { withTable } from './connection'
 import { findTable, vectorTableOption } from './find-table'
 import type { ParsedOptions } from './options'
@@ -23,9 +23,6 @@ import { listVectors } from './vector-rows'
 
 /** Sorts after every key, because stores accept none of this length. */
 const endOfKeys = new Uint8Array(64 * 1024).fill(0xff)
-
-/** One write per line made scans slow. */
-const WRITE_CHARACTERS = 64 * 1024
 
 export const scanCommand: Command = {
   details: `With --table, START and END default to the start and end of the table. Pairs are printed in key order; in a table that is

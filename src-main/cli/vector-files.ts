@@ -8,13 +8,11 @@ import { printableLine } from '../shared/visible-text'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import { vectorsPerCall } from '../client/vectors/vector-reads'
 import type { CommandWorld } from './command'
-import { exitStatus, printResult } from './command'
+import { exitStatus, printResult, WRITE_CHARACTERS } from './command'
 import { shortName } from './find-table'
 import type { ParsedOptions } from './options'
 import { refused } from './options'
 
-/** Writing each row on its own is slow. */
-const WRITE_CHARACTERS = 64 * 1024
 /** The leader adds a batch to its index before it answers, and must do so within the time limit. */
 const BATCH_VECTORS = 256
 

@@ -11,7 +11,7 @@ import {
 import { printableLine } from '../shared/visible-text'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import type { CommandWorld } from './command'
-import { exitStatus, jsonLine } from './command'
+import { exitStatus, jsonLine, WRITE_CHARACTERS } from './command'
 import { shortName } from './find-table'
 import type { ParsedOptions } from './options'
 import { refused } from './options'
@@ -19,8 +19,6 @@ import { refused } from './options'
 type VectorWork = readonly [client: ClusterClient, table: VectorTable, options: ParsedOptions, world: CommandWorld]
 
 const SHOWN_NUMBERS = 8
-/** One write per line made scans slow. */
-const WRITE_CHARACTERS = 64 * 1024
 
 /** @throws SandboxError INVALID_ARGUMENT if one of these options was given */
 export function refuseForVectors(options: ParsedOptions, ...names: readonly string[]): void {

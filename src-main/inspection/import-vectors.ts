@@ -27,7 +27,7 @@ export async function importVectors(
       if (row === undefined) throw error
       vectors.check(table, row)
       if (!replaces && (existing.has(row.id) || accepted.has(row.id))) {
-        throw new SandboxError('CLIENT_KEY_EXISTS', text('data.form.conflict.exists'))
+        throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idExists'))
       }
       accepted.set(row.id, row)
     } catch (thrown) {

@@ -74,10 +74,10 @@ describe('commands for vector tables', () => {
 
   it('import an export again only with --replace', async () => {
     await printed('table export points --output out.jsonl')
-    expect(await run('table import points out.jsonl')).toMatchObject({
-      status: 1,
-      stdout: 'Wrote 0 rows to points, 4 rows refused.\n',
-    })
+    const { status, stdout, stderr } = await run('table import points out.jsonl')
+    expect([status, stdout]).toEqual([1, 'Wrote 0 rows to points, 4 rows refused.\n'])
+    expect(stderr).toContain('Lines 1 to 4: CLIENT_KEY_EXISTS: A vector with this id exists already.')
+    expect(stderr).toMatch(/--replace.*--first-id/)
     expect(await json('table import points out.jsonl --replace')).toEqual({ written: 4, refused: 0 })
   })
 

@@ -49,11 +49,12 @@ describe('a vector as JSON', () => {
 
 describe('a file of vectors', () => {
   it('in JSON lines has rows or lists, and each wrong line is reported', async () => {
-    expect(await read('json', '[1,2]\n\n{"id":9,"vector":[3,4],"n":1}\n[1]\n[1e39,0]')).toEqual([
+    expect(await read('json', '[1,2]\n\n{"id":9,"vector":[3,4],"n":1}\n[1]\n[1e39,0]\n[{"vector":[1,2]}]')).toEqual([
       row(5, '1,2'),
       row(9, '3,4', '"n":1'),
       '4: A vector of the table t has 2 numbers, not 1.',
       '5: A vector can only have finite numbers that fit into 32 bits.',
+      expect.stringContaining('6: Each vector needs a line of its own'),
     ])
   })
 
@@ -61,11 +62,35 @@ describe('a file of vectors', () => {
     expect(await read('csv', 'ID,Vector,zip,n,code,gap\r\n7,"[1, 2]",10115,1.5,007,\r\n\r\n')).toEqual([
       row(7, '1,2', '"code":"007","n":1.5,"zip":"10115"'),
     ])
-    await expect(read('csv', 'id,embedding\n')).rejects.toThrow('one of them must be "vector"')
+    await expect(read('csv', 'id,embedding\n')).rejects.toThrow('Name the column with the vectors "vector"')
   })
 
-  it('in CSV can have only numbers', async () => {
-    expect(await read('csv', '1.0e+00,2\n3,4\n')).toEqual([row(5, '1,2'), row(6, '3,4')])
+  const three = { ...index, dimension: 3 }
+  it.each([
+    ['savetxt with commas', '1.0e+00,2,3\n'],
+    ['savetxt', '1.0e+00 2.0e+00 3.0e+00\n'],
+    ['a DataFrame of numbers', ',0,1,2\n0,1.0,2.0,3.0\n'],
+    ['the same without its index', '0,1,2\n1.0,2.0,3.0\n'],
+    ['a column of arrays', 'vector\n"[ 1.  2.e+00\n  3.]"\n'],
+    ["a column with lists of NumPy's numbers", 'vector\n"[np.float32(1.0), np.float32(2.0), np.float32(3.0)]"\n'],
+  ])('in CSV can be written by NumPy or pandas: %s', async (_how, file) => {
+    expect(await read('csv', file, three)).toEqual([row(5, '1,2,3')])
+  })
+
+  it('from pandas can have scalar values beside its numbered columns', async () => {
+    expect(await read('csv', '0,1,id,ok\n1,2,7,True\n')).toEqual([row(7, '1,2', '"ok":true')])
+  })
+
+  it('in CSV keeps a short first vector that looks like numbered columns', async () => {
+    expect(await read('csv', '0,1\n1,0\n')).toEqual([row(5, '0,1'), row(6, '1,0')])
+  })
+
+  it('in CSV has no vectors with missing numbers', async () => {
+    expect(await read('csv', 'vector\n[1. ... 2.]\n"[1,,2]"\n[0x1 2]\n')).toEqual([
+      expect.stringContaining('2: NumPy has left out numbers'),
+      expect.stringContaining('3: A vector is a list of numbers'),
+      expect.stringContaining('4: A vector is a list of numbers'),
+    ])
   })
 
   it.each([
@@ -87,7 +112,7 @@ describe('a file of vectors', () => {
 
   it.each([
     ['ends early', npy('<f4', '(3, 2)', new Float32Array(5)), 'ends after 2 of its 3 rows'],
-    ['is stored by columns', npy('<f4', '(2, 2)', new Float32Array(4), 'True'), 'one vector in each row'],
+    ['is stored by columns', npy('<f4', '(2, 2)', new Float32Array(4), 'True'), 'is stored by columns'],
     ['has three dimensions', npy('<f4', '(1, 2, 2)', new Float32Array(4)), 'one vector in each row'],
     ['has objects of Python', npy('|O', '(2, 2)', new Float32Array(4)), 'one vector in each row'],
     ['is a text', Buffer.from('id,vector,name,more'), 'not in the format .npy'],

@@ -81,8 +81,8 @@ function layoutOf(bytes: Uint8Array, view: DataView): Layout | undefined {
   const [, first, second] = /'shape': *\((\d+), *(\d+)?\)/.exec(header) ?? []
   const [rows, columns] = second === undefined ? [1, Number(first)] : [Number(first), Number(second)]
   const read = TYPES.get(type)
-  const isByRows = /'fortran_order': *False/.test(header)
-  if (read === undefined || !isByRows || !(columns >= 1 && columns <= MAX_VECTOR_DIMENSION)) {
+  if (/'fortran_order': *True/.test(header)) throw invalid(text('vectorTables.npyByColumns'))
+  if (read === undefined || !(columns >= 1 && columns <= MAX_VECTOR_DIMENSION)) {
     throw invalid(text('vectorTables.npyLayout'))
   }
   const size = Number(type.slice(1))

@@ -63,54 +63,95 @@ async function* npyVectors(file: AsyncIterable<Uint8Array>, index: VectorIndexDe
 
 async function* jsonVectors(file: AsyncIterable<Uint8Array>, index: VectorIndexDefinition): AsyncIterable<Unparsed> {
   for await (const { line, words } of fileLines(fileTexts(file))) {
-    if (words.trim() !== '') yield { line, parse: (id) => parseVectorRow(index, words, id) }
+    const parse = (id: bigint) => {
+      if (/^\s*\[\s*[[{]/.test(words)) throw invalid(text('vectorTables.notJsonLines'))
+      return parseVectorRow(index, words, id)
+    }
+    if (words.trim() !== '') yield { line, parse }
   }
 }
 
 const numberIn = (field: string | null): number => (field === null || field.trim() === '' ? NaN : Number(field))
 
+/** NumPy's `savetxt` separates them with spaces unless it is given a delimiter. */
+function numbersIn(fields: CsvRecord['fields']): number[] {
+  const [first] = fields
+  return (fields.length === 1 && typeof first === 'string' ? first.trim().split(/\s+/) : fields).map(numberIn)
+}
+
+/** pandas names the columns of an array 0, 1, 2 and so on. A shorter line of that kind is more probably a vector. */
+const isNumbering = (fields: CsvRecord['fields']): boolean =>
+  fields.length > 2 && fields.every((field, at) => field === String(at))
+
 /** The first line names the columns, unless all lines are only numbers, as NumPy's `savetxt` writes them. */
 async function* csvVectors(file: AsyncIterable<Uint8Array>, index: VectorIndexDefinition): AsyncIterable<Unparsed> {
-  let names: readonly string[] | 'none' | undefined
+  let header: CsvHeader | 'none' | undefined
   for await (const record of csvRecords(fileTexts(file))) {
     const { line, fields } = record
     if (fields.length === 1 && fields[0] === null) continue
-    if (names === undefined && fields.some((field) => Number.isNaN(numberIn(field)))) {
-      names = columnNamesOf(fields)
+    if (header === undefined && (numbersIn(fields).some(Number.isNaN) || isNumbering(fields))) {
+      header = headerOf(fields)
       continue
     }
-    const columns = (names ??= 'none')
-    if (columns === 'none') yield { line, parse: (id) => ({ id, values: vectorValuesOf(index, fields.map(numberIn)) }) }
+    const columns = (header ??= 'none')
+    if (columns === 'none') yield { line, parse: (id) => ({ id, values: vectorValuesOf(index, numbersIn(fields)) }) }
     else yield { line, parse: (id) => vectorOfRecord(index, columns, record, id) }
   }
 }
 
-function columnNamesOf(fields: CsvRecord['fields']): readonly string[] {
-  const names = fields.map((field) => (field ?? '').replace(/^(?:id|vector)$/i, (name) => name.toLowerCase()))
-  if (!names.includes('vector')) throw invalid(text('vectorTables.noVectorColumn'))
-  const column = names.find((name, at) => names.indexOf(name) !== at)
-  if (column !== undefined) throw invalid(text('tableErrors.columnTwice', { column }))
-  return names
+/** The positions of the columns. */
+interface CsvHeader {
+  readonly length: number
+  readonly id: number | undefined
+  /** Of a list, or of each number. */
+  readonly vector: number | readonly number[]
+  readonly scalars: ReadonlyArray<readonly [name: string, at: number]>
+}
+
+function headerOf(fields: CsvRecord['fields']): CsvHeader {
+  const others = new Map<string, number>()
+  for (const [at, field] of fields.entries()) {
+    const column = (field ?? '').replace(/^(?:id|vector)$/i, (name) => name.toLowerCase())
+    if (others.has(column)) throw invalid(text('tableErrors.columnTwice', { column }))
+    // pandas writes the numbers of its rows into a column without a name.
+    if (column !== '') others.set(column, at)
+  }
+  const take = (name: string): number | undefined => {
+    const at = others.get(name)
+    others.delete(name)
+    return at
+  }
+  const [id, list] = [take('id'), take('vector')]
+  const numbered: number[] = []
+  if (list === undefined) {
+    for (let at = take('0'); at !== undefined; at = take(String(numbered.length))) numbered.push(at)
+    if (numbered.length === 0) throw invalid(text('vectorTables.noVectorColumn'))
+  }
+  return { length: fields.length, id, vector: list ?? numbered, scalars: [...others] }
 }
 
 function vectorOfRecord(
   index: VectorIndexDefinition,
-  names: readonly string[],
+  { length, id, vector, scalars }: CsvHeader,
   { fields, isBroken }: CsvRecord,
   defaultId: bigint,
 ): VectorRow {
   if (isBroken) throw invalid(text('tableErrors.wrongQuotes'))
-  if (fields.length !== names.length) {
-    throw invalid(text('tableErrors.valueCount', { count: fields.length, expected: names.length }))
-  }
-  const { id, vector, ...others } = Object.fromEntries(names.map((name, at) => [name, fields[at] ?? null]))
-  const cells = Object.entries(others).flatMap(([key, word]) =>
-    // pandas writes the numbers of its rows into a column without a name.
-    word === null || key === '' ? [] : [[key, parseScalarWord(index, key, word)] as const],
-  )
+  if (fields.length !== length)
+    throw invalid(text('tableErrors.valueCount', { count: fields.length, expected: length }))
+  const cells = scalars.flatMap(([key, at]) => {
+    const word = fields[at] ?? null
+    return word === null ? [] : [[key, parseScalarWord(index, key, word)] as const]
+  })
   return {
-    id: id === undefined ? defaultId : parseVectorId(id ?? ''),
-    values: parseVectorValues(index, vector ?? ''),
+    id: id === undefined ? defaultId : parseVectorId(fields[id] ?? ''),
+    values:
+      typeof vector === 'number'
+        ? parseVectorValues(index, fields[vector] ?? '')
+        : vectorValuesOf(
+            index,
+            vector.map((at) => numberIn(fields[at] ?? null)),
+          ),
     scalars: Object.fromEntries(cells),
   }
 }

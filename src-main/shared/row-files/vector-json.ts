@@ -11,6 +11,7 @@ import { shortWords } from './row-json'
 
 const WHOLE_NUMBER = /^-?(?:0|[1-9]\d{0,18})$/
 const JSON_NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?$/i
+const PRINTED_NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 
 const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
 
@@ -27,9 +28,21 @@ export function vectorValuesOf(index: VectorIndexDefinition, numbers: readonly n
   throw invalid(text('vectorTables.notBytes'))
 }
 
-/** Reads a list such as `[0.5, 1]`. @throws SandboxError INVALID_ARGUMENT */
-export const parseVectorValues = (index: VectorIndexDefinition, words: string): VectorRow['values'] =>
-  valuesOfJson(index, jsonOf(words))
+/**
+ * Reads a list such as `[0.5, 1]`, also as Python prints it: `[0.5 1.]` or `[np.float32(0.5), np.float32(1.0)]`.
+ *
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function parseVectorValues(index: VectorIndexDefinition, words: string): VectorRow['values'] {
+  const inner = /^\[(.*)\]$/s.exec(words.trim())?.[1] ?? ''
+  const items = inner
+    .replaceAll(/np\.\w+\(([^()]*)\)/g, '$1')
+    .trim()
+    .split(/\s*,\s*|\s+/)
+  if (items.includes('...')) throw invalid(text('vectorTables.shortened'))
+  if (!items.every((item) => PRINTED_NUMBER.test(item))) throw invalid(text('vectorTables.notAList'))
+  return vectorValuesOf(index, items.map(Number))
+}
 
 function valuesOfJson(index: VectorIndexDefinition, list: unknown): VectorRow['values'] {
   if (!Array.isArray(list) || !list.every((each) => each instanceof ExactNumber)) {
@@ -85,7 +98,7 @@ const numberOf = (word: string): bigint | number => (WHOLE_NUMBER.test(word) ? B
 export function parseScalarWord({ scalarSchema }: VectorIndexDefinition, key: string, word: string): ScalarItem {
   const type = scalarSchema.find((column) => column.key === key)?.type
   if (type === 'STRING' || type === 'DATETIME') return word
-  if (word === 'true' || word === 'false') return word === 'true'
+  if (/^(?:[Tt]rue|[Ff]alse)$/.test(word)) return word.toLowerCase() === 'true'
   return JSON_NUMBER.test(word) ? numberOf(word) : word
 }
 

@@ -35,9 +35,14 @@ export const en = {
   notBytes: 'A binary vector is a list of bytes, each from 0 to 255.',
   notAList: 'A vector is a list of numbers, such as [0.5, 1].',
   notARow: '"{words}" is not a row of a vector table. Give a JSON object with "id" and "vector".',
-  noVectorColumn: 'The first line must name the columns, and one of them must be "vector".',
-  notNpy: 'The file is not in the format .npy of NumPy.',
-  npyLayout: 'The array must have one vector in each row. Save it as numpy.ascontiguousarray(array, "float32").',
+  shortened: 'NumPy has left out numbers of this vector and written "..." instead. Save it as vector.tolist().',
+  noVectorColumn:
+    'The first line must name the columns. Name the column with the vectors "vector", or those with their numbers 0, 1, 2 and so on.',
+  idExists: 'A vector with this id exists already.',
+  notJsonLines: 'Each vector needs a line of its own. With pandas, use to_json(orient="records", lines=True).',
+  notNpy: 'The file is not in the format .npy of NumPy. Write it with numpy.save.',
+  npyLayout: 'The array must have one vector in each row, of numbers such as float32 or float64.',
+  npyByColumns: 'The array is stored by columns. Save it as numpy.ascontiguousarray(array).',
   npyEnds: 'The file ends after {done} of its {rows} rows.',
   boundaries: 'The ids at which partitions start must ascend.',
 } as const
