@@ -6,7 +6,7 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { CommandRequest } from '../command/decode-command'
 import { vectorKeyIn } from '../../shared/vector-key'
 import type { VectorRegion } from '../vectors/vector-records'
-import { vectorRecords, vectorTombstones } from '../vectors/vector-records'
+import { vectorRecords } from '../vectors/vector-records'
 import type { PendingChanges } from './pending-changes'
 import { text } from '../../shared/words/text'
 
@@ -57,7 +57,7 @@ export function applyRequest(request: CommandRequest, changes: PendingChanges, r
     case 'vector-delete': {
       // Unlike a repeated key, a repeated id has existed both times, as in DingoDB.
       const existed = keysRead(request, region).map((key) => changes.valueOf(key, decidedAtMs) !== undefined)
-      for (const id of request.ids ?? []) changes.putVector(vectorTombstones(region, id, request.ts))
+      for (const id of request.ids ?? []) changes.deleteVector(region, id, request.ts)
       return existed
     }
   }

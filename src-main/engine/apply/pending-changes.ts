@@ -1,4 +1,5 @@
 import { timestampWallMs } from '../../shared/timestamp'
+import { vectorKeyIn } from '../../shared/vector-key'
 import type { KeyRange } from '../../shared/model/key-range'
 import type { CommandRequest } from '../command/decode-command'
 import {
@@ -15,8 +16,9 @@ import type { MvccStore } from '../mvcc/mvcc-store'
 import { nameOfKey } from '../mvcc/newest-timestamps'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { defaultColumnFamily } from '../../raw-engines/column-family'
+import { isTransactional } from '../transactions/transaction-records'
 import type { VectorRecord, VectorRegion } from '../vectors/vector-records'
-import { companionKeys, VECTOR_FAMILIES } from '../vectors/vector-records'
+import { companionKeys, ONLY_VERSION_TS, VECTOR_FAMILIES, vectorTombstones } from '../vectors/vector-records'
 import type { VersionBounds } from '../../shared/model/replica'
 
 /**
@@ -67,6 +69,10 @@ export class PendingChanges {
       const ts = versionTimestamp(key)
       if (ts > this.maxEndingTs) this.maxEndingTs = ts
     }
+    this.#setNewest(key, value)
+  }
+
+  #setNewest(key: Uint8Array, value: Uint8Array | undefined): void {
     if (this.#newest.size === 0) return
     const name = nameOfKey(key, key.length - TIMESTAMP_BYTES)
     if (this.#newest.has(name)) this.#stagedNewest.set(name, value)
@@ -85,6 +91,15 @@ export class PendingChanges {
       if (columnFamily === defaultColumnFamily) this.putVersion(key, value)
       else this.#staged.push(() => this.batch.put(key, value, columnFamily))
     }
+  }
+
+  /** With transactions, it removes the only version: nothing would collect a tombstone there. */
+  deleteVector(region: VectorRegion, id: bigint, ts: bigint): void {
+    if (isTransactional(region.range)) {
+      const key = encodeVersionKey(vectorKeyIn(region, id), ONLY_VERSION_TS)
+      this.deleteVersion(key, region)
+      this.#setNewest(key, undefined)
+    } else this.putVector(vectorTombstones(region, id, ts))
   }
 
   /** For versions that no read at or after the safe point needs. */

@@ -3,7 +3,7 @@ import { vectorIdOf } from '../../shared/vector-key'
 import { encodeRange } from '../mvcc/version-codec'
 import type { CommitListener } from '../transactions/key-states'
 import type { VectorRegion } from '../vectors/vector-records'
-import { ONLY_VERSION_TS, readEncodedVector, vectorRecords, vectorTombstones } from '../vectors/vector-records'
+import { ONLY_VERSION_TS, readEncodedVector, vectorRecords } from '../vectors/vector-records'
 import type { PendingChanges } from './pending-changes'
 
 /**
@@ -16,11 +16,11 @@ export function vectorCommitListener(region: VectorRegion, changes: PendingChang
   if (region.vectorIndex === undefined) return undefined
   return {
     committed(key, value) {
-      changes.putVector(
-        value === undefined
-          ? vectorTombstones(region, vectorIdOf(key), ONLY_VERSION_TS)
-          : vectorRecords(region, readEncodedVector(new BinaryReader(value), value.length), ONLY_VERSION_TS),
-      )
+      if (value === undefined) changes.deleteVector(region, vectorIdOf(key), ONLY_VERSION_TS)
+      else {
+        const vector = readEncodedVector(new BinaryReader(value), value.length)
+        changes.putVector(vectorRecords(region, vector, ONLY_VERSION_TS))
+      }
       changes.commit()
     },
     rangeDeleted(range) {

@@ -1,5 +1,13 @@
 import { NewestVersions } from '../../engine/mvcc/newest-versions'
-import { decodeValue, decodeVersionKey, encodeRange, isRangeOfOneKey } from '../../engine/mvcc/version-codec'
+import {
+  decodeValue,
+  decodeVersionKey,
+  encodeRange,
+  isRangeOfOneKey,
+  TOMBSTONE,
+  versionTimestamp,
+} from '../../engine/mvcc/version-codec'
+import { ONLY_VERSION_TS } from '../../engine/vectors/vector-records'
 import { defaultColumnFamily } from '../../raw-engines/column-family'
 import type { RawReader } from '../../raw-engines/raw-engine'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
@@ -19,6 +27,9 @@ export function versionChangesOf(operations: readonly RawWriteOperation[]): read
   for (const operation of operations) {
     if (operation.columnFamily !== defaultColumnFamily) continue
     if (operation.kind === 'put') changes.push(changeOf(operation))
+    else if (operation.kind === 'delete' && versionTimestamp(operation.key) === ONLY_VERSION_TS) {
+      changes.push(changeOf({ key: operation.key, value: TOMBSTONE }))
+    }
     // Otherwise the garbage collector removes versions that are overwritten, deleted or expired.
     else if (operation.kind === 'delete-range' && !isRangeOfOneKey(operation.range)) return 'unknown'
   }

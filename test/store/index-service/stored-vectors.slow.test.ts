@@ -9,6 +9,8 @@ import { decodeCommands } from '../../../src-main/inspection/raft-log'
 import { NO_TABLES } from '../../../src-main/inspection/key-view'
 import { ScalarValueSchema } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { IndexService } from '../../../src-main/rpc/generated/dingodb/index_pb'
+import { Op } from '../../../src-main/rpc/generated/dingodb/store_pb'
+import { timestampAt } from '../../../src-main/shared/timestamp'
 import { SimulatedCluster } from '../../../src-main/simulation/cluster/simulated-cluster'
 import { StoreNode } from '../../../src-main/store/store-node'
 import { SteppedCluster } from '../../support/stepped-cluster'
@@ -16,10 +18,10 @@ import { TestCluster } from '../../support/test-cluster'
 import { stageOf } from '../../tracing/known-stages'
 import { keyOfId, pointAt, VectorPartition } from './support/vector-region'
 
-const { vectorAdd, vectorBatchQuery, vectorDelete } = IndexService.method
+const { txnPrewrite, vectorAdd, vectorBatchQuery, vectorDelete, vectorGetRegionMetrics } = IndexService.method
 const FAMILIES = ['default', ...VECTOR_FAMILIES]
 
-async function start(stores = 3) {
+async function start(stores = 3, namespace = 'r') {
   const nodes = new Map<number, OpenNode>()
   const hooks = (nodeId: number): NodeHooks => ({
     transport: (transport) => transport,
@@ -30,7 +32,7 @@ async function start(stores = 3) {
   const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), options)
   await simulated.run(simulated.host.start())
   const cluster = new TestCluster(simulated)
-  const vectors = await VectorPartition.create(cluster)
+  const vectors = await VectorPartition.create(cluster, {}, namespace)
 
   async function recordsOn(storeId: number, columnFamily: string) {
     const records = []
@@ -96,6 +98,17 @@ describe('stored vectors', () => {
     const found = await vectors.call(vectorBatchQuery, { vectorIds: [1n, 2n] })
     expect(found.vectors).toMatchObject([pointAt(1, 39), pointAt(2, 50, 'b')])
     expect(await vectors.nearest(0, 9)).toEqual([1, 2])
+  })
+
+  it('leave nothing in their families when they are deleted in a region with transactions', async () => {
+    const { cluster, vectors, storeIds, untilRecords } = await start(3, 't')
+    await vectors.add(pointAt(1), pointAt(2), pointAt(3))
+    expect(await vectors.call(vectorDelete, { ids: [1n, 9n] })).toMatchObject({ keyStates: [true, false] })
+    const key = keyOfId(2, 't')
+    const lock = { primaryLock: key, startTs: timestampAt(cluster.env.clock.wallTimeMs()), lockTtl: 1n, txnSize: 1n }
+    await vectors.call(txnPrewrite, { ...lock, mutations: [{ op: Op.Delete, key }], tryOnePc: true })
+    expect(await vectors.call(vectorGetRegionMetrics, {})).toMatchObject({ metrics: { currentCount: 1n } })
+    await untilRecords(storeIds, 1)
   })
 
   it('count with their scalar and table data for the size of a region', async () => {
