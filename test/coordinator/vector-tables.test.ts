@@ -81,6 +81,10 @@ afterAll(async () => {
 
 describe('CreateIndex', () => {
   const twice = { key: 'a', fieldType: ScalarFieldType.INT64 }
+  const spedUp = (length: number, bytes: number) => {
+    const fields = Array.from({ length }, (_, at) => ({ ...twice, key: String(at).padEnd(bytes), enableSpeedUp: true }))
+    return withVectors({ ...hnsw(), scalarSchema: { fields } })
+  }
   it.each([
     ['the schema ROOT', { ...index(6_000), schemaId: { entityId: 0n } }, 'EILLEGAL_PARAMTETERS'],
     ['an unknown schema', { ...index(6_000), schemaId: { entityId: 77n } }, 'EILLEGAL_PARAMTETERS'],
@@ -100,6 +104,8 @@ describe('CreateIndex', () => {
       withVectors({ ...hnsw(), scalarSchema: { fields: [twice, twice] } }),
       'EILLEGAL_PARAMTETERS',
     ],
+    ['65 sped-up scalar values', spedUp(65, 1), 'EILLEGAL_PARAMTETERS'],
+    ['one with a long name', spedUp(1, 257), 'EILLEGAL_PARAMTETERS'],
     ['no partitions', withPartitions(), 'EILLEGAL_PARAMTETERS'],
     [
       'a gap between partition ids',

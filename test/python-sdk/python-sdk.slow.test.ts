@@ -5,8 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { ClusterClient } from '../../src-main/client/cluster-client'
+import { realEnv } from '../../src-main/env/real'
 import { ControlService } from '../../src-main/rpc/generated/sandbox/control_pb'
 import { BaiduFrameReader, baiduFrameStart } from '../../src-main/rpc/grpc/baidu-frames'
+import { GrpcChannels } from '../../src-main/rpc/grpc/grpc-channels'
 import { pythonWithDingoSdk, withTheirCompilers } from '../support/capabilities'
 import type { ClusterProcess } from '../support/cluster-process'
 import { startCluster } from '../support/cluster-process'
@@ -38,8 +41,21 @@ it('answers baidu_std on a real store, but does not shut it down', async () => {
   expect(await callWithBaiduStd(store, 'dingodb.pb.store.StoreService', 'Hello')).toBe(0)
 })
 
+async function createTableWithTypesOfJava(): Promise<void> {
+  const env = realEnv()
+  const channels = new GrpcChannels({ env })
+  onTestFinished(() => channels.close())
+  const { vectors } = new ClusterClient({ ...env, channels, coordinators: cluster.ready.coordinators })
+  const types = { small: 'INT16', float: 'FLOAT32', day: 'DATETIME', bytes: 'BYTES' } as const
+  const scalarSchema = Object.entries(types).map(([key, type]) => ({ key, type, isSpedUp: false }))
+  const table = await vectors.create({ name: 'java', dimension: 2, scalarSchema })
+  const scalars = { small: -3n, float: 0.5, day: '2026-12-26', bytes: Uint8Array.of(1) }
+  await vectors.put(table, [{ id: 1n, values: Float32Array.of(0, 0), scalars }])
+}
+
 describe.each(await withTheirCompilers([{ file: 'vector-calls.py', needs: 'dingosdk' }]))('$file', ({ file }) => {
   it("creates, fills, searches, filters and drops indexes with DingoDB's Python SDK", async () => {
+    await createTableWithTypesOfJava()
     const logs = await mkdtemp(join(tmpdir(), 'dingosdk-'))
     onTestFinished(() => rm(logs, { recursive: true, force: true }))
     const { stdout } = await promisify(execFile)(
@@ -78,6 +94,7 @@ describe.each(await withTheirCompilers([{ file: 'vector-calls.py', needs: 'dingo
       ],
       'other ids': [[3, 9]],
       'filtered scan': [2, 4, 6],
+      'types of Java': [['day', 'float', 'small'], -3, 0.5, '2026-12-26'],
       'found after the drop': [false, false],
     })
   })

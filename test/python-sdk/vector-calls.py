@@ -2,7 +2,6 @@
 
 import json
 import sys
-import time
 
 import dingosdk as sdk
 
@@ -40,11 +39,7 @@ def create(name, configure):
     creator.SetName(name)
     creator.SetReplicaNum(3)
     configure(creator)
-    index = ok(creator.Create())
-    # Version 0.1.0 does not retry calls to regions that are still being created.
-    while not vectors.GetIndexMetricsByIndexId(index)[0].ok():
-        time.sleep(0.05)
-    return index
+    return ok(creator.Create())
 
 
 def search(index, query, **fields):
@@ -75,10 +70,9 @@ client = ok(sdk.Client.BuildAndInitLog(sys.argv[1]))
 vectors = ok(client.NewVectorClient())
 seen = {}
 flat = create("flat", flat_with_partitions)
-hnsw = create("hnsw", hnsw_with_scalars)
-
-seen["found by name"] = ok(client.GetVectorIndexId(SCHEMA, "flat")) == flat
+# At once: version 0.1.0 does not retry calls to regions that are still being created.
 ok(vectors.AddByIndexName(SCHEMA, "flat", [point(id, id) for id in (5, 10, 20)]))
+seen["found by name"] = ok(client.GetVectorIndexId(SCHEMA, "flat")) == flat
 seen["nearest"] = search(flat, point(9), topk=2)
 queried = ok(vectors.BatchQueryByIndexId(flat, filled(sdk.QueryParam(), vector_ids=[10, 11]))).vectors
 seen["queried"] = [[each.id, each.vector.float_values] for each in queried]
@@ -90,6 +84,7 @@ seen["counts"] = [ok(vectors.CountByIndexId(flat, *ids)) for ids in ((0, 21), (2
 seen["deleted"] = sorted([each.vector_id, each.deleted] for each in ok(vectors.DeleteByIndexId(flat, [10, 11])))
 seen["nearest after the delete"] = search(flat, point(9), topk=1)
 
+hnsw = create("hnsw", hnsw_with_scalars)
 rows = [point(n, 0, {**tag("ab"[n % 2]), "n": scalar(sdk.Type.kINT64, long_data=n)}) for n in range(1, 21)]
 seen["generated ids"] = [each.id for each in ok(vectors.AddByIndexId(hnsw, rows))]
 above_10 = json.dumps({"type": "comparator", "comparator": "gt", "attribute": "n", "value": 10, "value_type": "INT64"})
@@ -99,6 +94,10 @@ seen["pre-filter"] = search(hnsw, point(0), topk=1, langchain_expr_json=above_10
 seen["post-filters"] = [search(hnsw, point(0), topk=k, langchain_expr_json=above_10) for k in (1, 2)]
 seen["other ids"] = search(hnsw, point(0), topk=1, vector_ids=[1, 2], is_negation=True, **by_id)
 seen["filtered scan"] = scan(hnsw, 1, 20, 3, use_scalar_filter=True, scalar_data=tag("a"))
+
+[result] = ok(vectors.SearchByIndexName(SCHEMA, "java", filled(sdk.SearchParam(), topk=1, with_scalar_data=True), [point(0)]))
+cells = {name: value.fields[0] for name, value in result.vector_datas[0].vector_data.scalar_data.items()}
+seen["types of Java"] = [sorted(cells), cells["small"].long_data, cells["float"].double_data, cells["day"].string_data]
 
 ok(client.DropVectorIndexById(flat))
 ok(client.DropVectorIndexByName(SCHEMA, "hnsw"))

@@ -76,6 +76,18 @@ function slowService() {
 const soon = <Value>(read: () => Value) => expect.poll(read, { interval: 2 })
 
 describe('a port with baidu_std', () => {
+  it("treats its callers as DingoDB's C++ SDK, but not our own client", async () => {
+    const { registry, calls } = slowService()
+    const server = await serve({ registry })
+    const { socket, received } = await open(server)
+    socket.write(get('a'))
+    await received(1)
+    const channels = new GrpcChannels({ env })
+    closers.push(() => channels.close())
+    await channels.to(server.address).unary(kvGet, getRequest('b'))
+    expect(calls.map(({ isCppSdk }) => isCppSdk)).toEqual([true, false])
+  })
+
   it('answers a frame that arrives byte by byte, and gRPC on another connection', async () => {
     const server = await serve()
     const { socket, received } = await open(server)

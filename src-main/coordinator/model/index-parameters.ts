@@ -21,6 +21,9 @@ const MAX_LINKS = 4_096
 /** What DingoDB's shipped settings allow for the graph of one region. */
 const GRAPH_BYTES = 2 ** 31
 
+/** Each is a record with the name in its key, also for a delete. All replicas must be able to apply 4,096 deletes at once. */
+const SPED_UP_LIMITS = { most: 64, bytes: 256 }
+
 const illegal = (words: Text | string) => dingoError(Errno.EILLEGAL_PARAMTETERS, words)
 
 /** ENOT_SUPPORT for full-text indexes. */
@@ -78,6 +81,11 @@ function requireScalarSchema(fields: readonly ScalarSchemaItem[]): void {
     keys.add(key)
     const isKnown = fieldType >= ScalarFieldType.BOOL && fieldType <= ScalarFieldType.DATETIME
     if (!isKnown) throw illegal(text('vectorTables.scalarType', { key }))
+  }
+  const spedUp = fields.filter(({ enableSpeedUp }) => enableSpeedUp)
+  const { most, bytes } = SPED_UP_LIMITS
+  if (spedUp.length > most || spedUp.some(({ key }) => Buffer.byteLength(key) > bytes)) {
+    throw illegal(text('vectorTables.spedUp', { most, bytes }))
   }
 }
 

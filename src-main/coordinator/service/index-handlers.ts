@@ -1,17 +1,25 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
+import { clone } from '@bufbuild/protobuf'
 import { assert } from '../../shared/assert'
 import { noBytes } from '../../shared/bytes'
 import type { Schema } from '../../shared/model/table'
 import { isVectorBorder, vectorIdOf } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
-import type { ServiceHandlers } from '../../rpc/call'
+import type { CallContext, ServiceHandlers } from '../../rpc/call'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
-import type { DingoCommonId, IndexDefinitionWithIdSchema } from '../../rpc/generated/dingodb/meta_pb'
-import { EntityType, IndexMetricsSchema, MetaService, ReservedSchemaIds } from '../../rpc/generated/dingodb/meta_pb'
+import type { DingoCommonId, IndexDefinition, IndexDefinitionWithIdSchema } from '../../rpc/generated/dingodb/meta_pb'
+import {
+  EntityType,
+  IndexDefinitionSchema,
+  IndexMetricsSchema,
+  MetaService,
+  ReservedSchemaIds,
+} from '../../rpc/generated/dingodb/meta_pb'
 import { toNumber } from '../../rpc/int64'
 import { messageOf } from '../../rpc/messages/plain'
 import type { ReplicaReport } from '../../rpc/messages/replica-report'
+import { cppScalarTypeOf } from '../../rpc/messages/vector-index'
 import type { IndexCounts } from '../../shared/model/index-state'
 import type { MetaView } from '../meta/meta-table'
 import type { IndexEntry } from '../meta/row-codecs'
@@ -29,31 +37,34 @@ import { nextTableId } from '../model/tables'
 import { commonIdMessage, requireSchemaId } from './request-fields'
 import type { GetServiceContext } from './service-context'
 
+/** Regions usually serve much sooner. A call that timed out would be repeated, and fail with EINDEX_EXISTS. */
+const NEW_REGIONS_WAIT_MS = 4_000
+
 /** Handlers of MetaService for vector tables, which DingoDB calls indexes. */
 export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeof MetaService> {
   const inSchema = (view: MetaView, id: DingoCommonId | undefined) =>
     vectorTablesOf(view, requireSchema(view, requireSchemaId(id)))
   return {
-    getIndexes: ({ schemaId }) =>
+    getIndexes: ({ schemaId }, call) =>
       service().control.read((state) => ({
-        indexDefinitionWithIds: inSchema(state, schemaId).map((index) => indexMessage(index)),
+        indexDefinitionWithIds: inSchema(state, schemaId).map((index) => indexMessage(index, call)),
       })),
 
     getIndexesCount: ({ schemaId }) =>
       service().control.read((state) => ({ indexesCount: BigInt(inSchema(state, schemaId).length) })),
 
-    getIndex: ({ indexId }) =>
+    getIndex: ({ indexId }, call) =>
       service().control.read((state) => {
         const { index, schemaId } = namedIndex(state, indexId)
         // The SDK always names the schema DINGO, and DingoDB answers with the one that was named.
-        return { indexDefinitionWithId: indexMessage({ ...index, schemaId: schemaId || index.schemaId }) }
+        return { indexDefinitionWithId: indexMessage({ ...index, schemaId: schemaId || index.schemaId }, call) }
       }),
 
-    getIndexByName: ({ schemaId, indexName }) =>
+    getIndexByName: ({ schemaId, indexName }, call) =>
       service().control.read((state) => {
         if (indexName === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no index.')
         const index = inSchema(state, schemaId).find(({ definition }) => definition.name === indexName)
-        if (index !== undefined) return { indexDefinitionWithId: indexMessage(index) }
+        if (index !== undefined) return { indexDefinitionWithId: indexMessage(index, call) }
         throw dingoError(Errno.EINDEX_NOT_FOUND, text('vectorTables.noTable', { table: indexName }))
       }),
 
@@ -95,13 +106,19 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
       })),
 
     async createIndex(request, call) {
-      const { context, tracer } = service()
+      const { context, control, tracer, waitingCalls } = service()
       const asked = { operation: 'CreateTable', method: MetaService.method.createIndex, request, call } as const
       const index = await tracer.run(asked, (draft) => {
         requireRoomForIndex(draft)
         const schema = schemaToChange(draft, requireSchemaId(request.schemaId))
         return createIndex(draft, context, schema, idsOf(request.indexId).id, request.indexDefinition)
       })
+      // The Python SDK 0.1.0 does not retry EREGION_NEW. Other clients wait themselves, and can show the progress.
+      if (call.isCppSdk === true) {
+        const isServed = () => regionsOfIndex(control.state, index).every(({ state }) => state !== 'REGION_NEW')
+        // The index exists even if this coordinator stops leading.
+        await waitingCalls.until(call, () => isServed() || undefined, NEW_REGIONS_WAIT_MS).catch(() => undefined)
+      }
       return { indexId: indexIdMessage(index) }
     },
 
@@ -157,7 +174,10 @@ function schemaToChange(view: MetaView, schemaId: number): Schema {
 export const indexIdMessage = ({ id, schemaId }: Pick<IndexEntry, 'id' | 'schemaId'>): DingoCommonId =>
   commonIdMessage(EntityType.INDEX, schemaId, id)
 
-function indexMessage(index: IndexEntry): MessageInitShape<typeof IndexDefinitionWithIdSchema> {
+function indexMessage(
+  index: IndexEntry,
+  { isCppSdk }: CallContext,
+): MessageInitShape<typeof IndexDefinitionWithIdSchema> {
   const { id, schemaId, definition } = index
   const starts = (definition.indexPartition?.partitions ?? []).map(({ range }) => range?.startKey ?? noBytes)
   const hasPartitions =
@@ -167,7 +187,20 @@ function indexMessage(index: IndexEntry): MessageInitShape<typeof IndexDefinitio
     "the definition of an index cannot end the process of DingoDB's SDK",
     { indexId: id },
   )
-  return { indexId: indexIdMessage(index), indexDefinition: definition, tenantId: BigInt(index.tenantId) }
+  const indexDefinition = isCppSdk === true ? withCppScalarTypes(definition) : definition
+  return { indexId: indexIdMessage(index), indexDefinition, tenantId: BigInt(index.tenantId) }
+}
+
+/** With the types in which stores give the scalar values to the SDK. */
+function withCppScalarTypes(definition: IndexDefinition): IndexDefinition {
+  const copy = clone(IndexDefinitionSchema, definition)
+  const schema = copy.indexParameter?.vectorIndexParameter?.scalarSchema
+  if (schema === undefined) return copy
+  schema.fields = schema.fields.flatMap((field) => {
+    const fieldType = cppScalarTypeOf(field.fieldType)
+    return fieldType === undefined ? [] : { ...field, fieldType }
+  })
+  return copy
 }
 
 /** From the region's last measurement while it has no index, or one that still has the vectors of before a split. */

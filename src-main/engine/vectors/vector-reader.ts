@@ -51,16 +51,14 @@ export class VectorReader {
     this.#options = options
   }
 
-  /** In the order of the ids; undefined for missing, deleted and expired ones. */
+  /** In the order of the ids; undefined for missing, deleted and expired ones. A repeated id is read once. */
   async get(ids: readonly bigint[], parts: VectorParts = {}): Promise<ReadonlyArray<EncodedVector | undefined>> {
     const { region, ts, cause } = this.#options
-    const keys = ids.map((id) => vectorKeyIn(region, id))
-    const versions = (await newestEntries(this.#snapshot, keys, ts, cause)).map((version) =>
-      version !== undefined && this.#isVisible(version.value) ? version : undefined,
-    )
-    const existing = versions.filter((version) => version !== undefined)
-    const found = (await this.#withParts(existing, parts)).values()
-    return versions.map((version) => version && found.next().value)
+    const keys = [...new Set(ids)].map((id) => vectorKeyIn(region, id))
+    const versions = (await newestEntries(this.#snapshot, keys, ts, cause)).filter((version) => version !== undefined)
+    const visible = versions.filter(({ value }) => this.#isVisible(value))
+    const found = new Map((await this.#withParts(visible, parts)).map((vector) => [vector.id, vector]))
+    return ids.map((id) => found.get(id))
   }
 
   /** Pages of the vectors that are neither deleted nor expired, in the order of their ids. No page is empty. */

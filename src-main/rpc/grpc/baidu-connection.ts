@@ -150,4 +150,5 @@ const contextOf = (method: string, peer: string, abort: AbortController): CallCo
   signal: abort.signal,
   remainingMs: undefined,
   traceId: undefined,
+  isCppSdk: true,
 })

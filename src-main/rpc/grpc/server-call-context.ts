@@ -49,6 +49,10 @@ export class ServerCallContext implements CallContext {
     return readTraceId(this.#call.metadata.get(TRACE_ID_HEADER)[0])
   }
 
+  get isCppSdk(): boolean {
+    return this.#call.metadata.get('user-agent').some((agent) => agent.includes('grpc-c++'))
+  }
+
   get expiresAtMs(): number | undefined {
     return readExpiry(this.#call.metadata.get(EXPIRY_HEADER)[0])
   }

@@ -31,6 +31,25 @@ const METRICS: Readonly<Record<VectorMetric, MetricType>> = {
   hamming: MetricType.HAMMING,
 }
 
+const CPP_SCALAR_TYPES: Readonly<Partial<Record<ScalarFieldType, ScalarFieldType>>> = {
+  [ScalarFieldType.BOOL]: ScalarFieldType.BOOL,
+  [ScalarFieldType.INT8]: ScalarFieldType.INT64,
+  [ScalarFieldType.INT16]: ScalarFieldType.INT64,
+  [ScalarFieldType.INT32]: ScalarFieldType.INT64,
+  [ScalarFieldType.INT64]: ScalarFieldType.INT64,
+  [ScalarFieldType.FLOAT32]: ScalarFieldType.DOUBLE,
+  [ScalarFieldType.DOUBLE]: ScalarFieldType.DOUBLE,
+  [ScalarFieldType.STRING]: ScalarFieldType.STRING,
+  [ScalarFieldType.DATETIME]: ScalarFieldType.STRING,
+}
+
+/**
+ * DingoDB's C++ and Python SDKs read only BOOL, INT64, DOUBLE and STRING (vector_common.h).
+ *
+ * @returns the one of them that has all values of a type; undefined if there is none
+ */
+export const cppScalarTypeOf = (type: ScalarFieldType): ScalarFieldType | undefined => CPP_SCALAR_TYPES[type]
+
 /** Undefined for NONE and for unknown values. */
 export const vectorMetricOf = (type: MetricType): VectorMetric | undefined =>
   (Object.keys(METRICS) as VectorMetric[]).find((metric) => METRICS[metric] === type)

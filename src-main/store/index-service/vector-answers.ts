@@ -2,10 +2,15 @@ import type { MessageInitShape } from '@bufbuild/protobuf'
 import { storedScalarsOf, storedTableDataOf, storedValuesOf } from '../../engine/vectors/vector-codec'
 import type { VectorParts } from '../../engine/vectors/vector-reader'
 import type { EncodedVector } from '../../engine/vectors/vector-records'
-import type { VectorWithId, VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
+import type { CallContext } from '../../rpc/call'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../../rpc/call-errors'
+import { dingoError } from '../../rpc/dingo-error'
+import type { ScalarField, ScalarValue, VectorWithId, VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
 import { ValueType } from '../../rpc/generated/dingodb/common_pb'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import { cppScalarTypeOf } from '../../rpc/messages/vector-index'
 import { assert } from '../../shared/assert'
-import { READABLE_SCALAR_TYPES } from './vector-checks'
+import { text } from '../../shared/words/text'
 
 // DingoDB's Python and C++ SDKs end their process if an answer has the wrong shape. An error is the lesser harm.
 
@@ -25,15 +30,31 @@ export const partsToRead = (wanted: WantedParts): VectorParts => ({
   tableData: !wanted.withoutTableData,
 })
 
-/** Returns a function that converts stored vectors. It throws INTERNAL for one that the SDKs could not read. */
-export function vectorAnswerer(wanted: WantedParts): (stored: EncodedVector) => VectorAnswer {
+/**
+ * Returns a function that converts the stored vectors of one answer. It throws EVECTOR_EXCEED_MAX_REQUEST_SIZE as soon as they cannot
+ * fit into a message, because a small request can ask for the same large vector thousands of times.
+ */
+export function vectorAnswerer(
+  wanted: WantedParts,
+  { isCppSdk = false }: Pick<CallContext, 'isCppSdk'>,
+): (stored: EncodedVector) => VectorAnswer {
   const selected = new Set(wanted.selectedKeys)
-  return (stored) => ({
-    id: stored.id,
-    ...(!wanted.withoutVectorData && { vector: valuesAnswer(stored) }),
-    ...(!wanted.withoutScalarData && { scalarData: scalarsAnswer(stored, selected) }),
-    ...(!wanted.withoutTableData && { tableData: storedTableDataOf(stored) }),
-  })
+  let bytes = 0
+  return (stored) => {
+    if (!wanted.withoutVectorData) bytes += stored.vector.length
+    if (!wanted.withoutScalarData) bytes += stored.scalarData.length
+    if (!wanted.withoutTableData) bytes += stored.tableData.length
+    if (bytes > DEFAULT_MAX_MESSAGE_BYTES) {
+      const words = text('vectorRequests.largeAnswer', { most: DEFAULT_MAX_MESSAGE_BYTES })
+      throw dingoError(Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE, words)
+    }
+    return {
+      id: stored.id,
+      ...(!wanted.withoutVectorData && { vector: valuesAnswer(stored) }),
+      ...(!wanted.withoutScalarData && { scalarData: scalarsAnswer(stored, selected, isCppSdk) }),
+      ...(!wanted.withoutTableData && { tableData: storedTableDataOf(stored) }),
+    }
+  }
 }
 
 function valuesAnswer(stored: EncodedVector) {
@@ -43,13 +64,24 @@ function valuesAnswer(stored: EncodedVector) {
   return vector
 }
 
-function scalarsAnswer(stored: EncodedVector, selected: ReadonlySet<string>) {
+function scalarsAnswer(stored: EncodedVector, selected: ReadonlySet<string>, isCppSdk: boolean) {
   const all = Object.entries(storedScalarsOf(stored).scalarData)
   const values = selected.size === 0 ? all : all.filter(([name]) => selected.has(name))
-  for (const [name, { fieldType }] of values) {
-    assert(READABLE_SCALAR_TYPES.has(fieldType), 'clients know the type of a scalar value', { id: stored.id, name })
-  }
-  return { scalarData: Object.fromEntries(values) }
+  return { scalarData: Object.fromEntries(isCppSdk ? values.flatMap(forCppSdk) : values) }
+}
+
+/** The same value in a type that the SDK can read; none if there is no such type. */
+function forCppSdk([name, value]: readonly [string, ScalarValue]): Array<[string, ScalarValue]> {
+  const fieldType = cppScalarTypeOf(value.fieldType)
+  if (fieldType === undefined) return []
+  const fields = value.fields.map((field) => ({ ...field, data: widened(field.data) }))
+  return [[name, { ...value, fieldType, fields }]]
+}
+
+function widened(data: ScalarField['data']): ScalarField['data'] {
+  if (data.case === 'intData') return { case: 'longData', value: BigInt(data.value) }
+  if (data.case === 'floatData') return { case: 'doubleData', value: data.value }
+  return data.case === 'datetimeData' ? { case: 'stringData', value: data.value } : data
 }
 
 /** Returns the answers. @throws SandboxError INTERNAL unless there is one for each id */

@@ -6,23 +6,14 @@ import { assert } from '../../shared/assert'
 import type { Replica } from '../../shared/model/replica'
 import type { VectorIndexDefinition } from '../../shared/model/vector-index'
 import { isBinaryIndex } from '../../shared/model/vector-index'
-import { isVectorId, VECTOR_ID_END, vectorIdsOf, vectorKeyIn } from '../../shared/vector-key'
+import { isVectorId, VECTOR_ID_END, vectorIdsOf } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
-import { checkRequestKey } from '../service/request-checks'
 
 // DingoDB's checks (index_service.cc), and those that it makes only after it has written a vector, or never.
 
 /** The most vectors or ids in a request, and the most results of a query. */
 export const MAX_VECTORS_AT_ONCE = 4_096
 const MAX_REQUEST_BYTES = 32 * 1024 * 1024
-
-/** DingoDB's Python and C++ SDKs end their process when they read a scalar value of another type (vector_common.h). */
-export const READABLE_SCALAR_TYPES: ReadonlySet<ScalarFieldType> = new Set([
-  ScalarFieldType.BOOL,
-  ScalarFieldType.INT64,
-  ScalarFieldType.DOUBLE,
-  ScalarFieldType.STRING,
-])
 
 /** Of a region that `regionHandler` has accepted for a method about vectors. */
 export function indexDefinitionOf({ id, vectorIndex }: Replica): VectorIndexDefinition {
@@ -135,22 +126,6 @@ export function checkScalarData(region: Replica, { id: vectorId, scalarData }: V
     const given = nameIn(ScalarFieldType, value.fieldType)
     if (given === needed) continue
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.scalarType', { id, name, given, needed }))
-  }
-  for (const [name, { fieldType }] of values) {
-    if (READABLE_SCALAR_TYPES.has(fieldType)) continue
-    const given = nameIn(ScalarFieldType, fieldType)
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.unreadableScalar', { id, name, given }))
-  }
-}
-
-/**
- * The name of a sped-up scalar value is part of a key, and no replica could apply a write with a key that is too long.
- *
- * @throws SandboxError DINGODB_ERROR EKEY_INVALID
- */
-export function checkScalarKeys(region: Replica): void {
-  for (const { key, isSpedUp } of indexDefinitionOf(region).scalarSchema) {
-    if (isSpedUp) checkRequestKey(Buffer.concat([vectorKeyIn(region, 0n), Buffer.from(key)]))
   }
 }
 

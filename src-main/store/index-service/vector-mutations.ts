@@ -10,14 +10,7 @@ import { vectorIdOf, vectorKeyIn } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
 import { describeBytes } from '../service/request-checks'
 import type { RegionIndex } from '../vector-indexes/region-index'
-import {
-  checkNewVector,
-  checkScalarData,
-  checkScalarKeys,
-  checkVectorId,
-  checkVectorValues,
-  indexDefinitionOf,
-} from './vector-checks'
+import { checkNewVector, checkScalarData, checkVectorId, checkVectorValues, indexDefinitionOf } from './vector-checks'
 import { checkRoomInIndex } from './vector-writes'
 
 /** Makes each vector the value of its row, which locks and commits then store like any other. */
@@ -33,7 +26,7 @@ export function withVectorsAsValues(request: TxnPrewriteRequest): TxnPrewriteReq
  * DingoDB, the index need not be ready.
  *
  * @param mutations their keys must be in the region
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_INVALID, EVECTOR_*
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_*
  */
 export async function checkVectorMutations(
   region: Replica,
@@ -41,7 +34,6 @@ export async function checkVectorMutations(
   mutations: readonly Mutation[],
 ): Promise<void> {
   const definition = indexDefinitionOf(region)
-  checkScalarKeys(region)
   let added = 0
   for (const { op, key, vector } of mutations) {
     const id = vectorIdOf(key)

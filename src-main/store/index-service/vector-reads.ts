@@ -49,7 +49,7 @@ export function vectorReadHandlers(context: StoreServiceContext) {
           checkIdsInRegion(call.region, ids)
           return vectors.get(ids, partsToRead(request))
         })
-        const answerOf = vectorAnswerer(request)
+        const answerOf = vectorAnswerer(request, call.signal)
         return { vectors: onePerId(ids, found).map((vector) => (vector === undefined ? {} : answerOf(vector))) }
       },
     }),
@@ -61,7 +61,7 @@ export function vectorReadHandlers(context: StoreServiceContext) {
         checkFieldWithin('vector_id_start', request.vectorIdStart, 1, VECTOR_ID_END)
         checkFieldWithin('max_scan_count', request.maxScanCount, 1, MAX_VECTORS_AT_ONCE)
         const found = await read(call, request, (vectors) => scan(vectors, request))
-        return { vectors: found.map(vectorAnswerer(request)) }
+        return { vectors: found.map(vectorAnswerer(request, call.signal)) }
       },
     }),
 

@@ -123,7 +123,7 @@ async function search(
   // As in DingoDB, where a search that reads all vectors answers nothing if there are none.
   const isEmpty = options.exact === true && stored.size === 0 && (await index.counts()).count === 0
   checkRegionUnchanged(context, call, request)
-  const batchResults = isEmpty ? [] : resultsOf(found, stored, definition, parameter)
+  const batchResults = isEmpty ? [] : resultsOf(found, stored, call, parameter)
   if (record === undefined) return { batchResults }
   return { batchResults, sandbox: JSON.stringify({ storeId: context.server.storeId, record } satisfies LeaderRecord) }
 }
@@ -177,13 +177,14 @@ async function readFound(
 function resultsOf(
   found: RegionSearchResults,
   stored: ReadonlyMap<bigint, EncodedVector>,
-  definition: VectorIndexDefinition,
+  { region, signal }: RegionRequestContext,
   parameter: VectorSearchParameter,
 ): QueryResult[] {
+  const definition = indexDefinitionOf(region)
   const { dimension, metric } = definition
   const metricType = metricTypeOf(metric)
   const withoutValues = { dimension, valueType: isBinaryIndex(definition) ? ValueType.UINT8 : ValueType.FLOAT }
-  const answerOf = vectorAnswerer(parameter)
+  const answerOf = vectorAnswerer(parameter, signal)
   return found.map((nearest) => ({
     vectorWithDistances: nearest
       .flatMap(({ id, distance }) => {

@@ -15,7 +15,6 @@ import {
   checkIdsInRegion,
   checkNewVector,
   checkScalarData,
-  checkScalarKeys,
   checkVectorBytes,
   checkVectorList,
   checkVectorValues,
@@ -28,7 +27,6 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
   const { server, clock } = context
 
   async function write(call: RegionRequestContext, index: RegionIndex, datum: WriteDatum): Promise<WriteResult> {
-    checkScalarKeys(call.region)
     const result = await timedWrite(context, call, datum)
     await index.caughtUp()
     return result

@@ -1,6 +1,9 @@
 import { create } from '@bufbuild/protobuf'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { checked } from '../../../src-main/client/region-caller'
+import { createIndexRequest } from '../../../src-main/client/vectors/vector-table'
 import { encodeVectorParts } from '../../../src-main/engine/vectors/vector-codec'
+import type { ScalarField } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import {
   MetricType,
   ScalarFieldType,
@@ -8,8 +11,10 @@ import {
   VectorWithIdSchema,
 } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { AlgorithmType, IndexService } from '../../../src-main/rpc/generated/dingodb/index_pb'
+import { MetaService, UpdateIndexRequestSchema } from '../../../src-main/rpc/generated/dingodb/meta_pb'
 import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { UtilService } from '../../../src-main/rpc/generated/dingodb/util_pb'
+import { messageOf } from '../../../src-main/rpc/messages/plain'
 import { onePerId, vectorAnswerer } from '../../../src-main/store/index-service/vector-answers'
 import { callStore } from '../../support/call-store'
 import { keyOf } from '../../support/raft-region'
@@ -20,10 +25,17 @@ import { keyOfId, pointAt, VectorPartition } from './support/vector-region'
 
 const { vectorAdd, vectorBatchQuery, vectorCount, vectorDelete, vectorScanQuery, vectorSearch } = IndexService.method
 const refusal = (name: string) => ({ details: { name } })
-const withScalar = (fieldType: ScalarFieldType) => ({
-  ...pointAt(9),
-  scalarData: { scalarData: { ...pointAt(9).scalarData.scalarData, other: { fieldType } } },
-})
+const scalar = (fieldType: ScalarFieldType, data: ScalarField['data']) => ({ fieldType, fields: [{ data }] })
+const tag = scalar(ScalarFieldType.STRING, { case: 'stringData', value: 'a' })
+const ofJava = {
+  tag,
+  small: scalar(ScalarFieldType.INT16, { case: 'intData', value: -3 }),
+  float: scalar(ScalarFieldType.FLOAT32, { case: 'floatData', value: 0.5 }),
+  day: scalar(ScalarFieldType.DATETIME, { case: 'datetimeData', value: '2026-12-26' }),
+  bytes: scalar(ScalarFieldType.BYTES, { case: 'bytesData', value: Uint8Array.of(1) }),
+  none: { fieldType: ScalarFieldType.NONE, fields: [] },
+}
+const fromJava = { ...pointAt(300, 7_000), scalarData: { scalarData: ofJava } }
 
 let cluster: TestCluster
 let vectors: VectorPartition
@@ -45,7 +57,6 @@ describe('IndexService', () => {
     ['infinity', 'EVECTOR_INVALID', pointAt(9, -Infinity)],
     ['a wrong dimension field', 'EVECTOR_INVALID', { ...pointAt(9), vector: { dimension: 3, floatValues: [1, 2] } }],
     ['a repeated id', 'EVECTOR_ID_DUPLICATED', pointAt(8)],
-    ['a scalar type that would end the SDKs', 'EILLEGAL_PARAMTETERS', withScalar(ScalarFieldType.BYTES)],
   ])('writes nothing of a batch with %s', async (_, name, wrong) => {
     await expect(vectors.call(vectorAdd, { vectors: [pointAt(8), wrong] })).rejects.toMatchObject(refusal(name))
     expect(await vectors.call(vectorCount, { vectorIdStart: 8n, vectorIdEnd: 10n })).toMatchObject({ count: 0n })
@@ -122,11 +133,62 @@ describe('IndexService', () => {
     expect(regionCount).toBeGreaterThan(0n)
   })
 
-  it('fails instead of sending an answer that would end the SDKs', () => {
+  it('keeps scalar values of all types, as Java writes them', async () => {
+    await vectors.call(vectorAdd, { vectors: [fromJava] })
+    expect((await vectors.call(vectorBatchQuery, { vectorIds: [300n] })).vectors).toMatchObject([fromJava])
+  })
+
+  it('gives the C++ and Python SDKs no answer that would end them', () => {
     const all = { withoutVectorData: false, withoutScalarData: false, withoutTableData: false, selectedKeys: [] }
-    const stored = encodeVectorParts(create(VectorWithIdSchema, withScalar(ScalarFieldType.INT32)))
-    expect(() => vectorAnswerer(all)(stored)).toThrow('clients know the type of a scalar value')
+    const answerOf = vectorAnswerer(all, { isCppSdk: true })
+    const stored = encodeVectorParts(create(VectorWithIdSchema, fromJava))
+    const scalarData = {
+      tag,
+      small: scalar(ScalarFieldType.INT64, { case: 'longData', value: -3n }),
+      float: scalar(ScalarFieldType.DOUBLE, { case: 'doubleData', value: 0.5 }),
+      day: scalar(ScalarFieldType.STRING, { case: 'stringData', value: '2026-12-26' }),
+    }
+    expect(create(VectorWithIdSchema, answerOf(stored))).toEqual(
+      create(VectorWithIdSchema, { ...fromJava, scalarData: { scalarData } }),
+    )
     expect(() => onePerId([1n, 2n], [true])).toThrow('each id has an answer')
+  })
+
+  it('refuses to repeat a large vector until the memory is full', async () => {
+    const large = {
+      ...pointAt(400, 8_000),
+      tableData: { tableKey: Uint8Array.of(1), tableValue: new Uint8Array(100_000) },
+    }
+    await vectors.add(large)
+    const tooLarge = refusal('EVECTOR_EXCEED_MAX_REQUEST_SIZE')
+    const vectorIds = Array.from({ length: 700 }, () => large.id)
+    await expect(vectors.call(vectorBatchQuery, { vectorIds })).rejects.toMatchObject(tooLarge)
+    const vectorWithIds = vectorIds.map(() => ({ vector: large.vector }))
+    await expect(vectors.call(vectorSearch, { parameter: { topN: 1 }, vectorWithIds })).rejects.toMatchObject(tooLarge)
+    const { vectors: found } = await vectors.call(vectorBatchQuery, { vectorIds, withoutTableData: true })
+    expect(found.map(({ id }) => id)).toEqual(vectorIds)
+  })
+
+  it('has more room after UpdateIndex, also after a restart', async () => {
+    const cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
+    const { client } = cluster
+    const description = { name: 'small', dimension: 1, hnsw: { maxElements: 1 } }
+    const table = await cluster.run(client.vectors.create(description))
+    const put = (id: bigint) => cluster.run(client.vectors.put(table, [{ id, values: Float32Array.of(1) }]))
+    const full = refusal('EVECTOR_INDEX_EXCEED_MAX_ELEMENTS')
+    await put(1n)
+    await expect(put(2n)).rejects.toMatchObject(full)
+
+    const larger = { ...description, hnsw: { maxElements: 3 } }
+    const { indexId, indexDefinition } = createIndexRequest(larger, { ...table, partitionIds: [] }, 3)
+    const coordinator = cluster.simulated.createChannels().to(cluster.host.addresses().coordinators[0] ?? '')
+    const update = messageOf(UpdateIndexRequestSchema, { indexId, newIndexDefinition: indexDefinition })
+    checked(await cluster.run(coordinator.unary(MetaService.method.updateIndex, update)))
+    await cluster.run(cluster.env.clock.sleep(2_000))
+    await put(2n)
+    for (const { nodeId } of cluster.host.nodes()) await cluster.run(cluster.host.restartNode(nodeId))
+    await put(3n)
+    await expect(put(4n)).rejects.toMatchObject(full)
   })
 })
 

@@ -19,8 +19,7 @@ export const en = {
   notFinite: 'A vector contains {value}, which has no distance to other vectors. Use finite numbers.',
   missingScalar: 'Vector {id} lacks the scalar value {name}, which the index requires.',
   scalarType: 'The scalar value {name} of vector {id} has the type {given}, but the index needs {needed}.',
-  unreadableScalar:
-    "The scalar value {name} of vector {id} has the type {given}, which would end DingoDB's Python and C++ clients when they read it. Use BOOL, INT64, DOUBLE or STRING.",
+  largeAnswer: 'The answer would have more than {most} bytes. Ask for fewer vectors, or without their data.',
   full: 'The index of region {region} has room for {most} vectors, deleted ones included. Create a table with a greater max_elements.',
   manyResults: 'More than {most} vectors are within the radius. Use a smaller radius, or fewer queries.',
   noMetric: 'The request has no valid {field}. Set it.',
