@@ -17,7 +17,9 @@ import { clusterOptions, writingOptions } from './options'
 import { isRaw, readKeys, readPair, readRowArgument } from './row-arguments'
 import type { NamedCells } from './table-rows'
 import { rowJson, shortCell, shownRow } from './table-rows'
-import { deleteVector, getVector, putVector } from './vector-rows'
+
+/** Most tables have no vectors, and loading takes time. */
+const vectorRows = () => import('./vector-rows')
 
 const keyFileOption: Option = {
   name: 'key-file',
@@ -52,7 +54,7 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
     const ttlMs = options.wholeNumber('ttl', 1, Number.MAX_SAFE_INTEGER)
     return withTable(world, options, 'writes', async (client, { tables }) => {
       const vectors = await vectorTableOption(tables, options, world.signal)
-      if (vectors !== undefined) return putVector(row, client, vectors, options, world)
+      if (vectors !== undefined) return (await vectorRows()).putVector(row, client, vectors, options, world)
       const words = await keyWords(tables, options, world.signal)
       const { keys, value } = pairOf(words)
       const names = await tables.catalogue()
@@ -88,7 +90,7 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
     const keysOf = await readKeys(options, world)
     return withTable(world, options, 'reads', async (client, { tables }) => {
       const vectors = await vectorTableOption(tables, options, world.signal)
-      if (vectors !== undefined) return getVector(client, vectors, options, world)
+      if (vectors !== undefined) return (await vectorRows()).getVector(client, vectors, options, world)
       const words = await keyWords(tables, options, world.signal, findTable)
       const names = await tables.catalogue()
       const { key, storeKey, value } = await readFirst(client, names, words, keysOf(words), world.signal)
@@ -157,7 +159,7 @@ In a table with columns, KEY is the value of its key column, or one value for ea
     const keysOf = await readKeys(options, world)
     return withTable(world, options, 'writes', async (client, { tables }) => {
       const vectors = await vectorTableOption(tables, options, world.signal)
-      if (vectors !== undefined) return deleteVector(client, vectors, options, world)
+      if (vectors !== undefined) return (await vectorRows()).deleteVector(client, vectors, options, world)
       const words = await keyWords(tables, options, world.signal)
       const names = await tables.catalogue()
       // eslint-disable-next-line no-useless-assignment -- the compiler does not know that there is always a key
