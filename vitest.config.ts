@@ -8,6 +8,8 @@ import './src-main/launcher/generate.mjs'
 const slowTests = 'test/**/*.slow.test.ts'
 
 const shared = {
+  // Simulations make many short-lived objects. With more room for them, and their shapes kept, they need a tenth less time.
+  execArgv: ['--max-semi-space-size=128', '--retain-maps-for-n-gc=1000000'],
   // A process runs many files, because loading the modules for each takes longer than most tests.
   isolate: false,
   // Generous, because other programs may load the machine.
@@ -30,7 +32,7 @@ const inPage = {
   environment: 'happy-dom',
   setupFiles: 'test/renderer/support/clean-page.ts',
   // Node 25 and later have a `localStorage` of their own, which is undefined and hides that of the page.
-  execArgv: 'localStorage' in globalThis ? ['--no-experimental-webstorage'] : [],
+  execArgv: [...shared.execArgv, ...('localStorage' in globalThis ? ['--no-experimental-webstorage'] : [])],
 }
 
 /** Those of the window take longest, and at the end a processor would have nothing else to do. */
