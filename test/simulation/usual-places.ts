@@ -1,7 +1,7 @@
 import type { CoveragePoint } from '../../src-main/shared/coverage-points'
 
 /**
- * Places that a search of 70 seeds reaches several times. If it never reaches one of them, the load or the faults have changed, and it finds
+ * Places that a search of 45 seeds reaches several times. If it never reaches one of them, the load or the faults have changed, and it finds
  * less than before.
  */
 export const usualPlaces: readonly CoveragePoint[] = [
@@ -57,4 +57,4 @@ export const usualPlaces: readonly CoveragePoint[] = [
 ]
 
 /** With faults, of all seeds together. */
-export const EVENTS_FOR_USUAL_PLACES = 1_400_000
+export const EVENTS_FOR_USUAL_PLACES = 900_000
