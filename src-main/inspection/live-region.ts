@@ -2,6 +2,8 @@ import { decodeMessage } from '../rpc/decode-message'
 import type { RaftEvent } from '../raft/core/model/event'
 import type { ReplicaMoment as MomentMessage } from '../rpc/generated/sandbox/inspection_pb'
 import { WatchReplicaResponseSchema } from '../rpc/generated/sandbox/inspection_pb'
+import type { IndexSummary } from '../shared/index-summary'
+import type { IndexEvent } from '../shared/model/index-state'
 import type { ShortEntry } from './log-entry'
 import { shortEntry } from './log-entry'
 
@@ -41,6 +43,10 @@ export interface ReplicaMoment {
   readonly heartbeats?: number
   /** Its group is idle, so it expects no heartbeats. */
   readonly isAsleep?: boolean
+  /** Only while it leads a region with vectors. */
+  readonly index?: IndexSummary | undefined
+  /** What has just happened to that index. */
+  readonly indexEvent?: IndexEvent | undefined
   /** The last 16 entries of its log. */
   readonly entries: readonly ShortEntry[]
 }
@@ -53,7 +59,7 @@ export function readMoments(bytes: Uint8Array, regionId: number, storeId: number
 }
 
 function momentView(message: MomentMessage, regionId: number, storeId: number): readonly ReplicaMoment[] {
-  const { atMs, event, silentMs, state, entries } = message
+  const { atMs, event, indexEvent, silentMs, state, entries } = message
   if (state === undefined) return []
   const moment = {
     regionId,
@@ -75,6 +81,8 @@ function momentView(message: MomentMessage, regionId: number, storeId: number): 
     followers: state.followers.map((follower) => ({ storeId: follower.storeId, savedIndex: follower.savedIndex })),
     heartbeats: state.heartbeats,
     isAsleep: state.isAsleep,
+    ...(state.index !== undefined && { index: JSON.parse(state.index) as IndexSummary }),
+    ...(indexEvent !== undefined && { indexEvent: JSON.parse(indexEvent) as IndexEvent }),
     entries: entries.map(shortEntry),
   }
   return [moment]

@@ -38,6 +38,8 @@ export interface ShortEntry {
   readonly key: string | undefined
   /** The value written to `key`, at most {@link MOST_VALUE_BYTES}; undefined if it writes nothing. Binary values are hex. */
   readonly value: string | undefined
+  /** Only of `vector-add` and `vector-delete`. */
+  readonly vectorCount?: number
 }
 
 /** Fewer than the protocol's, so that a cut value has its mark. */
@@ -49,6 +51,7 @@ export const shortEntry = (entry: LogEntry): ShortEntry => ({
   kind: kindOf(entry),
   key: entry.key && userKeyText(entry.key),
   value: entry.value && valueText(entry.value),
+  ...(entry.vectorCount !== undefined && { vectorCount: entry.vectorCount }),
 })
 
 function kindOf({ kind, key, isDeletion, effect }: LogEntry): ShortEntryKind {

@@ -1,17 +1,23 @@
 import { useI18n } from 'vue-i18n'
 import type { ShortEntry } from '../../src-main/inspection/log-entry'
+import { useIndexWords } from './index-words'
 
 const kindsWithRow: ReadonlySet<ShortEntry['kind']> = new Set<ShortEntry['kind']>(['put', 'delete', 'prewrite'])
 
 /** Whether an entry changes a row. The others are internal. */
 export const hasRow = ({ kind, key }: ShortEntry): boolean => key !== undefined && kindsWithRow.has(kind)
 
+/** Whether an entry changes a row or vectors, so that pictures give it room for its label. */
+export const hasData = (entry: ShortEntry): boolean => hasRow(entry) || entry.vectorCount !== undefined
+
 /** Names log entries, on all screens alike. */
 export function useEntryWords() {
   const { t } = useI18n()
+  const { vectors } = useIndexWords()
 
-  /** `lock`, `new term` */
-  const word = ({ kind }: ShortEntry) => t(`logEntry.word.${kind}`)
+  /** `lock`, `new term`, `add 139 vectors` */
+  const word = ({ kind, vectorCount }: ShortEntry) =>
+    t(`logEntry.word.${kind}`, { vectors: vectorCount === undefined ? '' : vectors(vectorCount) })
 
   /** `ada = blue`, `ada` if it is deleted, or the word of an internal entry. */
   function label(entry: ShortEntry): string {

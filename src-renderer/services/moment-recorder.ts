@@ -158,6 +158,8 @@ export class MomentRecorder {
       if (isLed && known?.role === 'pre-candidate') continue
       const leaderlessMs = isLed ? undefined : this.#countLeaderless(replica)
       if (isNews(replica)) this.#push({ kind: 'raft', replica, leaderlessMs }, replica.atMs)
+      const { storeId, indexEvent: event } = replica
+      if (event !== undefined) this.#push({ kind: 'index', storeId, event }, replica.atMs)
     }
     if (this.#nextLesson !== undefined) this.#change({ lesson: this.#nextLesson.progress })
     this.#nextLesson = undefined

@@ -18,8 +18,12 @@ const shownMs: Readonly<Partial<Record<ReplicaEvent['kind'], number>>> = {
   elected: 800,
 }
 
+/** So does the build of a small index. */
+const BUILD_SHOWN_MS = 1800
+
 function slowMotionMs(moment: Moment | undefined): number {
   const news = moment?.news
+  if (news?.kind === 'index') return news.event.kind === 'building' ? BUILD_SHOWN_MS : 0
   const event = news?.kind === 'raft' ? news.replica.event : undefined
   // Without it, users would not see why a store with an older log cannot win.
   const isDecisive = event?.kind === 'vote-refused' && event.reason === 'log-behind'
@@ -80,7 +84,7 @@ export class MomentTimeline {
       return
     }
     const kind = this.shown.value?.news?.kind
-    if ((kind === 'raft' || kind === 'fault') && !this.#news.isPending.value) this.#news.start()
+    if ((kind === 'raft' || kind === 'fault' || kind === 'index') && !this.#news.isPending.value) this.#news.start()
   }
 
   /** Shows the moment with this id; undefined returns to the newest one. */

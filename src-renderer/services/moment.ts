@@ -2,6 +2,7 @@ import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '
 import type { ReplicaMoment } from '../../src-main/inspection/live-region'
 import type { LessonProgress } from '../../src-main/lessons/lesson'
 import type { HistoryEvent } from '../../src-main/session/cluster-history'
+import type { IndexEvent } from '../../src-main/shared/model/index-state'
 import type { RequestMoment } from './request-moment'
 import { hasEnded } from './request-moment'
 
@@ -9,6 +10,8 @@ import { hasEnded } from './request-moment'
 export type News =
   /** An event of the Raft group. `leaderlessMs` is how long an elected leader was missing. */
   | { readonly kind: 'raft'; readonly replica: ReplicaMoment; readonly leaderlessMs: number | undefined }
+  /** The leader builds its vector index. */
+  | { readonly kind: 'index'; readonly storeId: number; readonly event: IndexEvent }
   /** A fault or repair of nodes, links or disks, mostly caused by the user. */
   | { readonly kind: 'fault'; readonly event: HistoryEvent }
   /** The shown request waits for its next step. */
@@ -50,7 +53,7 @@ export interface Heartbeat {
 /** Whether nothing else has happened to a replica between two of its moments. */
 export function isOnlyHeartbeat(before: ReplicaMoment, after: ReplicaMoment): boolean {
   const { atMs, silentMs, heartbeats } = after
-  return JSON.stringify({ ...before, atMs, silentMs, heartbeats, event: undefined }) === JSON.stringify(after)
+  return JSON.stringify({ ...before, atMs, silentMs, heartbeats, event: undefined, indexEvent: undefined }) === JSON.stringify(after)
 }
 
 /** Whether something else has happened since the request of this moment ended. */

@@ -12,6 +12,7 @@ import type { LockWaits } from '../../store/service/lock-waits'
 import type { StoreMetrics } from '../../store/inspection/store-metrics'
 import { StoreNode } from '../../store/store-node'
 import type { OpenIndex } from '../../store/vector-indexes/running-index'
+import type { VectorIndexes } from '../../store/vector-indexes/vector-indexes'
 import { resolveOldLocks } from './resolve-old-locks'
 import { hostMetrics } from './host-metrics'
 import type { NodeListener } from './runnable-node'
@@ -34,6 +35,8 @@ export interface RoleNode {
   readonly garbage?: GarbageCollector
   /** Missing in a coordinator. */
   readonly lockWaits?: LockWaits
+  /** Missing in a coordinator. */
+  readonly vectorIndexes?: VectorIndexes
 }
 
 /** The caller closes these parts after the node. */

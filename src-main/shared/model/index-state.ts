@@ -20,3 +20,9 @@ export interface RegionIndexState {
   /** Why the last build failed; empty from a store of DingoDB, which does not say. The store tries again. */
   readonly failure: string | undefined
 }
+
+/** A build of an index has counted the stored vectors and begins to add them, or has ended. */
+export type IndexEvent =
+  | { readonly kind: 'building'; readonly count: number }
+  | { readonly kind: 'built'; readonly count: number; readonly durationMs: number }
+  | { readonly kind: 'failed' }

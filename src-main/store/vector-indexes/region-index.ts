@@ -8,7 +8,7 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { backOffMs } from '../../shared/back-off'
 import type { Epoch } from '../../shared/model/epoch'
 import { epochText } from '../../shared/model/epoch'
-import type { IndexCounts, RegionIndexState } from '../../shared/model/index-state'
+import type { IndexCounts, IndexEvent, RegionIndexState } from '../../shared/model/index-state'
 import type { KeyRange } from '../../shared/model/key-range'
 import { isEmptyRange, isSameRange, rangeCovers } from '../../shared/model/key-range'
 import type { Replica } from '../../shared/model/replica'
@@ -35,6 +35,8 @@ export interface RegionIndexContext {
   /** Reports a region to the coordinators soon. */
   readonly report: (regionId: number) => void
   readonly onWarning: (error: SandboxError) => void
+  /** Called when the state may have changed. */
+  readonly onChange?: (regionId: number, event?: IndexEvent) => void
 }
 
 /** The result of one build, kept up to date from the start of that build. */
@@ -214,6 +216,7 @@ export class RegionIndex {
       this.#failed(generation, thrown)
       return false
     }
+    if (changes.length > 0) this.#context.onChange?.(this.#region.id)
     const { count, deletedCount } = generation.counts
     if (generation === this.#serving && deletedCount > count) this.#buildLater(REBUILD_DELAY_MS)
     return true
@@ -248,11 +251,13 @@ export class RegionIndex {
   async #fill(build: Build): Promise<void> {
     const { env, rawEngine } = this.#context
     const { generation, writtenIds, cancel } = build
+    const startedMs = env.clock.monotonicMs()
     const measured = await measureRange(rawEngine, generation.range, {
       maxBytes: Infinity,
       nowMs: env.clock.wallTimeMs(),
     })
     build.total = measured.keyCount
+    if (this.#build === build) this.#context.onChange?.(this.#region.id, { kind: 'building', count: build.total })
     for await (const part of readVectorVersions(rawEngine, generation.range, env.clock.wallTimeMs())) {
       if (this.#build !== build) return
       const unchanged = part.filter(({ id }) => !writtenIds.has(id))
@@ -262,7 +267,10 @@ export class RegionIndex {
     }
     // An index that cannot be opened must fail here, also in an empty region.
     await this.#change(generation, [])
-    if (this.#build === build) this.#serve(generation)
+    if (this.#build !== build) return
+    this.#serve(generation)
+    const durationMs = env.clock.monotonicMs() - startedMs
+    this.#context.onChange?.(this.#region.id, { kind: 'built', count: generation.counts.count, durationMs })
   }
 
   #serve(generation: Generation): void {
@@ -292,6 +300,7 @@ export class RegionIndex {
     this.#wake()
     this.#context.onWarning(indexNotReady(id, cause))
     this.#context.report(id)
+    this.#context.onChange?.(id, { kind: 'failed' })
   }
 
   #dropServing(): void {

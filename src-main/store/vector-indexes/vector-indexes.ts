@@ -1,4 +1,8 @@
 import type { EngineListener } from '../../engine/engine-listener'
+import { Emitter } from '../../shared/emitter'
+import type { IndexSummary } from '../../shared/index-summary'
+import { summarizeIndex } from '../../shared/index-summary'
+import type { IndexEvent } from '../../shared/model/index-state'
 import type { Replica } from '../../shared/model/replica'
 import type { RegionIndexContext } from './region-index'
 import { indexNotReady, RegionIndex } from './region-index'
@@ -12,16 +16,25 @@ export class VectorIndexes {
   readonly #findRegion: (regionId: number) => Replica | undefined
   readonly #indexes = new Map<number, RegionIndex>()
   readonly #ending = new Set<Promise<void>>()
+  readonly #changes = new Emitter<{ readonly regionId: number; readonly event: IndexEvent | undefined }>()
+  /** Fires when the state of an index may have changed. */
+  readonly onChange = this.#changes.event
   #isStopped = false
 
   constructor(context: RegionIndexContext, findRegion: (regionId: number) => Replica | undefined) {
-    this.#context = context
+    this.#context = { ...context, onChange: (regionId, event) => this.#changes.fire({ regionId, event }) }
     this.#findRegion = findRegion
   }
 
   /** Undefined unless this store leads the region, and the region has vectors. */
   find(regionId: number): RegionIndex | undefined {
     return this.#indexes.get(regionId)
+  }
+
+  /** Undefined unless this store leads the region, and the region has vectors. */
+  summaryOf(regionId: number): IndexSummary | undefined {
+    const state = this.find(regionId)?.state
+    return state && summarizeIndex(state, this.#findRegion(regionId)?.epoch.version ?? 0)
   }
 
   /**
@@ -79,6 +92,7 @@ export class VectorIndexes {
     const ending = this.find(regionId)?.end()
     if (ending === undefined) return
     this.#indexes.delete(regionId)
+    this.#changes.fire({ regionId, event: undefined })
     this.#ending.add(ending)
     void ending.then(() => this.#ending.delete(ending))
   }

@@ -67,7 +67,7 @@ watch(useOwnRequestAddress().kind, () => afterPaint(focusNext))
 
 /** The first moment of the latest vote. */
 const lastVote = computed(() => {
-  const events = live.moments.filter(({ news }) => news !== undefined)
+  const events = live.moments.filter(({ news }) => news !== undefined && news.kind !== 'index')
   const before = events.findLastIndex(({ news }) => news?.kind !== 'raft' || votePhaseOf(news.replica) === undefined)
   return events[before + 1]
 })

@@ -52,6 +52,9 @@ const groups = computed<readonly Group[]>(() => {
       else if (isCatchingUp(news.replica))
         found.push({ id: `log-${String(moment.id)}`, label: eventText(news.replica) ?? '', moments: [moment] })
       else found.push({ id: `vote-${String(moment.id)}`, label: t('live.vote'), moments: [moment] })
+    } else if (news.kind === 'index') {
+      if (last?.id.startsWith('index') === true) last.moments.push(moment)
+      else found.push({ id: `index-${String(moment.id)}`, label: t('indexState.event.group'), moments: [moment] })
     } else if (news.kind === 'fault') {
       found.push({ id: `fault-${String(news.event.id)}`, label: historyText(news.event), moments: [moment] })
     } else {

@@ -32,6 +32,7 @@ const {
   version = undefined,
   diskFault = undefined,
   line,
+  index = undefined,
   votes,
   actions,
   columns,
@@ -58,6 +59,8 @@ const {
   /** Undefined unless its disk is broken. */
   diskFault?: 'hang' | 'fail' | undefined
   line: StoreLine
+  /** Only in a region with vectors. `isHeld`: the store has an index, or builds one. */
+  index?: { readonly text: string; readonly isHeld: boolean } | undefined
   /** Who has voted, or who has saved the entry. */
   votes:
     | { readonly label?: string; readonly chips: readonly VoteChip[]; readonly needs: string; readonly all?: number }
@@ -145,6 +148,9 @@ const ring = computed(() => {
         }}</span>
       </p>
     </footer>
+    <span v-if="index" class="index one-line" :class="index.isHeld ? 'held' : 'quiet'" :title="index.text">{{
+      index.text
+    }}</span>
     <span v-if="version !== undefined" class="version nowrap">{{ t('live.client.version', { version }) }}</span>
     <span v-if="diskFault" class="slow-disk person inline-row gap-1 nowrap">
       <HardDrive :size="13" aria-hidden="true" />{{ t(`live.brokenDisk.${diskFault}`) }}
@@ -250,6 +256,7 @@ header :deep(.menu-button) {
 
 /* On the edge, because small cards have no room left. */
 .slow-disk,
+.index,
 .version {
   position: absolute;
   top: -10px;
@@ -267,6 +274,22 @@ header :deep(.menu-button) {
   right: auto;
   left: 56px;
   box-shadow: 0 0 0 1.5px var(--hue);
+}
+
+.index {
+  top: auto;
+  right: auto;
+  bottom: -11px;
+  left: 10px;
+  max-width: calc(100% - 20px);
+  box-shadow: 0 0 0 1px var(--color-line-strong);
+  font-weight: 500;
+  line-height: 20px;
+}
+
+.index.held {
+  box-shadow: 0 0 0 1.5px var(--hue);
+  font-weight: 620;
 }
 
 .changed {

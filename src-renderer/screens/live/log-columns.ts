@@ -1,6 +1,6 @@
 import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
 import type { ShortEntry } from '../../../src-main/inspection/log-entry'
-import { hasRow } from '../../services/entry-words'
+import { hasData } from '../../services/entry-words'
 
 /** The entries of one index, aligned in all cards. */
 export interface LogColumn {
@@ -17,6 +17,7 @@ export interface LogColumn {
 const GAP = 4
 const THIN = 12
 const LEAST_FOR_ROW = 78
+const LEAST_FOR_VECTORS = 104
 const DIGIT = 6.5
 const BETWEEN_NUMBERS = 3
 /** In a row. Many elections would fill the cards, and hide the rows before them. */
@@ -37,12 +38,12 @@ export function logColumns(replicas: readonly ReplicaMoment[], room: number): re
   const newest = Math.max(0, ...replicas.flatMap((replica) => replica.entries.map(({ index }) => index)))
   for (let index = newest; index > 0; index -= 1) {
     const entries = replicas.flatMap((replica) => replica.entries.filter((entry) => entry.index === index))
-    const entry = entries.find(hasRow) ?? entries[0]
+    const entry = entries.find(hasData) ?? entries[0]
     if (entry === undefined || replicas.some((replica) => isUnreported(replica, index))) break
-    const isThin = !hasRow(entry)
+    const isThin = !hasData(entry)
     thinInRow = isThin ? thinInRow + 1 : 0
     if (thinInRow > MOST_THIN) continue
-    const width = isThin ? THIN : LEAST_FOR_ROW
+    const width = isThin ? THIN : entry.vectorCount === undefined ? LEAST_FOR_ROW : Math.min(LEAST_FOR_VECTORS, room)
     left -= width + GAP
     if (left < 0) break
     const middle = left + width / 2

@@ -5,6 +5,7 @@ import { isRead } from '../../../src-main/shared/request-steps'
 import { errorWords } from '../../services/error-words'
 import { useHistoryWords } from '../../services/history-words'
 import { useMsSince } from '../../services/host-age'
+import { useIndexWords } from '../../services/index-words'
 import { useLiveStore } from '../../services/live-store'
 import type { Moment } from '../../services/moment'
 import type { RequestMoment } from '../../services/request-moment'
@@ -37,6 +38,7 @@ export function useLiveHeadline(region: LiveRegion) {
   const { runningMs } = useTracingStore()
   const rowText = useRowTextStore()
   const historyText = useHistoryWords()
+  const indexWords = useIndexWords()
   const { nameOf, listOf, eventText, stepText, changeText, requestText } = useLiveWords()
   const reasonOf = useElectionReasons(() => region.regionId.value)
 
@@ -53,6 +55,7 @@ export function useLiveHeadline(region: LiveRegion) {
       const replica = isTimeout ? { ...news.replica, silentMs: runningMs(leaderlessSinceMs, atMs) } : news.replica
       return eventText(replica, reasonOf(news)) ?? ''
     }
+    if (news?.kind === 'index') return indexWords.sentence(news.event, nameOf(news.storeId))
     if (news?.kind === 'fault') return historyText(news.event)
     if (request?.step?.kind === 'send-entry') return sendingText(moment, request, request.step.nodeId)
     if (request?.step !== undefined) return stepText(request.step, request)

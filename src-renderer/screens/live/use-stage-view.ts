@@ -6,6 +6,7 @@ import { stageId } from '../../../src-main/shared/trace-order'
 import { useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'
 import { useHostNowMs } from '../../services/host-age'
+import { useIndexWords } from '../../services/index-words'
 import { useLiveStore } from '../../services/live-store'
 import { useNodeControlStore } from '../../services/node-control-store'
 import { useOverviewStore } from '../../services/overview-store'
@@ -36,6 +37,7 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
   const overview = useOverviewStore()
   const rowText = useRowTextStore()
   const control = useNodeControlStore()
+  const indexWords = useIndexWords()
   const { nameOf } = useLiveWords()
   const { drainItem, removeItem } = useRemoveStore()
 
@@ -56,6 +58,19 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
       return { text: t('live.line.saving', { index: ownIndex.value }) }
     }
     return stage.lineOf(replica)
+  }
+
+  /** Undefined in a region without vectors. */
+  function indexLineOf(storeId: number, replica: ReplicaMoment | undefined): StageStore['card']['index'] {
+    const ofRegion = region.tile.value?.index
+    if (ofRegion === undefined) return undefined
+    // Without Raft, a store reports no moments.
+    const index = region.hasRaft.value ? replica?.index : ofRegion
+    const state = live.shown?.nodes.get(storeId) ?? 'running'
+    if (state !== 'running' && state !== 'paused') return index && { text: t('indexState.card.gone'), isHeld: false }
+    if (index !== undefined) return { text: indexWords.line(index), isHeld: true }
+    const text = t(replica?.role === 'leader' ? 'indexState.card.notYet' : 'indexState.card.absent')
+    return replica && { text, isHeld: false }
   }
 
   /** Which stores have the entry of the request on disk. */
@@ -238,6 +253,7 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
       ordinal: overview.storesById.get(storeId)?.ordinal ?? region.storeIds.value.indexOf(storeId) + 1,
       hasRaft: region.hasRaft.value,
       line: lineOf(storeId, replica),
+      index: indexLineOf(storeId, replica),
       version: client.versionOn(storeId),
       ownTerm: request.value?.entry?.term,
       isSaving: stage.isRunning(storeId) && (isSaving(storeId) || hasProposed(replica)),

@@ -8,7 +8,7 @@ import type {
 } from '../../../src-main/cluster/cluster-events'
 import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
 import type { BrokenDisk } from '../../../src-main/lab/recording'
-import { hasRow, useEntryWords } from '../../services/entry-words'
+import { hasData, useEntryWords } from '../../services/entry-words'
 import { useLessonStore } from '../../services/lesson-store'
 import type { MenuItem } from '../../ui/menu-item'
 import type { VoteChip } from '../../ui/VoteChips.vue'
@@ -95,7 +95,7 @@ export function useStage(
   /** `7: ada = blue`. Logs can have entries of other terms at the same index. */
   function entryText({ index, term }: { readonly index: number; readonly term: number }): string {
     const all = replicas.value.flatMap(({ entries }) => entries)
-    const entry = all.find((each) => each.index === index && each.term === term && hasRow(each))
+    const entry = all.find((each) => each.index === index && each.term === term && hasData(each))
     return entry === undefined
       ? t('live.message.entry', { index })
       : t('live.message.row', { index, row: entryWords.label(entry) })

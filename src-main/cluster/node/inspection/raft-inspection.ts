@@ -191,7 +191,7 @@ export function describeEntry({ index, term, type, data }: Entry, maxBytes: numb
   }
 }
 
-type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect'>
+type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect' | 'vectorCount'>
 
 function effectOf(data: Uint8Array): Effect {
   try {
@@ -206,7 +206,8 @@ function effectOf(data: Uint8Array): Effect {
     const [first] = requests
     if (first === undefined) return {}
     if (first.kind === 'delete-versions') return { effect: first.kind }
-    return firstPairOf(first)
+    const vectors = first.vectors ?? first.ids
+    return vectors === undefined ? firstPairOf(first) : { effect: first.kind, vectorCount: vectors.length }
   } catch {
     // A coordinator has other commands.
     return {}

@@ -12,6 +12,7 @@ import {
   WatchReplicaRequestSchema,
   WatchReplicaResponseSchema,
 } from '../../../rpc/generated/sandbox/inspection_pb'
+import type { RoleNode } from '../role-node'
 import type { EntryMessage } from './raft-inspection'
 import { entryMessage, readExisting } from './raft-inspection'
 import { replicaState, storesInEvent } from './replica-state'
@@ -26,6 +27,7 @@ interface Moment {
   readonly atMs: number
   readonly silentMs: number
   readonly event?: string
+  readonly indexEvent?: string
   readonly state: MessageInitShape<typeof ReplicaStateSchema>
 }
 
@@ -36,6 +38,7 @@ export interface WatchedNode {
   readonly clock: Clock
   readonly raftManager: RaftNodeManager
   readonly tickMs: number
+  readonly indexes?: RoleNode['vectorIndexes']
 }
 
 /** Serves InspectionService.WatchReplica. @returns ends the watch */
@@ -53,7 +56,7 @@ class ReplicaWatch {
   readonly #node: WatchedNode
   readonly #regionId: number
   readonly #send: SendMoments
-  readonly #stops: ReadonlyArray<() => void>
+  readonly #stops: ReadonlyArray<(() => void) | undefined>
   readonly #sending = new SerialQueue()
   /** The moments with events that have not been sent yet. */
   #moments: Moment[] = []
@@ -65,16 +68,20 @@ class ReplicaWatch {
     this.#node = node
     this.#regionId = regionId
     this.#send = send
-    const { raftManager } = node
+    const { raftManager, indexes } = node
+    const sendSoon = (changed: number) => {
+      if (changed === regionId && this.#timer === undefined) this.#sendAfter(STATE_INTERVAL_MS)
+    }
     this.#stops = [
       raftManager.onEvent((noticed) => {
         if (noticed.regionId !== regionId) return
-        this.#moments.push({ ...this.#momentOf(noticed.status), event: JSON.stringify(noticed.event, storesInEvent) })
-        this.#timer?.cancel()
-        this.#sendAfter(0)
+        this.#sendEvent({ ...this.#momentOf(noticed.status), event: JSON.stringify(noticed.event, storesInEvent) })
       }),
-      raftManager.onChange((changed) => {
-        if (changed === regionId && this.#timer === undefined) this.#sendAfter(STATE_INTERVAL_MS)
+      raftManager.onChange(sendSoon),
+      indexes?.onChange(({ regionId: changed, event }) => {
+        const status = event && changed === regionId ? raftManager.find(regionId)?.coreStatus() : undefined
+        if (status === undefined) sendSoon(changed)
+        else this.#sendEvent({ ...this.#momentOf(status), indexEvent: JSON.stringify(event) })
       }),
     ]
     this.#sendAfter(0)
@@ -83,7 +90,13 @@ class ReplicaWatch {
 
   end(): void {
     this.#timer?.cancel()
-    for (const stop of this.#stops) stop()
+    for (const stop of this.#stops) stop?.()
+  }
+
+  #sendEvent(moment: Moment): void {
+    this.#moments.push(moment)
+    this.#timer?.cancel()
+    this.#sendAfter(0)
   }
 
   /** With a timer, because the log gets new entries only at the end of an event's turn. */
@@ -118,16 +131,18 @@ class ReplicaWatch {
     )
   }
 
-  #isNews({ event, state }: Moment): boolean {
+  #isNews({ event, indexEvent, state }: Moment): boolean {
     const bytes = toBinary(ReplicaStateSchema, create(ReplicaStateSchema, state))
     const hasChanged = compareBytes(bytes, this.#lastState) !== 0
     this.#lastState = bytes
-    return hasChanged || event !== undefined
+    return hasChanged || event !== undefined || indexEvent !== undefined
   }
 
   #momentOf(status: RaftStatus): Moment {
-    const { clock, tickMs, raftManager } = this.#node
+    const { clock, tickMs, raftManager, indexes } = this.#node
     const state = replicaState(status)
+    // A store drops its index a moment after it has stepped down.
+    const index = state.role === 'leader' ? indexes?.summaryOf(this.#regionId) : undefined
     return {
       atMs: clock.wallTimeMs(),
       silentMs: state.role === 'leader' ? 0 : Math.round(status.electionElapsed * tickMs),
@@ -137,6 +152,7 @@ class ReplicaWatch {
         followers: [...state.followers],
         heartbeats: raftManager.find(this.#regionId)?.heartbeats ?? 0,
         isAsleep: status.isAsleep,
+        ...(index && { index: JSON.stringify(index) }),
       },
     }
   }

@@ -30,7 +30,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
   const heapUsedBytes = () => env.memory().heapUsedBytes
   const metrics = new NodeMetrics({ ...regions, clock, calls: role.metrics, eventLoopDelay, heapUsedBytes })
   const engine = { clock, nodeClock: env.clock, engine: rawEngine, nodeName: config.name }
-  const replicas = { clock, raftManager, tickMs: config.settings.raft.tickMs }
+  const replicas = { clock, raftManager, tickMs: config.settings.raft.tickMs, indexes: role.vectorIndexes }
   registry.add(
     InspectionService,
     inspectionHandlers({

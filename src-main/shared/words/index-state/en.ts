@@ -15,5 +15,27 @@ export const en = {
     closed: 'built at the next request',
     absent: 'none: only the leader needs one',
   },
+  /** On the card of a store. */
+  card: {
+    ready: 'Index ready, {vectors}',
+    building: 'Builds its index',
+    buildingWith: 'Builds its index: {done} of {total}',
+    other: 'Index: {state}',
+    absent: 'Has no index',
+    notYet: 'Has no index yet',
+    gone: 'Its index is gone',
+  },
+  event: {
+    building: '{store} builds the index from the {vectors} on its disk',
+    built: '{store} has built the index of {vectors} in {time}',
+    failed: '{store} could not build the index, and will try again',
+    group: 'Build the index',
+  },
+  why: {
+    title: 'Why only the leader has an index',
+    text: 'Every store has the vectors on its disk, because they came through the log. The index only makes searches fast, and only the leader answers them. So it builds the index in its memory, and searches wait until that is done.',
+  },
+  search: 'Search in this table',
+  noLoad: 'The write load writes rows, but this region has vectors.',
   ids: { all: 'all ids', before: 'ids below {to}', between: 'ids {from} to {last}', from: 'ids from {from}' },
 } as const
