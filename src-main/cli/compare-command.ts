@@ -1,6 +1,7 @@
 import { counted } from '../shared/counted'
 import type { RegionDifference } from '../shared/region-differences'
 import { differenceKinds, differencesAsCsv, filterDifferences } from '../shared/region-differences'
+import { english, text } from '../shared/words/text'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import type { ClusterComparison } from '../inspection/compare-cluster'
 import { compareCluster } from '../inspection/compare-cluster'
@@ -15,7 +16,8 @@ import { textTable } from './shapes'
 const NOTICE_AFTER_MS = 1_000
 
 export const compareCommand: Command = {
-  details: `Lists missing and unexpected replicas, differences in epoch, range, state and leader, and keys of tables without a region.
+  details: `Lists missing and unexpected replicas, differences in epoch, range, state and leader, keys of tables without a region,
+and vector indexes that are not ready or lack vectors.
 Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
 do about them. The exit status is 5 if there are differences, or if a store does not answer.`,
   options: [
@@ -68,7 +70,10 @@ export async function compareRegions(
     output.progress(`Checking ${counted(count, 'difference')} again in ten seconds`)
   }
   try {
-    return await compareCluster(reader, { regionId, signal, onRepeat })
+    const comparison = await compareCluster(reader, { regionId, withCounts: true, signal, onRepeat })
+    const { uncountedIndexes: count = 0 } = comparison
+    if (count > 0) output.note(english(text('indexState.uncounted', { count })))
+    return comparison
   } finally {
     notice.cancel()
   }

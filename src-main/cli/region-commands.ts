@@ -4,6 +4,9 @@ import type { TableNames } from '../inspection/key-view'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../inspection/orphan-regions'
 import type { RegionFacts } from '../inspection/region-facts'
 import { isPlanned } from '../inspection/region-map'
+import { indexSummaryText } from '../shared/index-summary'
+import { english } from '../shared/words/text'
+import { VECTOR_ID_END, vectorIdsOf } from '../shared/vector-key'
 import { epochText } from '../shared/model/epoch'
 import type { Region, RegionEntry } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
@@ -37,7 +40,8 @@ const listCommand: Command = {
     return withClient(world, options, 'reads', async (_client, { reader }) => {
       const { regions, maps } = await readRegions(reader, world.output)
       const headings = ['ID', 'NAME', 'STATE', 'PROBLEMS', 'EPOCH', 'LEADER', 'STORES', 'START', 'END']
-      const rowOf = ({ entry, concerns, leaderStoreId, storeIds }: RegionFacts) => [
+      if (regions.some(({ index }) => index !== undefined)) headings.push('INDEX')
+      const rowOf = ({ entry, concerns, leaderStoreId, storeIds, index }: RegionFacts) => [
         String(entry.id),
         entry.name,
         stateName(entry.state),
@@ -45,7 +49,8 @@ const listCommand: Command = {
         epochText(entry.epoch),
         String(leaderStoreId ?? 'none'),
         storeIds.join(' '),
-        ...rangeTexts(entry.range, maps.names),
+        ...endsOf(entry, maps.names),
+        index === undefined ? '' : english(indexSummaryText(index)),
       ]
       const json = { regions: regions.map(regionJson) }
       return printResult(world, options, json, () => textTable(headings, regions.map(rowOf)))
@@ -184,9 +189,22 @@ export function parseRegionId(word: string): number {
   throw refused(`"${word}" is not a region id`, 'Give a whole number above 0; see "region list"')
 }
 
+/** Those of a region with vectors are ids. */
+function endsOf({ range, vectorIndex }: Region, names: TableNames): readonly [start: string, end: string] {
+  if (vectorIndex === undefined) return rangeTexts(range, names)
+  const { start, end } = vectorIdsOf(range)
+  return [`id ${String(start > 0n ? start : 1n)}`, end < VECTOR_ID_END ? `id ${String(end)}` : 'the end']
+}
+
+function indexLines({ index }: RegionFacts): readonly string[] {
+  if (index === undefined) return []
+  const reason = index.failure === undefined ? [] : [`Reason: ${printableLine(index.failure)}`]
+  return [`Index: ${english(indexSummaryText(index))}`, ...reason]
+}
+
 function regionText(facts: RegionFacts, names: TableNames): string {
   const { entry, concerns, leaderStoreId } = facts
-  const [start, end] = rangeTexts(entry.range, names)
+  const [start, end] = endsOf(entry, names)
   const leader = leaderStoreId === undefined ? ', no leader' : ''
   const problems = concerns.map((concern) => `Problem: ${problemWords.en[concern].label}`)
   const peers = entry.peers.map((peer) => [
@@ -200,6 +218,7 @@ function regionText(facts: RegionFacts, names: TableNames): string {
     `${printableLine(entry.name)} (${String(entry.id)}): ${stateName(entry.state)}${leader}, epoch ${epochText(entry.epoch)}`,
     `from ${start} up to ${end}`,
     sizeText(facts),
+    ...indexLines(facts),
     ...problems,
     '',
     textTable(['STORE', 'ROLE', 'SERVER', 'RAFT', ''], peers),

@@ -32,7 +32,7 @@ const peerJson = (peer: Peer) => ({
   raft: addressJson(peer.raftLocation),
 })
 
-export const regionJson = ({ entry, leaderStoreId, concerns, figures }: RegionFacts) => ({
+export const regionJson = ({ entry, leaderStoreId, concerns, figures, index }: RegionFacts) => ({
   id: String(entry.id),
   name: entry.name,
   state: stateName(entry.state),
@@ -48,6 +48,8 @@ export const regionJson = ({ entry, leaderStoreId, concerns, figures }: RegionFa
   schemaId: String(entry.schemaId),
   tableId: String(entry.tableId),
   partitionId: String(entry.partitionId),
+  /** Only for a region with vectors. */
+  ...(index && { index }),
 })
 
 /** `NORMAL` for REGION_NORMAL. */

@@ -18,14 +18,16 @@ import type { OperationOptions } from './deadline'
 import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { SandboxError } from '../shared/sandbox-error'
-import { wireRangeOf } from '../rpc/messages/region'
+import { epochMessage, wireRangeOf } from '../rpc/messages/region'
 import type { Job } from '../shared/model/job'
+import type { Region } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
 import { lenient } from '../rpc/messages/lenient'
 import { storeOf } from '../rpc/messages/store'
 import type { KeyRange } from '../shared/model/key-range'
 import type { DebugResponse, DebugType, DumpRegionResponse } from '../rpc/generated/dingodb/debug_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
+import { IndexService } from '../rpc/generated/dingodb/index_pb'
 import type { RaftStatusEntry } from '../rpc/generated/dingodb/node_pb'
 import { NodeService } from '../rpc/generated/dingodb/node_pb'
 import { StoreService } from '../rpc/generated/dingodb/store_pb'
@@ -217,6 +219,17 @@ export class NodeInspection {
     return this.#call(DebugService.method.dumpRegion, request, options)
   }
 
+  /** How many vectors the index of the leader has, without deleted ones. */
+  async indexedVectors(region: Region, options: OperationOptions = {}): Promise<number> {
+    const { metrics } = await this.#call(IndexService.method.vectorGetRegionMetrics, requestTo(region), options)
+    return metrics === undefined ? 0 : Number(metrics.currentCount - metrics.deletedCount)
+  }
+
+  /** The leader reads all keys of the region to count them. A read-only client needs `isRequested`. */
+  async storedVectors(region: Region, options: OperationOptions = {}): Promise<number> {
+    return Number((await this.#call(IndexService.method.vectorCount, requestTo(region), options)).count)
+  }
+
   // Only nodes of this program serve the following calls; others refuse with `UNIMPLEMENTED` in the details.
 
   /** @param regionId 0 for a coordinator */
@@ -289,6 +302,8 @@ export class NodeInspection {
     }
   }
 }
+
+const requestTo = ({ id, epoch }: Region) => ({ context: { regionId: id, regionEpoch: epochMessage(epoch) } })
 
 type NodeCallOptions = OperationOptions & Pick<CallOptions, 'isNodeBack'>
 

@@ -6,6 +6,8 @@ import type { Store } from '../shared/model/store'
 import type { Clock } from '../env'
 import type { ClusterClient } from '../client/cluster-client'
 import type { DefinedTable } from '../client/table-client'
+import type { IndexSummaries } from './ask-indexes'
+import { refreshIndexes } from './ask-indexes'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
 import { catalogueOf, listedSchemaOf, readVectorTables, tablesOfRegions } from './catalogue'
 import { findLeaders } from './find-leaders'
@@ -66,6 +68,8 @@ export interface ClusterMaps {
   readonly regions: readonly MappedRegion[]
   /** By store; up to 3 s older than the rest. Those of a large remote cluster: see {@link ClusterReader.mapsOrLast}. */
   readonly reports: Reports
+  /** What the leaders of some vector regions have just answered. */
+  readonly askedIndexes?: IndexSummaries
   readonly names: Catalogue
   /** The number of regions after the first 200,000, which are not read. Default 0. */
   readonly regionsLeftOut?: number
@@ -247,13 +251,23 @@ export class ClusterReader {
     const regions = await findLeaders(client, stores, mapped, options)
     const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
     const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
+    const askedIndexes = await refreshIndexes(client, { stores, regions, reports }, this.isRemote)
     let current = names
     const missing = missingTables(names, regions)
     if ([...missing].some((tableId) => !this.#unlisted.has(tableId))) {
       current = await this.catalogue(UNKNOWN_TABLES_TTL_MS)
       this.#unlisted = missingTables(current, regions)
     }
-    return { takenAtMs: this.nowMs, coordinators, stores, regions, reports, names: current, regionsLeftOut }
+    return {
+      takenAtMs: this.nowMs,
+      coordinators,
+      stores,
+      regions,
+      reports,
+      askedIndexes,
+      names: current,
+      regionsLeftOut,
+    }
   }
 
   async #readCoordinators(client: ClusterClient): Promise<CoordinatorList> {

@@ -1,6 +1,7 @@
 import { Budget, MEBIBYTE, MOST_REGIONS, tooManyEntries } from '../shared/budget'
 import { SandboxError } from '../shared/sandbox-error'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
+import { groupBy } from '../shared/collections'
 import { Slots } from '../shared/queues'
 import type { RegionDifference } from '../shared/region-differences'
 import { differenceKinds } from '../shared/region-differences'
@@ -22,6 +23,7 @@ import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import type { NodeInspection } from '../client/inspection-client'
 import { formatLocation } from '../client/region-route'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
+import { compareIndexes } from './compare-indexes'
 import { compareRanges } from './compare-ranges'
 import { compareReplica, difference, missingLeader, withCauses } from './compare-replicas'
 import { runningSplits } from './orphan-regions'
@@ -45,6 +47,8 @@ export interface ClusterComparison {
   readonly hasAllTables: boolean
   /** Only if the cluster is too large. Keys without a region, and replicas of unknown regions, are then not reported. */
   readonly regionsLeftOut?: number
+  /** Vector regions whose index was not compared with their stored vectors: they were busy or too many, or nobody asked for it. */
+  readonly uncountedIndexes?: number
   /** Stores that did not answer. Nothing is known about their replicas, so none of them counts as missing. */
   readonly unread: readonly UnreadStore[]
 }
@@ -61,6 +65,8 @@ export interface ComparisonOptions {
   readonly regionId?: number | undefined
   /** Checks only the coordinators' map, which costs little: leaders, holes and overlaps. */
   readonly onlyMap?: boolean | undefined
+  /** Also lets the leaders of vector regions count their stored vectors. Only if the user has asked for the comparison. */
+  readonly withCounts?: boolean | undefined
   readonly signal?: AbortSignal | undefined
   /** Called with the number of differences, before they are checked a second time. */
   readonly onRepeat?: ((count: number) => void) | undefined
@@ -85,14 +91,17 @@ const REPORT_INTERVAL_MS = 10_000
  */
 export async function compareCluster(
   reader: ClusterReader,
-  { regionId, onlyMap = false, signal, onRepeat }: ComparisonOptions = {},
+  { regionId, onlyMap = false, withCounts = false, signal, onRepeat }: ComparisonOptions = {},
 ): Promise<ClusterComparison> {
   const { clock } = reader
   const client = reader.client()
   const maps = await reader.maps()
   const wanted = regionId === undefined ? undefined : new Set([regionId])
   const asked = onlyMap ? [] : maps.stores
-  const first = { onlyMap, ...(await look(client, clock, { maps, wanted, asked, isWithKeys: true, signal })) }
+  const first = {
+    onlyMap,
+    ...(await look(client, clock, { maps, wanted, asked, isWithKeys: true, withCounts, signal })),
+  }
   if (regionId !== undefined && first.regionCount === 0 && first.differences.length === 0) {
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
       details: { regionId },
@@ -108,7 +117,7 @@ export async function compareCluster(
     throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
   }
   const suspects = await readSuspects(reader, maps, first, signal)
-  const second = await look(client, clock, { ...suspects, ...(onlyMap && { asked: [] }), signal })
+  const second = await look(client, clock, { ...suspects, ...(onlyMap && { asked: [] }), withCounts, signal })
   const known = new Set(first.differences.map(identityOf))
   const unread = new Map([...first.unread, ...second.unread].map((store) => [store.storeId, store]))
   return {
@@ -124,12 +133,13 @@ const identityOf = ({ kind, regionId, storeId, tableName = '' }: RegionDifferenc
   `${kind} ${String(regionId)} ${String(storeId)} ${tableName}`
 
 interface Look {
-  readonly maps: Pick<ClusterMaps, 'takenAtMs' | 'stores' | 'regions' | 'names' | 'regionsLeftOut'>
+  readonly maps: Pick<ClusterMaps, 'takenAtMs' | 'stores' | 'regions' | 'names' | 'reports' | 'regionsLeftOut'>
   /** Ids of regions; undefined for all. */
   readonly wanted: ReadonlySet<number> | undefined
   readonly asked: readonly Store[]
   /** Whether to look for keys with no region or two. Needs all regions. */
   readonly isWithKeys: boolean
+  readonly withCounts: boolean
   readonly signal: AbortSignal | undefined
 }
 
@@ -139,7 +149,7 @@ async function readSuspects(
   maps: ClusterMaps,
   { differences, unread }: ClusterComparison,
   signal: AbortSignal | undefined,
-): Promise<Omit<Look, 'signal'>> {
+): Promise<Omit<Look, 'signal' | 'withCounts'>> {
   const wanted = new Set(differences.flatMap(({ regionId }) => regionId ?? []))
   const isWithKeys = differences.some(({ kind }) => kind === 'hole' || kind === 'overlap')
   if (isWithKeys || wanted.size > MOST_SINGLE_READS) {
@@ -172,7 +182,7 @@ async function readSuspects(
 async function look(
   client: ClusterClient,
   clock: Clock,
-  { maps, wanted, asked, isWithKeys, signal }: Look,
+  { maps, wanted, asked, isWithKeys, withCounts, signal }: Look,
 ): Promise<Omit<ClusterComparison, 'onlyMap'>> {
   const { stores, names, regionsLeftOut = 0 } = maps
   const isWanted = (id: number | undefined) => wanted === undefined || id === undefined || wanted.has(id)
@@ -181,6 +191,7 @@ async function look(
   const context = { stores: new Map(stores.map((store) => [store.id, store])), running: runningStoreIds(stores), names }
   let regionCount = 0
   const prepared: Region[] = []
+  const withVectors: MappedRegion[] = []
   const differences: RegionDifference[] = []
   await inSlices(maps.regions, clock, (region) => {
     const { entry } = region
@@ -196,6 +207,7 @@ async function look(
     for (const { storeId } of entry.peers) expected.get(storeId)?.push(id)
     const leaderless = missingLeader(region, context)
     if (leaderless !== undefined) differences.push(leaderless)
+    else if (entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL') withVectors.push(region)
   })
   const splits = prepared.length === 0 ? undefined : await runningSplits(client, { signal }).catch(unanswered)
   for (const entry of prepared) {
@@ -212,6 +224,8 @@ async function look(
   const storeIdOf = storeIdLookup(stores)
   const isCompared = (id: number) => isWanted(id) && (regionsLeftOut === 0 || regions.has(id))
   const kept = new Budget('differences', { entries: 5 * MOST_REGIONS })
+  const ledBy = groupBy(withVectors, ({ status }) => status.lastLeaderId)
+  let uncountedIndexes = 0
   await Promise.all(
     asked.map((store) =>
       slots.run(async () => {
@@ -226,7 +240,11 @@ async function look(
         }
         try {
           await readReplicas(client, store, expected.get(storeId) ?? [], isCompared, compare, signal)
-          for (const each of found) differences.push(each)
+          const node = client.inspection.node(formatLocation(store.serverLocation))
+          const options = { withCounts, timeoutMs: CALL_TIMEOUT_MS, signal }
+          const indexes = await compareIndexes(node, ledBy.get(storeId) ?? [], maps, options)
+          uncountedIndexes += indexes.uncounted
+          for (const each of [...found, ...indexes.differences]) differences.push(each)
         } catch (thrown) {
           const error = SandboxError.from(thrown)
           if (error.code === 'CANCELLED' || error.code === 'CLIENT_CLOSED') throw error
@@ -241,6 +259,7 @@ async function look(
     storeCount: stores.length,
     hasAllTables: names.sqlError === undefined && names.unreadableEntries === 0,
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
+    ...(uncountedIndexes > 0 && { uncountedIndexes }),
     differences: withCauses(differences, regions, names).sort(bySeriousness),
     unread: unread.sort((left, right) => left.storeId - right.storeId),
   }

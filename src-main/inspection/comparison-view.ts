@@ -27,7 +27,7 @@ const MOST_DIFFERENCES = 10_000
  */
 export async function readComparison(
   reader: ClusterReader,
-  options: Pick<ComparisonOptions, 'regionId' | 'onlyMap'>,
+  options: Pick<ComparisonOptions, 'regionId' | 'onlyMap' | 'withCounts'>,
 ): Promise<ComparisonView> {
   const [{ differences, ...rest }, oldLocks] = await Promise.all([
     compareCluster(reader, options),

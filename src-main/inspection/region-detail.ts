@@ -4,6 +4,7 @@ import { Budget, tooManyEntries } from '../shared/budget'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import type { IndexSummary } from '../shared/index-summary'
 import type { Region } from '../shared/model/region'
 import type { Peer } from '../shared/model/peer'
 import { RegionState } from '../rpc/generated/dingodb/common_pb'
@@ -13,6 +14,7 @@ import { regionStateMoves } from '../rpc/region-moves'
 import { replicaStateMoves } from '../shared/model/replica'
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
+import { askIndexes, newestIndex } from './ask-indexes'
 import type { KeyView, TableNames } from './key-view'
 import { keyViewOf } from './key-view'
 import { enumName } from '../rpc/messages/enums'
@@ -61,6 +63,8 @@ export interface ReplicaView {
   readonly error: SerializedSandboxError | undefined
   /** Undefined if the store reports no Raft node for the region. */
   readonly raft: ReplicaRaft | undefined
+  /** Only in a region with vectors, and if the store has said it. */
+  readonly index?: IndexSummary | undefined
   /** The store that got its vote in this term. Stores of DingoDB do not report it. */
   readonly votedFor: number | undefined
   /** The store's record `META_REGION_<id>`, also as protobuf JSON; undefined if the store does not report it. */
@@ -95,7 +99,7 @@ export interface ReplicaFields {
 
 const REPLICA_TIMEOUT_MS = 2_000
 
-/** Each replica gets five calls at once. */
+/** Each replica gets up to six calls at once. */
 const MOST_REPLICAS = 100
 
 /** @throws SandboxError CLIENT_NOT_FOUND, CLIENT_TOO_LARGE */
@@ -117,17 +121,19 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
   const addresses = new Map(stores.map(({ id, serverLocation }) => [id, formatLocation(serverLocation)]))
   const addressOf = ({ storeId, serverLocation }: Peer) => addresses.get(storeId) ?? formatLocation(serverLocation)
   const replicas = await Promise.all(
-    peers.map((peer) => inspectReplica(client, regionId, peer, addressOf(peer), names, storeIdOf, budget)),
+    peers.map((peer) => inspectReplica(client, entry, peer, addressOf(peer), names, storeIdOf, budget)),
   )
   const coordinator = fieldsOf(entry, entry.state, status.lastLeaderId, names)
+  const ofLeader = replicas.find(({ view }) => view.storeId === known.leaderStoreId)?.view.index
+  const index = ofLeader?.state === 'absent' ? known.index : newestIndex(ofLeader, known.index)
   return {
     takenAtMs: maps.takenAtMs,
-    row: regionRow(known, names),
+    row: regionRow({ ...known, index }, names),
     neighbours: neighboursOf(entry, maps.regions),
     startKey: keyViewOf(range.start, names),
     endKey: keyViewOf(range.end, names),
     coordinator,
-    replicas: replicas.map(({ view }) => view),
+    replicas: replicas.map(({ view }) => (ofLeader && view.index === ofLeader ? { ...view, index } : view)),
     differing: differingFields(
       coordinator,
       replicas.flatMap(({ view }) => view.fields ?? []),
@@ -143,7 +149,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
 /** Never rejects; errors are part of the result. */
 async function inspectReplica(
   { inspection }: ClusterClient,
-  regionId: number,
+  region: Region,
   { storeId, role }: Peer,
   address: string,
   names: TableNames,
@@ -152,12 +158,14 @@ async function inspectReplica(
 ): Promise<{ readonly view: ReplicaView; readonly changes: ReplicaChangeEvent[] }> {
   const options = { timeoutMs: REPLICA_TIMEOUT_MS, budget }
   const node = inspection.node(address)
-  const [regions, statuses, state, record, debug] = await Promise.allSettled([
+  const regionId = region.id
+  const [regions, statuses, state, record, debug, indexes] = await Promise.allSettled([
     node.regionInfo([regionId], options),
     node.raftStatus([regionId], options),
     node.raftState(regionId, options),
     node.regionRecord(regionId, options),
     node.debug(DebugType.STORE_REGION_CHANGE_RECORD, [regionId], options),
+    region.vectorIndex === undefined ? undefined : askIndexes(node, [region], options),
   ])
   const info = valueOf(regions)?.[0]
   const status = valueOf(statuses)?.[0]?.raftStatus
@@ -174,6 +182,7 @@ async function inspectReplica(
       fields: replica && fieldsOf(replica.region, replica.state, leaderStoreId, names),
       error: regions.status === 'rejected' ? SandboxError.from(regions.reason).serialize() : undefined,
       raft,
+      ...(region.vectorIndex && { index: valueOf(indexes)?.get(regionId) }),
       votedFor: votedFor > 0 ? votedFor : undefined,
       record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes) },
     },

@@ -10,6 +10,7 @@ import type { Store } from '../shared/model/store'
 import type { Peer } from '../shared/model/peer'
 import { isSameEpoch } from '../shared/model/epoch'
 import { formatLocation } from '../client/region-route'
+import { newestIndex, reportedIndex } from './ask-indexes'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
 import { isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
 import type { ReplicaRaft } from './replica-raft'
@@ -32,6 +33,8 @@ export interface RegionFacts extends MappedRegion, PeerStores {
   readonly leaderStoreId: number | undefined
   /** From the last report of the store that the coordinators name as the leader. */
   readonly figures: LeaderFigures | undefined
+  /** Only for a region with vectors: the state of its leader's index. */
+  readonly index?: IndexSummary | undefined
   /** Empty if the region is healthy, or younger than 10 seconds. */
   readonly concerns: readonly RegionConcern[]
 }
@@ -125,16 +128,16 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
     storeIds,
     learnerStoreIds,
     figures,
+    index: entry.vectorIndex && indexOf(region, leaderStoreId !== undefined, maps),
     concerns: concerns.length === 0 ? NO_CONCERNS : concerns,
   }
 }
 
-/** The state of a region's vector index, from the last report of its leader. Undefined for a region without vectors. */
-export function indexOfRegion({ entry, leaderStoreId, figures }: RegionFacts): IndexSummary | undefined {
-  if (entry.vectorIndex === undefined) return undefined
-  if (leaderStoreId === undefined) return { state: 'leaderless' }
-  // The store sent that report before it became the leader.
-  return figures?.index === undefined || figures.index.state === 'absent' ? { state: 'unreported' } : figures.index
+function indexOf(region: MappedRegion, hasLeader: boolean, { reports, askedIndexes }: ClusterMaps): IndexSummary {
+  if (!hasLeader) return { state: 'leaderless' }
+  const index = newestIndex(askedIndexes?.get(region.entry.id), reportedIndex(region, reports))
+  // The store has not become the leader yet, or another one has.
+  return index === undefined || index.state === 'absent' ? { state: 'unreported' } : index
 }
 
 /**

@@ -8,7 +8,6 @@ import { isTransactionalKey } from '../shared/store-key'
 import type { Catalogue } from './catalogue'
 import { keyViewOf } from './key-view'
 import type { RegionFacts } from './region-facts'
-import { indexOfRegion } from './region-facts'
 import type { RegionKeys } from './region-keys'
 import { regionKeys } from './region-keys'
 import { listedTableIdOf, ownTableIdOf } from './region-map'
@@ -121,8 +120,7 @@ export function regionRow(facts: RegionFacts, names: Catalogue): RegionRow {
 }
 
 export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
-  const { entry } = facts
-  const index = indexOfRegion(facts)
+  const { entry, index } = facts
   return {
     regionId: entry.id,
     name: entry.name,

@@ -23,6 +23,8 @@ export interface RegionRowsPage {
   readonly all: number
   /** How many regions of the whole cluster have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
+  /** Only if the cluster has a region with vectors. */
+  readonly hasVectors?: true
   /** The groups on all pages; empty unless the query groups the rows. */
   readonly groups: RegionGroup[]
 }
@@ -83,6 +85,7 @@ export class RegionRowsReader {
       total: regions.length,
       all: of.facts.length,
       concerns: of.concerns,
+      ...(of.facts.some(({ index }) => index !== undefined) && { hasVectors: true }),
       ...totals,
     }
   }

@@ -16,6 +16,12 @@ export const differenceKinds = [
   /** A store does not have its replica. */
   'missing-replica',
   'other-range',
+  /** The last build of the leader's vector index has failed. */
+  'index-failed',
+  /** The leader loads or builds its vector index. */
+  'index-not-ready',
+  /** The leader has more vectors on its disk than in its index. */
+  'index-incomplete',
   /** The replica has not applied all entries of its log. */
   'apply-lag',
   /** The replica has not received all entries of its leader. */

@@ -18,6 +18,8 @@ export const useComparisonStore = defineStore('comparison', () => {
   const session = useSessionStore()
   const overview = useOverviewStore()
   const comparison = shallowRef<ComparisonView>()
+  /** Whether it is an automatic one, which has not looked for vectors that an index lacks. */
+  const lacksCounts = shallowRef(false)
   const latestRequest = new LatestRequest()
   const { error, isLoading: isRunning } = latestRequest
   const kindsByRegion = computed(() => {
@@ -31,18 +33,26 @@ export const useComparisonStore = defineStore('comparison', () => {
   /** Wall time of the overview for which the last automatic comparison began. */
   let beganAtMs = -Infinity
 
-  /** Keeps the last result until the next one, and after an error. @param onlyMap asks no store */
-  async function run(onlyMap = false): Promise<void> {
+  /** Keeps the last result until the next one, and after an error. */
+  async function compare(options: { readonly onlyMap: boolean; readonly withCounts?: true }): Promise<void> {
     if (isRunning.value) return
-    await latestRequest.load(client.inspection.compare.query({ onlyMap }), (answer) => (comparison.value = answer))
+    await latestRequest.load(client.inspection.compare.query(options), (answer) => {
+      comparison.value = answer
+      lacksCounts.value = options.withCounts === undefined && answer.uncountedIndexes !== undefined
+    })
   }
+
+  /** For the user's own request: only then may stores count their vectors. */
+  const run = () => compare({ onlyMap: false, withCounts: true })
 
   /** In a large cluster it asks no store, and keeps what the user has compared. */
   async function runIfOld({ regionCount, takenAtMs }: ClusterOverview): Promise<void> {
     const isLarge = regionCount > MOST_REGIONS
     if (takenAtMs - beganAtMs < AUTOMATIC_INTERVAL_MS || (isLarge && comparison.value?.onlyMap === false)) return
+    // It would not find them again.
+    if (comparison.value?.groups.some(({ kind }) => kind === 'index-incomplete') === true) return
     beganAtMs = takenAtMs
-    await run(isLarge)
+    await compare({ onlyMap: isLarge })
   }
 
   /** After the user has ended it. */
@@ -65,5 +75,5 @@ export const useComparisonStore = defineStore('comparison', () => {
     (known) => known && void runIfOld(known),
     { immediate: true },
   )
-  return { comparison, error, isRunning, kindsByRegion, run, forgetTransaction }
+  return { comparison, lacksCounts, error, isRunning, kindsByRegion, run, forgetTransaction }
 })

@@ -53,7 +53,10 @@ export interface Heartbeat {
 /** Whether nothing else has happened to a replica between two of its moments. */
 export function isOnlyHeartbeat(before: ReplicaMoment, after: ReplicaMoment): boolean {
   const { atMs, silentMs, heartbeats } = after
-  return JSON.stringify({ ...before, atMs, silentMs, heartbeats, event: undefined, indexEvent: undefined }) === JSON.stringify(after)
+  return (
+    JSON.stringify({ ...before, atMs, silentMs, heartbeats, event: undefined, indexEvent: undefined }) ===
+    JSON.stringify(after)
+  )
 }
 
 /** Whether something else has happened since the request of this moment ended. */

@@ -60,7 +60,9 @@ export const inspectionRouter = router({
     .query(({ ctx, input }) => readRegionHistory(ctx.reader, input.regionId)),
   /** Where the coordinators and the stores disagree. Takes ten seconds longer if they do. */
   compare: procedure
-    .input(z.strictObject({ regionId: id.optional(), onlyMap: z.boolean().optional() }))
+    .input(
+      z.strictObject({ regionId: id.optional(), onlyMap: z.boolean().optional(), withCounts: z.boolean().optional() }),
+    )
     .query(({ ctx, input }) => readComparison(ctx.reader, input)),
   /** Returns the present state of all replicas that answer. The topic `live` sends what they do. */
   watchRegion: procedure

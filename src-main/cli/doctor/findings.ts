@@ -110,6 +110,7 @@ function detailOf({ kind, regionId, tableName, storeId, coordinators, store }: R
   const place = `${region}${table}${storeId === undefined ? '' : ` on store ${String(storeId)}`}`
   if (kind === 'apply-lag' || kind === 'replication-lag')
     return `${place}: ${counted(Number(store), 'entry', 'entries')}`
+  if (kind.startsWith('index-')) return `${place}: ${store}`
   if (kind === 'region-on-no-store') return `${place}: expected on ${coordinators}`
   if (kind === 'no-leader' && coordinators !== '') return `${place}: last led by ${coordinators.split(' ')[0] ?? ''}`
   if (storeId === undefined) return coordinators === '' ? place : `${place}: ${coordinators}`

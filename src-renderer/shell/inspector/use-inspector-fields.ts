@@ -2,6 +2,7 @@ import { useI18n } from 'vue-i18n'
 import type { ClusterNodeInfo } from '../../../src-main/cluster/cluster-events'
 import { formatBytes, formatCount, formatDateTime } from '../../ui/format'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
+import { useIndexWords } from '../../services/index-words'
 import { useReportedFigures } from '../../services/reported-figures'
 import type { Entity } from '../../services/entity'
 import type { Inspected } from './inspected'
@@ -15,6 +16,7 @@ export function useInspectorFields() {
   const { t, locale } = useI18n()
   const heartbeatAge = useHeartbeatAge()
   const reported = useReportedFigures()
+  const indexWords = useIndexWords()
   const none = '—'
   const exact = (term: string, value: string | number | undefined): InspectorField => ({
     term,
@@ -83,6 +85,7 @@ export function useInspectorFields() {
       exact('epoch', epochText(row.epoch)),
       storeField(t('inspector.leader'), row.leaderStoreId),
       { term: t('inspector.replicas'), entities: stores(row.storeIds) },
+      ...(row.index ? [{ term: t('indexState.title'), text: indexWords.state(row.index) }] : []),
       { term: t('inspector.startKey'), key: { view: detail.startKey, end: 'start' } },
       { term: t('inspector.endKey'), key: { view: detail.endKey, end: 'end' } },
       exact('term', row.term),

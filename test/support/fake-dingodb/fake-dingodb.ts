@@ -19,6 +19,7 @@ import { BrpcServer } from './brpc-server'
 import type { CoordinatorDuty } from './fake-coordinator'
 import { FakeCoordinator } from './fake-coordinator'
 import { EncodedAnswers } from './encoded-answers'
+import { fakeIndexParameter, fakeVectorRegion } from './fake-indexes'
 import type { FakeNode } from './fake-node'
 import { WebAndGrpcPort } from './web-and-grpc-port'
 import { epochOf, FakeStore } from './fake-store'
@@ -37,6 +38,8 @@ export interface FakeDingoDBOptions {
   readonly stores?: number
   /** Stores that are index or document nodes instead, by id. */
   readonly roles?: Readonly<Record<number, ClusterRole>>
+  /** Adds three index nodes after the stores, and a region with vectors on them. */
+  readonly withVectors?: boolean
   /** Empty regions in addition to the recorded ones. Default 0. */
   readonly extraRegions?: number
   /** All nodes announce it, for example `127.0.0.1` or `host.docker.internal`. Default: where they listen. */
@@ -110,8 +113,8 @@ export class FakeDingoDB {
       const role = ClusterRole.COORDINATOR
       return new FakeCoordinator(this, { ...place(index, FIRST_COORDINATOR_ID, 1), role })
     })
-    this.stores = Array.from({ length: stores }, (_, index) => {
-      const role = options.roles?.[FIRST_STORE_ID + index] ?? ClusterRole.STORE
+    this.stores = Array.from({ length: stores + (options.withVectors === true ? REPLICAS : 0) }, (_, index) => {
+      const role = index < stores ? (options.roles?.[FIRST_STORE_ID + index] ?? ClusterRole.STORE) : ClusterRole.INDEX
       return new FakeStore(this, { ...place(index, FIRST_STORE_ID, 101), role })
     })
     const placeOf = (index: number): RegionPlace => {
@@ -124,6 +127,7 @@ export class FakeDingoDB {
       ({ id }) => !isBefore(release, '1.0.0') || !CATALOGUE_REGIONS.includes(id),
     )
     const regions = [...recorded, ...generatedRegions(options.extraRegions ?? 0, placeOf)]
+    if (options.withVectors === true) regions.push(fakeVectorRegion(this.stores.slice(stores).map(({ id }) => id)))
     this.regions = new Map(regions.map((region) => [region.id, region]))
     this.encoded = regions.length >= LARGE_CLUSTER ? new EncodedAnswers() : undefined
   }
@@ -177,6 +181,7 @@ export class FakeDingoDB {
       tableId: BigInt(region.tableId),
       indexId: BigInt(region.indexId),
       partId: BigInt(region.partitionId),
+      ...(region.index && { indexParameter: fakeIndexParameter() }),
     }
   }
 

@@ -10,6 +10,7 @@ import { wireRangeOf } from '../../../src-main/rpc/messages/region'
 import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { rangeContains, rangeCovers } from '../../../src-main/shared/model/key-range'
 import type { FakeDingoDB } from './fake-dingodb'
+import { indexCounts, indexReportOf, readyIndexesOf } from './fake-indexes'
 import { FakeNode, raftStatusOf } from './fake-node'
 import { rawReads } from './raw-reads'
 import type { FakeRegion } from './regions'
@@ -49,7 +50,7 @@ export class FakeStore extends FakeNode {
     this.#serveStatus()
     this.#serveDebug()
     const transactions = transactionalReads(cluster, this)
-    if (this.role === ClusterRole.INDEX) this.serve(IndexService, transactions)
+    if (this.role === ClusterRole.INDEX) this.serve(IndexService, { ...transactions, ...indexCounts(this) })
     else if (this.role === ClusterRole.DOCUMENT) this.serve(DocumentService, transactions)
     this.serve(StoreService, {
       hello: () => ({ versionInfo: versionInfoOf(this.release) }),
@@ -149,6 +150,7 @@ export class FakeStore extends FakeNode {
       regionSize: REGION_BYTES,
       lastUpdateMetricsTimestamp: BigInt(Math.round(this.#cluster.nowMs())),
       snapshotEpochVersion: NO_SNAPSHOT,
+      ...indexReportOf(region, this.id),
     }
   }
 
@@ -202,6 +204,8 @@ export class FakeStore extends FakeNode {
               },
             }
           }
+          case DebugType.INDEX_VECTOR_INDEX_METRICS:
+            return { vectorIndexMetrics: { entries: readyIndexesOf(regions, this.id) } }
           default:
             return {}
         }

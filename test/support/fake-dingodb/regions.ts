@@ -3,6 +3,7 @@ import { RegionType } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { CreateRegionRequestSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { noBytes } from '../../../src-main/shared/bytes'
 import type { KeyRange } from '../../../src-main/shared/model/key-range'
+import type { FakeIndex } from './fake-indexes'
 import { bytesOf, recordedDefinitions, recordedFile, recordedSchemas } from './recorded-data'
 
 /** A region as the coordinators see it. */
@@ -27,6 +28,8 @@ export interface FakeRegion {
   isForgotten?: boolean
   /** Whether it has had a request in the last 6 s. */
   isBusy?: boolean
+  /** Only of a region with vectors. */
+  readonly index?: FakeIndex
 }
 
 export type RegionPlace = Pick<FakeRegion, 'storeIds' | 'leaderStoreId'>

@@ -35,6 +35,9 @@ export const en = {
     title: 'Why only the leader has an index',
     text: 'Every store has the vectors on its disk, because they came through the log. The index only makes searches fast, and only the leader answers them. So it builds the index in its memory, and searches wait until that is done.',
   },
+  title: 'Index',
+  uncounted:
+    'The vectors of {count} region were not counted, so its index may lack some. Busy and very large regions are left out. | The vectors of {count} regions were not counted, so their indexes may lack some. Busy and very large regions are left out.',
   search: 'Search in this table',
   noLoad: 'The write load writes rows, but this region has vectors.',
   ids: { all: 'all ids', before: 'ids below {to}', between: 'ids {from} to {last}', from: 'ids from {from}' },

@@ -44,8 +44,10 @@ const kind = computed<DifferenceKind | ''>({
 const storeId = ref('')
 const selectedKey = ref<string>()
 
-/** The automatic one of a large cluster is not enough here. */
-const comparison = computed(() => (store.comparison?.onlyMap === true ? undefined : store.comparison))
+/** The automatic one is not enough here if the cluster is large, or has vectors. */
+const comparison = computed(() =>
+  store.comparison?.onlyMap === true || store.lacksCounts ? undefined : store.comparison,
+)
 const isComplete = computed(
   () => comparison.value?.unread.length === 0 && comparison.value.hasAllTables && !comparison.value.regionsLeftOut,
 )
@@ -183,6 +185,9 @@ provideCommands(
     <template v-if="comparison">
       <SilentReplicas :replicas="comparison.unread" />
       <p v-if="comparison.regionsLeftOut">{{ t('problem.regions-left-out.effect') }}</p>
+      <p v-if="comparison.uncountedIndexes">
+        {{ t('indexState.uncounted', { count: comparison.uncountedIndexes }) }}
+      </p>
       <p v-if="!comparison.hasAllTables">
         <strong>{{ t('overview.sentence', { text: tablesWords.title }) }}</strong> {{ tablesWords.text }}
       </p>

@@ -5,6 +5,7 @@ import type { RegionDetail } from '../../../../src-main/inspection/region-detail
 import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
 import { useHistoryWords } from '../../../services/history-words'
 import { useHistoryStore } from '../../../services/history-store'
+import { useIndexWords } from '../../../services/index-words'
 import { useReportedFigures } from '../../../services/reported-figures'
 import { useSessionStore } from '../../../services/session-store'
 import { formatCount, formatList } from '../../../ui/format'
@@ -31,6 +32,7 @@ const { t, locale } = useI18n()
 const session = useSessionStore()
 const history = useHistoryStore()
 const reported = useReportedFigures()
+const indexWords = useIndexWords()
 const historyText = useHistoryWords()
 const { sentenceOf } = useDecisionWords()
 const { headingOf } = useRegionNames()
@@ -38,13 +40,13 @@ const verdict = useVerdict(region)
 const row = computed(() => detail.row)
 const comparison = computed(() => region.comparison.value)
 const facts = computed(() => {
-  const { regionId, epoch } = row.value
+  const { regionId, epoch, index } = row.value
   const { version, confVersion } = epoch
   const { leader } = comparison.value
   return [
     ['region', String(regionId)],
     ['leader', leader ? `${leader.name}, ${t('regions.term', { term: leader.term })}` : '–'],
-    ['rows', reported.keys(row.value)],
+    index === undefined ? ['rows', reported.keys(row.value)] : ['index', indexWords.state(index)],
     ['size', reported.bytes(row.value.sizeBytes)],
     ['epoch', t('regions.fact.epochText', { epoch: epochText(epoch), version, members: confVersion })],
   ] as const

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
 import EntityChip from '../../../services/EntityChip.vue'
+import IndexState from '../../../services/IndexState.vue'
 import { isMissing } from '../../../services/region-problems'
 import { compareReplicas } from './comparison'
 
@@ -67,6 +68,14 @@ const silent = computed(() => detail.replicas.filter((each) => each.fields === u
                 <code v-if="replica.error" class="small">{{ replica.error.code }}</code>
               </td>
             </template>
+          </tr>
+          <tr v-if="detail.row.index">
+            <th scope="row">{{ t('indexState.title') }}</th>
+            <td>–</td>
+            <td v-for="{ storeId, index } in detail.replicas" :key="storeId">
+              <IndexState v-if="index" :index />
+              <template v-else>–</template>
+            </td>
           </tr>
         </tbody>
       </table>

@@ -2,6 +2,7 @@
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionRow } from '../../../../src-main/inspection/region-row'
+import IndexState from '../../../services/IndexState.vue'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRowProblems } from '../../../services/region-problems'
 import { useRegionRowsStore } from '../../../services/region-rows-store'
@@ -95,6 +96,9 @@ defineExpose({ scrollToTop: () => grid.value?.scrollTo(0) })
           >{{ t(`problem.${concern}.label`) }}</span
         >
       </template>
+    </template>
+    <template #cell-index="{ row: line }">
+      <IndexState v-if="line.kind === 'region' && line.row.index" :index="line.row.index" />
     </template>
     <template #cell-leader="{ row: line }">
       <template v-if="line.kind === 'region'">

@@ -10,7 +10,7 @@ export type RegionColumnId = keyof typeof en.hint
 
 export interface RegionColumn {
   readonly id: RegionColumnId
-  /** The heading: DingoDB's name of the field. Undefined for the two columns whose headings are translated. */
+  /** The heading: DingoDB's name of the field. Undefined for the columns whose headings are translated. */
   readonly fieldName: string | undefined
   readonly width: number
   readonly grow?: boolean
@@ -61,6 +61,14 @@ export const regionColumns: readonly RegionColumn[] = [
     kind: 'text',
     sets: ['basics', 'raft', 'metrics'],
     value: ({ concerns }) => concerns.join(','),
+  },
+  {
+    id: 'index',
+    fieldName: undefined,
+    width: 220,
+    kind: 'text',
+    sets: ['basics', 'metrics'],
+    value: ({ index }) => index?.state,
   },
   {
     id: 'leader',

@@ -2,8 +2,10 @@ import { computed, toValue } from 'vue'
 import type { ComputedRef, MaybeRefOrGetter } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionRow } from '../../../../src-main/inspection/region-row'
+import { useIndexWords } from '../../../services/index-words'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRowProblems } from '../../../services/region-problems'
+import { useRegionRowsStore } from '../../../services/region-rows-store'
 import { useReportedFigures } from '../../../services/reported-figures'
 import type { GridColumn } from '../../../ui/data-grid'
 import { formatCount, formatDateTime } from '../../../ui/format'
@@ -24,12 +26,15 @@ export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<
   const overview = useOverviewStore()
   const problemsOf = useRowProblems()
   const reported = useReportedFigures()
+  const indexWords = useIndexWords()
+  const rows = useRegionRowsStore()
 
   function textOf(column: RegionColumn, row: RegionRow): string {
     if (column.id === 'concerns')
       return problemsOf(row)
         .map((concern) => t(`problem.${concern}.label`))
         .join(', ')
+    if (column.id === 'index') return row.index === undefined ? UNKNOWN : indexWords.state(row.index)
     if (column.id === 'size') return reported.bytes(row.sizeBytes)
     if (column.id === 'keys') return reported.keys(row)
     const value = column.value(row)
@@ -46,19 +51,23 @@ export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<
     return 3 * (CHARACTER_PX * longest + 14) + 16
   })
 
+  const hasVectors = computed(() => rows.facts?.hasVectors === true)
+
   return computed(() =>
-    columnsInSet(toValue(set)).map((column) => ({
-      id: column.id,
-      title: column.fieldName ?? t(column.id === 'lag' ? 'regions.column.lag' : 'regions.column.concerns'),
-      hint: t(`regions.hint.${column.id}`),
-      width: column.id === 'replica' ? Math.max(column.width, replicasWidth.value) : column.width,
-      ...(column.grow === true ? { grow: true } : {}),
-      align: column.kind === 'count' || column.kind === 'bytes' ? 'end' : 'start',
-      mono: column.id !== 'concerns',
-      sortable: column.sortBy !== undefined,
-      stateless: true,
-      ...(column.id === 'startKey' || column.id === 'endKey' ? { detail: hexOf(column.id) } : {}),
-      text: (line: RegionLine) => (line.kind === 'region' ? textOf(column, line.row) : ''),
-    })),
+    columnsInSet(toValue(set))
+      .filter(({ id }) => id !== 'index' || hasVectors.value)
+      .map((column) => ({
+        id: column.id,
+        title: column.fieldName ?? t(`regions.column.${column.id}`),
+        hint: t(`regions.hint.${column.id}`),
+        width: column.id === 'replica' ? Math.max(column.width, replicasWidth.value) : column.width,
+        ...(column.grow === true ? { grow: true } : {}),
+        align: column.kind === 'count' || column.kind === 'bytes' ? 'end' : 'start',
+        mono: column.id !== 'concerns' && column.id !== 'index',
+        sortable: column.sortBy !== undefined,
+        stateless: true,
+        ...(column.id === 'startKey' || column.id === 'endKey' ? { detail: hexOf(column.id) } : {}),
+        text: (line: RegionLine) => (line.kind === 'region' ? textOf(column, line.row) : ''),
+      })),
   )
 }
