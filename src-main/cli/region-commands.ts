@@ -1,12 +1,12 @@
 import type { ClusterClient } from '../client/cluster-client'
+import type { Catalogue } from '../inspection/catalogue'
 import type { ClusterReader } from '../inspection/cluster-reader'
-import type { TableNames } from '../inspection/key-view'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../inspection/orphan-regions'
 import type { RegionFacts } from '../inspection/region-facts'
-import { isPlanned } from '../inspection/region-map'
+import { vectorIdRange } from '../inspection/region-keys'
+import { isPlanned, ownTableIdOf } from '../inspection/region-map'
 import { indexSummaryText } from '../shared/index-summary'
 import { english } from '../shared/words/text'
-import { VECTOR_ID_END, vectorIdsOf } from '../shared/vector-key'
 import { epochText } from '../shared/model/epoch'
 import type { Region, RegionEntry } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
@@ -190,10 +190,10 @@ export function parseRegionId(word: string): number {
 }
 
 /** Those of a region with vectors are ids. */
-function endsOf({ range, vectorIndex }: Region, names: TableNames): readonly [start: string, end: string] {
-  if (vectorIndex === undefined) return rangeTexts(range, names)
-  const { start, end } = vectorIdsOf(range)
-  return [`id ${String(start > 0n ? start : 1n)}`, end < VECTOR_ID_END ? `id ${String(end)}` : 'the end']
+function endsOf(region: Region, names: Catalogue): readonly [start: string, end: string] {
+  if (region.vectorIndex === undefined) return rangeTexts(region.range, names)
+  const { from, to } = vectorIdRange(region.range, names.table(ownTableIdOf(region))?.partitions ?? [])
+  return [`id ${from || '1'}`, to === '' ? 'the end' : `id ${to}`]
 }
 
 function indexLines({ index }: RegionFacts): readonly string[] {
@@ -202,7 +202,7 @@ function indexLines({ index }: RegionFacts): readonly string[] {
   return [`Index: ${english(indexSummaryText(index))}`, ...reason]
 }
 
-function regionText(facts: RegionFacts, names: TableNames): string {
+function regionText(facts: RegionFacts, names: Catalogue): string {
   const { entry, concerns, leaderStoreId } = facts
   const [start, end] = endsOf(entry, names)
   const leader = leaderStoreId === undefined ? ', no leader' : ''

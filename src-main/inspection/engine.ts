@@ -218,7 +218,10 @@ function placeView(place: Place, names: TableNames): KeyPlace {
   const { columnFamily, storedKey, value, valueBytes, timestamp, isDeletion } = place
   return {
     columnFamily,
-    storedKey: columnFamily === 'default' ? decodeStoredKey(storedKey, names) : keyViewOf(storedKey, names),
+    storedKey:
+      columnFamily === 'default' || timestamp !== undefined
+        ? decodeStoredKey(storedKey, names)
+        : keyViewOf(storedKey, names),
     value,
     valueBytes: value === undefined ? undefined : valueBytes,
     versionAtMs: timestamp === undefined ? undefined : timestampWallMs(timestamp),

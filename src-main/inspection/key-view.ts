@@ -70,8 +70,8 @@ export function keyViewOf(bytes: Uint8Array, tables: TableNames): KeyView {
   }
   const namespace = String.fromCharCode(bytes[0] ?? 0)
   const table = tables.tableOfPartition(partitionId)
-  const vectors = bytes.length === VECTOR_KEY_BYTES ? tables.vectorTableOfPartition?.(partitionId) : undefined
-  const userText = vectors ? String(vectorIdOf(bytes)) : userTextOf(bytes.subarray(USER_KEY_AT), table)
+  const vectors = bytes.length >= VECTOR_KEY_BYTES ? tables.vectorTableOfPartition?.(partitionId) : undefined
+  const userText = vectors ? vectorKeyText(bytes) : userTextOf(bytes.subarray(USER_KEY_AT), table)
   const parts = [
     part('namespace', 0, PARTITION_AT, namespace),
     part('partition', PARTITION_AT, USER_KEY_AT, String(partitionId)),
@@ -83,6 +83,10 @@ export function keyViewOf(bytes: Uint8Array, tables: TableNames): KeyView {
   const text = userText === '' ? path : `${path}/${userText}`
   return { bytes, text, parts, tableId: table?.tableId, tableName: table?.name }
 }
+
+/** The id. In `vector_scalar_key_speed_up`, the name of a scalar value follows: `7 colour`. */
+const vectorKeyText = (key: Uint8Array): string =>
+  `${String(vectorIdOf(key))} ${textOfBytes(key.subarray(VECTOR_KEY_BYTES))}`.trimEnd()
 
 function userTextOf(userKey: Uint8Array, table: NamedTable | undefined): string {
   const text = textOfCells(table?.rows && decodeRowKey(table.rows, userKey))

@@ -24,8 +24,10 @@ const { headline, canStep } = defineProps<{
   readonly headline: string
   readonly hasSteps: boolean
   readonly canStep: boolean
+  /** Rows cannot be written to such a region. */
+  readonly hasVectors?: boolean
 }>()
-const emit = defineEmits<{ step: []; finish: []; write: []; own: [] }>()
+const emit = defineEmits<{ step: []; finish: []; write: []; own: []; search: [] }>()
 
 /** The longest headline that fits beside the buttons. A Chinese character counts as two. */
 const MOST_IN_LINE = 48
@@ -108,8 +110,9 @@ const lastVote = computed(() => {
     </div>
     <div v-else-if="!lesson.onLive" class="buttons">
       <ActionButton v-if="lastVote" large @click="live.show(lastVote.id)">{{ t('live.watchVote') }}</ActionButton>
-      <ActionButton v-else large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
-      <ActionButton large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
+      <ActionButton v-else-if="!hasVectors" large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
+      <ActionButton v-if="hasVectors" large primary @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
+      <ActionButton v-else large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
     </div>
   </header>
 </template>

@@ -148,10 +148,20 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target }) => {
   if (isInFront.value && isHere && !(target as Element).closest('.stage')) live.move(key === 'ArrowLeft' ? -1 : 1)
 })
 
+const hasVectors = computed(() => region.tile.value?.index !== undefined)
+const openSearch = () => void router.push(`/data/${String(region.tableId.value ?? '')}?view=search`)
+/** What the side explains while no request is shown. */
+const idleWords = computed(() => {
+  if (headline.isElection.value) return vote.why.value
+  if (hasVectors.value) return { title: t('indexState.why.title'), text: t('indexState.why.text') }
+  return { title: t('live.idle.title'), text: t('live.idle.text') }
+})
+
 const rows = useRowActions(region, () => shown.value)
 const afterwards = computed<readonly MenuItem[]>(() => {
   const { operation, regionId } = shown.value?.summary ?? {}
   const item = (id: string, label: string, run: () => unknown): MenuItem => ({ id, label, run: () => void run() })
+  if (hasVectors.value && !isChange(operation)) return requests.value
   if (isChange(operation)) {
     const history = () => router.push(`/regions/${String(region.regionId.value)}?view=peers`)
     return regionId === undefined ? requests.value : [...requests.value, item('history', t('live.seeHistory'), history)]
@@ -164,10 +174,13 @@ const afterwards = computed<readonly MenuItem[]>(() => {
   ]
 })
 
-const requests = computed<readonly MenuItem[]>(() => [
-  { id: 'write', label: t('learn.write'), run: () => void rows.write() },
-  { id: 'own', label: t('tracing.own.suggest'), run: () => void rows.enterOwn() },
-])
+const requests = computed<readonly MenuItem[]>(() => {
+  if (hasVectors.value) return [{ id: 'search', label: t('indexState.search'), run: openSearch }]
+  return [
+    { id: 'write', label: t('learn.write'), run: () => void rows.write() },
+    { id: 'own', label: t('tracing.own.suggest'), run: () => void rows.enterOwn() },
+  ]
+})
 
 const regions = computed(() =>
   region.choices.value.map(({ regionId, name }) => ({
@@ -215,10 +228,12 @@ provideCommands([
         :headline="headline.text.value"
         :has-steps="hasSteps"
         :can-step="canStep"
+        :has-vectors="hasVectors"
         @step="step"
         @finish="request.finish()"
         @write="rows.write"
         @own="rows.enterOwn"
+        @search="openSearch"
       />
       <RequestPhases v-if="phases" class="phases" v-bind="phases" />
       <TraceError v-if="request.error.value" :error="request.error.value" />
@@ -253,6 +268,7 @@ provideCommands([
           v-model:splitting="isSplitting"
           :stores="view.toolStores.value"
           :table-id="region.tableId.value"
+          :has-vectors="hasVectors"
           @isolate="view.split([$event])"
         />
         <p v-else class="looking-back">{{ t('live.lookingBack') }}</p>
@@ -271,11 +287,7 @@ provideCommands([
         :request="shown"
         :suggestions="[...(hasResult ? afterwards : []), ...view.suggestions.value]"
       />
-      <IdleAside
-        v-else
-        v-bind="headline.isElection.value ? vote.why.value : { title: t('live.idle.title'), text: t('live.idle.text') }"
-        :suggestions="[...requests, ...view.suggestions.value]"
-      >
+      <IdleAside v-else v-bind="idleWords" :suggestions="[...requests, ...view.suggestions.value]">
         <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
       </IdleAside>
     </template>

@@ -12,7 +12,11 @@ import ActionButton from '../../ui/ActionButton.vue'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
 
 /** Breaks the cluster, and repairs it. */
-const { stores, tableId } = defineProps<{
+const {
+  stores,
+  tableId,
+  hasVectors = false,
+} = defineProps<{
   stores: ReadonlyArray<{
     readonly storeId: number
     readonly name: string
@@ -21,6 +25,7 @@ const { stores, tableId } = defineProps<{
   }>
   /** The table that receives the write load. */
   tableId: number | undefined
+  hasVectors?: boolean
 }>()
 const isSplitting = defineModel<boolean>('splitting', { required: true })
 const emit = defineEmits<{ isolate: [storeId: number] }>()
@@ -50,11 +55,15 @@ const splits = computed(() => [
 const disks = computed(() => running.value.map(({ storeId }) => disk(storeId)))
 const rate = computed(() => session.view?.writeLoad?.rate ?? 'off')
 const loadText = computed(() => t('live.loadIs', { rate: t(`live.load.${rate.value}`) }))
+const whyNoLoad = computed(() => {
+  if (hasVectors) return t('indexState.noLoad')
+  return tableId === undefined ? t('live.load.noTable') : undefined
+})
 const loads = computed(() =>
   (['off', 'steady', 'maximum'] as const).map((choice) => ({
     id: choice,
     label: t(`live.load.${choice}`),
-    disabledReason: tableId === undefined && choice !== 'off' ? t('live.load.noTable') : undefined,
+    disabledReason: choice === 'off' ? undefined : whyNoLoad.value,
     run: () =>
       void runAction(t('live.tool.writeLoad'), async () => {
         if (choice === 'off') await writeLoad.stop.mutate()

@@ -8,10 +8,12 @@
 //   --announce HOST    the host that all nodes announce, such as host.docker.internal
 //   --delay MS         of each answer (default: 0)
 //   --defects          one store is silent, one region has no leader, and replicas disagree with the coordinators
+//   --vectors          three index nodes, and a region whose index has lost a vector
 //   --trouble NAME     one of troubles.ts, such as disk-nearly-full
 //   --after SECONDS    when the trouble begins (default: 0)
 import { parseArgs } from 'node:util'
 import { FakeDingoDB } from './fake-dingodb'
+import { VECTOR_REGION_ID } from './fake-indexes'
 import type { Release } from './releases'
 import { releases } from './releases'
 import type { Trouble } from './troubles'
@@ -30,6 +32,7 @@ export async function main(args: readonly string[]): Promise<number> {
       delay: { type: 'string', default: '0' },
       trouble: { type: 'string' },
       after: { type: 'string', default: '0' },
+      vectors: { type: 'boolean', default: false },
       defects: { type: 'boolean', default: false },
     },
   })
@@ -46,6 +49,8 @@ export async function main(args: readonly string[]): Promise<number> {
   const cluster = await openCluster(release, values, trouble === undefined || needsLocks(trouble))
   if (trouble !== undefined) setTimeout(() => void troubles[trouble](cluster), Number(values.after) * 1_000).unref()
   for (const node of cluster.nodes) node.delayMs = Number(values.delay)
+  const index = cluster.regions.get(VECTOR_REGION_ID)?.index
+  if (index !== undefined) index.stored += 1
   if (values.defects) addDefects(cluster)
   console.log(`coordinators: ${cluster.coordinators.map(({ address }) => address).join(',')}`)
   console.log(`stores: ${cluster.stores.map(({ address }) => address).join(',')}`)
@@ -56,7 +61,10 @@ export async function main(args: readonly string[]): Promise<number> {
 
 const openCluster = (
   release: Release,
-  values: Readonly<Record<'stores' | 'coordinators' | 'regions', string>> & { readonly announce?: string | undefined },
+  values: Readonly<Record<'stores' | 'coordinators' | 'regions', string>> & {
+    readonly announce?: string | undefined
+    readonly vectors: boolean
+  },
   hasLocks: boolean,
 ): Promise<FakeDingoDB> =>
   FakeDingoDB.open({
@@ -65,6 +73,7 @@ const openCluster = (
     coordinators: Number(values.coordinators),
     extraRegions: Number(values.regions),
     ...(values.announce !== undefined && { announcedHost: values.announce }),
+    withVectors: values.vectors,
     moment: hasLocks ? 'killed' : 'end',
     overGrpc: true,
     webPages: true,

@@ -4,6 +4,7 @@ import type { RawEngine } from '../../../raw-engines/raw-engine'
 import { defaultColumnFamily } from '../../../raw-engines/column-family'
 import { compareBytes } from '../../../shared/bytes'
 import { decodeValue, encodeKey, versionRange, versionTimestamp } from '../../../engine/mvcc/version-codec'
+import { VECTOR_FAMILIES } from '../../../engine/vectors/vector-records'
 import type { KeyPlaceSchema, LookupStepSchema } from '../../../rpc/generated/sandbox/inspection_pb'
 import { fileName } from './engine-inspection'
 
@@ -13,7 +14,7 @@ type Place = MessageInitShape<typeof KeyPlaceSchema>
 type Step = MessageInitShape<typeof LookupStepSchema>
 
 /**
- * Finds the newest version in `default`, where keys have the MVCC encoding, and the plain key in other column families.
+ * Finds the newest version in `default` and the families of vectors, where keys have the MVCC encoding, and the plain key in other column families.
  * @throws SandboxError ENGINE_*
  */
 export async function locateKey(rawEngine: RawEngine, key: Uint8Array): Promise<Place[]> {
@@ -27,8 +28,10 @@ export async function locateKey(rawEngine: RawEngine, key: Uint8Array): Promise<
   for (const columnFamily of rawEngine.columnFamilies) {
     const place =
       columnFamily === defaultColumnFamily
-        ? await newestVersion(rawEngine, key)
-        : await plainValue(rawEngine, columnFamily, key)
+        ? ((await newestVersion(rawEngine, columnFamily, key)) ?? { storedKey: encodeKey(key) })
+        : VECTOR_FAMILIES.includes(columnFamily)
+          ? await newestVersion(rawEngine, columnFamily, key)
+          : await plainValue(rawEngine, columnFamily, key)
     if (place !== undefined) places.push({ ...place, columnFamily, path: await pathIn(columnFamily, place.storedKey) })
   }
   return places
@@ -42,11 +45,15 @@ interface FoundValue {
   readonly isDeletion?: boolean
 }
 
-async function newestVersion(rawEngine: RawEngine, key: Uint8Array): Promise<FoundValue> {
-  const iterator = rawEngine.iterate({ range: versionRange(key, undefined), limit: 1 })
+async function newestVersion(
+  rawEngine: RawEngine,
+  columnFamily: string,
+  key: Uint8Array,
+): Promise<FoundValue | undefined> {
+  const iterator = rawEngine.iterate({ columnFamily, range: versionRange(key, undefined), limit: 1 })
   try {
     const entry = await iterator.next()
-    if (entry === undefined) return { storedKey: encodeKey(key) }
+    if (entry === undefined) return undefined
     const { kind, value } = decodeValue(entry.value)
     const timestamp = versionTimestamp(entry.key)
     if (kind === 'delete') return { storedKey: entry.key, timestamp, isDeletion: true }

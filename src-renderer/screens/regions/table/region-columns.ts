@@ -34,6 +34,10 @@ export function sortedStoreIds(storeIds: readonly number[]): readonly number[] {
 const followerStoreIds = ({ followers }: ReplicaRaft, areStable: boolean): readonly number[] =>
   followers.filter(({ isStable }) => isStable === areStable).flatMap(({ storeId }) => storeId ?? [])
 
+/** Such as `id 100`; empty for an open end. Undefined unless the region has vectors. */
+const idEnd = (keys: RegionRow['keys'], end: 'from' | 'to'): string | undefined =>
+  keys !== undefined && 'areIds' in keys ? keys[end] && `id ${keys[end]}` : undefined
+
 /** The columns of the grid in Regions, in the order shown. */
 export const regionColumns: readonly RegionColumn[] = [
   {
@@ -128,7 +132,7 @@ export const regionColumns: readonly RegionColumn[] = [
     kind: 'text',
     sortBy: 'startKey',
     sets: ['basics'],
-    value: ({ startKey }) => startKey.text || '−∞',
+    value: ({ startKey, keys }) => (idEnd(keys, 'from') ?? startKey.text) || '−∞',
   },
   {
     id: 'endKey',
@@ -137,7 +141,7 @@ export const regionColumns: readonly RegionColumn[] = [
     grow: true,
     kind: 'text',
     sets: ['basics'],
-    value: ({ endKey }) => endKey.text || '+∞',
+    value: ({ endKey, keys }) => (idEnd(keys, 'to') ?? endKey.text) || '+∞',
   },
   {
     id: 'table',

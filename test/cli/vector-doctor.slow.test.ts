@@ -1,0 +1,121 @@
+import { fromJson } from '@bufbuild/protobuf'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { SimulatedClock } from '../../src-main/env/simulated'
+import { ClusterReader } from '../../src-main/inspection/cluster-reader'
+import { readComparison } from '../../src-main/inspection/comparison-view'
+import { readRegionDetail } from '../../src-main/inspection/region-detail'
+import { RegionMetricsSchema } from '../../src-main/rpc/generated/dingodb/common_pb'
+import { reportedIndexOf } from '../../src-main/rpc/messages/index-state'
+import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
+import type { FakeIndex } from '../support/fake-dingodb/fake-indexes'
+import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
+import { APPLIED_INDEX } from '../support/fake-dingodb/fake-node'
+import { CommandLine } from './support'
+
+const LEADER = 20_004
+
+async function clusterWith(given: Partial<FakeIndex> = {}) {
+  const clock = new SimulatedClock({ epochMs: Date.UTC(2027, 0, 5, 3) })
+  const cluster = await FakeDingoDB.open({ clock, moment: 'end', withVectors: true })
+  onTestFinished(() => cluster.close())
+  const index = Object.assign(cluster.region(VECTOR_REGION_ID).index!, given)
+  const line = new CommandLine()
+  line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
+  const run = async (command: string) => {
+    const { stdout, stderr } = await clock.finish(line.run(...command.split(' ')))
+    return stdout + stderr
+  }
+  const client = cluster.client({ readOnly: true })
+  const reader = new ClusterReader(
+    () => client,
+    clock,
+    () => ({ timeZone: undefined }),
+  )
+  return { clock, cluster, index, run, reader }
+}
+
+describe('the reports of a store of DingoDB', () => {
+  const ready = { is_ready: true, is_own_ready: true, is_hold_vector_index: true, apply_log_id: 4 }
+  const built = { ...ready, last_build_epoch_version: 1 }
+  const dropped = { apply_log_id: 4, snapshot_log_id: 4, last_build_epoch_version: 1 }
+
+  it.each([
+    ['a new leader', 'LEADER', 1, {}, 'unreported'],
+    ['a new index that is not saved yet', 'LEADER', 1, ready, 'ready'],
+    ['a leader that loads its index', 'LEADER', 1, dropped, 'not-ready'],
+    ['a former leader', 'FOLLOWER', 1, { ...dropped, is_rebuild_error: true }, 'absent'],
+    ['the parent after a split', 'LEADER', 2, built, 'rebuilding'],
+    ['the child after a split', 'LEADER', 2, ready, 'rebuilding'],
+  ])('are read rightly for %s', (_, role, version, status, state) => {
+    const report = fromJson(RegionMetricsSchema, {
+      braft_status: { raft_state: `STATE_${role}` },
+      region_definition: { epoch: { version } },
+      vector_index_status: status,
+      vector_index_metrics: { vector_index_type: 'VECTOR_INDEX_TYPE_HNSW' },
+    })
+    expect(reportedIndexOf(report)).toEqual({ state })
+  })
+})
+
+describe('a cluster of DingoDB with index nodes', () => {
+  it('shows the ids and the index of a region, and which replica has it', async () => {
+    const { clock, run, reader } = await clusterWith({ reported: 'dropped' })
+    expect(await run('region list')).toMatch(/id 1 +the end +ready, 19 vectors\n/)
+    expect(await run('region show 80025')).toContain('Index: ready, 19 vectors')
+    const { replicas, differing } = await clock.finish(readRegionDetail(reader, VECTOR_REGION_ID))
+    expect(replicas.map(({ index }) => index?.state)).toEqual(['ready', 'absent', 'absent'])
+    expect(differing).toEqual([])
+  })
+
+  it.each<[string, Partial<FakeIndex>]>([
+    ['deleted vectors', {}],
+    ['expired vectors', { stored: 10 }],
+    ['a late report', { reported: 'dropped' }],
+    ['the index of the parent after a split', { state: 'shared' }],
+    ['a failure on a former leader', { failedOn: [20_005] }],
+  ])('has no problem with %s', async (_, given) => {
+    const { run } = await clusterWith(given)
+    expect(await run('doctor')).toMatch(/^No problems found in \d+ regions on 6 stores.\n$/)
+  })
+
+  it('has vanished vectors if a count exceeds its index, and doctor names the call that brings them back', async () => {
+    const { run } = await clusterWith({ stored: 20 })
+    const output = await run('doctor')
+    expect(output).toMatch(/^Warning: 1 region has vectors that are not in its index/)
+    expect(output).toContain('on store 20004: VectorCount 20, index 19')
+    expect(output).toContain('TriggerRebuildVectorIndex on store 20004, with vector_index_id 80025')
+  })
+
+  it('does not compare the counts of a region that is being written', async () => {
+    const { cluster, run } = await clusterWith({ stored: 20 })
+    let lastIndex = APPLIED_INDEX
+    cluster.store(LEADER).answers['GetRaftStatus'] = () => {
+      lastIndex += 1n
+      return {
+        entries: [{ regionId: BigInt(VECTOR_REGION_ID), raftStatus: { lastIndex, knownAppliedIndex: lastIndex } }],
+      }
+    }
+    expect(await run('doctor')).toMatch(/^No problems found.*The vectors of 1 region were not counted/s)
+  })
+
+  it('counts no vectors unless the user asks', async () => {
+    const { clock, cluster, reader } = await clusterWith({ stored: 20 })
+    expect(await clock.finish(readComparison(reader, {}))).toMatchObject({ differences: [], uncountedIndexes: 1 })
+    expect(cluster.store(LEADER).calls.join()).not.toContain('VectorCount')
+  })
+
+  it('has an index that is not ready only if that lasts', async () => {
+    const { clock, index, run } = await clusterWith({ state: 'not-ready', reported: 'empty' })
+    expect(await run('region show 80025')).toContain('Index: not ready: searches fail')
+    expect(await run('doctor')).toMatch(/^Error: 1 region has a vector index that is not ready/)
+    clock.setTimer(5_000, () => (index.state = 'ready'))
+    expect(await run('doctor')).toMatch(/^No problems found/)
+  })
+
+  it('has a failed build, which is an error if no older index answers', async () => {
+    const { index, run } = await clusterWith({ failedOn: [LEADER] })
+    expect(await run('doctor')).toMatch(/^Warning: 1 region could not build its vector index/)
+    Object.assign(index, { state: 'not-ready', reported: 'dropped' })
+    expect(await run('doctor')).toMatch(/^Error: 1 region could not build its vector index.*1 problem found/s)
+  })
+})
