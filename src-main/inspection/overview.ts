@@ -56,6 +56,8 @@ export interface CoordinatorView {
   /** `host:port`; empty unless it reports its Raft group. */
   readonly raftAddress: string
   readonly isLeader: boolean
+  /** The `StoreType` of an index or document node of DingoDB. A region's replicas are all on nodes of one type. */
+  readonly type?: string
   /** Whether it has answered this program within 800 ms; remote nodes get longer. */
   readonly answers: boolean
   /** Whether it answers neither this program nor the leading coordinator. */
@@ -261,6 +263,7 @@ function storeViews({ known, checks, isRemote, nowMs, remembered }: OverviewSour
       serverAddress: formatLocation(store.serverLocation),
       raftAddress: formatLocation(store.raftLocation),
       state: store.state,
+      ...(store.type !== 'NODE_TYPE_STORE' && { type: store.type }),
       answers: checks.stores.has(storeId),
       silence: checks.silences.get(storeId),
       lastAnswer: remembered?.lastAnswers.get(storeId),

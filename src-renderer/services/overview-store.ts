@@ -15,6 +15,11 @@ export const useOverviewStore = defineStore('overview', () => {
   )
   /** `S1`, or the id in a remote cluster or for an unknown store. */
   const storeName = (storeId: number): string => storesById.value.get(storeId)?.name ?? String(storeId)
+  /** The stores that can have a replica of a region with these stores: those of the same type. */
+  function storesLike([first = 0]: readonly number[]) {
+    const wanted = storesById.value.get(first)?.type
+    return (overview.value?.stores ?? []).filter(({ type }) => type === wanted)
+  }
 
   function receive(next: ClusterOverview): void {
     latestRequest.forget()
@@ -31,5 +36,15 @@ export const useOverviewStore = defineStore('overview', () => {
 
   const load = () => latestRequest.load(client.inspection.overview.query(), receive)
 
-  return { overview, error: latestRequest.error, epochsDifferSinceMs, storesById, storeName, receive, clear, load }
+  return {
+    overview,
+    error: latestRequest.error,
+    epochsDifferSinceMs,
+    storesById,
+    storeName,
+    storesLike,
+    receive,
+    clear,
+    load,
+  }
 })

@@ -52,6 +52,7 @@ export function useInspectorFields() {
     return [
       exact(t('inspector.storeId'), known.storeId),
       ...nodeFields(node),
+      ...(known.type ? [exact('store_type', known.type)] : []),
       exact('state', known.state),
       { term: t('inspector.answers'), text: yesNo(known.answers) },
       exact(t('inspector.heartbeatAge'), age === undefined ? undefined : heartbeatAge(age)),

@@ -69,7 +69,9 @@ export const readyIndexesOf = (regions: readonly FakeRegion[], storeId: number) 
     }
   })
 
-type Request = { readonly context?: Context | undefined }
+interface Request {
+  readonly context?: Context | undefined
+}
 
 /** The methods of IndexService that count. */
 export const indexCounts = (store: FakeStore) => ({

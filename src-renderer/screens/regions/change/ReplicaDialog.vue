@@ -41,7 +41,10 @@ const regionId = computed(() => detail.row.regionId)
 const present = computed(() => detail.replicas.map(({ storeId }) => storeId))
 const followers = computed(() => present.value.filter((storeId) => storeId !== detail.row.leaderStoreId))
 const free = computed(() =>
-  (overview.overview?.stores ?? []).map(({ storeId }) => storeId).filter((storeId) => !present.value.includes(storeId)),
+  overview
+    .storesLike(present.value)
+    .map(({ storeId }) => storeId)
+    .filter((storeId) => !present.value.includes(storeId)),
 )
 const hasFrom = computed(() => shown.value === 'move' || shown.value === 'remove')
 const hasTo = computed(() => shown.value !== 'remove')

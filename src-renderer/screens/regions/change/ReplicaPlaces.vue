@@ -17,7 +17,7 @@ const list = useTemplateRef<HTMLElement>('list')
 useOneTabStop(list, 'button')
 
 const stores = computed(() =>
-  (overview.overview?.stores ?? []).map(({ storeId, ordinal }) => {
+  overview.storesLike(detail.replicas.map(({ storeId }) => storeId)).map(({ storeId, ordinal }) => {
     const replica = detail.replicas.find((each) => each.storeId === storeId)
     const role = storeId === detail.row.leaderStoreId ? ('leader' as const) : replica?.role
     return { storeId, ordinal, role }

@@ -49,7 +49,11 @@ const comparison = computed(() =>
   store.comparison?.onlyMap === true || store.lacksCounts ? undefined : store.comparison,
 )
 const isComplete = computed(
-  () => comparison.value?.unread.length === 0 && comparison.value.hasAllTables && !comparison.value.regionsLeftOut,
+  () =>
+    comparison.value?.unread.length === 0 &&
+    comparison.value.hasAllTables &&
+    !comparison.value.regionsLeftOut &&
+    !comparison.value.uncountedIndexes,
 )
 const updated = useUpdatedAgo(() => comparison.value?.takenAtMs)
 const shown = computed(() =>

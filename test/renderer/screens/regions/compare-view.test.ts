@@ -95,9 +95,14 @@ describe('comparison of the coordinators with the stores', () => {
       answer = () => comparisonOf([missing])
       return comparisonOf([missing, epoch], { onlyMap: true })
     }
-    await useComparisonStore(api.pinia).run(true)
+    await useComparisonStore(api.pinia).run()
     await flushPromises()
     expect(view.text()).toContain('1 difference in 77 regions')
+  })
+
+  it('says which indexes it could not compare with their vectors', async () => {
+    answer = () => comparisonOf([], { uncountedIndexes: 2 })
+    expect((await open()).text()).toContain('The vectors of 2 regions were not counted')
   })
 
   it('says that everything agrees', async () => {
