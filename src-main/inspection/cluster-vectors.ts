@@ -11,6 +11,7 @@ import type { ClusterClient, OperationOptions, VectorTable } from '../client/clu
 import { ensureColourTable } from '../client/vectors/colour-table'
 import { firstVectors } from '../client/vectors/vector-pages'
 import type { WatchOptions } from '../client/vectors/watch-search'
+import { areScalarsSafe } from '../client/vectors/vector-reads'
 import { managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import type { SearchSubject, SimilarVectors, VectorPage, WaitingForRegion } from './vector-answers'
@@ -25,12 +26,19 @@ const PATIENCE_MS = 2_500
 export class ClusterVectors {
   readonly #reader: ClusterReader
   readonly #writer: () => ClusterClient
+  readonly #isDingoDb: () => boolean
+  /** The ids of the tables of {@link allowScalars}, for each connection. */
+  readonly #allowed = new WeakMap<ClusterClient, Set<number>>()
   readonly #watching: SearchWatching
 
-  /** @param writer its requests can be paused at breakpoints */
-  constructor(reader: ClusterReader, writer: () => ClusterClient = reader.client) {
+  /**
+   * @param writer its requests can be paused at breakpoints
+   * @param isDingoDb whether the nodes are DingoDB's own, not those of this program
+   */
+  constructor(reader: ClusterReader, writer: () => ClusterClient = reader.client, isDingoDb = () => false) {
     this.#reader = reader
     this.#writer = writer
+    this.#isDingoDb = isDingoDb
     this.#watching = new SearchWatching(reader)
   }
 
@@ -48,10 +56,24 @@ export class ClusterVectors {
     }
   }
 
+  /** Whether reads must leave out the scalar values; see {@link areScalarsSafe}. */
+  lacksScalars(table: VectorTable): boolean {
+    const isAllowed = this.#allowed.get(this.#reader.client())?.has(table.indexId) === true
+    return this.#isDingoDb() && !areScalarsSafe(table) && !isAllowed
+  }
+
+  /** Reads the scalar values of a table from now on, until the cluster is closed. */
+  async allowScalars(tableId: number): Promise<void> {
+    const client = this.#reader.client()
+    const { indexId } = await this.table(tableId)
+    this.#allowed.set(client, (this.#allowed.get(client) ?? new Set<number>()).add(indexId))
+  }
+
   /** @param from the lowest id */
   async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
-    const rows = await firstVectors(this.#reader.client(), await this.table(tableId), { start: from, limit: limit + 1 })
-    return { rows: rows.slice(0, limit).map(shortened), next: rows[limit]?.id }
+    const table = await this.table(tableId)
+    const rows = await this.#first(table, { start: from, limit: limit + 1 })
+    return { rows: rows.slice(0, limit).map(shortened), next: rows[limit]?.id, lacksScalars: this.lacksScalars(table) }
   }
 
   /** With all its numbers; undefined if there is none. */
@@ -70,9 +92,11 @@ export class ClusterVectors {
     try {
       const { like, values } = await this.#resolve(table, subject, options)
       const wanted = like === undefined ? count : count + 1
-      const found = await this.#reader.client().vectors.search(table, values, { ...options, count: wanted })
+      const lacksScalars = this.lacksScalars(table)
+      const asked = { ...options, count: wanted, withoutScalars: lacksScalars }
+      const found = await this.#reader.client().vectors.search(table, values, asked)
       const others = found.filter(({ id }) => id !== like?.id)
-      return { values, like, rows: others.slice(0, count).map(shortened) }
+      return { values, like, rows: others.slice(0, count).map(shortened), lacksScalars }
     } catch (thrown) {
       const waitsFor = obstacleOf(thrown)
       if (waitsFor === undefined) throw thrown
@@ -134,9 +158,13 @@ export class ClusterVectors {
     return listed.vectors
   }
 
+  #first(table: VectorTable, options: Parameters<typeof firstVectors>[2]): Promise<VectorRow[]> {
+    return firstVectors(this.#reader.client(), table, { ...options, withoutScalars: this.lacksScalars(table) })
+  }
+
   /** A scan also finds it in a table that is partitioned by hash. */
   async #row(table: VectorTable, id: bigint, options: OperationOptions): Promise<VectorRow | undefined> {
-    return (await firstVectors(this.#reader.client(), table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+    return (await this.#first(table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
   }
 
   async #resolve(table: VectorTable, subject: SearchSubject, options: OperationOptions) {
@@ -153,8 +181,11 @@ export class ClusterVectors {
 
   /** The stores filter by the name, so that the vectors need not be read. The first row shows which scalar value is the name. */
   async #idOfName(table: VectorTable, name: string, options: OperationOptions): Promise<bigint | undefined> {
+    if (this.lacksScalars(table)) {
+      throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.scalarsUnread', { table: table.name }))
+    }
     const client = this.#reader.client()
-    const [first] = await firstVectors(client, table, { ...options, limit: 1 })
+    const [first] = await this.#first(table, { ...options, limit: 1 })
     if (first === undefined) return undefined
     const key = nameKeyOf(first.scalars) ?? 'name'
     const { index } = table

@@ -8,6 +8,8 @@ export interface VectorPage {
   readonly rows: readonly VectorRow[]
   /** The id with which the next page begins; undefined after the last row. */
   readonly next: bigint | undefined
+  /** Whether scalar values were left out, because reading them could end a node of DingoDB. */
+  readonly lacksScalars: boolean
 }
 
 /** The result of a search. */
@@ -19,6 +21,8 @@ export interface SimilarVectors {
   readonly like: VectorRow | undefined
   /** The nearest first, each with only its first numbers. */
   readonly rows: readonly NearRow[]
+  /** See {@link VectorPage}. */
+  readonly lacksScalars: boolean
 }
 
 /** A region cannot answer yet, but a later call may succeed. */

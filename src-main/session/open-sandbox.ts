@@ -298,7 +298,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     savedClusters,
     files: new FileOpener({ disk: env.disk, session, savedClusters, lab, workbench }),
     keyspace: new ClusterKeyspaceViews(reader, writer),
-    vectors: new ClusterVectors(reader, writer),
+    vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !session.view.capabilities.inspect),
     metrics,
     history: new ClusterHistory(clock, session),
     liveRegions: new LiveRegions({

@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef, toRaw, watch } from 'vue'
 import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
 import { compareBytes, noBytes } from '../../src-main/shared/bytes'
+import { MAX_VECTOR_DIMENSION } from '../../src-main/shared/model/vector-index'
 import type { StorageEngineName, TableDescription, TableProblem } from '../../src-main/shared/table-description'
 import { checkTable, columnsOf, keyColumnsOf } from '../../src-main/shared/table-description'
 import { partitionBoundary } from '../../src-main/shared/table-rows'
@@ -27,10 +28,10 @@ export interface DraftBoundary {
   value: string
 }
 
-/** Keeps the fields of both kinds of tables and partitioning, so that switching loses nothing. */
+/** Keeps the fields of all kinds of tables and partitioning, so that switching loses nothing. */
 export interface TableForm {
   /** A key-value table has only a name and {@link splitKeys}. */
-  kind: 'keyValue' | 'sql'
+  kind: 'keyValue' | 'sql' | 'vectors'
   name: string
   /** Where a key-value table is split into regions: keys between spaces, in any order. */
   splitKeys: string
@@ -45,6 +46,10 @@ export interface TableForm {
   /** Undefined: the default. */
   replicas: number | undefined
   engine: StorageEngineName
+  /** A vector table has only a name and these three. */
+  dimension: number | undefined
+  metric: 'l2' | 'inner-product' | 'cosine'
+  indexType: 'hnsw' | 'flat'
 }
 
 let rows = 0
@@ -71,11 +76,15 @@ function freshForm(): TableForm {
     boundaries: [newBoundary('1000')],
     replicas: undefined,
     engine: 'raft',
+    dimension: 3,
+    metric: 'l2',
+    indexType: 'hnsw',
   }
 }
 
 /** An impossible boundary becomes an empty one; see {@link formProblems}. */
 export function descriptionOf(form: TableForm): TableDescription {
+  if (form.kind === 'vectors') return { name: form.name }
   const namespace = form.isTransactional ? { namespace: 'x' as const } : {}
   if (form.kind === 'keyValue') {
     const keys = new Set(form.splitKeys.split(/[\s,]+/).filter((key) => key !== ''))
@@ -133,7 +142,8 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
   const client = useApiClient()
   const jobs = useTableJobsStore()
   const form = reactive<TableForm>(freshForm())
-  const unsaved = protectStoredInput(() => form)
+  // Choosing a kind alone is nothing to lose.
+  const unsaved = protectStoredInput(() => ({ ...form, kind: undefined }))
   const preview = shallowRef<TablePreview>()
   const error = shallowRef<SerializedSandboxError>()
   const createError = shallowRef<SerializedSandboxError>()
@@ -144,6 +154,10 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
   const sent = shallowRef<{ readonly jobId: string; readonly form: TableForm }>()
   const latestRequest = new LatestRequest()
   const description = computed(() => descriptionOf(form))
+  const hasValidDimension = computed(() => {
+    const { dimension = 0 } = form
+    return Number.isInteger(dimension) && dimension >= 1 && dimension <= MAX_VECTOR_DIMENSION
+  })
   /** From here, and from the server's last check. */
   const problems = computed<readonly FormProblem[]>(() => {
     const own = formProblems(form)
@@ -171,7 +185,10 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
     isCreating.value = true
     createError.value = undefined
     try {
-      const job = await client.tables.create.mutate(description.value)
+      const { name, dimension = 0, metric, indexType: type } = form
+      const job = await (form.kind === 'vectors'
+        ? client.vectors.create.mutate({ name, dimension, metric, type })
+        : client.tables.create.mutate(description.value))
       // An event may have brought a newer state.
       if (!jobs.byId.has(job.jobId)) jobs.receive(job)
       sent.value = { jobId: job.jobId, form: structuredClone(toRaw(form)) }
@@ -203,5 +220,18 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
     isTouched.value = false
   }
 
-  return { form, description, problems, preview, error, createError, isCreating, isTouched, check, create, reset }
+  return {
+    form,
+    description,
+    problems,
+    hasValidDimension,
+    preview,
+    error,
+    createError,
+    isCreating,
+    isTouched,
+    check,
+    create,
+    reset,
+  }
 })

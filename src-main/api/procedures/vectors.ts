@@ -36,6 +36,10 @@ export const vectorsRouter = router({
   page: procedure
     .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
     .query(({ ctx, input }) => ctx.vectors.page(input.tableId, input.from, input.limit)),
+  /** The user accepts that reading the table's scalar values can end a node of DingoDB; see `lacksScalars`. */
+  allowScalars: procedure
+    .input(z.strictObject({ tableId: id }))
+    .mutation(({ ctx, input }) => ctx.vectors.allowScalars(input.tableId)),
   row: procedure.input(ofRow).query(({ ctx, input }) => ctx.vectors.row(input.tableId, input.id)),
   search: procedure.input(search).query(({ ctx, input }) => ctx.vectors.search(input.tableId, input.like, input.count)),
   /** A search with the steps of one region's index. For a remote cluster, they are those of a copy, which `efSearch` applies to. */

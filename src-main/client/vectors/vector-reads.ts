@@ -5,6 +5,7 @@ import type { NearRow, ScalarCells, VectorRow } from '../../shared/model/vector-
 import { checkRowValues } from '../../shared/model/vector-row'
 import { Slots } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
+import { isTransactionalKey } from '../../shared/store-key'
 import { VECTOR_ID_END, vectorIdOf, vectorIdsOf, vectorKeyIn } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
 import { VectorFilter, VectorFilterType } from '../../rpc/generated/dingodb/common_pb'
@@ -26,6 +27,8 @@ export interface VectorListOptions extends OperationOptions, VectorIdBounds {
   readonly limit?: number | undefined
   /** Leaves out the numbers and the scalar values. */
   readonly idsOnly?: boolean | undefined
+  /** See {@link areScalarsSafe}. */
+  readonly withoutScalars?: boolean | undefined
 }
 
 export interface NearestOptions extends OperationOptions {
@@ -39,7 +42,17 @@ export interface NearestOptions extends OperationOptions {
   readonly where?: ScalarCells | undefined
   /** Leaves out the numbers of the results. */
   readonly withoutValues?: boolean | undefined
+  /** See {@link areScalarsSafe}. */
+  readonly withoutScalars?: boolean | undefined
 }
+
+/**
+ * A node of DingoDB 4.0.0 ends its process when it reads the scalar values of a vector that has a `ttl` and none of them. There is no
+ * such vector if transactions write the table, or if its schema demands a value.
+ */
+export const areScalarsSafe = ({ index, partitions }: VectorTable): boolean =>
+  index.scalarSchema.some(({ isSpedUp }) => isSpedUp) ||
+  partitions.every(({ range }) => isTransactionalKey(range.start))
 
 /** DingoDB's limit for the results of one search. */
 export const MOST_NEAREST = 4_096
@@ -143,6 +156,7 @@ export async function searchVectors(
   const parameter = {
     topN: count,
     withoutVectorData: options.withoutValues === true,
+    withoutScalarData: options.withoutScalars === true,
     withoutTableData: true,
     // A flat index is exact anyway, and a node of DingoDB with binary vectors would end its process.
     useBruteForce: options.isExact === true && type !== 'flat' && type !== 'binary-flat',
@@ -197,7 +211,8 @@ export async function* scanVectors(
       const { end } = vectorIdsOf(range)
       if (first >= end) break
       const page = { vectorIdStart: first, vectorIdEnd: end - 1n, maxScanCount: BigInt(wanted) }
-      const without = { withoutVectorData: idsOnly, withoutScalarData: idsOnly, withoutTableData: true }
+      const withoutScalarData = idsOnly || options.withoutScalars === true
+      const without = { withoutVectorData: idsOnly, withoutScalarData, withoutTableData: true }
       const { vectors, route } = await readPage(core, key, { ...page, ...without }, options)
       // Each page must make progress, even if a node answers other ids.
       const rows = vectors.filter(({ id }) => id >= first && id < end).slice(0, wanted)

@@ -3,7 +3,7 @@ import { bytesToHex, hexToBytes } from '../hex'
 import type { VectorIndexDefinition } from '../model/vector-index'
 import { isBinaryIndex } from '../model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../model/vector-row'
-import { checkRowId, invalidVectorId } from '../model/vector-row'
+import { checkRowId, checkRowValues, invalidVectorId } from '../model/vector-row'
 import { SandboxError } from '../sandbox-error'
 import type { Text } from '../words/text'
 import { text } from '../words/text'
@@ -44,6 +44,22 @@ export function parseVectorValues(index: VectorIndexDefinition, words: string): 
   return vectorValuesOf(index, items.map(Number))
 }
 
+/**
+ * Reads numbers as people paste them: with commas or spaces, with or without brackets, also as NumPy prints them.
+ *
+ * @throws SandboxError INVALID_ARGUMENT unless they fit the table
+ */
+export function parseTypedVector(table: Parameters<typeof checkRowValues>[0], words: string): VectorRow['values'] {
+  const bare = words.replace(/\b(?:array|tensor|np\.\w+)\(|dtype=[\w.]+/gi, ' ').replaceAll('−', '-')
+  const parts = bare.split(/[\s,;，[\]()]+/).filter((part) => part !== '')
+  if (parts.includes('...')) throw invalid(text('vectorTables.shortened'))
+  const wrong = parts.find((part) => !PRINTED_NUMBER.test(part))
+  if (wrong !== undefined) throw invalid(text('vectorTables.notANumber', { word: shortWords(wrong) }))
+  const values = vectorValuesOf(table.index, parts.map(Number))
+  checkRowValues(table, values)
+  return values
+}
+
 function valuesOfJson(index: VectorIndexDefinition, list: unknown): VectorRow['values'] {
   if (!Array.isArray(list) || !list.every((each) => each instanceof ExactNumber)) {
     throw invalid(text('vectorTables.notAList'))
@@ -78,10 +94,22 @@ export function parseVectorRow(index: VectorIndexDefinition, words: string, defa
   const word = given instanceof ExactNumber ? given.text : given
   const id = typeof word === 'string' ? parseVectorId(word) : word === undefined ? defaultId : undefined
   if (id === undefined || vector === undefined || !isRecord(scalars)) throw notARow()
-  const cells = Object.entries({ ...others, ...scalars })
+  const cells = cellsOfJson({ ...others, ...scalars })
+  return { id, values: valuesOfJson(index, vector), scalars: cells }
+}
+
+/** Reads what {@link scalarCellsJson} writes. @throws SandboxError INVALID_ARGUMENT */
+export function parseScalarCells(words: string): ScalarCells {
+  const json = jsonOf(words)
+  if (isRecord(json)) return cellsOfJson(json)
+  throw invalid(text('vectorTables.notScalars'))
+}
+
+function cellsOfJson(members: Readonly<Record<string, unknown>>): ScalarCells {
+  const cells = Object.entries(members)
     .filter(([, value]) => value !== null)
     .map(([key, value]) => [key, Array.isArray(value) ? value.map((item) => itemOf(key, item)) : itemOf(key, value)])
-  return { id, values: valuesOfJson(index, vector), scalars: Object.fromEntries(cells) as ScalarCells }
+  return Object.fromEntries(cells) as ScalarCells
 }
 
 function itemOf(key: string, value: unknown): ScalarItem {
@@ -114,16 +142,18 @@ export function shortFloat(value: number): number {
 /** As a list in JSON. */
 export const vectorValuesJson = (values: VectorRow['values']): string => JSON.stringify(Array.from(values, shortFloat))
 
-/** By name. Keeps the types: whole numbers have all their digits and no point, others always a point or an exponent. */
+/** Keeps the types: whole numbers have all their digits and no point, others always a point or an exponent. */
+export function scalarCellJson(cell: ScalarCells[string]): string {
+  if (cell instanceof Uint8Array) return JSON.stringify({ hex: bytesToHex(cell) })
+  if (typeof cell === 'object') return `[${cell.map(scalarCellJson).join()}]`
+  if (typeof cell === 'bigint') return String(cell)
+  return typeof cell === 'number' ? JSON.stringify(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify(cell)
+}
+
+/** By name, each as {@link scalarCellJson}. */
 export function scalarCellsJson(cells: ScalarCells = {}): string {
-  const cellJson = (cell: ScalarCells[string]): string => {
-    if (cell instanceof Uint8Array) return JSON.stringify({ hex: bytesToHex(cell) })
-    if (typeof cell === 'object') return `[${cell.map(cellJson).join()}]`
-    if (typeof cell === 'bigint') return String(cell)
-    return typeof cell === 'number' ? JSON.stringify(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify(cell)
-  }
   const members = Object.entries(cells).sort(([left], [right]) => (left < right ? -1 : 1))
-  return `{${members.map(([key, cell]) => `${JSON.stringify(key)}:${cellJson(cell)}`).join()}}`
+  return `{${members.map(([key, cell]) => `${JSON.stringify(key)}:${scalarCellJson(cell)}`).join()}}`
 }
 
 /** On one line. The id is a string, because many parsers lose the digits of large numbers. */

@@ -37,6 +37,7 @@ import { en as dataErrors } from './data-errors/en'
 import { en as storeErrors } from './store-errors/en'
 import { en as tableErrors } from './table-errors/en'
 import { en as vectorTables } from './vector-tables/en'
+import { en as vectorData } from './vector-data/en'
 import { en as engines } from './engines/en'
 import { en as error } from './errors/en'
 import { glossary } from './glossary/en'
@@ -128,6 +129,7 @@ export const en = {
   savedCluster,
   data,
   newTable,
+  vectorData,
   regions,
   indexState,
   history,

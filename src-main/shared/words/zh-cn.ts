@@ -37,6 +37,7 @@ import { zhCN as dataErrors } from './data-errors/zh-cn'
 import { zhCN as storeErrors } from './store-errors/zh-cn'
 import { zhCN as tableErrors } from './table-errors/zh-cn'
 import { zhCN as vectorTables } from './vector-tables/zh-cn'
+import { zhCN as vectorData } from './vector-data/zh-cn'
 import { zhCN as engines } from './engines/zh-cn'
 import { zhCN as error } from './errors/zh-cn'
 import type { Messages } from './messages'
@@ -128,6 +129,7 @@ export const zhCN: Messages = {
   savedCluster,
   data,
   newTable,
+  vectorData,
   regions,
   indexState,
   history,

@@ -41,12 +41,14 @@ import RowsView from './RowsView.vue'
 import SelectedRows from './SelectedRows.vue'
 import StructureView from './StructureView.vue'
 import TableMenu from './TableMenu.vue'
+import TryColours from './TryColours.vue'
 import { useMissingTable } from './use-missing-table'
 import { useRegions } from './use-regions'
 import { useRowList } from './use-row-list'
 import { useRowRemoval } from './use-row-removal'
 import { useRowSelection } from './use-row-selection'
 import { useRowSummary } from './use-row-summary'
+import { useVectorTable, VectorAside, VectorTableViews } from './use-vector-table'
 
 const { t } = useI18n()
 const session = useSessionStore()
@@ -63,13 +65,17 @@ const { table, view: shownView, key, keyHex, regionId, openTable, change } = add
 
 const tableId = computed(() => (typeof table.value === 'number' ? table.value : undefined))
 const regions = useRegions(() => tableId.value)
+/** Indexes are only in the detail. */
+const node = computed(() => regions.detail.value?.table ?? tables.tablesById.get(tableId.value ?? 0))
+const { table: vectors, about: aboutVectors, isExpected: hasVectors } = useVectorTable(tableId, node, regions)
 const listed = computed(() => (table.value === 'new' ? undefined : table.value))
 const list = useRowList(
-  () => listed.value,
+  () => (hasVectors.value ? undefined : listed.value),
   () => regions.segments.value,
 )
 const rowsView = useTemplateRef<InstanceType<typeof RowsView>>('rowsView')
 const lockList = useTemplateRef<InstanceType<typeof LockList>>('lockList')
+const vectorViews = useTemplateRef<{ read(): Promise<void> }>('vectorViews')
 const selection = useRowSelection(address)
 const isAdding = ref(false)
 const isEditing = ref(false)
@@ -82,8 +88,6 @@ const { keysToDelete, isAskingToDelete, countToDelete, remove, removeSelected, c
 })
 
 const canWrite = computed(() => session.view?.capabilities.write === true)
-/** Indexes are only in the detail. */
-const node = computed(() => regions.detail.value?.table ?? tables.tablesById.get(tableId.value ?? 0))
 const isOfSqlLayer = computed(() => node.value !== undefined && node.value.source !== 'coordinator')
 const canChangeTable = computed(() => canWrite.value && !isOfSqlLayer.value)
 const canChangeRow = computed(() => canChangeTable.value && !(row.shown && isOfSql(row.shown.key)))
@@ -101,13 +105,13 @@ const regionOfKey = computed(() => {
 /** A saved cluster has no locks. */
 const canBeLocked = ({ startKey }: KeySegment) => !session.isSaved && isTransactionalKeyView(startKey)
 const views = computed(() => {
-  const offered: DataView[] = ['rows']
+  const offered: DataView[] = hasVectors.value ? ['rows', 'search'] : ['rows']
   if (tableId.value !== undefined) offered.push('structure')
-  if (regions.segments.value.some(canBeLocked)) offered.push('locks')
+  if (!hasVectors.value && regions.segments.value.some(canBeLocked)) offered.push('locks')
   return offered.map((value) => ({ value, label: t(`data.view.${value}`) }))
 })
 const view = computed({
-  get: () => shownView.value,
+  get: () => (shownView.value === 'search' && !hasVectors.value ? 'rows' : shownView.value),
   set: (next) => void change({ view: next === 'rows' ? undefined : next }),
 })
 const tableMenu = computed<MenuItem[]>(() => [
@@ -140,7 +144,7 @@ watch(
 function followKey(): void {
   isAdding.value = false
   isEditing.value = false
-  if (key.value === undefined) row.clear()
+  if (key.value === undefined || hasVectors.value) row.clear()
   else if (row.shown === undefined || bytesToHex(row.shown.key.bytes) !== keyHex.value) void row.show(key.value)
 }
 watch([keyHex, table, () => session.generation], followKey, { immediate: true })
@@ -190,7 +194,7 @@ function saved(hex: string): void {
   rowsView.value?.focus()
 }
 
-const reload = () => void (lockList.value ?? list).read()
+const reload = () => void (vectorViews.value ?? lockList.value ?? list).read()
 
 const newTable = () => void openTable('new')
 provideDataCommands({
@@ -236,7 +240,7 @@ provideDataCommands({
     </template>
     <div class="data stack full-height" :class="{ narrow: isNarrow }">
       <IncompleteTables class="whole-width" />
-      <TableMenu v-if="!isNarrow" :selected="table" :counted="isFiltered ? undefined : counted" />
+      <TableMenu v-if="!isNarrow" :selected="table" :counted="isFiltered || hasVectors ? undefined : counted" />
       <div v-if="table === 'new'" class="main scroll column">
         <NewTable @created="openTable($event, {}, 'replace')" @cancel="openTable(undefined, {}, 'replace')" />
       </div>
@@ -247,13 +251,24 @@ provideDataCommands({
         <header class="flex gap-4">
           <div class="title grow">
             <h2 class="headline one-line">{{ name }}</h2>
-            <p :title="counted?.isExact === false ? t('data.aboutHint') : undefined" aria-live="polite">{{ about }}</p>
+            <p :title="counted?.isExact === false ? t('data.aboutHint') : undefined" aria-live="polite">
+              {{ hasVectors ? aboutVectors : about }}
+            </p>
           </div>
           <SegmentedControl v-if="views.length > 1" v-model="view" :label="t('data.view.label')" :options="views" />
         </header>
         <p v-if="isOfSqlLayer" class="note">{{ t('data.managedBySql') }}</p>
         <ErrorCard v-if="error" :error :retry="() => (load(), list.read())" />
-        <template v-if="view === 'structure'">
+        <VectorTableViews
+          v-if="vectors"
+          :key="vectors.tableId"
+          ref="vectorViews"
+          :table="vectors"
+          :regions
+          :can-write="canChangeTable"
+          @open="isDrawerOpen = true"
+        />
+        <template v-else-if="view === 'structure'">
           <StructureView
             v-if="regions.detail.value"
             :detail="regions.detail.value"
@@ -289,6 +304,7 @@ provideDataCommands({
         :text="t(session.remote ? 'data.noTablesRemoteText' : 'data.noTablesText')"
       >
         <ActionButton v-if="canWrite" primary @click="openTable('new')">{{ t('data.newTable') }}</ActionButton>
+        <TryColours v-if="canWrite" />
       </EmptyState>
       <ErrorCard v-else-if="error" :error :retry="load" />
       <LoadingNote v-else :text="t('data.loading')" />
@@ -304,7 +320,8 @@ provideDataCommands({
     </ConfirmDialog>
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">
-        <template v-if="isAdding">
+        <VectorAside v-if="vectors" :table="vectors" :can-write="canChangeTable" @close="isDrawerOpen = false" />
+        <template v-else-if="isAdding">
           <h2 class="headline one-line">{{ t('data.addRow') }}</h2>
           <LoadingNote v-if="hasColumns && !regions.detail.value" :text="t('data.loading')" />
           <RowForm

@@ -10,6 +10,7 @@ import ColumnTable from './ColumnTable.vue'
 import DeleteTableDialog from './DeleteTableDialog.vue'
 import PartitionGrid from './PartitionGrid.vue'
 
+/** The slot replaces the columns, for a vector table. */
 const { detail, canWrite } = defineProps<{ detail: TableDetail; canWrite: boolean }>()
 const emit = defineEmits<{ deleted: [] }>()
 
@@ -33,12 +34,15 @@ const facts = computed(() => {
 <template>
   <div class="structure stack scroll">
     <p class="quiet">{{ facts.join(' · ') }}</p>
+    <slot />
     <section>
       <h3>{{ t('data.structure.partitions') }}</h3>
-      <p class="quiet">{{ t(`data.structure.spread.${detail.strategy}`, { count: detail.table.partitions }) }}</p>
+      <p v-if="!$slots['default']" class="quiet">
+        {{ t(`data.structure.spread.${detail.strategy}`, { count: detail.table.partitions }) }}
+      </p>
       <PartitionGrid :partitions="detail.partitions" />
     </section>
-    <section>
+    <section v-if="!$slots['default']">
       <h3>{{ t('newTable.form.columns') }}</h3>
       <ColumnTable :columns="detail.columns" />
     </section>

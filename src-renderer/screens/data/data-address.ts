@@ -8,9 +8,12 @@ import { idInAddress } from '../../services/address-number'
 /** `all`: the keys of all tables, and those outside of tables. `new`: the form for a new table. */
 export type TableChoice = number | 'all' | 'new'
 
-export type DataView = 'rows' | 'structure' | 'locks'
+export type DataView = 'rows' | 'search' | 'structure' | 'locks'
 
-type Query = Readonly<Partial<Record<'key' | 'view' | 'region', string | undefined>>>
+/** See vectors/vector-address.ts. */
+type VectorParameter = 'id' | 'like' | 'vector' | 'colour' | 'count'
+
+type Query = Readonly<Partial<Record<'key' | 'view' | 'region' | VectorParameter, string | undefined>>>
 
 /** The screen's selection: `/data/60001?key=7200…`. */
 export function useDataAddress() {
@@ -25,7 +28,7 @@ export function useDataAddress() {
   const view = computed<DataView>(() => {
     const wanted = route.query['view']
     if (wanted === 'locks') return wanted
-    return wanted === 'structure' && typeof table.value === 'number' ? wanted : 'rows'
+    return (wanted === 'structure' || wanted === 'search') && typeof table.value === 'number' ? wanted : 'rows'
   })
   const key = computed(() => (typeof route.query['key'] === 'string' ? hexToBytes(route.query['key']) : undefined))
   const keyHex = computed(() => key.value && bytesToHex(key.value))

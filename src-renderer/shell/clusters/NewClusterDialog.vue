@@ -11,7 +11,7 @@ import ModalDialog from '../../ui/ModalDialog.vue'
 import NumberField from '../../ui/NumberField.vue'
 import TextField from '../../ui/TextField.vue'
 import { useUnsavedInput } from '../../ui/unsaved-input'
-import ChoiceCards from './ChoiceCards.vue'
+import ChoiceCards from '../../ui/ChoiceCards.vue'
 import FolderField from './FolderField.vue'
 import {
   checkSandboxForm,

@@ -2,6 +2,7 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { useApiClient } from '../../services/api-client'
 import type { PageCommand } from '../../services/commands/command'
+import { useColourExample } from '../../services/colour-example'
 import { provideCommands } from '../../services/commands/command-registry'
 import { onWebsite, RELEASES_URL } from '../../services/commands/platform'
 import { useCopyLoaded } from '../../services/copy-loaded'
@@ -35,6 +36,7 @@ export function provideShellCommands(dialogs: ShellDialogs): void {
   // A website is always the latest version.
   provideCommands([updatesCommand(t)], () => !onWebsite())
   provideScreenCommands(t)
+  provideCommands([coloursCommand(t)], () => session.view?.capabilities.write === true)
   provideCommands([repairCommand(t)], () => session.remote === undefined)
 }
 
@@ -128,6 +130,11 @@ function sessionCommands(t: Translate, { openNewCluster }: ShellDialogs): readon
       },
     },
   ]
+}
+
+function coloursCommand(t: Translate): PageCommand {
+  const { open } = useColourExample()
+  return { id: 'data.colours', title: () => t('vectorData.coloursCommand'), group: 'cluster', run: open }
 }
 
 function repairCommand(t: Translate): PageCommand {

@@ -15,7 +15,7 @@ export const en = {
   goneText: 'It was deleted, or it belongs to another cluster.',
   showTables: 'Show all tables',
 
-  view: { label: 'Show', rows: 'Rows', structure: 'Structure', locks: 'Locks' },
+  view: { label: 'Show', rows: 'Rows', search: 'Search', structure: 'Structure', locks: 'Locks' },
   allLocks: 'All locks',
   locked: 'A transaction has locked this row.',
   showLocks: 'Show locks',

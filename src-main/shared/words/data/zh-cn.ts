@@ -18,7 +18,7 @@ export const zhCN: Texts<typeof en> = {
   goneText: '它已被删除，或者属于另一个集群。',
   showTables: '显示所有表',
 
-  view: { label: '显示', rows: '数据', structure: '结构', locks: '锁' },
+  view: { label: '显示', rows: '数据', search: '搜索', structure: '结构', locks: '锁' },
   allLocks: '全部锁',
   locked: '该行已被事务锁定。',
   showLocks: '查看锁',

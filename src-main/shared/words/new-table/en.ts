@@ -1,5 +1,5 @@
 export const en = {
-  kind: { label: 'Kind', keyValue: 'Key-value table', sql: 'SQL table' },
+  kind: { label: 'Kind', keyValue: 'Key-value table', sql: 'SQL table', vectors: 'Vectors' },
   engine: { raft: 'Raft', mono: 'Mono', memory: 'Memory' },
   engineHint: {
     raft: 'Replicated by Raft, on disk.',

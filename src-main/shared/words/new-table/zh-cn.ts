@@ -2,7 +2,7 @@ import type { Texts } from '../messages'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  kind: { label: '类型', keyValue: '键值表', sql: 'SQL 表' },
+  kind: { label: '类型', keyValue: '键值表', sql: 'SQL 表', vectors: '向量表' },
   engine: { raft: 'Raft', mono: 'Mono（单副本）', memory: 'Memory' },
   engineHint: {
     raft: '通过 Raft 复制，数据在磁盘上。',

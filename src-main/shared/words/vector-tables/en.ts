@@ -35,6 +35,10 @@ export const en = {
   watchElsewhere: 'Watch a smaller table, or import some of its vectors into a cluster on this computer.',
   notBytes: 'A binary vector is a list of bytes, each from 0 to 255.',
   notAList: 'A vector is a list of numbers, such as [0.5, 1].',
+  notANumber: '"{word}" is not a number. Write numbers such as 0.5 or -1e-3, with commas or spaces between them.',
+  notScalars: 'Scalar values are a JSON object, with the name of each in double quotes.',
+  scalarsUnread:
+    'The names of the table {table} are not read, because that can crash a node. Use an id, or allow it under Rows.',
   notARow: '"{words}" is not a row of a vector table. Give a JSON object with "id" and "vector".',
   shortened: 'NumPy has left out numbers of this vector and written "..." instead. Save it as vector.tolist().',
   noVectorColumn:

@@ -12,10 +12,12 @@ import ErrorCard from '../../../services/ErrorCard.vue'
 import { useInView } from '../../../ui/in-view'
 import SegmentedControl from '../../../ui/SegmentedControl.vue'
 import TextField from '../../../ui/TextField.vue'
+import TryColours from '../TryColours.vue'
 import { otherProblems, problemsByPath } from './draft-problems'
 import JobProgress from './JobProgress.vue'
 import RegionsPreview from './RegionsPreview.vue'
 import SqlTableFields from './SqlTableFields.vue'
+import VectorFields from './VectorFields.vue'
 
 /** A key-value table needs only a name. Columns are asked for if the user chooses an SQL table. */
 const emit = defineEmits<{ created: [tableId: number]; cancel: [] }>()
@@ -30,8 +32,9 @@ const jobId = ref('')
 const job = computed(() => jobs.byId.get(jobId.value))
 
 const isSql = computed(() => store.form.kind === 'sql')
+const hasVectors = computed(() => store.form.kind === 'vectors')
 const kinds = computed(() =>
-  (['keyValue', 'sql'] as const).map((value) => ({ value, label: t(`newTable.kind.${value}`) })),
+  (['keyValue', 'sql', 'vectors'] as const).map((value) => ({ value, label: t(`newTable.kind.${value}`) })),
 )
 const refusal = computed(() => (session.view?.capabilities.write === true ? undefined : t('data.readOnly')))
 const problems = computed(() => problemsByPath(t, store.problems))
@@ -64,6 +67,7 @@ async function create(): Promise<void> {
   // Wait for the check of the latest input.
   await store.check()
   if (store.preview?.requestJson === undefined || store.isCreating || refusal.value !== undefined) return
+  if (hasVectors.value && !store.hasValidDimension) return
   jobId.value = (await store.create())?.jobId ?? ''
 }
 </script>
@@ -79,6 +83,10 @@ async function create(): Promise<void> {
     <div class="fields shrinkable">
       <h2 class="headline">{{ t('data.newTable') }}</h2>
       <SegmentedControl v-model="store.form.kind" :label="t('newTable.kind.label')" :options="kinds" />
+      <div v-if="hasVectors && !refusal" class="example canvas row wrap gap-3">
+        <p class="grow">{{ t('vectorData.coloursHint') }}</p>
+        <TryColours />
+      </div>
       <TextField
         ref="name"
         v-model="store.form.name"
@@ -90,6 +98,7 @@ async function create(): Promise<void> {
         @update:model-value="store.isTouched = true"
       />
       <SqlTableFields v-if="isSql" :problem-of />
+      <VectorFields v-else-if="hasVectors" />
       <TextField
         v-else
         v-model="store.form.splitKeys"
@@ -99,6 +108,7 @@ async function create(): Promise<void> {
         mono
       />
       <CheckField
+        v-if="!hasVectors"
         v-model="store.form.isTransactional"
         :label="t('newTable.form.transactional')"
         :hint="t('newTable.form.transactionalHint')"
@@ -149,6 +159,14 @@ form.sql {
   form.sql {
     grid-template-columns: minmax(0, 1fr);
   }
+}
+
+.example {
+  padding: var(--space-3) var(--space-4);
+}
+
+.example p {
+  min-width: 200px;
 }
 
 .again {

@@ -1,0 +1,18 @@
+<script setup lang="ts">
+import { Palette } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import { useColourExample } from '../../services/colour-example'
+import { runAction } from '../../services/commands/run-command'
+import ActionButton from '../../ui/ActionButton.vue'
+
+const { t } = useI18n()
+const { isCreating, open } = useColourExample()
+</script>
+
+<template>
+  <ActionButton class="try-colours" :aria-busy="isCreating" @click="runAction(t('vectorData.tryColours'), open)">
+    <Palette :size="15" aria-hidden="true" />{{
+      t(isCreating ? 'vectorData.creatingColours' : 'vectorData.tryColours')
+    }}
+  </ActionButton>
+</template>

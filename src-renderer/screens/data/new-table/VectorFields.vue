@@ -1,0 +1,50 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { MAX_VECTOR_DIMENSION } from '../../../../src-main/shared/model/vector-index'
+import { useTableDraftStore } from '../../../services/table-draft-store'
+import ChoiceCards from '../../../ui/ChoiceCards.vue'
+import NumberField from '../../../ui/NumberField.vue'
+
+const { t } = useI18n()
+const store = useTableDraftStore()
+const metrics = computed(() =>
+  (['l2', 'inner-product', 'cosine'] as const).map((value) => ({
+    value,
+    name: t(`vectorData.metric.${value}.name`),
+    text: t(`vectorData.metric.${value}.text`),
+  })),
+)
+const types = computed(() =>
+  (['hnsw', 'flat'] as const).map((value) => ({
+    value,
+    name: t(`vectorData.type.${value}.name`),
+    text: t(`vectorData.type.${value}.text`),
+  })),
+)
+const problem = computed(() => {
+  if (store.hasValidDimension) return undefined
+  return t('vectorData.dimensionRange', { most: MAX_VECTOR_DIMENSION })
+})
+</script>
+
+<template>
+  <div class="vector-fields stack gap-4">
+    <NumberField
+      v-model="store.form.dimension"
+      :label="t('vectorData.dimension')"
+      :hint="t('vectorData.dimensionHint')"
+      :error="problem"
+      :min="1"
+      :max="MAX_VECTOR_DIMENSION"
+    />
+    <ChoiceCards v-model="store.form.metric" :label="t('vectorData.distance')" :choices="metrics" />
+    <ChoiceCards v-model="store.form.indexType" :label="t('vectorData.index')" :choices="types" />
+  </div>
+</template>
+
+<style scoped>
+.vector-fields {
+  container: form / inline-size;
+}
+</style>

@@ -1,0 +1,29 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { KeySegment } from '../../../../src-main/inspection/key-line'
+import EntityChip from '../../../services/EntityChip.vue'
+import IndexState from '../../../services/IndexState.vue'
+import StoreBadge from '../../../services/StoreBadge.vue'
+import type { Regions } from '../use-regions'
+
+/** Regions with their ids, their leaders and the state of their indexes. */
+defineProps<{ regions: Regions; segments: readonly KeySegment[] }>()
+
+const MOST_REGIONS = 24
+const { t } = useI18n()
+</script>
+
+<template>
+  <ul class="index-list stack gap-1">
+    <li v-for="segment in segments.slice(0, MOST_REGIONS)" :key="segment.regionId" class="row wrap gap-2">
+      <EntityChip :entity="{ kind: 'region', regionId: segment.regionId }" />
+      <span>{{ regions.rangeText(segment) }}</span>
+      <StoreBadge v-if="segment.leaderStoreId !== undefined" :store-id="segment.leaderStoreId" />
+      <span class="quiet">{{ t('vectorData.index') }}</span>
+      <IndexState v-if="segment.index" :index="segment.index" />
+    </li>
+    <li v-if="segments.length > MOST_REGIONS" class="quiet">
+      {{ t('newTable.job.moreRegions', { count: segments.length - MOST_REGIONS }) }}
+    </li>
+  </ul>
+</template>

@@ -1,0 +1,152 @@
+<script setup lang="ts">
+import { watchDebounced } from '@vueuse/core'
+import { computed, reactive, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import { MOST_SIMILAR } from '../../../../src-main/shared/model/vector-row'
+import ActionButton from '../../../ui/ActionButton.vue'
+import NumberField from '../../../ui/NumberField.vue'
+import SegmentedControl from '../../../ui/SegmentedControl.vue'
+import TextField from '../../../ui/TextField.vue'
+import ColourField from './ColourField.vue'
+import NumbersField from './NumbersField.vue'
+import { searchSubjectOf } from './use-vector-search'
+import { useVectorWords } from './use-vector-words'
+import type { TypedSubject } from './vector-address'
+import { FIRST_COLOUR } from './vector-address'
+import type { ShownVectors } from './vector-text'
+
+/** Follows the query of the address, and sends only valid ones. */
+const { table, subject, count } = defineProps<{
+  table: ShownVectors
+  subject: TypedSubject | undefined
+  count: number
+}>()
+const emit = defineEmits<{ search: [subject: TypedSubject, count: number, how: 'push' | 'replace'] }>()
+
+const { t } = useI18n()
+const words = useVectorWords()
+const ways = computed(() =>
+  (['colour', 'row', 'numbers'] as const)
+    .filter((value) => value !== 'colour' || isColourTable(table))
+    .map((value) => ({ value, label: t(`vectorData.search.by.${value}`) })),
+)
+const by = ref<TypedSubject['by']>('row')
+const typed = reactive({ colour: FIRST_COLOUR.words, row: '', numbers: '' })
+const typedCount = ref<number>()
+/** Problems are hidden while the user types for the first time. */
+const wasSent = ref(false)
+const colour = computed({ get: () => `#${typed.colour}`, set: (next) => (typed.colour = next.slice(1)) })
+const entered = computed(() => ({ by: by.value, words: typed[by.value].trim() }))
+
+const problem = computed(() => {
+  if (by.value === 'row' && entered.value.words === '') return t('vectorData.search.noRow')
+  return words.attempt(() => searchSubjectOf(table, entered.value)).problem
+})
+const countProblem = computed(() => {
+  const given = typedCount.value ?? 0
+  if (Number.isInteger(given) && given >= 1 && given <= MOST_SIMILAR) return undefined
+  return t('vectorData.search.countRange', { most: MOST_SIMILAR })
+})
+
+function follow(): void {
+  typedCount.value = count
+  wasSent.value = subject !== undefined
+  if (subject === undefined) typed.row = typed.numbers = ''
+  else [by.value, typed[subject.by]] = [subject.by, subject.words]
+}
+watch([() => subject, () => count], follow, { immediate: true })
+
+function send(how: 'push' | 'replace'): void {
+  wasSent.value = true
+  if (problem.value ?? countProblem.value) return
+  const { words: given } = entered.value
+  // Spaces would be escaped in the address.
+  const short = by.value === 'numbers' ? given.replace(/\s*,\s*|\s+/g, ',') : given
+  emit('search', { by: by.value, words: short }, typedCount.value ?? count, how)
+}
+
+/** Enter opens the picker, and presses the button, by itself. */
+function sendFromField(event: KeyboardEvent): void {
+  if (event.isComposing || !(event.target as Element).matches('textarea, [type=text]')) return
+  event.preventDefault()
+  send('push')
+}
+
+// The results follow the picker, which would otherwise fill the history.
+watchDebounced(
+  () => typed.colour,
+  (now) => by.value === 'colour' && now !== subject?.words && send('replace'),
+  { debounce: 80, maxWait: 200 },
+)
+</script>
+
+<template>
+  <div
+    class="search-form stack gap-3"
+    role="search"
+    :aria-label="t('vectorData.search.title')"
+    @keydown.enter.exact="sendFromField"
+  >
+    <SegmentedControl
+      v-model="by"
+      :label="t('vectorData.search.title')"
+      :options="ways"
+      @update:model-value="wasSent = false"
+    />
+    <div class="fields flex wrap gap-3">
+      <ColourField v-if="by === 'colour'" v-model="colour" />
+      <TextField
+        v-else-if="by === 'row'"
+        v-model="typed.row"
+        class="wide"
+        :label="t('vectorData.search.row')"
+        :error="wasSent ? problem : undefined"
+      />
+      <NumbersField
+        v-else
+        v-model="typed.numbers"
+        class="wide"
+        :label="t('vectorData.vector')"
+        :hint="words.numbersHint(table.index)"
+        :error="wasSent ? problem : undefined"
+      />
+      <NumberField
+        v-model="typedCount"
+        class="count"
+        :label="t('vectorData.search.count')"
+        :error="countProblem"
+        :min="1"
+        :max="MOST_SIMILAR"
+      />
+      <ActionButton @click="send('push')">{{ t('vectorData.search.run') }}</ActionButton>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.search-form {
+  grid-template-columns: minmax(0, 1fr);
+}
+
+.segmented {
+  justify-self: start;
+}
+
+.fields {
+  align-items: flex-start;
+}
+
+.wide {
+  flex: 1 1 240px;
+}
+
+.count {
+  width: 88px;
+}
+
+/* Beside the controls, below their labels. */
+button {
+  margin-top: 22px;
+}
+</style>

@@ -1,0 +1,95 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import type { NearRow } from '../../../../src-main/shared/model/vector-row'
+import ColourSwatch from './ColourSwatch.vue'
+import type { ShownVectors } from './vector-text'
+import { firstNumbersText, otherScalars, scalarText, similarityText, vectorLabel } from './vector-text'
+
+/** The results of a search. A click on one searches for what is like it. */
+defineProps<{ table: ShownVectors; rows: readonly NearRow[]; label: string }>()
+const emit = defineEmits<{ choose: [id: bigint] }>()
+
+const { t, locale } = useI18n()
+
+function about(row: NearRow): string {
+  const cells = Object.entries(otherScalars(row)).map(([key, cell]) => `${key}: ${scalarText(cell)}`)
+  return cells.join(' · ') || firstNumbersText(row.values)
+}
+</script>
+
+<template>
+  <table class="similar full-width" :aria-label="label">
+    <thead class="small quiet">
+      <tr>
+        <th scope="col" class="name">{{ t('vectorData.name') }}</th>
+        <th scope="col" class="id">{{ t('vectorData.id') }}</th>
+        <td class="about" />
+        <th scope="col" class="distance">{{ t('vectorData.distance') }}</th>
+      </tr>
+    </thead>
+    <tbody>
+      <tr v-for="row in rows" :key="String(row.id)">
+        <td>
+          <button
+            type="button"
+            class="row gap-2 medium full-width"
+            :title="t('vectorData.search.likeThis', { subject: vectorLabel(row) })"
+            @click="emit('choose', row.id)"
+          >
+            <ColourSwatch v-if="isColourTable(table)" :values="row.values" />
+            <span class="one-line">{{ vectorLabel(row) }}</span>
+          </button>
+        </td>
+        <td class="mono quiet one-line copyable" :title="String(row.id)">{{ row.id }}</td>
+        <td class="about small quiet one-line copyable" :title="about(row)">{{ about(row) }}</td>
+        <td class="distance numbers copyable">{{ similarityText(row.distance, locale) }}</td>
+      </tr>
+    </tbody>
+  </table>
+</template>
+
+<style scoped>
+table {
+  table-layout: fixed;
+}
+
+tr {
+  border-bottom: 1px solid var(--color-line);
+}
+
+th {
+  height: 28px;
+  font-weight: 500;
+  text-align: start;
+}
+
+td {
+  padding-right: var(--space-2);
+}
+
+button {
+  min-height: 38px;
+  cursor: pointer;
+}
+
+button:hover {
+  color: var(--color-accent);
+}
+
+.id {
+  width: 80px;
+}
+
+.distance {
+  width: 88px;
+  padding-right: 0;
+  text-align: end;
+}
+
+@media (max-width: 599px) {
+  .about {
+    display: none;
+  }
+}
+</style>

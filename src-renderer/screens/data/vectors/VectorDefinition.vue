@@ -1,0 +1,46 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Definition } from '../../../ui/definition'
+import DefinitionTable from '../../../ui/DefinitionTable.vue'
+import type { Regions } from '../use-regions'
+import IndexList from './IndexList.vue'
+import { useVectorWords } from './use-vector-words'
+import type { ShownVectors } from './vector-text'
+
+/** What Structure shows of a vector table instead of columns. */
+const { table } = defineProps<{ table: ShownVectors; regions: Regions }>()
+
+const { t } = useI18n()
+const words = useVectorWords()
+const definitions = computed(() => {
+  const { index } = table
+  const { metric, type, hnsw, scalarSchema } = index
+  const explained = type === 'hnsw' || type === 'flat' ? ` · ${t(`vectorData.type.${type}.text`)}` : ''
+  const scalars = scalarSchema.map((column) => `${column.key} ${column.type}`).join(', ')
+  const graph: Definition[] = hnsw
+    ? [
+        { term: t('vectorData.structure.links'), value: t('vectorData.structure.linksText', { count: hnsw.nlinks }) },
+        { term: t('vectorData.structure.candidates'), value: String(hnsw.efConstruction) },
+      ]
+    : []
+  return [
+    { term: t('vectorData.dimension'), value: words.dimension(index) },
+    {
+      term: t('vectorData.distance'),
+      value: `${t(`vectorData.metric.${metric}.name`)} · ${t(`vectorData.metric.${metric}.text`)}`,
+    },
+    { term: t('vectorData.index'), value: words.type(index) + explained },
+    ...graph,
+    { term: t('vectorData.scalars'), value: scalars || t('vectorData.structure.anyScalars') },
+  ]
+})
+</script>
+
+<template>
+  <div class="stack gap-3">
+    <DefinitionTable :definitions />
+    <p class="quiet">{{ t('vectorData.structure.regions') }}</p>
+    <IndexList :regions :segments="regions.segments.value" />
+  </div>
+</template>

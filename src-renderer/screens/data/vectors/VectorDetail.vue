@@ -1,0 +1,108 @@
+<script setup lang="ts">
+import { Pencil, Search, Trash2, X } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import { vectorValuesJson } from '../../../../src-main/shared/row-files/vector-json'
+import { runCommand } from '../../../services/commands/run-command'
+import ErrorCard from '../../../services/ErrorCard.vue'
+import { useVectorRowsStore } from '../../../services/vector-rows-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import CopyButton from '../../../ui/CopyButton.vue'
+import DefinitionTable from '../../../ui/DefinitionTable.vue'
+import IconButton from '../../../ui/IconButton.vue'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import ColourSwatch from './ColourSwatch.vue'
+import { useVectorAddress } from './vector-address'
+import type { ShownVectors } from './vector-text'
+import { numbersText, otherScalars, scalarText, vectorLabel } from './vector-text'
+import VectorForm from './VectorForm.vue'
+
+/** The right column: the selected row with its whole vector, or the form for a row. */
+const { table } = defineProps<{ table: ShownVectors; canWrite: boolean }>()
+const emit = defineEmits<{ close: [] }>()
+
+const { t } = useI18n()
+const store = useVectorRowsStore()
+const { selectedId, select, findSimilar } = useVectorAddress()
+const row = computed(() => store.selected?.row)
+const definitions = computed(() => [
+  { term: t('vectorData.id'), value: String(selectedId.value), exact: true },
+  ...Object.entries(row.value ? otherScalars(row.value) : {}).map(([term, cell]) => ({
+    term,
+    value: scalarText(cell),
+  })),
+])
+
+async function saved(id: bigint): Promise<void> {
+  store.form = undefined
+  await select(id)
+}
+
+async function close(): Promise<void> {
+  await select(undefined)
+  emit('close')
+}
+</script>
+
+<template>
+  <VectorForm
+    v-if="store.form && canWrite"
+    :key="store.form"
+    :table
+    :row="store.form === 'edit' ? row : undefined"
+    @saved="saved"
+    @cancel="store.form = undefined"
+  />
+  <article v-else-if="selectedId !== undefined" class="stack gap-3">
+    <header class="row gap-1">
+      <ColourSwatch v-if="row && isColourTable(table)" :values="row.values" />
+      <h2 class="headline grow one-line">{{ row ? vectorLabel(row) : selectedId }}</h2>
+      <template v-if="canWrite && row">
+        <IconButton :label="t('data.edit')" :icon="Pencil" :size="15" @click="runCommand('data.edit')" />
+        <IconButton :label="t('data.delete', 1)" :icon="Trash2" :size="15" @click="runCommand('data.delete')" />
+      </template>
+      <IconButton :label="t('action.close')" :icon="X" :size="16" @click="close" />
+    </header>
+    <ErrorCard v-if="store.rowError" :error="store.rowError" :retry="() => store.select(table.tableId, selectedId)" />
+    <template v-else-if="row">
+      <ActionButton @click="findSimilar(row.id)"
+        ><Search :size="15" aria-hidden="true" />{{ t('vectorData.rows.findSimilar') }}</ActionButton
+      >
+      <DefinitionTable :definitions />
+      <div class="row spread">
+        <h3 class="bold">{{ t('vectorData.vector') }}</h3>
+        <CopyButton
+          :text="vectorValuesJson(row.values)"
+          :label="t('vectorData.rows.copy')"
+          :done-label="t('action.copied')"
+        />
+      </div>
+      <p class="values canvas mono small copyable">{{ numbersText(row.values) }}</p>
+      <p v-if="isColourTable(table)" class="small quiet">{{ t('vectorData.rows.colourParts') }}</p>
+    </template>
+    <p v-else-if="store.selected" class="quiet">{{ t('vectorData.rows.missing') }}</p>
+    <LoadingNote v-else :text="t('data.loading')" />
+  </article>
+  <p v-else-if="store.rows?.length" class="hint quiet">{{ t('vectorData.rows.selectHint') }}</p>
+</template>
+
+<style scoped>
+article {
+  --swatch: 22px;
+
+  grid-template-columns: minmax(0, 1fr);
+}
+
+.swatch {
+  margin-right: var(--space-1);
+}
+
+.values {
+  padding: var(--space-3);
+}
+
+.hint {
+  padding-top: var(--space-6);
+}
+</style>

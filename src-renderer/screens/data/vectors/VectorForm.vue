@@ -1,0 +1,118 @@
+<script setup lang="ts">
+import { computed, onMounted, reactive, ref, shallowRef, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { colourOfVector, isColourTable, vectorOfColour } from '../../../../src-main/shared/colour-vector'
+import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
+import { nameKeyOf } from '../../../../src-main/shared/model/vector-row'
+import {
+  parseScalarCells,
+  parseTypedVector,
+  parseVectorId,
+  scalarCellsJson,
+} from '../../../../src-main/shared/row-files/vector-json'
+import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
+import { toApiError } from '../../../services/api-client'
+import ErrorCard from '../../../services/ErrorCard.vue'
+import { useVectorRowsStore } from '../../../services/vector-rows-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import TextField from '../../../ui/TextField.vue'
+import { useUnsavedInput } from '../../../ui/unsaved-input'
+import ColourField from './ColourField.vue'
+import NumbersField from './NumbersField.vue'
+import { useVectorWords } from './use-vector-words'
+import type { ShownVectors } from './vector-text'
+import { numbersText, otherScalars, vectorNameOf } from './vector-text'
+
+/** Adds a row, or changes `row` as it was when the form opened. */
+const { table, row } = defineProps<{ table: ShownVectors; row: VectorRow | undefined }>()
+const emit = defineEmits<{ saved: [id: bigint]; cancel: [] }>()
+
+const EXAMPLE = '{"year": 1843}'
+
+const { t } = useI18n()
+const store = useVectorRowsStore()
+const words = useVectorWords()
+const isNew = row === undefined
+const nameKey = nameKeyOf((row ?? store.rows?.[0])?.scalars) ?? 'name'
+/** Unknown while the list has more pages. */
+const freeId = store.next === undefined ? (store.rows?.at(-1)?.id ?? 0n) + 1n : ''
+const form = reactive({
+  id: String(row?.id ?? freeId),
+  name: (row && vectorNameOf(row)) ?? '',
+  numbers: row ? numbersText(row.values) : '',
+  others: row ? scalarCellsJson(otherScalars(row)).replace(/^\{\}$/, '') : '',
+})
+const unsaved = useUnsavedInput(() => form)
+const nameField = useTemplateRef<InstanceType<typeof TextField>>('nameField')
+const wasSent = ref(false)
+const isSaving = ref(false)
+const error = shallowRef<SerializedSandboxError>()
+
+const id = computed(() => words.attempt(() => parseVectorId(form.id.trim())))
+const values = computed(() => words.attempt(() => parseTypedVector(table, form.numbers)))
+const others = computed(() => words.attempt(() => parseScalarCells(form.others.trim() || '{}')))
+const colour = computed({
+  get: () => colourOfVector(values.value.value ?? []),
+  set: (next) => (form.numbers = numbersText(vectorOfColour(next) ?? new Float32Array())),
+})
+const shown = (problem: string | undefined) => (wasSent.value ? problem : undefined)
+
+onMounted(() => nameField.value?.focus())
+
+async function save(): Promise<void> {
+  wasSent.value = true
+  const [rowId, numbers, cells] = [id.value.value, values.value.value, others.value.value]
+  if (rowId === undefined || numbers === undefined || cells === undefined || isSaving.value) return
+  const scalars = form.name === '' ? cells : { ...cells, [nameKey]: form.name }
+  isSaving.value = true
+  error.value = undefined
+  try {
+    await store.put(table.tableId, { id: rowId, values: numbers, scalars }, !isNew)
+    unsaved.saved()
+    emit('saved', rowId)
+  } catch (thrown) {
+    error.value = toApiError(thrown)
+  } finally {
+    isSaving.value = false
+  }
+}
+</script>
+
+<template>
+  <form class="stack gap-3" @submit.prevent="save" @keydown.esc.stop="unsaved.leave(() => emit('cancel'))">
+    <h2 class="headline one-line">{{ t(isNew ? 'data.addRow' : 'data.edit') }}</h2>
+    <TextField
+      v-model="form.id"
+      :label="t('vectorData.id')"
+      :error="shown(id.problem)"
+      :disabled="!isNew"
+      mono
+      required
+    />
+    <TextField ref="nameField" v-model="form.name" :label="t('vectorData.name')" />
+    <ColourField v-if="isColourTable(table)" v-model="colour" />
+    <NumbersField
+      v-model="form.numbers"
+      :label="t('vectorData.vector')"
+      :hint="words.numbersHint(table.index)"
+      :error="shown(values.problem)"
+    />
+    <NumbersField
+      v-model="form.others"
+      :label="t('vectorData.form.others')"
+      :hint="t('vectorData.form.othersHint', { example: EXAMPLE })"
+      :error="shown(others.problem)"
+    />
+    <ErrorCard v-if="error" :error />
+    <div class="row gap-2">
+      <ActionButton primary type="submit" :disabled="isSaving">{{ t('vectorData.form.save') }}</ActionButton>
+      <ActionButton quiet @click="emit('cancel')">{{ t('action.cancel') }}</ActionButton>
+    </div>
+  </form>
+</template>
+
+<style scoped>
+form {
+  grid-template-columns: minmax(0, 1fr);
+}
+</style>

@@ -1,0 +1,147 @@
+<script setup lang="ts">
+import { Plus } from '@lucide/vue'
+import { watchDebounced } from '@vueuse/core'
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
+import { parseVectorId } from '../../../../src-main/shared/row-files/vector-json'
+import { runCommand } from '../../../services/commands/run-command'
+import ErrorCard from '../../../services/ErrorCard.vue'
+import { useVectorRowsStore } from '../../../services/vector-rows-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import type { GridColumn, GridRange } from '../../../ui/data-grid'
+import DataGrid from '../../../ui/DataGrid.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import TextField from '../../../ui/TextField.vue'
+import type { Regions } from '../use-regions'
+import ColourSwatch from './ColourSwatch.vue'
+import { useVectorWords } from './use-vector-words'
+import { typedVectorId, useVectorAddress } from './vector-address'
+import type { ShownVectors } from './vector-text'
+import { firstNumbersText, otherScalars, scalarText, vectorNameOf } from './vector-text'
+
+/** The rows by id. The next page is read when the end comes near. */
+const { table, regions } = defineProps<{ table: ShownVectors; regions: Regions; canWrite: boolean }>()
+const emit = defineEmits<{ open: [] }>()
+
+const MOST_SCALAR_COLUMNS = 12
+const ROWS_AHEAD = 50
+
+const { t } = useI18n()
+const store = useVectorRowsStore()
+const words = useVectorWords()
+const { selectedId, select } = useVectorAddress()
+const typedFrom = ref('')
+const from = computed(() => typedVectorId(typedFrom.value.trim()))
+const fromProblem = computed(() => {
+  const word = typedFrom.value.trim()
+  return word === '' ? undefined : words.attempt(() => parseVectorId(word)).problem
+})
+
+const columns = computed(() => {
+  const rows = store.rows ?? []
+  const keys = [...new Set(rows.flatMap((row) => Object.keys(otherScalars(row))))].sort().slice(0, MOST_SCALAR_COLUMNS)
+  const idWidth = Math.max(64, 20 + 8 * String(rows.at(-1)?.id ?? '').length)
+  const all: Array<GridColumn<VectorRow>> = [
+    { id: 'id', title: t('vectorData.id'), width: idWidth, mono: true, text: ({ id }) => String(id) },
+    { id: 'name', title: t('vectorData.name'), width: 190, stateless: true, text: (row) => vectorNameOf(row) ?? '' },
+    ...keys.map((key, at) => ({
+      id: `scalar-${at}`,
+      title: key,
+      width: 110,
+      text: (row: VectorRow) => scalarText(otherScalars(row)[key]),
+    })),
+    {
+      id: 'vector',
+      title: t('vectorData.vector'),
+      width: 200,
+      mono: true,
+      text: (row) => firstNumbersText(row.values),
+    },
+  ]
+  const hasNames = isColourTable(table) || rows.some((row) => vectorNameOf(row) !== undefined)
+  return all.filter(({ id }) => hasNames || id !== 'name')
+})
+
+const read = () => store.list(table.tableId, from.value)
+void read()
+watchDebounced(from, read, { debounce: 120 })
+// A new leader may answer what the old one did not.
+watch(
+  () => regions.segments.value.map(({ leaderStoreId }) => leaderStoreId).join(),
+  () => store.listError && read(),
+)
+watch(selectedId, (id) => ((store.form = undefined), store.select(table.tableId, id)))
+void store.select(table.tableId, selectedId.value)
+
+function readAhead({ to }: GridRange): void {
+  if (to + ROWS_AHEAD >= (store.rows?.length ?? 0)) void store.more()
+}
+
+async function open({ id }: VectorRow): Promise<void> {
+  await select(id)
+  emit('open')
+}
+
+defineExpose({ read, lacksScalars: computed(() => store.lacksScalars) })
+</script>
+
+<template>
+  <EmptyState
+    v-if="store.rows?.length === 0 && typedFrom === '' && !store.listError"
+    :title="t('data.noRows')"
+    :text="t('vectorData.rows.emptyText')"
+  >
+    <ActionButton v-if="canWrite" primary @click="runCommand('data.add')">{{ t('data.addRow') }}</ActionButton>
+  </EmptyState>
+  <template v-else>
+    <div class="tools flex gap-2 spread">
+      <TextField v-model="typedFrom" :label="t('vectorData.rows.from')" :error="fromProblem" mono />
+      <ActionButton v-if="canWrite" primary @click="runCommand('data.add')"
+        ><Plus :size="15" aria-hidden="true" />{{ t('data.addRow') }}</ActionButton
+      >
+    </div>
+    <ErrorCard v-if="store.listError" :error="store.listError" :retry="read" />
+    <EmptyState
+      v-if="store.rows?.length === 0 && from"
+      :title="t('vectorData.rows.noneFrom', { id: String(from) })"
+      :text="t('vectorData.rows.noneFromText')"
+    />
+    <div v-else-if="store.rows" class="list grow">
+      <DataGrid
+        :key="String(from)"
+        :rows="store.rows"
+        :columns
+        :row-height="32"
+        :row-key="(row) => String(row.id)"
+        :selected-key="selectedId?.toString()"
+        :label="t('data.view.rows')"
+        @select="select($event.id)"
+        @open="open"
+        @visible="readAhead"
+      >
+        <template v-if="isColourTable(table)" #cell-name="{ row }">
+          <span class="row gap-2"><ColourSwatch :values="row.values" />{{ vectorNameOf(row) }}</span>
+        </template>
+      </DataGrid>
+    </div>
+    <LoadingNote v-else-if="!store.listError" :text="t('data.loading')" />
+  </template>
+</template>
+
+<style scoped>
+.tools {
+  align-items: flex-end;
+  padding: var(--space-3) 0;
+}
+
+.tools > .field {
+  width: 200px;
+}
+
+.list {
+  min-height: 160px;
+}
+</style>

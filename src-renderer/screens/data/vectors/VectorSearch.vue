@@ -1,0 +1,130 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import { indexAnswers } from '../../../../src-main/shared/index-summary'
+import ErrorCard from '../../../services/ErrorCard.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import type { Regions } from '../use-regions'
+import ColourSwatch from './ColourSwatch.vue'
+import IndexList from './IndexList.vue'
+import SearchForm from './SearchForm.vue'
+import SimilarList from './SimilarList.vue'
+import { searchSubjectOf, useVectorSearch } from './use-vector-search'
+import { useVectorWords } from './use-vector-words'
+import type { TypedSubject } from './vector-address'
+import { FIRST_COLOUR, useVectorAddress } from './vector-address'
+import type { ShownVectors } from './vector-text'
+import { vectorLabel } from './vector-text'
+
+/** Asks what is like a row, numbers or a colour. The query is in the address. */
+const { table, regions } = defineProps<{ table: ShownVectors; regions: Regions }>()
+
+const { t } = useI18n()
+const words = useVectorWords()
+const address = useVectorAddress()
+const { count } = address
+const subject = computed(() => {
+  const given = address.subject.value
+  if (isColourTable(table)) return given ?? FIRST_COLOUR
+  return given?.by === 'colour' ? undefined : given
+})
+/** Undefined if the address has no valid query; the form then says why. */
+const like = computed(() => words.attempt(() => subject.value && searchSubjectOf(table, subject.value)).value)
+const { found, waitsFor, error, isLoading, run } = useVectorSearch(
+  table.tableId,
+  () => like.value,
+  () => count.value,
+)
+
+const heading = computed(() => {
+  const row = found.value?.like
+  const own = t(isColourTable(table) ? 'vectorData.search.yourColour' : 'vectorData.search.yourNumbers')
+  return t('vectorData.search.like', { subject: row ? vectorLabel(row) : own })
+})
+const notes = computed(() => {
+  const isExact = ['flat', 'bruteforce', 'binary-flat'].includes(table.index.type)
+  const regionCount = regions.regionCount.value ?? 1
+  return [
+    t('vectorData.search.nearer'),
+    ...(isExact ? [] : [t('vectorData.search.mayMiss')]),
+    ...(regionCount > 1 ? [t('vectorData.search.merged', { count: regionCount })] : []),
+  ].join(' ')
+})
+const unready = computed(() => regions.segments.value.filter(({ index }) => index && !indexAnswers(index)))
+
+/** The same query again is no change of the address. */
+async function search(next: TypedSubject, most: number, how: 'push' | 'replace'): Promise<void> {
+  const isSame = next.by === subject.value?.by && next.words === subject.value.words && most === count.value
+  await (isSame ? run() : address.search(next, most, how))
+}
+
+defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars === true) })
+</script>
+
+<template>
+  <div class="vector-search grow scroll">
+    <div class="parts stack">
+      <SearchForm :table :subject :count @search="search" />
+      <p v-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">{{ words.reason(error) }}</p>
+      <ErrorCard v-else-if="error" :error :retry="run" />
+      <div v-else-if="waitsFor" class="waiting canvas stack gap-2" role="status">
+        <p class="bold">{{ t(`vectorData.search.waitsFor.${waitsFor}`) }}</p>
+        <IndexList v-if="unready.length > 0" :regions :segments="unready" />
+        <p class="quiet">{{ t('vectorData.search.retries') }}</p>
+      </div>
+      <EmptyState
+        v-else-if="found?.rows.length === 0"
+        :title="t('vectorData.search.none')"
+        :text="t('vectorData.search.noneText')"
+      />
+      <section v-else-if="found" class="stack gap-2" :class="{ outdated: isLoading }" :aria-busy="isLoading">
+        <header class="row wrap gap-2">
+          <ColourSwatch v-if="isColourTable(table)" :values="found.values" />
+          <h3 class="grow one-line heavy" aria-live="polite">{{ heading }}</h3>
+        </header>
+        <SimilarList :table :rows="found.rows" :label="heading" @choose="address.findSimilar" />
+        <p class="small quiet">{{ notes }}</p>
+      </section>
+      <LoadingNote v-else-if="isLoading" :text="t('vectorData.search.running')" />
+      <p v-else class="quiet">{{ t('vectorData.search.hint') }}</p>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+/* The margin leaves room for the focus rings. */
+.vector-search {
+  margin: 0 -4px;
+  padding: 14px 4px var(--space-6);
+}
+
+.parts,
+section {
+  grid-template-columns: minmax(0, 1fr);
+}
+
+.parts {
+  gap: var(--space-6);
+  max-width: 640px;
+}
+
+section {
+  --swatch: 24px;
+}
+
+/* Only after a while, so that quick answers do not flicker. */
+.outdated {
+  opacity: 0.6;
+  transition: opacity 0s 400ms;
+}
+
+h3 {
+  font-size: var(--text-large);
+}
+
+.waiting {
+  padding: var(--space-4);
+}
+</style>

@@ -1,0 +1,90 @@
+<script setup lang="ts">
+import { computed, onScopeDispose, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useApiClient } from '../../../services/api-client'
+import { runAction } from '../../../services/commands/run-command'
+import { useSessionStore } from '../../../services/session-store'
+import { useVectorRowsStore } from '../../../services/vector-rows-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import { useDataAddress } from '../data-address'
+import StructureView from '../StructureView.vue'
+import type { Regions } from '../use-regions'
+import { provideVectorCommands } from './use-vector-commands'
+import { useVectorAddress } from './vector-address'
+import type { ShownVectors } from './vector-text'
+import VectorDefinition from './VectorDefinition.vue'
+import VectorRows from './VectorRows.vue'
+import VectorSearch from './VectorSearch.vue'
+
+/** The views of a vector table. Another table needs another instance. */
+const { table, regions, canWrite } = defineProps<{ table: ShownVectors; regions: Regions; canWrite: boolean }>()
+const emit = defineEmits<{ open: [] }>()
+
+const { t } = useI18n()
+const client = useApiClient()
+const session = useSessionStore()
+const store = useVectorRowsStore()
+const { view, openTable } = useDataAddress()
+const { selectedId } = useVectorAddress()
+const shown = useTemplateRef<{ read(): Promise<void>; readonly lacksScalars: boolean }>('shown')
+const lacksScalars = computed(() => shown.value?.lacksScalars === true)
+
+store.clear()
+onScopeDispose(() => (store.form = undefined))
+provideVectorCommands(
+  table.tableId,
+  () => canWrite,
+  () => emit('open'),
+)
+
+async function read(): Promise<void> {
+  await Promise.all([shown.value?.read(), store.select(table.tableId, selectedId.value)])
+}
+
+async function allowScalars(): Promise<void> {
+  await client.vectors.allowScalars.mutate({ tableId: table.tableId })
+  await read()
+}
+
+defineExpose({ read })
+</script>
+
+<template>
+  <div class="vector-table column grow">
+    <p v-if="lacksScalars" class="unread row wrap gap-2 small quiet">
+      <span class="grow">{{ t('vectorData.unread.text') }}</span>
+      <ActionButton @click="runAction(t('vectorData.scalars'), allowScalars)">{{
+        t('vectorData.unread.allow')
+      }}</ActionButton>
+    </p>
+    <template v-if="view === 'structure'">
+      <StructureView
+        v-if="regions.detail.value"
+        :detail="regions.detail.value"
+        :can-write
+        @deleted="openTable(undefined)"
+      >
+        <VectorDefinition :table :regions />
+      </StructureView>
+      <LoadingNote v-else :text="t('data.loading')" />
+    </template>
+    <p v-else-if="session.isSaved" class="unread quiet">{{ t('data.notSaved') }}</p>
+    <VectorSearch v-else-if="view === 'search'" ref="shown" :table :regions />
+    <VectorRows v-else ref="shown" :table :regions :can-write @open="emit('open')" />
+  </div>
+</template>
+
+<style scoped>
+.vector-table {
+  min-height: 0;
+}
+
+.unread {
+  padding-top: var(--space-3);
+}
+
+.unread span {
+  min-width: 240px;
+}
+</style>

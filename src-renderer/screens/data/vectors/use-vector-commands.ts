@@ -1,0 +1,87 @@
+import { shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
+import { provideCommands } from '../../../services/commands/command-registry'
+import { runAction } from '../../../services/commands/run-command'
+import { notice } from '../../../services/notice'
+import { useVectorRowsStore } from '../../../services/vector-rows-store'
+import { mayDiscardVisible } from '../../../ui/unsaved-input'
+import { useDataAddress } from '../data-address'
+import { useVectorAddress } from './vector-address'
+import { vectorLabel } from './vector-text'
+
+/**
+ * Replaces the commands of Data that change rows.
+ *
+ * @param canWrite false hides them
+ * @param onForm when a form opens
+ */
+export function provideVectorCommands(tableId: number, canWrite: () => boolean, onForm: () => void): void {
+  const { t } = useI18n()
+  const store = useVectorRowsStore()
+  const { view, change } = useDataAddress()
+  const { select } = useVectorAddress()
+  const deleted = shallowRef<VectorRow>()
+
+  async function openForm(form: 'add' | 'edit'): Promise<void> {
+    if (store.form === form || !(await mayDiscardVisible())) return
+    await change({ view: undefined })
+    store.form = form
+    onForm()
+  }
+
+  async function remove(): Promise<void> {
+    const { id } = store.selected ?? {}
+    const row = id === undefined ? undefined : await store.remove(tableId, id)
+    if (row === undefined) return
+    deleted.value = row
+    if (store.selected?.id === id) await select(undefined)
+    const title = t('data.deleted.one', { key: vectorLabel(row) })
+    notice.value = { kind: 'undo', title, undo: () => void runAction(t('data.undo'), () => restore(row)) }
+  }
+
+  async function restore(row: VectorRow | undefined): Promise<void> {
+    if (row === undefined) return
+    await store.put(tableId, row, false)
+    deleted.value = undefined
+    notice.value = undefined
+  }
+
+  function refusal(): string | undefined {
+    if (view.value !== 'rows' || store.selected?.row === undefined) return t('data.selectFirst')
+    // Writing the row again would lose them.
+    return store.lacksScalars ? t('vectorData.unread.text') : undefined
+  }
+
+  const group = 'edit'
+  provideCommands(
+    [
+      { id: 'data.add', title: () => t('data.addRow'), group, keys: ['N'], run: () => openForm('add') },
+      {
+        id: 'data.edit',
+        title: () => t('data.edit'),
+        group,
+        keys: ['E'],
+        unavailable: refusal,
+        run: () => openForm('edit'),
+      },
+      {
+        id: 'data.delete',
+        title: () => t('data.delete', 1),
+        group,
+        keys: ['Delete'],
+        unavailable: refusal,
+        run: remove,
+      },
+      {
+        id: 'data.undo',
+        title: () => t('data.undo'),
+        group,
+        keys: ['Mod+Z'],
+        unavailable: () => (deleted.value ? undefined : t('data.nothingToUndo')),
+        run: () => restore(deleted.value),
+      },
+    ],
+    canWrite,
+  )
+}

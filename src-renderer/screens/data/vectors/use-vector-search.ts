@@ -1,0 +1,53 @@
+import { useTimeoutFn } from '@vueuse/core'
+import { computed, onScopeDispose, shallowRef, watch } from 'vue'
+import type { SearchSubject, SimilarVectors, WaitingForRegion } from '../../../../src-main/inspection/vector-answers'
+import { vectorOfColour } from '../../../../src-main/shared/colour-vector'
+import { parseTypedVector, parseVectorId } from '../../../../src-main/shared/row-files/vector-json'
+import { useApiClient } from '../../../services/api-client'
+import { LatestRequest } from '../../../services/latest-request'
+import { useSessionStore } from '../../../services/session-store'
+import { useInView } from '../../../ui/in-view'
+import type { TypedSubject } from './vector-address'
+import type { ShownVectors } from './vector-text'
+
+const RETRY_MS = 1_000
+
+/** Digits are an id. @throws SandboxError INVALID_ARGUMENT */
+export function searchSubjectOf(table: ShownVectors, { by, words }: TypedSubject): SearchSubject {
+  if (by === 'row') return /^\d+$/.test(words) ? { id: parseVectorId(words) } : { name: words }
+  return { values: [...((by === 'colour' ? vectorOfColour(words) : undefined) ?? parseTypedVector(table, words))] }
+}
+
+/** Searches whenever the query changes, and again while a region cannot answer and the screen is visible. */
+export function useVectorSearch(tableId: number, like: () => SearchSubject | undefined, count: () => number) {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const isInView = useInView()
+  const request = new LatestRequest()
+  /** That of the last query stays until the next one has come. */
+  const answer = shallowRef<SimilarVectors | WaitingForRegion>()
+  const waitsFor = computed(() => (request.error.value ? undefined : answer.value?.waitsFor))
+  const found = computed(() => (request.error.value || answer.value?.waitsFor !== undefined ? undefined : answer.value))
+  const retry = useTimeoutFn(() => void run(), RETRY_MS, { immediate: false })
+
+  async function run(): Promise<void> {
+    retry.stop()
+    const subject = like()
+    if (subject === undefined) {
+      request.forget()
+      answer.value = undefined
+      return
+    }
+    const asked = { tableId, like: 'values' in subject ? { values: [...subject.values] } : subject, count: count() }
+    await request.load(client.vectors.search.query(asked), (next) => {
+      answer.value = next
+      if (next.waitsFor !== undefined && isInView.value && !session.neverChanges) retry.start()
+    })
+  }
+
+  watch([() => Object.entries(like() ?? {}).join(), count], run, { immediate: true })
+  watch(isInView, (isShown) => isShown && waitsFor.value !== undefined && run())
+  onScopeDispose(() => request.forget())
+
+  return { found, waitsFor, error: request.error, isLoading: request.isLoading, run }
+}

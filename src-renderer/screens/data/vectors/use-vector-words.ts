@@ -1,0 +1,42 @@
+import { useI18n } from 'vue-i18n'
+import type { VectorIndexDefinition } from '../../../../src-main/shared/model/vector-index'
+import { isBinaryIndex } from '../../../../src-main/shared/model/vector-index'
+import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
+import { SandboxError } from '../../../../src-main/shared/sandbox-error'
+import { textWords } from '../../../services/text-words'
+import { formatCount } from '../../../ui/format'
+
+/** Words for the definition of a vector table, and for what is typed into its forms. */
+export function useVectorWords() {
+  const { t, locale } = useI18n()
+  const counted = (count: number) => ({ count: formatCount(count, locale.value) })
+
+  /** `3 numbers` */
+  const dimension = (index: VectorIndexDefinition) =>
+    t(isBinaryIndex(index) ? 'vectorData.bits' : 'vectorData.numbers', counted(index.dimension), index.dimension)
+
+  /** Others than ours have the names that DingoDB gives them. */
+  const type = (index: VectorIndexDefinition) =>
+    index.type === 'hnsw' || index.type === 'flat'
+      ? t(`vectorData.type.${index.type}.name`)
+      : index.type.toUpperCase().replaceAll('-', '_')
+
+  function numbersHint(index: VectorIndexDefinition): string {
+    if (!isBinaryIndex(index)) return t('vectorData.form.numbersHint', counted(index.dimension), index.dimension)
+    return t('vectorData.form.bytesHint', counted(index.dimension / 8), index.dimension / 8)
+  }
+
+  /** What `parse` returns, or why it refuses. */
+  function attempt<Value>(parse: () => Value): { readonly value?: Value; readonly problem?: string } {
+    try {
+      return { value: parse() }
+    } catch (thrown) {
+      return { problem: textWords(t, SandboxError.from(thrown).words) }
+    }
+  }
+
+  /** The sentence of an error, without its heading and advice. */
+  const reason = (error: SerializedSandboxError) => textWords(t, error.text ?? error.message)
+
+  return { dimension, type, numbersHint, attempt, reason }
+}

@@ -1,0 +1,48 @@
+import type { VectorIndexDefinition } from '../../../../src-main/shared/model/vector-index'
+import type { ScalarCells, VectorRow } from '../../../../src-main/shared/model/vector-row'
+import { nameKeyOf } from '../../../../src-main/shared/model/vector-row'
+import { scalarCellJson, shortFloat } from '../../../../src-main/shared/row-files/vector-json'
+
+/** A vector table, as its components need it. */
+export interface ShownVectors {
+  readonly tableId: number
+  readonly name: string
+  readonly index: VectorIndexDefinition
+}
+
+/** Undefined if it has no text among its scalar values. */
+export function vectorNameOf({ scalars }: VectorRow): string | undefined {
+  const name = scalars?.[nameKeyOf(scalars) ?? '']
+  return typeof name === 'string' ? name : undefined
+}
+
+/** Its name, or else its id. */
+export const vectorLabel = (row: VectorRow): string => vectorNameOf(row) || String(row.id)
+
+/** The scalar values beside its name. */
+export function otherScalars({ scalars = {} }: VectorRow): ScalarCells {
+  const nameKey = nameKeyOf(scalars)
+  return Object.fromEntries(Object.entries(scalars).filter(([key]) => key !== nameKey))
+}
+
+/** Texts have no quotes. */
+export const scalarText = (cell: ScalarCells[string] | undefined): string =>
+  cell === undefined ? '' : typeof cell === 'string' ? cell : scalarCellJson(cell)
+
+/** With all digits, so that it can be edited and pasted. */
+export const numbersText = (values: VectorRow['values']): string => Array.from(values, shortFloat).join(', ')
+
+const FIRST_NUMBERS = 6
+
+/** Rounded, for lists. */
+export function firstNumbersText(values: VectorRow['values']): string {
+  const first = Array.from(values.subarray(0, FIRST_NUMBERS), (value) => Number(value.toPrecision(4)))
+  return first.join(', ') + (values.length > FIRST_NUMBERS ? ', …' : '')
+}
+
+/** With four digits, or all before the point. */
+export const similarityText = (distance: number, locale: string): string =>
+  distance.toLocaleString(
+    locale,
+    Math.abs(distance) >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 4 },
+  )

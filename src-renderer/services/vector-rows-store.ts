@@ -1,0 +1,89 @@
+import { defineStore } from 'pinia'
+import { ref, shallowRef, watch } from 'vue'
+import type { VectorRow } from '../../src-main/shared/model/vector-row'
+import { useApiClient } from './api-client'
+import { LatestRequest } from './latest-request'
+import { useSessionStore } from './session-store'
+
+const PAGE_ROWS = 200
+
+/** The rows of the open vector table, and the selected one. */
+export const useVectorRowsStore = defineStore('vectorRows', () => {
+  const { vectors } = useApiClient()
+  const session = useSessionStore()
+  const listRequest = new LatestRequest()
+  const rowRequest = new LatestRequest()
+  /** By id, each with only its first numbers. Undefined until the first page has come. */
+  const rows = shallowRef<readonly VectorRow[]>()
+  /** Undefined after the last page. */
+  const next = ref<bigint>()
+  /** See `VectorPage`. */
+  const lacksScalars = ref(false)
+  /** With all its numbers. `row` is undefined if the table has none with this id. */
+  const selected = shallowRef<{ readonly id: bigint; readonly row: VectorRow | undefined }>()
+  const form = ref<'add' | 'edit'>()
+  let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
+
+  async function read(tableId: number, from: bigint | undefined, before: readonly VectorRow[]): Promise<void> {
+    await listRequest.load(vectors.page.query({ tableId, from, limit: PAGE_ROWS }), (page) => {
+      rows.value = [...before, ...page.rows]
+      next.value = page.next
+      lacksScalars.value = page.lacksScalars
+    })
+  }
+
+  /** Reads the first page. Keeps the old rows meanwhile. @param from the lowest id */
+  function list(tableId: number, from: bigint | undefined): Promise<void> {
+    listed = { tableId, from }
+    return read(tableId, from, [])
+  }
+
+  async function more(): Promise<void> {
+    if (listed === undefined || next.value === undefined || listRequest.isLoading.value) return
+    await read(listed.tableId, next.value, rows.value ?? [])
+  }
+
+  async function select(tableId: number, id: bigint | undefined): Promise<void> {
+    rowRequest.forget()
+    if (selected.value?.id !== id) selected.value = undefined
+    if (id === undefined) return
+    await rowRequest.load(vectors.row.query({ tableId, id }), (row) => (selected.value = { id, row }))
+  }
+
+  /** Shows a change without reading all pages again. */
+  function changed(tableId: number, id: bigint, row: VectorRow | undefined): void {
+    if (listed?.tableId !== tableId) return
+    if (selected.value?.id === id) selected.value = { id, row }
+    if (rows.value === undefined || id < (listed.from ?? 0n) || (next.value !== undefined && id >= next.value)) return
+    const others = rows.value.filter((each) => each.id !== id)
+    rows.value = row === undefined ? others : [...others, row].sort((one, other) => Number(one.id - other.id))
+  }
+
+  /** @throws API errors; CLIENT_KEY_EXISTS without `replaces` */
+  async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
+    const cells = Object.entries(row.scalars ?? {}).map(([key, cell]) => {
+      return [key, typeof cell === 'object' && !(cell instanceof Uint8Array) ? [...cell] : cell] as const
+    })
+    const scalars = Object.fromEntries(cells)
+    await vectors.put.mutate({ tableId, id: row.id, values: [...row.values], scalars, replaces })
+    changed(tableId, row.id, row)
+  }
+
+  /** @returns the row that it was. @throws API errors */
+  async function remove(tableId: number, id: bigint): Promise<VectorRow | undefined> {
+    const row = await vectors.delete.mutate({ tableId, id })
+    changed(tableId, id, undefined)
+    return row
+  }
+
+  function clear(): void {
+    listRequest.forget()
+    rowRequest.forget()
+    listed = rows.value = next.value = selected.value = form.value = undefined
+    lacksScalars.value = false
+  }
+
+  watch(() => session.generation, clear, { flush: 'sync' })
+  const errors = { listError: listRequest.error, rowError: rowRequest.error }
+  return { rows, next, lacksScalars, selected, form, ...errors, list, more, select, put, remove, clear }
+})

@@ -1,0 +1,183 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import type { VueWrapper } from '@vue/test-utils'
+import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import type { TableNode } from '../../../../src-main/inspection/table-answers'
+import { colourRows } from '../../../../src-main/shared/colour-rows'
+import { COLOUR_INDEX } from '../../../../src-main/shared/colour-vector'
+import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
+import { runCommand } from '../../../../src-renderer/services/commands/run-command'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { closedSession, FakeApi } from '../../support/fake-api'
+import { FakeKeyspace } from '../../support/fake-keyspace'
+import { segment } from '../../support/key-views'
+import { detail, table } from './some-tables'
+
+const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
+
+const vectorIndex = { ...COLOUR_INDEX, hnsw: { ...COLOUR_INDEX.hnsw, maxElements: 1000 } }
+const colours: TableNode = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
+const rows = colourRows().slice(0, 3)
+const found = { values: rows[0]?.values, like: rows[0], rows: [{ ...rows[1], distance: 1210.4 }], lacksScalars: false }
+
+let api: FakeApi
+let screen: VueWrapper
+/** The inputs of the calls, by procedure. */
+let asked: Record<string, unknown[]>
+
+function answer(procedure: string, value: unknown): void {
+  api.answers.set(procedure, (input: unknown) => ((asked[procedure] ??= []).push(input), value))
+}
+
+beforeAll(() =>
+  Promise.all([
+    import('../../../../src-renderer/screens/data/vectors/VectorTable.vue'),
+    import('../../../../src-renderer/screens/data/vectors/VectorDetail.vue'),
+  ]),
+)
+
+beforeEach(() => {
+  happyWindow.happyDOM.setViewport({ width: 1440 })
+  api = new FakeApi()
+  asked = {}
+  new FakeKeyspace(api).segments = [{ ...segment(100), index: { state: 'building', build: { done: 60, total: 139 } } }]
+  answer('tables.tree', [{ schemaId: 2, name: 'DINGO', tables: [colours] }])
+  answer('tables.detail', { ...detail(1), table: colours })
+  answer('keyspace.prefixes', { prefixes: [] })
+  answer('vectors.page', { rows, next: undefined, lacksScalars: false })
+  answer('vectors.row', rows[0])
+  answer('vectors.search', found)
+  answer('vectors.put', undefined)
+})
+
+afterEach(() => {
+  screen.unmount()
+  vi.useRealTimers()
+})
+
+async function open(address: string, write = true): Promise<void> {
+  await api.router.push(address)
+  screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  const capabilities = { control: false, pause: false, write, inspect: true }
+  useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
+  await flushPromises()
+  await vi.dynamicImportSettled()
+  await flushPromises()
+}
+
+async function press(label: string): Promise<void> {
+  const button = screen.findAll('button').find((each) => each.text() === label)
+  if (button === undefined) throw new Error(`There is no button "${label}".`)
+  await button.trigger('click')
+  await flushPromises()
+}
+
+async function submit(): Promise<void> {
+  await screen.get('form').trigger('submit')
+  await flushPromises()
+}
+
+const query = () => api.router.currentRoute.value.query
+
+describe('the rows of a vector table', () => {
+  it('are not read as keys and values, and lead to similar ones', async () => {
+    await open('/data/1?id=1')
+    expect(asked['keyspace.prefixes']).toBeUndefined()
+    expect(screen.get('aside').text()).toContain('aliceblue')
+    expect(screen.get('aside .values').text()).toBe('97.18, -1.35, -4.26')
+    await press('Find similar')
+    expect(query()).toMatchObject({ view: 'search', like: '1' })
+    expect(asked['vectors.search']).toEqual([{ tableId: 1, like: { id: 1n }, count: 5 }])
+    expect(screen.get('.similar tbody').text()).toMatch(/antiquewhite.*1,210/)
+  })
+
+  it('are added with the next id, after their numbers have been corrected', async () => {
+    await open('/data/1')
+    await press('Add row')
+    await screen.get('form textarea').setValue('1 2')
+    await submit()
+    expect(screen.get('form').text()).toContain('has 3 numbers, not 2')
+    await screen.get('form textarea').setValue('array([1., -2, 3e1], dtype=float32)')
+    await submit()
+    expect(asked['vectors.put']).toEqual([{ tableId: 1, id: 4n, values: [1, -2, 30], scalars: {}, replaces: false }])
+    expect(query()).toEqual({ id: '4' })
+  })
+
+  it('are restored after a deletion', async () => {
+    answer('vectors.delete', rows[0])
+    await open('/data/1?id=1')
+    expect([await runCommand('data.delete'), await runCommand('data.undo')]).toEqual([true, true])
+    expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, replaces: false }])
+  })
+
+  it('cannot be changed in a read-only cluster', async () => {
+    await open('/data/1?id=1', false)
+    expect(screen.text()).not.toContain('Add row')
+    expect(await runCommand('data.delete')).toBe(false)
+  })
+
+  it('have scalar values that could end a node only after the user allows it, and cannot be changed until then', async () => {
+    answer('vectors.page', { rows, next: undefined, lacksScalars: true })
+    answer('vectors.allowScalars', undefined)
+    await open('/data/1?id=1')
+    expect(await runCommand('data.edit')).toBe(false)
+    answer('vectors.page', { rows, next: undefined, lacksScalars: false })
+    await press('This table has no such vectors: read them')
+    expect(asked['vectors.allowScalars']).toEqual([{ tableId: 1 }])
+    expect(screen.find('.unread').exists()).toBe(false)
+  })
+})
+
+describe('a search', () => {
+  it('says what is wrong with the numbers of a link, and follows the address', async () => {
+    await open('/data/1?view=search&vector=1,x,3&count=7')
+    expect(screen.get('[role=search]').text()).toContain('"x" is not a number')
+    expect(asked['vectors.search']).toBeUndefined()
+    await screen.get('textarea').setValue('[1, 2,\n 3]')
+    await press('Search')
+    expect(query()).toEqual({ view: 'search', vector: '[1,2,3]', count: '7' })
+    expect(asked['vectors.search']).toEqual([{ tableId: 1, like: { values: [1, 2, 3] }, count: 7 }])
+  })
+
+  it('says why it waits, and is repeated', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true })
+    answer('vectors.search', { waitsFor: 'index' })
+    await open('/data/1?view=search&like=aliceblue')
+    expect(screen.get('.waiting').text()).toMatch(/The index is not ready.*60 of 139/)
+    answer('vectors.search', found)
+    await vi.advanceTimersByTimeAsync(1_000)
+    await flushPromises()
+    expect(screen.get('section h3').text()).toBe('Nearest to aliceblue')
+  })
+})
+
+describe('a new table', () => {
+  beforeEach(() => answer('tables.preview', { problems: [], requestJson: '{}', replicas: 3, regions: [] }))
+
+  it('can have vectors of a valid dimension', async () => {
+    answer('vectors.create', {
+      jobId: '1',
+      kind: 'create',
+      table: 'texts',
+      state: 'running',
+      ...{ elapsedMs: 0, ready: 0, total: 1 },
+      regions: [],
+    })
+    await open('/data/new')
+    await screen.get('[value=vectors]').setValue()
+    await screen.get('[aria-required]').setValue('texts')
+    await screen.get('[value=cosine]').setValue()
+    for (const dimension of ['0', '768']) {
+      await screen.get('[role=spinbutton]').setValue(dimension)
+      await submit()
+    }
+    expect(asked['vectors.create']).toEqual([{ name: 'texts', dimension: 768, metric: 'cosine', type: 'hnsw' }])
+  })
+
+  it('can be the example, whose search opens', async () => {
+    answer('vectors.createColours', 1)
+    await open('/data/new')
+    await screen.get('[value=vectors]').setValue()
+    await press('Try it with colours')
+    await expect.poll(() => api.router.currentRoute.value.fullPath).toBe('/data/1?view=search')
+  })
+})
