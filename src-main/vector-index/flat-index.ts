@@ -1,7 +1,7 @@
 import { compareAll } from './compare-all'
 import type { IndexedValues } from './distance'
-import type { FoundVector, IndexSearch, VectorIndex, VectorIndexData, VectorIndexOptions } from './vector-index'
-import { bytesOfIndex, VectorSlots } from './vector-slots'
+import type { FoundVector, IndexContents, IndexSearch, VectorIndex, VectorIndexOptions } from './vector-index'
+import { VectorSlots } from './vector-slots'
 
 /** Compares a query with every vector, so it misses none. */
 export class FlatIndex implements VectorIndex {
@@ -9,17 +9,21 @@ export class FlatIndex implements VectorIndex {
   readonly deletedCount = 0
   #slots: VectorSlots
 
-  constructor(options: VectorIndexOptions, data?: VectorIndexData) {
+  constructor(options: VectorIndexOptions) {
     this.options = options
-    this.#slots = new VectorSlots(options, data?.slots)
+    this.#slots = new VectorSlots(options)
   }
 
   get count(): number {
-    return this.#slots.length - this.#slots.data.deletedCount
+    return this.#slots.length - this.#slots.deletedCount
   }
 
   get memoryBytes(): number {
-    return bytesOfIndex(this.toData())
+    return this.#slots.bytes
+  }
+
+  get contents(): IndexContents {
+    return { slots: this.#slots }
   }
 
   add(id: bigint, values: IndexedValues): void {
@@ -31,7 +35,7 @@ export class FlatIndex implements VectorIndex {
 
   delete(id: bigint): boolean {
     const had = this.#slots.delete(id)
-    if (4 * this.#slots.data.deletedCount > this.#slots.length) this.#compact()
+    if (4 * this.#slots.deletedCount > this.#slots.length) this.#compact()
     return had
   }
 
@@ -46,10 +50,6 @@ export class FlatIndex implements VectorIndex {
     const { metric } = this.options
     if (search.radius !== undefined || metric === 'l2' || metric === 'hamming') return found
     return found.reverse().sort((a, b) => a.distance - b.distance)
-  }
-
-  toData(): VectorIndexData {
-    return { options: this.options, slots: this.#slots.data }
   }
 
   #compact(): void {

@@ -1,5 +1,4 @@
-import { noRows, RowBlocks } from './row-blocks'
-import type { HnswGraphData } from './vector-index'
+import { RowBlocks } from './row-blocks'
 
 // The row of an element.
 const LEVEL = 0
@@ -14,18 +13,22 @@ const NEXT = 3
  * or a whole group. The ring is never dropped, so a search can reach every element from every other.
  */
 export class HnswGraph {
-  readonly data: HnswGraphData
+  /** The slot where searches start; -1 in an empty graph. */
+  entry = -1
   readonly #nlinks: number
   readonly #elements: RowBlocks<Int32Array>
   readonly #base: RowBlocks<Int32Array>
   readonly #upper: RowBlocks<Int32Array>
 
-  constructor(nlinks: number, data?: HnswGraphData) {
-    this.data = data ?? { elements: noRows(), baseLinks: noRows(), upperLinks: noRows(), entry: -1 }
+  constructor(nlinks: number) {
     this.#nlinks = nlinks
-    this.#elements = new RowBlocks(this.data.elements, Int32Array, 4)
-    this.#base = new RowBlocks(this.data.baseLinks, Int32Array, 1 + this.maxLinks(0))
-    this.#upper = new RowBlocks(this.data.upperLinks, Int32Array, 1 + this.maxLinks(1))
+    this.#elements = new RowBlocks(Int32Array, 4)
+    this.#base = new RowBlocks(Int32Array, 1 + this.maxLinks(0))
+    this.#upper = new RowBlocks(Int32Array, 1 + this.maxLinks(1))
+  }
+
+  get bytes(): number {
+    return this.#elements.bytes + this.#base.bytes + this.#upper.bytes
   }
 
   maxLinks(level: number): number {
@@ -36,7 +39,7 @@ export class HnswGraph {
   append(level: number): void {
     const slot = this.#elements.append()
     this.#set(slot, LEVEL, level)
-    this.#set(slot, FIRST_UPPER_ROW, this.data.upperLinks.rows)
+    this.#set(slot, FIRST_UPPER_ROW, this.#upper.rows)
     this.#connect(slot, slot)
     this.#base.append()
     for (let upper = 1; upper <= level; upper++) this.#upper.append()

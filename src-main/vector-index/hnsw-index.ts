@@ -7,8 +7,8 @@ import { HnswGraph } from './hnsw-graph'
 import { HnswWalker } from './hnsw-walk'
 import type { NearSlot } from './hnsw-walk'
 import { StepReporter } from './step-reporter'
-import type { FoundVector, IndexSearch, VectorIndex, VectorIndexData, VectorIndexOptions } from './vector-index'
-import { bytesOfIndex, hashVectorId, VectorSlots } from './vector-slots'
+import type { FoundVector, IndexContents, IndexSearch, VectorIndex, VectorIndexOptions } from './vector-index'
+import { hashVectorId, VectorSlots } from './vector-slots'
 
 /** As in a new graph of DingoDB. */
 export const DEFAULT_EF = 10
@@ -22,14 +22,14 @@ export class HnswIndex implements VectorIndex {
   readonly #graph: HnswGraph
   readonly #walker: HnswWalker
 
-  constructor(options: VectorIndexOptions, data?: VectorIndexData) {
+  constructor(options: VectorIndexOptions) {
     const { hnsw } = options
     assert(hnsw !== undefined && hnsw.nlinks >= 2, 'nlinks is at least 2')
     this.options = options
     this.#nlinks = hnsw.nlinks
     this.#efConstruction = Math.max(hnsw.efConstruction, hnsw.nlinks)
-    this.#slots = new VectorSlots(options, data?.slots)
-    this.#graph = new HnswGraph(hnsw.nlinks, data?.graph)
+    this.#slots = new VectorSlots(options)
+    this.#graph = new HnswGraph(hnsw.nlinks)
     this.#walker = new HnswWalker(this.#slots, this.#graph)
   }
 
@@ -38,11 +38,15 @@ export class HnswIndex implements VectorIndex {
   }
 
   get deletedCount(): number {
-    return this.#slots.data.deletedCount
+    return this.#slots.deletedCount
   }
 
   get memoryBytes(): number {
-    return bytesOfIndex(this.toData())
+    return this.#slots.bytes + this.#graph.bytes
+  }
+
+  get contents(): IndexContents {
+    return { slots: this.#slots, graph: this.#graph }
   }
 
   add(id: bigint, values: IndexedValues): void {
@@ -79,18 +83,14 @@ export class HnswIndex implements VectorIndex {
       .slice(0, k)
   }
 
-  toData(): VectorIndexData {
-    return { options: this.options, slots: this.#slots.data, graph: this.#graph.data }
-  }
-
   #insert(id: bigint, vector: Float32Array): void {
     const graph = this.#graph
     const level = this.#levelOf(id)
     const slot = this.#slots.append(id, vector)
     graph.append(level)
-    const { entry } = graph.data
+    const { entry } = graph
     if (entry >= 0) this.#linkTo(slot, this.#findNear(slot, vector))
-    if (entry < 0 || level > graph.levelOf(entry)) graph.data.entry = slot
+    if (entry < 0 || level > graph.levelOf(entry)) graph.entry = slot
   }
 
   #overwrite(slot: number, vector: Float32Array): void {
@@ -119,7 +119,7 @@ export class HnswIndex implements VectorIndex {
   /** The possible neighbours of a slot, by level. Deleted vectors count, because they still lead the way. */
   #findNear(slot: number, query: Float32Array): NearSlot[][] {
     const graph = this.#graph
-    const top = Math.min(graph.levelOf(slot), graph.levelOf(graph.data.entry))
+    const top = Math.min(graph.levelOf(slot), graph.levelOf(graph.entry))
     const walk = { query, accepts: (other: number) => other !== slot, steps: undefined }
     const near: NearSlot[][] = []
     let start = this.#walker.descend(walk, top)

@@ -35,7 +35,7 @@ export class HnswWalker {
 
   /** Goes from the entry point to the nearest slot of each level above `level`. The graph must not be empty. */
   descend({ query, steps }: GraphWalk, level: number): NearSlot {
-    const { entry } = this.#graph.data
+    const { entry } = this.#graph
     let nearest = { slot: entry, distance: this.#slots.distanceTo(query, entry) }
     steps?.distance(entry, nearest.distance)
     for (let upper = this.#graph.levelOf(entry); upper > level; upper--) {

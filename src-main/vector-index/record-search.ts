@@ -2,11 +2,11 @@ import type { DrawnVector, RankedVector, RecordedSearch } from '../shared/model/
 import { finiteDistance, missedNearest, WATCH_LIMITS } from '../shared/model/watched-search'
 import { nearestFirst } from './compare-all'
 import type { IndexedValues } from './distance'
-import { HnswGraph } from './hnsw-graph'
+import type { HnswGraph } from './hnsw-graph'
 import { DEFAULT_EF } from './hnsw-index'
 import { anglesAround } from './main-directions'
 import type { FoundVector, IndexSearch, VectorIndex } from './vector-index'
-import { VectorSlots } from './vector-slots'
+import type { VectorSlots } from './vector-slots'
 import { StepRecorder } from './watched-steps'
 
 /** See `prepareVector`. */
@@ -88,11 +88,11 @@ class IndexView {
   readonly #graph: HnswGraph | undefined
 
   constructor(index: VectorIndex, filter: IndexSearch['filter']) {
-    const { options, slots, graph } = index.toData()
+    const { slots, graph } = index.contents
     this.#index = index
     this.#filter = filter
-    this.#slots = new VectorSlots(options, slots)
-    this.#graph = options.hnsw && new HnswGraph(options.hnsw.nlinks, graph)
+    this.#slots = slots
+    this.#graph = graph
   }
 
   exclusionOf(id: bigint): DrawnVector['excluded'] {

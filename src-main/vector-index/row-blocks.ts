@@ -1,32 +1,26 @@
-import type { RowBlocksData } from './vector-index'
-
 type TypedBlock = Float32Array | Int32Array | Uint8Array | BigInt64Array
 
 /** A full block has at most this many elements, unless one row has more. */
 const BLOCK_ELEMENTS = 1 << 18
 
-/** Data without rows, for {@link RowBlocks}. */
-export function noRows<Block>(): RowBlocksData<Block> {
-  return { blocks: [], rows: 0 }
-}
-
 /** Rows of equal width. Only the last block grows, so growing never copies much and wastes little. */
 export class RowBlocks<Block extends TypedBlock> {
-  readonly #data: RowBlocksData<Block>
-  readonly #blocks: Block[]
+  rows = 0
+  readonly #blocks: Block[] = []
   readonly #type: new (length: number) => Block
   readonly #width: number
   readonly #shift: number
   readonly #mask: number
 
-  /** Works on `data` itself. */
-  constructor(data: RowBlocksData<Block>, type: new (length: number) => Block, width: number) {
-    this.#data = data
-    this.#blocks = data.blocks
+  constructor(type: new (length: number) => Block, width: number) {
     this.#type = type
     this.#width = width
     this.#shift = 31 - Math.clz32(Math.max(1, BLOCK_ELEMENTS / width))
     this.#mask = (1 << this.#shift) - 1
+  }
+
+  get bytes(): number {
+    return this.#blocks.reduce((sum, block) => sum + block.byteLength, 0)
   }
 
   /** The array that holds a row, until the next {@link append}. */
@@ -41,7 +35,7 @@ export class RowBlocks<Block extends TypedBlock> {
 
   /** Adds a row of zeros, and returns its number. */
   append(): number {
-    const row = this.#data.rows++
+    const row = this.rows++
     const last = this.#blocks[row >> this.#shift]
     if (last === undefined || last.length === this.offset(row)) {
       const rows = Math.min(this.#mask + 1, (row & this.#mask) + (row >> 3) + 1)

@@ -1,9 +1,11 @@
 // The interface of the flat index and of HNSW. docs/vectors.md explains both.
-import type { HnswDefinition, VectorIndexDefinition } from '../shared/model/vector-index'
+import type { HnswDefinition } from '../shared/model/vector-index'
 import type { IndexedValues } from './distance'
+import type { HnswGraph } from './hnsw-graph'
+import type { SlotOptions, VectorSlots } from './vector-slots'
 
 /** How an index is built. A `VectorIndexDefinition` fits. */
-export interface VectorIndexOptions extends Pick<VectorIndexDefinition, 'metric' | 'dimension'> {
+export interface VectorIndexOptions extends SlotOptions {
   /** Without it, the index is flat. */
   readonly hnsw?: Pick<HnswDefinition, 'nlinks' | 'efConstruction'> | undefined
   /** Decides, together with its id, which levels of HNSW a vector is on. Default: 0. */
@@ -53,36 +55,10 @@ export type IndexSearchStep =
 /** `no-nearer`: the nearest candidate is farther than all results. */
 export type SearchStopReason = 'no-nearer' | 'no-candidates' | 'compared-all'
 
-/** An index as plain data. Its typed arrays are those of the index, not copies. */
-export interface VectorIndexData {
-  readonly options: VectorIndexOptions
-  readonly slots: VectorSlotsData
-  readonly graph?: HnswGraphData
-}
-
-/** Rows of equal width in typed arrays. */
-export interface RowBlocksData<Block> {
-  readonly blocks: Block[]
-  rows: number
-}
-
-/** Ids and values. A slot is the number of a vector's row. */
-export interface VectorSlotsData {
-  readonly values: RowBlocksData<Float32Array>
-  readonly ids: RowBlocksData<BigInt64Array>
-  readonly deleted: RowBlocksData<Uint8Array>
-  /** A hash table from ids to slots plus 1, with linear probing. */
-  table: Int32Array
-  deletedCount: number
-}
-
-/** The links of HNSW. */
-export interface HnswGraphData {
-  readonly elements: RowBlocksData<Int32Array>
-  readonly baseLinks: RowBlocksData<Int32Array>
-  readonly upperLinks: RowBlocksData<Int32Array>
-  /** The slot where searches start; -1 in an empty graph. */
-  entry: number
+/** The vectors of an index, and for HNSW their links. */
+export interface IndexContents {
+  readonly slots: VectorSlots
+  readonly graph?: HnswGraph
 }
 
 /** Finds the vectors that are nearest to a query. The same calls give the same results on every machine. */
@@ -94,6 +70,8 @@ export interface VectorIndex {
   readonly deletedCount: number
   /** Bytes of all typed arrays. */
   readonly memoryBytes: number
+  /** What a search does not report. Only for reading, and valid until the index changes. */
+  readonly contents: IndexContents
   /** Adds a copy of the vector, or overwrites the one with this id. @throws SandboxError INTERNAL for a wrong length */
   add(id: bigint, values: IndexedValues): void
   /** @returns whether the index had the vector */
@@ -104,6 +82,4 @@ export interface VectorIndex {
    * inner product and cosine, as in DingoDB. @throws SandboxError INTERNAL for a wrong length
    */
   search(query: IndexedValues, search: IndexSearch): FoundVector[]
-  /** For `restoreVectorIndex`, in this thread or another; do not use this index afterwards. Reading the data does no harm. */
-  toData(): VectorIndexData
 }

@@ -1,8 +1,8 @@
 import { assert } from '../shared/assert'
+import type { VectorIndexDefinition } from '../shared/model/vector-index'
 import { distanceFunctions, preparedLength, prepareVector } from './distance'
 import type { DistanceFunction, IndexedValues } from './distance'
-import { noRows, RowBlocks } from './row-blocks'
-import type { VectorIndexData, VectorIndexOptions, VectorSlotsData } from './vector-index'
+import { RowBlocks } from './row-blocks'
 
 /** Mixes all bits of an id into 32, with the finalizer of MurmurHash3. */
 export function hashVectorId(id: bigint, seed: number): number {
@@ -15,47 +15,35 @@ function mix(input: number): number {
   return (twice ^ (twice >>> 16)) >>> 0
 }
 
-/** All memory of an index. Pass it as the transfer list of `postMessage`, so that nothing is copied. */
-export function buffersOfIndex({ slots, graph }: VectorIndexData): ArrayBuffer[] {
-  const links = graph === undefined ? [] : [graph.elements, graph.baseLinks, graph.upperLinks]
-  const blocks = [slots.values, slots.ids, slots.deleted, ...links].flatMap((rows): ArrayBufferView[] => rows.blocks)
-  return [slots.table, ...blocks].map((block) => block.buffer as ArrayBuffer)
-}
-
-/** The sum of {@link buffersOfIndex}. */
-export function bytesOfIndex(data: VectorIndexData): number {
-  return buffersOfIndex(data).reduce((sum, buffer) => sum + buffer.byteLength, 0)
-}
+/** The part of an index's options that its slots need. */
+export type SlotOptions = Pick<VectorIndexDefinition, 'metric' | 'dimension'>
 
 /** The vectors of an index, numbered in the order of insertion. A deleted vector keeps its slot. */
 export class VectorSlots {
-  readonly data: VectorSlotsData
-  readonly #options: VectorIndexOptions
+  deletedCount = 0
+  /** A hash table from ids to slots plus 1, with linear probing. */
+  #table = new Int32Array(2)
+  readonly #options: SlotOptions
   readonly #width: number
   readonly #distance: DistanceFunction
   readonly #values: RowBlocks<Float32Array>
-  readonly #ids: RowBlocks<BigInt64Array>
-  readonly #deleted: RowBlocks<Uint8Array>
+  readonly #ids = new RowBlocks(BigInt64Array, 1)
+  readonly #deleted = new RowBlocks(Uint8Array, 1)
 
-  constructor(options: VectorIndexOptions, data?: VectorSlotsData) {
-    this.data = data ?? {
-      values: noRows(),
-      ids: noRows(),
-      deleted: noRows(),
-      table: new Int32Array(2),
-      deletedCount: 0,
-    }
+  constructor(options: SlotOptions) {
     this.#options = options
     this.#width = preparedLength(options.metric, options.dimension)
     this.#distance = distanceFunctions[options.metric]
-    this.#values = new RowBlocks(this.data.values, Float32Array, this.#width)
-    this.#ids = new RowBlocks(this.data.ids, BigInt64Array, 1)
-    this.#deleted = new RowBlocks(this.data.deleted, Uint8Array, 1)
+    this.#values = new RowBlocks(Float32Array, this.#width)
   }
 
   /** Includes deleted vectors. */
   get length(): number {
-    return this.data.ids.rows
+    return this.#ids.rows
+  }
+
+  get bytes(): number {
+    return this.#values.bytes + this.#ids.bytes + this.#deleted.bytes + this.#table.byteLength
   }
 
   /** Checks the length of a vector, and converts it for the other methods. */
@@ -67,7 +55,7 @@ export class VectorSlots {
 
   /** The newest slot of an id, even if it is deleted; or -1. */
   find(id: bigint): number {
-    return (this.data.table[this.#placeOf(id)] as number) - 1
+    return (this.#table[this.#placeOf(id)] as number) - 1
   }
 
   has(id: bigint): boolean {
@@ -77,12 +65,12 @@ export class VectorSlots {
 
   /** @returns the new slot */
   append(id: bigint, vector: Float32Array): number {
-    if (2 * this.length >= this.data.table.length) this.#growTable()
+    if (2 * this.length >= this.#table.length) this.#growTable()
     const slot = this.#ids.append()
     this.#values.append()
     this.#deleted.append()
     this.#ids.block(slot)[this.#ids.offset(slot)] = id
-    this.data.table[this.#placeOf(id)] = slot + 1
+    this.#table[this.#placeOf(id)] = slot + 1
     this.vector(slot).set(vector)
     return slot
   }
@@ -105,11 +93,11 @@ export class VectorSlots {
   }
 
   isDeleted(slot: number): boolean {
-    return this.data.deletedCount > 0 && this.#deleted.block(slot)[this.#deleted.offset(slot)] === 1
+    return this.deletedCount > 0 && this.#deleted.block(slot)[this.#deleted.offset(slot)] === 1
   }
 
   setDeleted(slot: number, deleted: boolean): void {
-    this.data.deletedCount += Number(deleted) - Number(this.isDeleted(slot))
+    this.deletedCount += Number(deleted) - Number(this.isDeleted(slot))
     this.#deleted.block(slot)[this.#deleted.offset(slot)] = Number(deleted)
   }
 
@@ -125,7 +113,7 @@ export class VectorSlots {
 
   /** Where the hash table has the id, or would put it. */
   #placeOf(id: bigint): number {
-    const { table } = this.data
+    const table = this.#table
     const mask = table.length - 1
     let place = hashVectorId(id, 0) & mask
     while (table[place] !== 0 && this.id((table[place] as number) - 1) !== id) place = (place + 1) & mask
@@ -133,7 +121,7 @@ export class VectorSlots {
   }
 
   #growTable(): void {
-    this.data.table = new Int32Array(2 * this.data.table.length)
-    for (let slot = 0; slot < this.length; slot++) this.data.table[this.#placeOf(this.id(slot))] = slot + 1
+    this.#table = new Int32Array(2 * this.#table.length)
+    for (let slot = 0; slot < this.length; slot++) this.#table[this.#placeOf(this.id(slot))] = slot + 1
   }
 }

@@ -2,11 +2,10 @@ import { describe, expect, it } from 'vitest'
 import { SeededRandom } from '../../src-main/env/seeded-random'
 import type { VectorMetric } from '../../src-main/shared/model/vector-index'
 import { nearestFirst } from '../../src-main/vector-index/compare-all'
-import { createVectorIndex, restoreVectorIndex } from '../../src-main/vector-index/create-index'
+import { createVectorIndex } from '../../src-main/vector-index/create-index'
 import { distanceBetween, toUnitLength } from '../../src-main/vector-index/distance'
 import type { IndexedValues } from '../../src-main/vector-index/distance'
 import type { FoundVector, IndexSearchStep, VectorIndexOptions } from '../../src-main/vector-index/vector-index'
-import { buffersOfIndex } from '../../src-main/vector-index/vector-slots'
 import { clusteredVectors } from './vector-data'
 
 const HNSW = { nlinks: 8, efConstruction: 32 }
@@ -154,18 +153,6 @@ describe.each(kinds)('a $name index', ({ hnsw }) => {
       index.add(1n, floats(1))
     }).toThrow('dimension')
     expect(index.has(1n)).toBe(true)
-  })
-
-  it('moves to another thread without a copy, and continues as if it had stayed', () => {
-    const [stayed, { index }] = [filled({ hnsw }, 100), filled({ hnsw }, 100)]
-    const data = index.toData()
-    const moved = restoreVectorIndex(structuredClone(data, { transfer: buffersOfIndex(data) }))
-    expect(index.memoryBytes).toBe(0)
-    for (let id = 90n; id < 120n; id++) {
-      const values = stayed.draw()
-      for (const each of [moved, stayed.index]) each.add(id, values)
-    }
-    expect(moved.toData()).toEqual(stayed.index.toData())
   })
 
   it('keeps vectors that fill several blocks, in little more than their own memory', () => {
