@@ -10,10 +10,9 @@ export function nearestFirst(a: FoundVector, b: FoundVector): number {
 const byDistance = (a: FoundVector, b: FoundVector) => Number(a.distance > b.distance) - Number(a.distance < b.distance)
 const byId = (a: FoundVector, b: FoundVector) => Number(a.id > b.id) - Number(a.id < b.id)
 
-/** An exact search. `order` decides among equal distances, and among all results of a range search. */
+/** An exact search for the query of the slots. `order` decides among equal distances, and among all results of a range search. */
 export function compareAll(
   slots: VectorSlots,
-  query: Float32Array,
   { k, radius, filter, observer }: IndexSearch,
   order: 'id' | 'insertion',
 ): FoundVector[] {
@@ -32,7 +31,7 @@ export function compareAll(
       observer?.({ kind: 'skip', id: slots.id(slot), reason: 'filter' })
       continue
     }
-    const distance = slots.distanceTo(query, slot)
+    const distance = slots.distanceTo(slot)
     distances++
     observer?.({ kind: 'distance', id: slots.id(slot), distance })
     if (radius === undefined ? distance <= farthest : distance < radius) found.push({ id: slots.id(slot), distance })

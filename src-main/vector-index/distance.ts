@@ -4,18 +4,8 @@ import type { VectorMetric } from '../shared/model/vector-index'
 /** Numbers, or for `hamming` bytes of 8 bits each. */
 export type IndexedValues = Float32Array | Uint8Array
 
-/**
- * Compares `length` numbers of two prepared vectors that start at `i` and `j`. If the distance is above `limit`, it may stop early
- * and return any number from `limit` on.
- */
-export type DistanceFunction = (
-  a: Float32Array,
-  i: number,
-  b: Float32Array,
-  j: number,
-  length: number,
-  limit: number,
-) => number
+/** Compares `length` numbers of two prepared vectors that start at `i` and `j`. */
+export type DistanceFunction = (a: Float32Array, i: number, b: Float32Array, j: number, length: number) => number
 
 /** A 32-bit float holds 24 bits exactly, so binary vectors need no storage of their own. */
 const BYTES_PER_NUMBER = 3
@@ -46,60 +36,80 @@ export function prepareVector(metric: VectorMetric, values: IndexedValues): Floa
 /** The distance of two vectors of the same length, exactly as an index computes it. */
 export function distanceBetween(metric: VectorMetric, a: IndexedValues, b: IndexedValues): number {
   const left = prepareVector(metric, a)
-  return distanceFunctions[metric](left, 0, prepareVector(metric, b), 0, left.length, Infinity)
+  return distanceFunctions[metric](left, 0, prepareVector(metric, b), 0, left.length)
 }
 
 /** Results are 32-bit floats, as on the wire. NaN has no place in an order, so it counts as infinitely far. */
-function rounded(distance: number): number {
-  return Number.isNaN(distance) ? Infinity : Math.fround(distance)
+export function distanceOfSquares(sum: number): number {
+  return Number.isNaN(sum) ? Infinity : Math.fround(sum)
 }
 
-// A build spends most of its time in these loops. Eight numbers a round and `| 0`, which spares V8 its checks for overflow,
-// make them faster.
-function squaredL2(a: Float32Array, i: number, b: Float32Array, j: number, length: number, limit: number): number {
-  const end = (i + length) | 0
-  const lastEight = (end - 8) | 0
-  let sum = 0
-  for (; i <= lastEight; i = (i + 8) | 0, j = (j + 8) | 0) {
-    const d0 = (a[i] as number) - (b[j] as number)
-    const d1 = (a[(i + 1) | 0] as number) - (b[(j + 1) | 0] as number)
-    const d2 = (a[(i + 2) | 0] as number) - (b[(j + 2) | 0] as number)
-    const d3 = (a[(i + 3) | 0] as number) - (b[(j + 3) | 0] as number)
-    const d4 = (a[(i + 4) | 0] as number) - (b[(j + 4) | 0] as number)
-    const d5 = (a[(i + 5) | 0] as number) - (b[(j + 5) | 0] as number)
-    const d6 = (a[(i + 6) | 0] as number) - (b[(j + 6) | 0] as number)
-    const d7 = (a[(i + 7) | 0] as number) - (b[(j + 7) | 0] as number)
-    sum += d0 * d0 + d1 * d1 + (d2 * d2 + d3 * d3) + (d4 * d4 + d5 * d5 + (d6 * d6 + d7 * d7))
-    if (sum > limit) return Math.fround(sum)
-  }
-  for (; i < end; i++, j++) {
-    const d = (a[i] as number) - (b[j] as number)
-    sum += d * d
-  }
-  return rounded(sum)
+/** As {@link distanceOfSquares}, for a dot product. */
+export function distanceOfProducts(sum: number): number {
+  return distanceOfSquares(1 - Math.fround(sum))
 }
 
-function dotProduct(a: Float32Array, i: number, b: Float32Array, j: number, length: number): number {
+// `**` is not exact on every machine.
+const square = (value: number) => value * value
+
+// These two loops must add in the same order as simd-kernel.ts: eight sums side by side, and then the remaining numbers.
+// `| 0` spares V8 its checks for overflow.
+
+/** Adds the squared differences. */
+export function sumOfSquares(a: Float32Array, i: number, b: Float32Array, j: number, length: number): number {
   const end = (i + length) | 0
   const lastEight = (end - 8) | 0
-  let sum = 0
+  let s0 = 0,
+    s1 = 0,
+    s2 = 0,
+    s3 = 0,
+    s4 = 0,
+    s5 = 0,
+    s6 = 0,
+    s7 = 0
   for (; i <= lastEight; i = (i + 8) | 0, j = (j + 8) | 0) {
-    const p0 = (a[i] as number) * (b[j] as number)
-    const p1 = (a[(i + 1) | 0] as number) * (b[(j + 1) | 0] as number)
-    const p2 = (a[(i + 2) | 0] as number) * (b[(j + 2) | 0] as number)
-    const p3 = (a[(i + 3) | 0] as number) * (b[(j + 3) | 0] as number)
-    const p4 = (a[(i + 4) | 0] as number) * (b[(j + 4) | 0] as number)
-    const p5 = (a[(i + 5) | 0] as number) * (b[(j + 5) | 0] as number)
-    const p6 = (a[(i + 6) | 0] as number) * (b[(j + 6) | 0] as number)
-    const p7 = (a[(i + 7) | 0] as number) * (b[(j + 7) | 0] as number)
-    sum += p0 + p1 + (p2 + p3) + (p4 + p5 + (p6 + p7))
+    s0 += square((a[i] as number) - (b[j] as number))
+    s1 += square((a[(i + 1) | 0] as number) - (b[(j + 1) | 0] as number))
+    s2 += square((a[(i + 2) | 0] as number) - (b[(j + 2) | 0] as number))
+    s3 += square((a[(i + 3) | 0] as number) - (b[(j + 3) | 0] as number))
+    s4 += square((a[(i + 4) | 0] as number) - (b[(j + 4) | 0] as number))
+    s5 += square((a[(i + 5) | 0] as number) - (b[(j + 5) | 0] as number))
+    s6 += square((a[(i + 6) | 0] as number) - (b[(j + 6) | 0] as number))
+    s7 += square((a[(i + 7) | 0] as number) - (b[(j + 7) | 0] as number))
   }
+  let sum = s0 + s2 + s4 + s6 + (s1 + s3 + s5 + s7)
+  for (; i < end; i++, j++) sum += square((a[i] as number) - (b[j] as number))
+  return sum
+}
+
+/** Adds the products. */
+export function dotProduct(a: Float32Array, i: number, b: Float32Array, j: number, length: number): number {
+  const end = (i + length) | 0
+  const lastEight = (end - 8) | 0
+  let s0 = 0,
+    s1 = 0,
+    s2 = 0,
+    s3 = 0,
+    s4 = 0,
+    s5 = 0,
+    s6 = 0,
+    s7 = 0
+  for (; i <= lastEight; i = (i + 8) | 0, j = (j + 8) | 0) {
+    s0 += (a[i] as number) * (b[j] as number)
+    s1 += (a[(i + 1) | 0] as number) * (b[(j + 1) | 0] as number)
+    s2 += (a[(i + 2) | 0] as number) * (b[(j + 2) | 0] as number)
+    s3 += (a[(i + 3) | 0] as number) * (b[(j + 3) | 0] as number)
+    s4 += (a[(i + 4) | 0] as number) * (b[(j + 4) | 0] as number)
+    s5 += (a[(i + 5) | 0] as number) * (b[(j + 5) | 0] as number)
+    s6 += (a[(i + 6) | 0] as number) * (b[(j + 6) | 0] as number)
+    s7 += (a[(i + 7) | 0] as number) * (b[(j + 7) | 0] as number)
+  }
+  let sum = s0 + s2 + s4 + s6 + (s1 + s3 + s5 + s7)
   for (; i < end; i++, j++) sum += (a[i] as number) * (b[j] as number)
   return sum
 }
 
-const oneMinusProduct: DistanceFunction = (a, i, b, j, length) =>
-  rounded(1 - Math.fround(dotProduct(a, i, b, j, length)))
+const oneMinusProduct: DistanceFunction = (a, i, b, j, length) => distanceOfProducts(dotProduct(a, i, b, j, length))
 
 function differentBits(a: Float32Array, i: number, b: Float32Array, j: number, length: number): number {
   let count = 0
@@ -111,7 +121,7 @@ function differentBits(a: Float32Array, i: number, b: Float32Array, j: number, l
 
 /** They use only operations that IEEE 754 defines exactly, so every machine gets the same results. */
 export const distanceFunctions: Readonly<Record<VectorMetric, DistanceFunction>> = {
-  l2: squaredL2,
+  l2: (a, i, b, j, length) => distanceOfSquares(sumOfSquares(a, i, b, j, length)),
   'inner-product': oneMinusProduct,
   cosine: oneMinusProduct,
   hamming: differentBits,

@@ -44,9 +44,9 @@ export class FlatIndex implements VectorIndex {
   }
 
   search(query: IndexedValues, search: IndexSearch): FoundVector[] {
-    const vector = this.#slots.prepare(query)
-    if (search.exact === true) return compareAll(this.#slots, vector, search, 'id')
-    const found = compareAll(this.#slots, vector, search, 'insertion')
+    this.#slots.setQuery(this.#slots.prepare(query))
+    if (search.exact === true) return compareAll(this.#slots, search, 'id')
+    const found = compareAll(this.#slots, search, 'insertion')
     const { metric } = this.options
     if (search.radius !== undefined || metric === 'l2' || metric === 'hamming') return found
     return found.reverse().sort((a, b) => a.distance - b.distance)

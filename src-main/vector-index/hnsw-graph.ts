@@ -31,6 +31,10 @@ export class HnswGraph {
     return this.#elements.bytes + this.#base.bytes + this.#upper.bytes
   }
 
+  get mostNeighbours(): number {
+    return this.maxLinks(0) + 1
+  }
+
   maxLinks(level: number): number {
     return level === 0 ? 2 * this.#nlinks : this.#nlinks
   }
@@ -61,12 +65,22 @@ export class HnswGraph {
     return links
   }
 
-  /** The links that a search follows. */
-  neighbours(slot: number, level: number): number[] {
-    const links = this.links(slot, level)
+  /** Writes the links that a search follows into an array with room for {@link mostNeighbours}. @returns their number */
+  readNeighbours(slot: number, level: number, into: Int32Array): number {
+    const rows = level === 0 ? this.#base : this.#upper
+    const row = this.#rowOf(slot, level)
+    const block = rows.block(row)
+    const start = rows.offset(row)
+    const count = block[start] as number
     const next = level === 0 ? this.#get(slot, NEXT) : slot
-    if (next !== slot && !links.includes(next)) links.push(next)
-    return links
+    let hasNext = next === slot
+    for (let i = 0; i < count; i++) {
+      const link = block[start + 1 + i] as number
+      into[i] = link
+      if (link === next) hasNext = true
+    }
+    into[count] = next
+    return hasNext ? count : count + 1
   }
 
   setLinks(slot: number, level: number, links: readonly number[]): void {

@@ -67,12 +67,11 @@ export class HnswIndex implements VectorIndex {
   search(values: IndexedValues, search: IndexSearch): FoundVector[] {
     const { k, ef = DEFAULT_EF, filter, observer } = search
     const slots = this.#slots
-    const query = slots.prepare(values)
+    slots.setQuery(slots.prepare(values))
     if (search.exact === true || search.radius !== undefined || this.count === 0) {
-      return compareAll(slots, query, search, 'id')
+      return compareAll(slots, search, 'id')
     }
     const walk = {
-      query,
       accepts: (slot: number) => !slots.isDeleted(slot) && filter?.(slots.id(slot)) !== false,
       steps: observer && new StepReporter(slots, observer),
     }
@@ -120,7 +119,8 @@ export class HnswIndex implements VectorIndex {
   #findNear(slot: number, query: Float32Array): NearSlot[][] {
     const graph = this.#graph
     const top = Math.min(graph.levelOf(slot), graph.levelOf(graph.entry))
-    const walk = { query, accepts: (other: number) => other !== slot, steps: undefined }
+    this.#slots.setQuery(query)
+    const walk = { accepts: (other: number) => other !== slot, steps: undefined }
     const near: NearSlot[][] = []
     let start = this.#walker.descend(walk, top)
     for (let level = top; level >= 0; level--) {
@@ -176,7 +176,7 @@ export class HnswIndex implements VectorIndex {
     const chosen: number[] = []
     for (const { slot, distance } of near) {
       const covers = (other: number) => {
-        const between = this.#slots.distanceOfSlots(slot, other, distance)
+        const between = this.#slots.distanceOfSlots(slot, other)
         // Many copies of one vector would otherwise use all their links for each other.
         return between < distance || (between === distance && between === this.#slots.distanceOfSlots(slot, slot))
       }

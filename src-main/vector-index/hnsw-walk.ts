@@ -9,9 +9,8 @@ export interface NearSlot {
   readonly distance: number
 }
 
-/** One way down through the levels, for a search or an insert. */
+/** One way down through the levels, to the query of the slots, for a search or an insert. */
 export interface GraphWalk {
-  readonly query: Float32Array
   /** Slots that it refuses still lead the way, but are no results. */
   readonly accepts?: (slot: number) => boolean
   readonly steps?: StepReporter | undefined
@@ -24,6 +23,8 @@ export class HnswWalker {
   readonly #candidates = new SlotHeap()
   /** Keys are negated, so the farthest is on top. */
   readonly #results = new SlotHeap()
+  readonly #neighbours: Int32Array
+  readonly #unvisited: Int32Array
   /** A slot is visited if it has the current mark. */
   #marks = new Uint16Array(0)
   #mark = 0
@@ -31,43 +32,46 @@ export class HnswWalker {
   constructor(slots: VectorSlots, graph: HnswGraph) {
     this.#slots = slots
     this.#graph = graph
+    this.#neighbours = new Int32Array(graph.mostNeighbours)
+    this.#unvisited = new Int32Array(graph.mostNeighbours)
   }
 
   /** Goes from the entry point to the nearest slot of each level above `level`. The graph must not be empty. */
-  descend({ query, steps }: GraphWalk, level: number): NearSlot {
+  descend({ steps }: GraphWalk, level: number): NearSlot {
     const { entry } = this.#graph
-    let nearest = { slot: entry, distance: this.#slots.distanceTo(query, entry) }
+    let nearest = { slot: entry, distance: this.#slots.distanceTo(entry) }
     steps?.distance(entry, nearest.distance)
     for (let upper = this.#graph.levelOf(entry); upper > level; upper--) {
-      nearest = this.searchLevel({ query, steps }, nearest, upper, 1)[0] ?? nearest
+      nearest = this.searchLevel({ steps }, nearest, upper, 1)[0] ?? nearest
     }
     return nearest
   }
 
   /** Returns up to `ef` slots, the nearest first (algorithm 2 of the paper). */
   searchLevel(walk: GraphWalk, start: NearSlot, level: number, ef: number): NearSlot[] {
-    const { query, steps } = walk
+    const { steps } = walk
     const candidates = this.#candidates
     const results = this.#results
     const mark = this.#nextMark()
     const marks = this.#marks
+    const neighbours = this.#neighbours
     candidates.size = results.size = 0
     steps?.enter(level, start.slot, start.distance)
     marks[start.slot] = mark
     this.#consider(walk, start.slot, start.distance, ef)
     while (candidates.size > 0 && (results.size < ef || candidates.topKey <= -results.topKey)) {
       const current = candidates.pop()
-      const neighbours = this.#graph.neighbours(current, level)
-      steps?.look(current, neighbours)
-      for (const slot of neighbours) {
+      const count = this.#graph.readNeighbours(current, level, neighbours)
+      steps?.look(current, [...neighbours.subarray(0, count)])
+      this.#prefetchUnvisited(count)
+      for (let at = 0; at < count; at++) {
+        const slot = neighbours[at] as number
         if (marks[slot] === mark) {
           steps?.skip(slot, 'visited')
           continue
         }
         marks[slot] = mark
-        // Only an observer needs the whole distance of a vector that is too far.
-        const limit = results.size < ef || steps !== undefined ? Infinity : -results.topKey
-        const distance = this.#slots.distanceTo(query, slot, limit)
+        const distance = this.#slots.distanceTo(slot)
         steps?.distance(slot, distance)
         if (results.size < ef || distance < -results.topKey) this.#consider(walk, slot, distance, ef)
       }
@@ -79,6 +83,16 @@ export class HnswWalker {
       found.push({ slot: results.pop(), distance })
     }
     return found.reverse()
+  }
+
+  #prefetchUnvisited(neighbourCount: number): void {
+    let count = 0
+    for (let at = 0; at < neighbourCount; at++) {
+      const slot = this.#neighbours[at] as number
+      this.#unvisited[count] = slot
+      count += Number(this.#marks[slot] !== this.#mark)
+    }
+    this.#slots.prefetch(this.#unvisited, count)
   }
 
   #consider({ accepts, steps }: GraphWalk, slot: number, distance: number, ef: number): void {

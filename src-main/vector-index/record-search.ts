@@ -123,8 +123,9 @@ class IndexView {
   place(values: IndexedValues, ids: readonly bigint[]): DrawnVector[] {
     const slots = this.#slots
     const query = slots.prepare(values)
+    slots.setQuery(query)
     const vectors = ids
-      .map((id) => ({ id, slot: slots.find(id), distance: slots.distanceTo(query, slots.find(id)) }))
+      .map((id) => ({ id, slot: slots.find(id), distance: slots.distanceTo(slots.find(id)) }))
       .sort(nearestFirst)
     const angles = anglesAround(
       this.#coordinates(query),

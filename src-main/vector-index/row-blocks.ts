@@ -1,4 +1,4 @@
-type TypedBlock = Float32Array | Int32Array | Uint8Array | BigInt64Array
+type TypedBlock = Int32Array | Uint8Array | BigInt64Array
 
 /** A full block has at most this many elements, unless one row has more. */
 const BLOCK_ELEMENTS = 1 << 18

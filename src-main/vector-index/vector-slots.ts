@@ -1,8 +1,10 @@
 import { assert } from '../shared/assert'
 import type { VectorIndexDefinition } from '../shared/model/vector-index'
-import { distanceFunctions, preparedLength, prepareVector } from './distance'
-import type { DistanceFunction, IndexedValues } from './distance'
+import { preparedLength, prepareVector } from './distance'
+import type { IndexedValues } from './distance'
 import { RowBlocks } from './row-blocks'
+import { QUERY_ROW, VectorValues } from './vector-values'
+import type { OpenFastMemory } from './vector-values'
 
 /** Mixes all bits of an id into 32, with the finalizer of MurmurHash3. */
 export function hashVectorId(id: bigint, seed: number): number {
@@ -16,7 +18,10 @@ function mix(input: number): number {
 }
 
 /** The part of an index's options that its slots need. */
-export type SlotOptions = Pick<VectorIndexDefinition, 'metric' | 'dimension'>
+export interface SlotOptions extends Pick<VectorIndexDefinition, 'metric' | 'dimension'> {
+  /** Makes a large index faster, and changes no result. */
+  readonly openFastMemory?: OpenFastMemory | undefined
+}
 
 /** The vectors of an index, numbered in the order of insertion. A deleted vector keeps its slot. */
 export class VectorSlots {
@@ -24,17 +29,14 @@ export class VectorSlots {
   /** A hash table from ids to slots plus 1, with linear probing. */
   #table = new Int32Array(2)
   readonly #options: SlotOptions
-  readonly #width: number
-  readonly #distance: DistanceFunction
-  readonly #values: RowBlocks<Float32Array>
+  readonly #values: VectorValues
   readonly #ids = new RowBlocks(BigInt64Array, 1)
   readonly #deleted = new RowBlocks(Uint8Array, 1)
 
   constructor(options: SlotOptions) {
     this.#options = options
-    this.#width = preparedLength(options.metric, options.dimension)
-    this.#distance = distanceFunctions[options.metric]
-    this.#values = new RowBlocks(Float32Array, this.#width)
+    const { metric, dimension, openFastMemory } = options
+    this.#values = new VectorValues(metric, preparedLength(metric, dimension), openFastMemory)
   }
 
   /** Includes deleted vectors. */
@@ -66,12 +68,11 @@ export class VectorSlots {
   /** @returns the new slot */
   append(id: bigint, vector: Float32Array): number {
     if (2 * this.length >= this.#table.length) this.#growTable()
+    this.#values.append(vector)
     const slot = this.#ids.append()
-    this.#values.append()
     this.#deleted.append()
     this.#ids.block(slot)[this.#ids.offset(slot)] = id
     this.#table[this.#placeOf(id)] = slot + 1
-    this.vector(slot).set(vector)
     return slot
   }
 
@@ -88,8 +89,7 @@ export class VectorSlots {
 
   /** A view, valid until the next {@link append}. */
   vector(slot: number): Float32Array {
-    const offset = this.#values.offset(slot)
-    return this.#values.block(slot).subarray(offset, offset + this.#width)
+    return this.#values.vector(slot)
   }
 
   isDeleted(slot: number): boolean {
@@ -101,14 +101,22 @@ export class VectorSlots {
     this.#deleted.block(slot)[this.#deleted.offset(slot)] = Number(deleted)
   }
 
-  /** @param limit see {@link DistanceFunction} */
-  distanceTo(query: Float32Array, slot: number, limit = Infinity): number {
-    return this.#distance(query, 0, this.#values.block(slot), this.#values.offset(slot), this.#width, limit)
+  /** Sets the vector that {@link distanceTo} measures from. */
+  setQuery(vector: Float32Array): void {
+    this.#values.set(QUERY_ROW, vector)
   }
 
-  distanceOfSlots(a: number, b: number, limit = Infinity): number {
-    const values = this.#values
-    return this.#distance(values.block(a), values.offset(a), values.block(b), values.offset(b), this.#width, limit)
+  distanceTo(slot: number): number {
+    return this.#values.distance(QUERY_ROW, slot)
+  }
+
+  distanceOfSlots(a: number, b: number): number {
+    return this.#values.distance(a, b)
+  }
+
+  /** Announces that the first `count` slots are compared next. */
+  prefetch(slots: Int32Array, count: number): void {
+    this.#values.prefetch(slots, count)
   }
 
   /** Where the hash table has the id, or would put it. */

@@ -155,7 +155,7 @@ describe.each(kinds)('a $name index', ({ hnsw }) => {
     expect(index.has(1n)).toBe(true)
   })
 
-  it('keeps vectors that fill several blocks, in little more than their own memory', () => {
+  it('keeps large vectors in little more than their own memory', () => {
     const { index, vectors } = filled({ dimension: 20_000, hnsw }, 18)
     for (const id of [1n, 8n, 9n, 18n]) expect(index.search(vectors.get(id)!, { k: 1 })).toEqual([{ id, distance: 0 }])
     expect(index.memoryBytes).toBeLessThan(1.2 * 18 * 80_000)

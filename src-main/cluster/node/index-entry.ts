@@ -2,7 +2,7 @@ import { parentPort } from 'node:worker_threads'
 import { RealClock } from '../../env/real-clock'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { RunningIndex } from '../../store/vector-indexes/running-index'
-import { SlicedIndex } from '../../store/vector-indexes/sliced-index'
+import { indexesWithSimd } from '../../store/vector-indexes/simd-indexes'
 import type { MessageFromIndexThread, MessageToIndexThread } from './index-thread'
 
 // `index-worker.cjs`: a worker thread with vector indexes. They work in slices here, too, so a build lets others search.
@@ -14,14 +14,14 @@ if (host === null)
     'index-worker.cjs cannot be started as a program. It runs as a worker thread.',
   )
 
-const clock = new RealClock()
+const openIndex = indexesWithSimd(new RealClock())
 const indexes = new Map<number, RunningIndex>()
 const answer = (message: MessageFromIndexThread) => host.postMessage(message)
 
 host.on('message', (message: MessageToIndexThread) => {
   const { indexId } = message
   const index = indexes.get(indexId)
-  if (message.kind === 'open') indexes.set(indexId, new SlicedIndex(...message.args, clock))
+  if (message.kind === 'open') indexes.set(indexId, openIndex(...message.args))
   else if (message.kind === 'close') {
     index?.close()
     indexes.delete(indexId)

@@ -40,7 +40,7 @@ export function createUtilService(): ServiceHandlers<typeof UtilService> {
       const lefts = left.map(prepare)
       const rights = right.map(prepare)
       const distances = lefts.map((a) => ({
-        internalDistances: rights.map((b) => distanceFunctions[metric](a, 0, b, 0, a.length, Infinity)),
+        internalDistances: rights.map((b) => distanceFunctions[metric](a, 0, b, 0, a.length)),
       }))
       if (!isReturnNormlize) return { distances }
       if (metric === 'hamming') return { distances, opLeftVectors: left, opRightVectors: right }

@@ -11,6 +11,7 @@ import { createVectorIndex } from '../../vector-index/create-index'
 import type { IndexedValues } from '../../vector-index/distance'
 import { recordSearch } from '../../vector-index/record-search'
 import type { FoundVector, VectorIndex } from '../../vector-index/vector-index'
+import type { OpenFastMemory } from '../../vector-index/vector-values'
 import type { IndexedIds, RegionSearch, RegionSearchResults, RunningIndex, VectorChange } from './running-index'
 
 /** Other work of the thread waits at most this long, plus the time for one vector or query. */
@@ -25,6 +26,7 @@ export class SlicedIndex implements RunningIndex {
   readonly #definition: VectorIndexDefinition
   readonly #seed: number
   readonly #clock: SliceClock
+  readonly #openFastMemory: OpenFastMemory | undefined
   #index: VectorIndex | undefined
   /** Wall time, by id. */
   readonly #expiries = new Map<bigint, number>()
@@ -36,10 +38,11 @@ export class SlicedIndex implements RunningIndex {
   readonly #slice = { endsAtMs: 0, items: 0 }
   #ended: SandboxError | undefined
 
-  constructor(definition: VectorIndexDefinition, seed: number, clock: SliceClock) {
+  constructor(definition: VectorIndexDefinition, seed: number, clock: SliceClock, openFastMemory?: OpenFastMemory) {
     this.#definition = definition
     this.#seed = seed
     this.#clock = clock
+    this.#openFastMemory = openFastMemory
   }
 
   change(changes: readonly VectorChange[], nowMs: number): Promise<IndexCounts> {
@@ -91,7 +94,7 @@ export class SlicedIndex implements RunningIndex {
     const { metric, dimension, hnsw } = this.#definition
     // DingoDB accepts a single link.
     const links = hnsw && { ...hnsw, nlinks: Math.max(2, hnsw.nlinks) }
-    return createVectorIndex({ metric, dimension, hnsw: links, seed: this.#seed })
+    return createVectorIndex({ metric, dimension, hnsw: links, seed: this.#seed, openFastMemory: this.#openFastMemory })
   }
 
   async #inSlices<Item>(items: readonly Item[], each: (item: Item) => unknown): Promise<void> {

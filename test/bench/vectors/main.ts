@@ -7,6 +7,7 @@
 //   --clusters N    their centres are uniform in the unit cube (default: one for 100 vectors)
 //   --spread X      standard deviation of each number around its centre (default: 0.1)
 //   --queries N     drawn like the vectors (default: 300)
+//   --no-simd       without WebAssembly, as on the website
 //   --python PATH   (default: python3)
 import { spawnSync } from 'node:child_process'
 import { cpus } from 'node:os'
@@ -14,6 +15,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { SeededRandom } from '../../../src-main/env/seeded-random'
 import { createVectorIndex } from '../../../src-main/vector-index/create-index'
+import { simdMemories } from '../../../src-main/vector-index/simd-memory'
 import { clusteredVectors } from '../../vector-index/vector-data'
 
 /** This file runs as a bundle in a folder of `out/scripts`. */
@@ -40,8 +42,9 @@ function timed(work: () => void): number {
   return (user + system) / 1e6
 }
 
-function measureOurs(vectors: Float32Array[], queries: Float32Array[], dimension: number) {
-  const index = createVectorIndex({ metric: 'l2', dimension, hnsw: HNSW })
+function measureOurs(vectors: Float32Array[], queries: Float32Array[], dimension: number, hasSimd: boolean) {
+  const openFastMemory = hasSimd ? simdMemories() : undefined
+  const index = createVectorIndex({ metric: 'l2', dimension, hnsw: HNSW, openFastMemory })
   const buildSeconds = timed(() => {
     for (const [position, vector] of vectors.entries()) index.add(BigInt(position), vector)
   })
@@ -87,6 +90,7 @@ export function main(args: readonly string[]): number {
       clusters: { type: 'string' },
       spread: { type: 'string', default: '0.1' },
       queries: { type: 'string', default: '300' },
+      'no-simd': { type: 'boolean', default: false },
       python: { type: 'string', default: 'python3' },
     },
   })
@@ -105,7 +109,7 @@ export function main(args: readonly string[]): number {
   console.log(`Node ${process.versions.node}, ${cpus()[0]?.model ?? 'unknown processor'}`)
   const draw = clusteredVectors(new SeededRandom(1), dimension, clusters, spread)
   const [vectors, queries] = [Array.from({ length: count }, draw), Array.from({ length: queryCount }, draw)]
-  const { ours, nearest, exactSeconds } = measureOurs(vectors, queries, dimension)
+  const { ours, nearest, exactSeconds } = measureOurs(vectors, queries, dimension, !values['no-simd'])
   print(ours, nearest, 4 * count * dimension)
   console.log(`  exact       : finds 100.0 %, ${(queryCount / exactSeconds).toFixed(0).padStart(6)} searches a second`)
   const faiss = measureFaiss(values.python, vectors, queries)

@@ -1,0 +1,56 @@
+import { distanceOfProducts, distanceOfSquares } from './distance'
+import { createSimdKernel } from './simd-kernel'
+import type { SimdKernel } from './simd-kernel'
+import type { FastMemory, OpenFastMemory } from './vector-values'
+
+const PAGE_BYTES = 1 << 16
+
+/**
+ * Gives large indexes a memory of WebAssembly. Each reserves about 10 GB of addresses, however small it is, and a store can have
+ * thousands of indexes. Not for the page, whose content security policy forbids WebAssembly.
+ *
+ * @param leastBytes smaller indexes get none
+ * @param most at a time. One counts until the garbage collector has freed it
+ */
+export function simdMemories({ leastBytes = 1 << 20, most = 32 } = {}): OpenFastMemory {
+  let left = most
+  const freed = new FinalizationRegistry(() => left++)
+  return (metric, length) => {
+    if (metric === 'hamming' || 4 * length < leastBytes || left === 0) return undefined
+    // Also after a failure, because each one costs several garbage collections.
+    left--
+    try {
+      const kernel = createSimdKernel(metric === 'l2' ? 'squares' : 'products')
+      freed.register(kernel.memory, undefined)
+      return new SimdMemory(kernel, metric === 'l2')
+    } catch {
+      return undefined
+    }
+  }
+}
+
+class SimdMemory implements FastMemory {
+  readonly #memory: SimdKernel['memory']
+  readonly #sum: SimdKernel['sum']
+  readonly #addsSquares: boolean
+
+  constructor({ memory, sum }: SimdKernel, addsSquares: boolean) {
+    this.#memory = memory
+    this.#sum = sum
+    this.#addsSquares = addsSquares
+  }
+
+  grow(length: number): Float32Array | undefined {
+    try {
+      this.#memory.grow(Math.ceil((4 * length - this.#memory.buffer.byteLength) / PAGE_BYTES))
+    } catch {
+      return undefined
+    }
+    return new Float32Array(this.#memory.buffer)
+  }
+
+  distance(i: number, j: number, length: number): number {
+    const sum = this.#sum((4 * i) | 0, (4 * j) | 0, (4 * (i + length)) | 0)
+    return this.#addsSquares ? distanceOfSquares(sum) : distanceOfProducts(sum)
+  }
+}
