@@ -16,10 +16,11 @@ import { useTracingStore } from '../../services/tracing-store'
 import ActionButton from '../../ui/ActionButton.vue'
 import { afterPaint } from '../../ui/after-paint'
 import { formatAge } from '../../ui/format'
+import StepHeader from './StepHeader.vue'
 import { votePhaseOf } from './vote-phases'
 
 /** The title of the shown moment, and the buttons that lead to the next one. */
-const { headline, canStep } = defineProps<{
+const { canStep } = defineProps<{
   readonly about: string
   readonly headline: string
   readonly hasSteps: boolean
@@ -29,16 +30,11 @@ const { headline, canStep } = defineProps<{
 }>()
 const emit = defineEmits<{ step: []; finish: []; write: []; own: []; search: [] }>()
 
-/** The longest headline that fits beside the buttons. A Chinese character counts as two. */
-const MOST_IN_LINE = 48
-
 const { t, locale } = useI18n()
 const live = useLiveStore()
 const lesson = useLessonStore()
 const nowMs = useHostNowMs()
 const age = computed(() => formatAge(nowMs.value - (live.shown?.atMs ?? 0), locale.value))
-/** Chinese characters are twice as wide. */
-const isLong = computed(() => headline.replace(/[^ -~]/g, '--').length > MOST_IN_LINE)
 
 const tracing = useTracingStore()
 const overview = useOverviewStore()
@@ -76,17 +72,18 @@ const lastVote = computed(() => {
 </script>
 
 <template>
-  <header :class="{ steps: hasSteps || breakpoint, 'in-lesson': lesson.onLive && live.isNow }">
-    <div class="say">
+  <StepHeader
+    :class="{ 'in-lesson': lesson.onLive && live.isNow }"
+    :headline="headline || t('regions.loadingRegion')"
+    :has-steps="hasSteps || breakpoint !== undefined"
+  >
+    <template #about>
       <p v-if="breakpoint" class="breakpoint medium">{{ breakpoint }}</p>
       <p v-else>
         <span v-if="!live.isNow && !live.isFollowing" class="age">{{ t('live.ago', { time: age }) }}</span>{{ about }}
       </p>
-      <h2 class="headline" :class="{ long: isLong }" aria-live="polite">
-        {{ headline || t('regions.loadingRegion') }}
-      </h2>
-    </div>
-    <div v-if="hasSteps || breakpoint" class="buttons">
+    </template>
+    <template v-if="hasSteps || breakpoint" #default>
       <ActionButton large :disabled="!live.canGoBack" @click="live.move(-1)">
         <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.back') }}
       </ActionButton>
@@ -107,114 +104,25 @@ const lastVote = computed(() => {
       <ActionButton v-else-if="!lesson.onLive" large :disabled="!canStep" @click="emit('finish')">{{
         t('live.finish')
       }}</ActionButton>
-    </div>
-    <div v-else-if="!lesson.onLive" class="buttons">
+    </template>
+    <template v-else-if="!lesson.onLive" #default>
       <ActionButton v-if="lastVote" large @click="live.show(lastVote.id)">{{ t('live.watchVote') }}</ActionButton>
       <ActionButton v-else-if="!hasVectors" large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
       <ActionButton v-if="hasVectors" large primary @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
       <ActionButton v-else large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
-    </div>
-  </header>
+    </template>
+  </StepHeader>
 </template>
 
 <style scoped>
-header {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: flex-end;
-  gap: 8px;
-  padding: 2px 0 16px;
-}
-
-/* Room for two small lines, so that "Next step" stays at its place. */
-.steps {
-  align-items: flex-start;
-  min-height: 70px;
-  padding-bottom: 4px;
-}
-
-.steps button {
-  margin-top: 10px;
-}
-
-.buttons {
-  display: contents;
-}
-
-.steps .long {
-  font-size: 17px;
-  line-height: 20px;
-}
-
-.say {
-  flex: 1;
-  min-width: 240px;
-  margin-right: 16px;
-}
-
-/* The buttons have their own line, also if there is only one, so that the stage does not move. */
-@container (max-width: 720px) {
-  .say {
-    flex-basis: 100%;
-    margin: 0;
-  }
-
-  .steps {
-    padding-bottom: 16px;
-  }
-}
-
-p {
-  color: var(--color-text-muted);
-  margin-bottom: 3px;
-  overflow: hidden;
-  text-overflow: ellipsis;
-  white-space: nowrap;
-}
-
 @media (max-width: 599px), (max-height: 479px) {
   /* The lesson has its own words and button, and needs the room. */
-  .in-lesson :is(.say p, .buttons) {
+  header.in-lesson :deep(:is(.say p, .buttons)) {
     display: none;
   }
 }
 
-/* On a phone, the buttons stay at the bottom of the screen. */
-@media (max-width: 599px) {
-  header {
-    display: contents;
-  }
-
-  .say {
-    flex: none;
-    padding-bottom: 8px;
-  }
-
-  .say .headline {
-    font-size: 17px;
-    line-height: 22px;
-  }
-
-  .buttons {
-    position: sticky;
-    bottom: 0;
-    z-index: 1;
-    display: flex;
-    order: 1;
-    gap: 8px;
-    padding: 8px 0;
-    background: var(--color-surface);
-  }
-
-  .buttons button {
-    flex: auto;
-    height: 48px;
-    margin: 0;
-    white-space: normal;
-  }
-}
-
-.breakpoint {
+header .say .breakpoint {
   color: var(--color-done-by-person);
 }
 
@@ -226,9 +134,5 @@ p {
   color: var(--color-on-accent);
   font-size: var(--text-small);
   font-weight: 600;
-}
-
-kbd {
-  font: 500 11px/16px var(--font-ui);
 }
 </style>
