@@ -82,6 +82,12 @@ export const routes: RouteRecordRaw[] = [
   { path: '/live', name: 'live', component: () => import('../screens/live/LiveScreen.vue') },
   // A table's id, the keys of all tables, or the form for a new one.
   { path: '/data/:table(\\d+|all|new)?', name: 'data', component: () => import('../screens/data/DataScreen.vue') },
+  // The address of a search, and `&step=5`, see docs/vector-search.md#watch-it-search
+  {
+    path: '/data/:table(\\d+)/watch',
+    name: 'watch-search',
+    component: () => import('../screens/data/watch/WatchScreen.vue'),
+  },
   { path: '/regions', name: 'regions', component: () => import('../screens/regions/RegionsScreen.vue') },
   {
     path: '/regions/:regionId(\\d+)',

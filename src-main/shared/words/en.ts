@@ -19,6 +19,7 @@ import { en as metrics } from './metrics/en'
 import { en as regions } from './regions/en'
 import { en as vectorRequests } from './vector-requests/en'
 import { en as violations } from './violations/en'
+import { en as watchSearch } from './watch-search/en'
 import { en as raftBench } from './raft-bench/en'
 import { en as workbench } from './workbench/en'
 import { en as newCluster } from './new-cluster/en'
@@ -138,6 +139,7 @@ export const en = {
   metrics,
   tracing,
   violations,
+  watchSearch,
   workbench,
   raftBench,
   lab,

@@ -19,6 +19,7 @@ import { zhCN as metrics } from './metrics/zh-cn'
 import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as vectorRequests } from './vector-requests/zh-cn'
 import { zhCN as violations } from './violations/zh-cn'
+import { zhCN as watchSearch } from './watch-search/zh-cn'
 import { zhCN as raftBench } from './raft-bench/zh-cn'
 import { zhCN as workbench } from './workbench/zh-cn'
 import { zhCN as newCluster } from './new-cluster/zh-cn'
@@ -138,6 +139,7 @@ export const zhCN: Messages = {
   metrics,
   tracing,
   violations,
+  watchSearch,
   workbench,
   raftBench,
   lab,

@@ -9,11 +9,11 @@ import { until } from './until'
 
 export interface ShownScreen {
   readonly name: string
-  /** @param traceId of the paused put */
-  readonly address: string | ((table: PeopleTable, traceId: string) => string | Promise<string>)
+  /** @param id of the paused put's trace, or of the table `colours` */
+  readonly address: string | ((table: PeopleTable, id: string) => string | Promise<string>)
   /** A selector that matches only when the content is loaded. */
   readonly ready: string
-  readonly during?: 'a paused put' | 'a lesson'
+  readonly during?: 'a paused put' | 'the colours' | 'a lesson'
 }
 
 const rows = '[role=grid] [role=row] >> nth=1'
@@ -71,6 +71,12 @@ export const screens: readonly ShownScreen[] = [
     ready: '.waterfall .stands',
     during: 'a paused put',
   },
+  {
+    name: 'data-watch',
+    address: (_table, colours) => `/data/${colours}/watch?colour=c0c020&ef=5&step=all`,
+    ready: 'figure .missed',
+    during: 'the colours',
+  },
   // In a narrow window, the lesson is in a closed drawer.
   {
     name: 'live-lesson',
@@ -88,9 +94,9 @@ export async function visitScreens(
   look: (name: string) => Promise<void>,
 ): Promise<void> {
   const api = apiOfPage(page)
-  const visitAll = async (during: ShownScreen['during'], traceId = '') => {
+  const visitAll = async (during: ShownScreen['during'], id = '') => {
     for (const { name, address, ready } of wanted.filter((screen) => screen.during === during)) {
-      await visit(page, typeof address === 'string' ? address : await address(table, traceId), ready)
+      await visit(page, typeof address === 'string' ? address : await address(table, id), ready)
       await look(name)
     }
   }
@@ -99,6 +105,14 @@ export async function visitScreens(
   if (isWanted('a paused put')) {
     await visitAll('a paused put', await pausePut(api, table))
     await api.tracing.continueAll.mutate()
+  }
+  if (isWanted('the colours')) {
+    const tableId = await api.vectors.createColours.mutate()
+    await visitAll('the colours', String(tableId))
+    // It would be the first table of Data.
+    const { jobId } = await api.tables.drop.mutate({ tableId })
+    const state = async () => (await api.tables.jobs.query()).find((job) => job.jobId === jobId)?.state
+    await until('the colours are deleted', async () => (await state()) === 'done')
   }
   if (isWanted('a lesson')) {
     await startLesson(api)

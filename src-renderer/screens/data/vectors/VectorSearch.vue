@@ -1,9 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRoute, useRouter } from 'vue-router'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { indexAnswers } from '../../../../src-main/shared/index-summary'
 import ErrorCard from '../../../services/ErrorCard.vue'
+import ActionButton from '../../../ui/ActionButton.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import type { Regions } from '../use-regions'
@@ -22,6 +24,8 @@ import { vectorLabel } from './vector-text'
 const { table, regions } = defineProps<{ table: ShownVectors; regions: Regions }>()
 
 const { t } = useI18n()
+const route = useRoute()
+const router = useRouter()
 const words = useVectorWords()
 const address = useVectorAddress()
 const { count } = address
@@ -60,6 +64,9 @@ async function search(next: TypedSubject, most: number, how: 'push' | 'replace')
   await (isSame ? run() : address.search(next, most, how))
 }
 
+const watchIt = () =>
+  router.push({ name: 'watch-search', params: { table: table.tableId }, query: { ...route.query, view: undefined } })
+
 defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars === true) })
 </script>
 
@@ -83,6 +90,7 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
         <header class="row wrap gap-2">
           <ColourSwatch v-if="isColourTable(table)" :values="found.values" />
           <h3 class="grow one-line heavy" aria-live="polite">{{ heading }}</h3>
+          <ActionButton primary @click="watchIt">{{ t('watchSearch.title') }}</ActionButton>
         </header>
         <SimilarList :table :rows="found.rows" :label="heading" @choose="address.findSimilar" />
         <p class="small quiet">{{ notes }}</p>

@@ -1,0 +1,66 @@
+<script setup lang="ts">
+import type { NamedResult } from '../../../../src-main/shared/model/watched-search'
+import type { WatchWords } from './watch-words'
+
+/** Vectors with their distances, under a heading. */
+const { marked = [], missed = [] } = defineProps<{
+  title: string
+  vectors: readonly NamedResult[]
+  words: WatchWords
+  /** Ids in bold. */
+  marked?: readonly string[]
+  missed?: readonly string[]
+}>()
+</script>
+
+<template>
+  <table v-if="vectors.length > 0" class="full-width numbers copyable">
+    <caption class="heavy">
+      {{ title }}
+    </caption>
+    <thead class="unseen">
+      <tr>
+        <th>{{ words.say('nameColumn') }}</th>
+        <th>{{ words.say('distanceColumn') }}</th>
+      </tr>
+    </thead>
+    <tbody>
+      <tr v-for="vector in vectors" :key="vector.id">
+        <td class="row gap-2 breaks" :class="{ bold: marked.includes(vector.id) }">
+          <i v-if="words.colour(vector.id)" class="rigid" :style="{ background: words.colour(vector.id) }" />
+          {{ words.nameOf(vector) }}
+          <span v-if="missed.includes(vector.id)" class="alarm bold rigid">{{ words.say('missedMark') }}</span>
+        </td>
+        <td class="quiet nowrap">{{ words.number(vector.distance) }}</td>
+      </tr>
+    </tbody>
+  </table>
+</template>
+
+<style scoped>
+table {
+  position: relative;
+}
+
+caption {
+  padding-bottom: 8px;
+  font-size: var(--text-large);
+  text-align: start;
+}
+
+td {
+  padding: 3px 0;
+}
+
+td:last-child {
+  padding-left: 12px;
+  text-align: end;
+}
+
+i {
+  width: 14px;
+  height: 14px;
+  border-radius: var(--radius-small);
+  box-shadow: inset 0 0 0 1px color-mix(in srgb, var(--color-text) 20%, transparent);
+}
+</style>

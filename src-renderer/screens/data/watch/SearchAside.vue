@@ -1,0 +1,127 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { IndexSummary } from '../../../../src-main/shared/index-summary'
+import type { WatchedSearch } from '../../../../src-main/shared/model/watched-search'
+import EntityChip from '../../../services/EntityChip.vue'
+import IndexState from '../../../services/IndexState.vue'
+import type { MenuItem } from '../../../ui/menu-item'
+import TabStrip from '../../../ui/TabStrip.vue'
+import SuggestionList from '../../live/SuggestionList.vue'
+import NearestTable from './NearestTable.vue'
+import type { SearchMoment } from './search-moments'
+import type { WatchWords } from './watch-words'
+
+/** Explains a step of a search. The tab Result has the numbers of the picture. */
+const { search, moment, words } = defineProps<{
+  search: WatchedSearch
+  moment: SearchMoment
+  words: WatchWords
+  suggestions: readonly MenuItem[]
+  /** Of the watched region, now. */
+  index: IndexSummary | undefined
+  /** Whether the store that recorded the search has lost the index. */
+  hasMoved: boolean
+}>()
+
+/** More would push the rest out of sight. */
+const MOST_BESIDE_WHY = 5
+
+const { t } = useI18n()
+const tab = ref<'why' | 'result'>('why')
+const tabs = computed(() => [
+  { id: 'why' as const, label: t('live.tab.why') },
+  { id: 'result' as const, label: words.say('resultTab') },
+])
+const why = computed(() => words.why(moment))
+const vectorsOf = (ids: readonly string[]) => ids.flatMap((id) => search.drawn.find((each) => each.id === id) ?? [])
+/** The vectors that the headline is about. */
+const marked = computed(() => {
+  if (moment.kind !== 'expand') return []
+  return moment.nearer === undefined ? moment.joined.filter(() => moment.level === 0) : [moment.nearer]
+})
+const missed = computed(() => (moment.kind === 'check' ? search.exact.missed : []))
+const nearest = computed(() => ({
+  title: words.say(moment.kind === 'check' ? 'trueNearest' : moment.kind === 'stop' ? 'answerPhase' : 'nearestSoFar'),
+  vectors: vectorsOf(moment.nearest).filter(
+    ({ id }, at) => tab.value === 'result' || at < MOST_BESIDE_WHY || missed.value.slice(0, 3).includes(id),
+  ),
+}))
+</script>
+
+<template>
+  <div class="aside stack">
+    <TabStrip v-model="tab" :tabs :label="t('live.explanation')" />
+    <div v-if="tab === 'why'" class="why stack gap-3">
+      <h2>{{ why.title }}</h2>
+      <p v-for="text in why.texts" :key="text">{{ text }}</p>
+    </div>
+    <NearestTable v-bind="nearest" :words :marked :missed />
+    <template v-if="tab === 'why'">
+      <div v-if="suggestions.length > 0" class="stack gap-2"><SuggestionList :suggestions /></div>
+      <div class="stack gap-2">
+        <h2>{{ words.say('theIndex') }}</h2>
+        <dl class="stack">
+          <dt class="quiet">{{ words.say('typeFact') }}</dt>
+          <dd>{{ words.say(search.type === 'flat' ? 'flatType' : 'hnswType', { links: search.nlinks ?? 0 }) }}</dd>
+          <dt class="quiet">{{ words.say('distanceColumn') }}</dt>
+          <dd>{{ t(`watchSearch.rings.${search.metric}`) }}</dd>
+          <dt class="quiet">{{ words.say('whereFact') }}</dt>
+          <dd v-if="search.source.kind === 'copy'">{{ words.say('ownCopy') }}</dd>
+          <dd v-else class="row gap-2">
+            <EntityChip v-if="!hasMoved" :entity="{ kind: 'store', storeId: search.source.storeId }" />
+            <EntityChip :entity="{ kind: 'region', regionId: search.source.regionId }" />
+          </dd>
+          <template v-if="index">
+            <dt class="quiet">{{ words.say('stateFact') }}</dt>
+            <dd><IndexState :index /></dd>
+          </template>
+        </dl>
+        <p class="quiet small">{{ words.say('ringsNote') }}</p>
+      </div>
+    </template>
+    <template v-else>
+      <NearestTable :title="words.say('comparedNow')" :vectors="vectorsOf(moment.compared)" :words />
+      <NearestTable
+        v-if="moment.kind === 'check'"
+        :title="words.say('thisSearch')"
+        :vectors="vectorsOf(search.answer.map(({ id }) => id))"
+        :words
+      />
+      <NearestTable
+        v-if="search.source.kind === 'copy' || search.source.regions.length > 1"
+        :title="words.say(search.source.kind === 'copy' ? 'clusterAnswer' : 'tableAnswer')"
+        :vectors="search.tableAnswer"
+        :words
+      />
+    </template>
+  </div>
+</template>
+
+<style scoped>
+.aside {
+  gap: 18px;
+}
+
+h2 {
+  font-size: var(--text-large);
+  font-weight: 620;
+  line-height: 21px;
+}
+
+/* Room for the longest explanation, so that the rest stays at its place. */
+.why {
+  align-content: start;
+  min-height: 192px;
+  line-height: 21px;
+}
+
+dl {
+  grid-template-columns: 76px minmax(0, 1fr);
+  gap: 5px 10px;
+}
+
+.small {
+  line-height: 17px;
+}
+</style>

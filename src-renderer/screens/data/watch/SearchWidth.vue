@@ -1,0 +1,126 @@
+<script setup lang="ts">
+import { computed, ref, useId, watch } from 'vue'
+import type { RecordedSearch } from '../../../../src-main/shared/model/watched-search'
+import { WATCH_LIMITS } from '../../../../src-main/shared/model/watched-search'
+import type { WatchWords } from './watch-words'
+
+/** Makes a search narrower or wider, and shows its work beside that of comparing with all. */
+const { search, words } = defineProps<{
+  search: RecordedSearch
+  words: WatchWords
+  /** Whether the exact answer is known to the user yet. */
+  isChecked: boolean
+}>()
+const emit = defineEmits<{ change: [efSearch: number] }>()
+
+const WIDTHS = [1, 2, 3, 5, 7, 10, 15, 20, 30, 50, 100, 200, 500, WATCH_LIMITS.efSearch]
+
+const id = useId()
+/** It is ahead of the record while the new search runs. */
+const chosen = ref(0)
+watch(
+  () => search,
+  () => (chosen.value = search.efSearch ?? 0),
+  { immediate: true },
+)
+/** A search keeps at least as many as it answers. */
+const widths = computed(() => {
+  const useful = WIDTHS.filter((width, at) => width > search.count && (WIDTHS[at - 1] ?? 0) < words.total())
+  return [...new Set([search.count, search.efSearch ?? search.count, ...useful])].sort((a, b) => a - b)
+})
+const keeps = computed(() => words.say('keeps', { kept: words.count(chosen.value) }))
+
+function choose(event: Event): void {
+  chosen.value = widths.value[(event.target as HTMLInputElement).valueAsNumber] ?? chosen.value
+  emit('change', chosen.value)
+}
+
+const bars = computed(() => {
+  const { distanceCount, comparedCount, exact } = search
+  const wanted = exact.answer.length
+  const bar = (label: string, work: number, again: number, missed: number) => ({
+    label,
+    share: `${String((100 * work) / Math.max(1, distanceCount, exact.distanceCount))}%`,
+    work: words.say(again > 0 ? 'workAgain' : 'work', { number: words.count(work), again: words.count(again) }, work),
+    finds: words.say('finds', { number: wanted - missed, wanted }),
+    missed,
+  })
+  return [
+    bar(words.say('thisSearch'), distanceCount, distanceCount - comparedCount, exact.missed.length),
+    bar(words.say('checkPhase'), exact.distanceCount, 0, 0),
+  ]
+})
+</script>
+
+<template>
+  <div class="width flex wrap">
+    <div v-if="search.efSearch !== undefined" class="stack gap-1">
+      <label class="bold" :for="id">{{ words.say('width') }}</label>
+      <div class="row gap-2 quiet">
+        {{ words.say('narrow') }}
+        <input
+          :id
+          class="grow"
+          type="range"
+          :max="widths.length - 1"
+          :value="widths.indexOf(chosen)"
+          :aria-valuetext="keeps"
+          @input="choose"
+        />
+        {{ words.say('wide') }}
+      </div>
+      <p class="quiet small">{{ keeps }}</p>
+    </div>
+    <dl class="stack gap-2 numbers" aria-live="polite">
+      <div v-for="{ label, share, work, finds, missed } in bars" :key="label" class="row wrap spread">
+        <dt class="bold">{{ label }}</dt>
+        <dd class="quiet">
+          {{ work
+          }}<template v-if="isChecked"> · <span :class="{ 'alarm bold': missed > 0 }">{{ finds }}</span></template>
+        </dd>
+        <dd class="bar full-width" aria-hidden="true"><i :style="{ width: share }" /></dd>
+      </div>
+    </dl>
+  </div>
+</template>
+
+<style scoped>
+.width {
+  gap: 12px 40px;
+}
+
+.width > * {
+  flex: 1 1 280px;
+  align-content: start;
+}
+
+input {
+  height: 24px;
+  margin: 0;
+  accent-color: var(--color-accent);
+}
+
+@media (pointer: coarse) {
+  input {
+    height: 40px;
+  }
+}
+
+.bar {
+  margin-top: 4px;
+  border-radius: 3px;
+  background: var(--color-hover);
+}
+
+i {
+  display: block;
+  height: 6px;
+  border-radius: 3px;
+  background: var(--color-line-strong);
+  transition: width var(--motion);
+}
+
+dl > :first-child i {
+  background: var(--color-done-by-person);
+}
+</style>

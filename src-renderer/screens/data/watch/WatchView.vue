@@ -1,0 +1,227 @@
+<script setup lang="ts">
+import { onKeyStroke, useMediaQuery } from '@vueuse/core'
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { WatchedSearch } from '../../../../src-main/shared/model/watched-search'
+import { provideCommands } from '../../../services/commands/command-registry'
+import { useKeyLineStore } from '../../../services/key-line-store'
+import { NARROW } from '../../../services/narrow'
+import { useNodeControlStore } from '../../../services/node-control-store'
+import { nodeLabel } from '../../../services/node-label'
+import { useOverviewStore } from '../../../services/overview-store'
+import { useSessionStore } from '../../../services/session-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import DropdownMenu from '../../../ui/DropdownMenu.vue'
+import { useInView } from '../../../ui/in-view'
+import type { MenuItem } from '../../../ui/menu-item'
+import { momentsOfSearch, stepInAddress, stepOfAddress } from './search-moments'
+import SearchAside from './SearchAside.vue'
+import SearchPlayer from './SearchPlayer.vue'
+import SearchWidth from './SearchWidth.vue'
+import { useWatchAddress } from './watch-address'
+import { useWatchWords } from './watch-words'
+import WatchFrame from './WatchFrame.vue'
+
+/** A recorded search at the step of the address, with its explanation and what to try next. */
+const { search, isColours } = defineProps<{ search: WatchedSearch; isColours: boolean }>()
+const emit = defineEmits<{ again: [] }>()
+
+const SHOWN_LINES = 4
+
+const { t } = useI18n()
+const session = useSessionStore()
+const overview = useOverviewStore()
+const line = useKeyLineStore()
+const control = useNodeControlStore()
+const address = useWatchAddress()
+const isInView = useInView()
+const isNarrow = useMediaQuery(NARROW)
+const isDrawerOpen = ref(false)
+
+const words = useWatchWords(() => ({ search, isColours, like: search.like }))
+const moments = computed(() => momentsOfSearch(search))
+const last = computed(() => moments.value.length - 1)
+const at = computed({
+  get: () => stepOfAddress(moments.value, address.step.value),
+  set: (to) => address.change({ step: stepInAddress(moments.value, Math.max(0, Math.min(to, last.value))) }),
+})
+const moment = computed(() => moments.value[at.value])
+const isOver = computed(() => at.value >= last.value - 1)
+const lines = computed(() =>
+  moments.value
+    .map((each, place) => ({ each, step: place + 1 }))
+    .slice(Math.max(0, at.value + 1 - SHOWN_LINES), at.value + 1)
+    .map(({ each, step }) => ({ step, text: words.tell(each)[1] }))
+    .reverse(),
+)
+/** While the right column is closed. */
+const why = computed(() =>
+  isNarrow.value && !isDrawerOpen.value && moment.value ? words.why(moment.value) : undefined,
+)
+
+const leader = computed(() => (search.source.kind === 'leader' ? search.source : undefined))
+const region = computed(() => line.segmentsById.get(leader.value?.regionId ?? 0))
+const store = computed(() => nodeLabel(leader.value?.storeId ?? 0, overview.overview) ?? '')
+/** Only a change counts: the record can be newer than the region's leader. */
+const hasMoved = ref(false)
+watch([() => search, () => region.value?.leaderStoreId], ([record, now], [lastRecord, before]) => {
+  const own = leader.value?.storeId
+  hasMoved.value = record === lastRecord && own !== undefined && now !== own && (before === own || hasMoved.value)
+})
+/** Without its count, which stores report late. */
+const index = computed(() => {
+  const reported = region.value?.leaderStoreId === leader.value?.storeId ? region.value?.index : undefined
+  return reported?.state === 'ready' ? { ...reported, count: undefined } : reported
+})
+const regions = computed(() =>
+  (leader.value?.regions ?? []).map(({ regionId, inAnswer }) => ({
+    id: String(regionId),
+    label: words.say('regionChoice', { region: String(regionId), number: inAnswer }),
+    run: () => address.change({ region: String(regionId), step: undefined }),
+  })),
+)
+const regionLabel = computed(() => regions.value.find(({ id }) => id === String(leader.value?.regionId))?.label ?? '')
+
+const offersMiss = computed(() => isColours && at.value === last.value && search.exact.missed.length === 0)
+const suggestions = computed(() => {
+  const items: MenuItem[] = []
+  const storeId = leader.value?.storeId
+  if (at.value < last.value) {
+    const label = words.say('compareAll', { number: words.count(search.exact.distanceCount) })
+    items.push({ id: 'data', label, run: () => (at.value = last.value) })
+  }
+  if (offersMiss.value) items.push({ id: 'read', label: words.say('seeMiss'), run: address.showMiss })
+  if (storeId !== undefined && !hasMoved.value && session.view?.capabilities.control === true) {
+    const label = words.say('kill', { store: store.value })
+    items.push({ id: 'kill', label, run: () => void control.onNode('kill', storeId) })
+  }
+  return items
+})
+
+provideCommands([
+  {
+    id: 'tracing.over',
+    title: () => t('live.next'),
+    group: 'run',
+    keys: ['F10'],
+    browserKeys: ['F10', 'Alt+F10'],
+    unavailable: () => (at.value < last.value ? undefined : words.say('lastStep')),
+    run: () => void (at.value += 1),
+  },
+])
+onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
+  const isHere = target === document.body || (target as Element).closest('.player header') !== null
+  if (isInView.value && isHere && !altKey && !metaKey) at.value += key === 'ArrowLeft' ? -1 : 1
+})
+</script>
+
+<template>
+  <WatchFrame v-model:drawer="isDrawerOpen" :table="search.table">
+    <div class="watch column">
+      <p v-if="search.source.kind === 'copy'" class="note">
+        {{ words.say('copyNote') }}
+        <strong v-if="at === last">{{
+          words.say('clusterFinds', {
+            number: search.exact.answer.length - search.source.clusterMissed.length,
+            wanted: search.exact.answer.length,
+          })
+        }}</strong>
+      </p>
+      <div v-else-if="regions.length > 1" class="note row wrap spread">
+        {{ words.say('regionsNote', { number: regions.length }) }}
+        <DropdownMenu :label="regionLabel" :items="regions" />
+      </div>
+      <div role="status">
+        <p v-if="hasMoved" class="note row wrap spread">
+          {{ words.say('earlierNote', { store }) }}
+          <ActionButton @click="emit('again')">{{ words.say('searchAgain') }}</ActionButton>
+        </p>
+      </div>
+      <SearchPlayer v-model="at" class="grow" :search :moments :words>
+        <div class="below stack gap-3" :class="{ narrow: why }">
+          <SearchWidth
+            v-if="isOver"
+            :search
+            :words
+            :is-checked="at === last"
+            @change="address.change({ ef: String($event) })"
+          />
+          <ol v-else class="stack" :aria-label="words.say('stepList')">
+            <li
+              v-for="({ step, text }, age) in why ? lines.slice(0, 1) : lines"
+              :key="step"
+              class="stack numbers"
+              :class="age === 0 ? 'medium' : 'quiet'"
+            >
+              <span>{{ step }}</span>
+              <span :class="{ 'one-line': !why }">{{ text }}</span>
+            </li>
+          </ol>
+          <p v-if="why" class="quiet">
+            <strong>{{ why.title }}</strong> {{ t('sentences', { first: why.texts[0], second: why.texts[1] }) }}
+            <button v-if="offersMiss" class="link medium" type="button" @click="address.showMiss">
+              {{ words.say('seeMiss') }}
+            </button>
+          </p>
+        </div>
+      </SearchPlayer>
+    </div>
+    <template #aside>
+      <SearchAside v-if="moment" :search :moment :words :suggestions :index :has-moved />
+    </template>
+  </WatchFrame>
+</template>
+
+<style scoped>
+.watch {
+  min-height: 100%;
+  padding: 0 26px 14px 24px;
+}
+
+.note {
+  gap: 4px 12px;
+  margin-bottom: 10px;
+  padding: 7px 12px;
+  border-radius: var(--radius-large);
+  background: var(--color-canvas);
+  box-shadow: inset 0 0 0 1px var(--color-line);
+}
+
+/* Equally high in all steps, so that the picture keeps its size. */
+.below {
+  align-content: start;
+  min-height: 110px;
+  padding-top: 14px;
+}
+
+.below.narrow {
+  min-height: 156px;
+}
+
+ol {
+  gap: 4px;
+}
+
+li {
+  grid-template-columns: 34px minmax(0, 1fr);
+}
+
+.link {
+  min-height: 24px;
+  color: var(--color-accent);
+}
+
+strong {
+  color: var(--color-text);
+}
+
+@media (max-width: 599px), (max-height: 479px) {
+  .watch {
+    padding: 0 12px;
+  }
+
+  .below {
+    flex: auto;
+  }
+}
+</style>

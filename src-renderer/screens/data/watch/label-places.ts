@@ -1,0 +1,111 @@
+import type { PicturePoint } from './search-layout'
+import { cheapestOf } from './search-layout'
+
+/** A rectangle around its middle. */
+export interface LabelBox extends PicturePoint {
+  readonly width: number
+  readonly height: number
+}
+
+/** A text that belongs to a dot. */
+export interface WantedLabel extends PicturePoint {
+  readonly text: string
+  /** Of the dot. */
+  readonly radius: number
+}
+
+/** The things that are in the picture already. */
+export interface LabelObstacles {
+  readonly width: number
+  readonly height: number
+  /** Never covered. */
+  readonly texts: readonly LabelBox[]
+  /** Covered only if there is no better place. A higher cost protects a dot more. */
+  readonly dots: ReadonlyArray<PicturePoint & { readonly radius: number; readonly cost: number }>
+  readonly lines: ReadonlyArray<readonly [PicturePoint, PicturePoint]>
+}
+
+/** Above, below, beside, and then the corners. */
+const SIDES = [
+  [0, -1],
+  [0, 1],
+  [1, 0],
+  [-1, 0],
+  [1, -1],
+  [-1, -1],
+  [1, 1],
+  [-1, 1],
+] as const
+/** A label that is farther from its dot gets a line to it. */
+const GAPS = [2, 16, 32, 52]
+
+/** The room of a text of 12 px in Inter. It is estimated, because measuring would be slow. */
+export function labelBoxOf(text: string, { x, y }: PicturePoint): LabelBox {
+  const widthOf = (character: string) =>
+    /[^ -ɏ]/.test(character)
+      ? 12.5
+      : /[mwMW@%]/.test(character)
+        ? 11.5
+        : /[A-Z]/.test(character)
+          ? 9
+          : /[ijl.,:' ]/.test(character)
+            ? 3.6
+            : /[frt]/.test(character)
+              ? 5
+              : 7.6
+  return { x, y, width: Array.from(text).reduce((sum, character) => sum + widthOf(character), 4), height: 15 }
+}
+
+const overlap = (a: LabelBox, b: LabelBox) =>
+  Math.abs(a.x - b.x) * 2 < a.width + b.width && Math.abs(a.y - b.y) * 2 < a.height + b.height
+
+const touches = (box: LabelBox, { x, y }: PicturePoint, radius: number) =>
+  overlap(box, { x, y, width: 2 * radius, height: 2 * radius })
+
+function crosses(box: LabelBox, [a, b]: readonly [PicturePoint, PicturePoint]): boolean {
+  const [dx, dy] = [b.x - a.x, b.y - a.y]
+  const bounds = { x: a.x + dx / 2, y: a.y + dy / 2, width: Math.abs(dx), height: Math.abs(dy) }
+  const reach = (box.width * bounds.height + box.height * bounds.width) / 2
+  return overlap(box, bounds) && Math.abs((box.x - a.x) * dy - (box.y - a.y) * dx) < reach
+}
+
+/**
+ * Finds a place for each label, the most important first. Labels never cover other texts or leave the picture: one without room is left out.
+ *
+ * @returns `pointer` is where the line from the dot ends, if the label needs one
+ */
+export function placeLabels<Label extends WantedLabel>(
+  wanted: readonly Label[],
+  { width, height, texts, dots, lines }: LabelObstacles,
+): Array<{ readonly label: Label; readonly box: LabelBox; readonly pointer: PicturePoint | undefined }> {
+  const taken = [...texts]
+  const crossed = [...lines]
+  const isFree = (box: LabelBox) =>
+    Math.min(box.x, width - box.x) * 2 >= box.width &&
+    Math.min(box.y, height - box.y) * 2 >= box.height &&
+    !taken.some((other) => overlap(box, other))
+
+  return wanted.flatMap((label) => {
+    const size = labelBoxOf(label.text, label)
+    const places = GAPS.flatMap((gap, far) =>
+      SIDES.map(([across, down], side) => {
+        const reach = (label.radius + gap) / Math.hypot(across, down)
+        const edge = { x: label.x + across * reach, y: label.y + down * reach }
+        const box = { ...size, x: edge.x + (across * size.width) / 2, y: edge.y + (down * size.height) / 2 }
+        return { label, box, pointer: far > 0 ? edge : undefined, cost: far * 7 + side / 4 }
+      }),
+    )
+    const best = cheapestOf(
+      places.filter(({ box }) => isFree(box)),
+      ({ box, cost, pointer }) =>
+        cost +
+        dots.reduce((sum, dot) => sum + (touches(box, dot, dot.radius - 1) ? dot.cost : 0), 0) +
+        5 * crossed.filter((line) => crosses(box, line)).length +
+        20 * taken.filter((other) => pointer && crosses(other, [label, pointer])).length,
+    )
+    if (best === undefined) return []
+    taken.push(best.box)
+    if (best.pointer) crossed.push([label, best.pointer])
+    return [best]
+  })
+}

@@ -1,0 +1,62 @@
+import type { RecordedSearch } from '../../../../src-main/shared/model/watched-search'
+import type { SearchMoment } from './search-moments'
+
+/** The role of a vector in one step, from the least to the most important. */
+export type DotRole = 'pale' | 'compared' | 'way' | 'new' | 'current' | 'found' | 'missed'
+
+/** The content of the picture in one step, with ids instead of places. */
+export interface SearchScene {
+  /** The others are `pale`. */
+  readonly roles: ReadonlyMap<string, DotRole>
+  /** The links that the search has followed. Older ones are faint, so that a long way hides nothing. */
+  readonly arrows: ReadonlyArray<{ readonly from: string; readonly to: string; readonly isFaint: boolean }>
+  /** The comparisons of this step. */
+  readonly probes: ReadonlyArray<{ readonly from: string; readonly to: string }>
+  /** The vectors that get a label, the most important first. */
+  readonly named: readonly string[]
+}
+
+const STRONG_ARROWS = 6
+
+/** The scene of the step `at`. */
+export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMoment[], at: number): SearchScene {
+  const past = moments.slice(0, at + 1)
+  const now = moments[at]
+  const hop = now?.kind === 'expand' ? now : undefined
+  const isOver = now?.kind === 'stop' || now?.kind === 'check'
+  const links = past.flatMap((each) =>
+    each.kind === 'expand' && each.from !== undefined ? [{ from: each.from, to: each.id }] : [],
+  )
+  const way = past.flatMap((each) => ('id' in each ? [each.id] : []))
+  const current = now !== undefined && 'id' in now ? [now.id] : []
+  const joined = hop?.level === 0 ? hop.joined : []
+  const found = isOver ? search.answer.map(({ id }) => id) : hop?.nearer === undefined ? [] : [hop.nearer]
+  const missed = now?.kind === 'check' ? search.exact.missed : []
+  const compared = search.drawn.map(({ id }) => id).filter((id) => hop?.compared.includes(id))
+
+  const roles = new Map<string, DotRole>()
+  const give = (role: DotRole, ids: readonly string[]) => {
+    for (const id of ids) roles.set(id, role)
+  }
+  give(
+    'compared',
+    past.flatMap((each) => each.compared),
+  )
+  if (!isOver) give('way', way)
+  give('new', compared)
+  give('current', current)
+  give('found', found)
+  give('missed', missed)
+
+  const others = hop
+    ? [...joined, ...(hop.from === undefined ? [] : [hop.from]), ...compared.slice(0, 4), ...way.slice(0, 1)]
+    : now?.kind === 'enter' || isOver
+      ? []
+      : (now?.nearest ?? [])
+  return {
+    roles,
+    arrows: links.map((link, place) => ({ ...link, isFaint: isOver || place < links.length - STRONG_ARROWS })),
+    probes: hop?.compared.map((to) => ({ from: hop.id, to })) ?? [],
+    named: [...new Set([...missed, ...found, ...current, ...others])],
+  }
+}

@@ -1,0 +1,33 @@
+import { computed } from 'vue'
+import { useRoute, useRouter } from 'vue-router'
+import type { LocationQueryRaw } from 'vue-router'
+import { WATCH_LIMITS } from '../../../../src-main/shared/model/watched-search'
+import { idInAddress } from '../../../services/address-number'
+
+/** A search of the example that misses the very nearest colour, and finds it when it is a little wider. */
+export const MISSING_SEARCH = { colour: 'c0c020', ef: '5' } as const
+
+/** The address of a watched search, except for its query: `/data/60001/watch?like=teal&ef=20&region=80001&step=5`. */
+export function useWatchAddress() {
+  const route = useRoute()
+  const router = useRouter()
+  const tableId = computed(() => Number(route.params['table']))
+  const efSearch = computed(() => {
+    const given = idInAddress(route.query['ef'])
+    return given && Math.min(given, WATCH_LIMITS.efSearch)
+  })
+
+  /** Steps do not fill the history. */
+  const change = (query: LocationQueryRaw) => void router.replace({ query: { ...route.query, ...query } })
+
+  const showMiss = () => void router.push({ query: { ...MISSING_SEARCH, step: 'all' } })
+
+  /** Opens the results of the same query. */
+  function leave(): void {
+    const query = { ...route.query, view: 'search', ef: undefined, region: undefined, step: undefined }
+    void router.push({ path: `/data/${String(tableId.value)}`, query })
+  }
+
+  const regionId = computed(() => idInAddress(route.query['region']))
+  return { tableId, efSearch, regionId, step: computed(() => route.query['step']), change, showMiss, leave }
+}

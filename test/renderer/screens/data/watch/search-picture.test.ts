@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest'
+import { labelBoxOf, placeLabels } from '../../../../../src-renderer/screens/data/watch/label-places'
+import { layOutSearch, pixelsBetween } from '../../../../../src-renderer/screens/data/watch/search-layout'
+import { phasesOfSearch } from '../../../../../src-renderer/screens/data/watch/search-moments'
+import { colourSearch, randomSearch } from './some-searches'
+
+const hnsw = { nlinks: 2, efConstruction: 8 }
+const searches = {
+  colours: colourSearch([63, -43, 43]),
+  '1,024 dimensions': randomSearch(40, { metric: 'l2', dimension: 1024, hnsw }),
+  cosine: randomSearch(60, { metric: 'cosine', dimension: 3, hnsw }),
+  'negative inner products': randomSearch(60, { metric: 'inner-product', dimension: 8, hnsw }),
+  bits: randomSearch(60, { metric: 'hamming', dimension: 16 }),
+  'one vector': randomSearch(1, { metric: 'inner-product', dimension: 1, hnsw }),
+  'no vector': randomSearch(0, { metric: 'l2', dimension: 2, hnsw }),
+}
+
+describe('the picture of a search', () => {
+  it.each(Object.entries(searches))('shows what is nearer nearer to the centre, with %s', (_name, search) => {
+    const { centre, rings, dots } = layOutSearch(search, 480, 240)
+    const placed = Array.from(dots.values(), (dot) => ({ ...dot.vector, radius: pixelsBetween(dot, centre) }))
+    const byDistance = [...placed, ...rings].sort((a, b) => a.distance - b.distance)
+    const radii = byDistance.map(({ radius }) => Number(radius.toFixed(3)))
+    expect(radii).toEqual([...radii].sort((a, b) => a - b))
+    expect(radii.filter((radius) => !Number.isFinite(radius))).toEqual([])
+    expect([...dots.values()].filter(({ x, y }) => Math.min(x, y, 480 - x, 240 - y) < 0)).toEqual([])
+  })
+
+  it('is true to scale for L2, and its rings have the squares', () => {
+    const { rings, isCut } = layOutSearch(searches.colours, 800, 500)
+    expect(isCut).toBe(false)
+    expect(rings.map(({ distance }) => distance / (rings[0]?.distance ?? 0))).toEqual([1, 4, 9])
+  })
+
+  it('spreads the almost equal distances of many dimensions, and says that the centre is not 0', () => {
+    const { centre, dots, isCut } = layOutSearch(searches['1,024 dimensions'], 800, 500)
+    const radii = Array.from(dots.values(), (dot) => pixelsBetween(dot, centre))
+    expect(isCut).toBe(true)
+    expect(Math.max(...radii) / Math.min(...radii)).toBeGreaterThan(2)
+  })
+
+  it('leaves labels out rather than let them cover other texts', () => {
+    const number = labelBoxOf('1,600', { x: 100, y: 35 })
+    const wanted = Array.from({ length: 30 }, (_, at) => ({ text: 'lightgreen', x: 100 + at, y: 50, radius: 8 }))
+    const labels = placeLabels(wanted, { width: 220, height: 100, texts: [number], dots: [], lines: [] })
+    const boxes = [number, ...labels.map(({ box }) => box)]
+    const covered = boxes.filter((a) =>
+      boxes.some((b) => a !== b && Math.abs(a.x - b.x) < (a.width + b.width) / 2 && Math.abs(a.y - b.y) < a.height),
+    )
+    expect(covered).toEqual([])
+    expect(labels[0]?.label).toBe(wanted[0])
+    expect(labels.length).toBeLessThan(wanted.length)
+  })
+
+  it('has at most four phases for the levels, and each level is in one', () => {
+    const search = randomSearch(300, { metric: 'l2', dimension: 2, hnsw })
+    const phases = phasesOfSearch(search)
+    expect(search.levelCounts.length).toBeGreaterThan(5)
+    expect(phases.length).toBeLessThanOrEqual(4)
+    expect(phases.reduce((sum, { top, bottom }) => sum + top - bottom + 1, 0)).toBe(search.levelCounts.length)
+    expect(phases.at(-1)).toEqual({ top: 0, bottom: 0 })
+  })
+})

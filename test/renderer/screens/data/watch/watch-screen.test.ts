@@ -1,0 +1,102 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import type { VueWrapper } from '@vue/test-utils'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { COLOUR_INDEX } from '../../../../../src-main/shared/colour-vector'
+import type { RecordedSearch, WatchedSource } from '../../../../../src-main/shared/model/watched-search'
+import WatchScreen from '../../../../../src-renderer/screens/data/watch/WatchScreen.vue'
+import { findCommand } from '../../../../../src-renderer/services/commands/command-registry'
+import { FakeApi } from '../../../support/fake-api'
+import { table } from '../some-tables'
+import { colourSearch, randomSearch } from './some-searches'
+
+interface Asked {
+  readonly like: { readonly values: number[] }
+  readonly count: number
+  readonly efSearch?: number
+}
+
+const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
+const onLeader: WatchedSource = { kind: 'leader', regionId: 100, storeId: 20_002, regions: [] }
+
+let api: FakeApi
+let screen: VueWrapper
+
+function answerWith(record: (asked: Asked) => RecordedSearch, source = onLeader): void {
+  api.answers.set('vectors.watch', (asked: Asked) => ({ ...record(asked), table: 'colours', source, tableAnswer: [] }))
+}
+
+beforeEach(() => {
+  happyWindow.happyDOM.setViewport({ width: 1440 })
+  api = new FakeApi()
+  const colours = { ...table(1), name: 'colours', vectorIndex: COLOUR_INDEX }
+  const others = { ...table(2), vectorIndex: COLOUR_INDEX }
+  api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'SHOP', tables: [colours, others] }])
+  answerWith(({ like, count, efSearch }) => colourSearch(like.values, count, efSearch))
+})
+afterEach(() => screen.unmount())
+
+async function open(address: string): Promise<void> {
+  await api.router.push(address)
+  screen = mount(WatchScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  await flushPromises()
+}
+
+async function press(label: string): Promise<void> {
+  const button = screen.findAll('button').find((each) => each.text().startsWith(label))
+  await button?.trigger('click')
+  await flushPromises()
+}
+
+const headline = () => screen.get('.headline').text()
+const step = () => api.router.currentRoute.value.query['step']
+
+describe('Watch it search', () => {
+  it('opens the step of the address, and goes through the steps without searching again', async () => {
+    await open('/data/1/watch?colour=5aaa46&step=3')
+    expect(headline()).toBe('khaki is nearer, so the search continues there')
+    expect(screen.text()).toContain('Compares 4 neighbours of burlywood. khaki is nearer: 1,973 instead of 2,967')
+    await press('Back')
+    expect([headline(), step()]).toEqual(['No neighbour is nearer, so it goes down a level', '2'])
+    await findCommand('tracing.over')?.run()
+    await flushPromises()
+    expect(step()).toBe('3')
+    await press('Finish')
+    expect(headline()).toMatch(/^Found 5 colours after comparing \d\d of 139$/)
+    expect(api.calls.filter(({ procedure }) => procedure === 'vectors.watch')).toHaveLength(1)
+  })
+
+  it('shows a search that misses a colour, and finds it when it is wider', async () => {
+    await open('/data/1/watch')
+    await press('Compare with all 139')
+    expect(headline()).toBe('Comparing with all finds nothing nearer')
+    await press('See a search that misses a colour')
+    expect(headline()).toBe('The search missed yellowgreen')
+    expect(screen.get('svg[role=img]').text()).toContain('yellowgreen: missed')
+    expect(screen.text()).toContain('finds 4 of 5')
+    await screen.get('input[type=range]').setValue(1)
+    await flushPromises()
+    expect([headline(), step()]).toEqual(['Comparing with all finds nothing nearer', 'all'])
+  })
+
+  it('says that the index of a remote cluster cannot be watched', async () => {
+    answerWith(({ like }) => colourSearch(like.values), { kind: 'copy', clusterMissed: [] })
+    await open('/data/1/watch')
+    expect(screen.text()).toContain('The index of a remote cluster cannot be watched')
+    expect(screen.text()).not.toContain('Kill')
+  })
+
+  it.each([
+    [20, 'A flat index compares every vector'],
+    [0, 'The index has nothing to find'],
+  ])('explains a flat index with %d vectors', async (count, expected) => {
+    answerWith(() => randomSearch(count, { metric: 'l2', dimension: 3 }))
+    await open('/data/2/watch?vector=1,2,3')
+    expect(headline()).toBe(expected)
+  })
+
+  it('asks nothing if the address has no valid query', async () => {
+    await open('/data/2/watch?vector=1,2')
+    expect(screen.text()).toContain('This address names no search.')
+    expect(api.calls.map(({ procedure }) => procedure)).not.toContain('vectors.watch')
+  })
+})
