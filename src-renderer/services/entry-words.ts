@@ -19,6 +19,10 @@ export function useEntryWords() {
   const word = ({ kind, vectorCount }: ShortEntry) =>
     t(`logEntry.word.${kind}`, { vectors: vectorCount === undefined ? '' : vectors(vectorCount) })
 
+  /** `+139` for vectors: a narrow cell would cut the number in their word. */
+  const shortWord = (entry: ShortEntry) =>
+    entry.vectorCount === undefined ? word(entry) : `${entry.kind === 'vector-add' ? '+' : '−'}${String(entry.vectorCount)}`
+
   /** `ada = blue`, `ada` if it is deleted, or the word of an internal entry. */
   function label(entry: ShortEntry): string {
     const { key = '', value } = entry
@@ -32,5 +36,5 @@ export function useEntryWords() {
     return t(`logEntry.about.${kind}`, { index, term, key, row: label(entry) })
   }
 
-  return { word, label, sentence }
+  return { word, shortWord, label, sentence }
 }

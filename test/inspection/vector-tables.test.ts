@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
 import { ClusterRegionChanges } from '../../src-main/inspection/cluster-region-changes'
 import { ClusterTableViews } from '../../src-main/inspection/cluster-table-views'
+import { readKeyLocation } from '../../src-main/inspection/engine'
 import { ClusterKeyspaceViews } from '../../src-main/inspection/keyspace'
 import { OverviewReader } from '../../src-main/inspection/overview-reader'
 import { readLogPage } from '../../src-main/inspection/raft-log'
@@ -43,6 +44,17 @@ describe('the screens, in a cluster with a vector table', () => {
     const request = { from: start, rangeStart: start, rangeEnd: end, limit: 10 }
     const { pairs } = await cluster.run(new ClusterKeyspaceViews(reader).page(request))
     expect(pairs.map(({ key }) => key.text)).toEqual(['points/1', 'points/2', 'points/3'])
+  })
+
+  it('find a vector in each of its column families', async () => {
+    const { vectorTables } = await cluster.run(reader.catalogue())
+    const key = { kind: 'table', tableId: vectorTables[0]?.indexId ?? 0, text: '2' } as const
+    const { places } = await cluster.run(readKeyLocation(reader, 20_001, key))
+    expect(places.map(({ columnFamily, storedKey }) => `${columnFamily} ${storedKey.text.split(' @')[0] ?? ''}`)).toEqual([
+      'default points/2',
+      'vector_scalar points/2',
+      'vector_table points/2',
+    ])
   })
 
   it('split its region at an id', async () => {

@@ -69,7 +69,7 @@ function cellOf(replica: ReplicaWithLog, index: number): Cell {
     index,
     span: 1,
     state,
-    text: (isKey ? entry.key : entry && entryWords.word(entry)) ?? '',
+    text: (isKey ? entry.key : entry && entryWords.shortWord(entry)) ?? '',
     value: isKey ? entry.value : undefined,
     words: [entry ? entryWords.sentence(entry) : String(index), term, t(`regions.entryState.${state}`)]
       .filter(Boolean)
