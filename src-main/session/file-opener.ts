@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { toDiskPath } from '../cluster/disk-path'
 import type { Disk } from '../env'
-import { MOST_FILE_BYTES } from '../inspection/saved-cluster/saved-file'
+import { MOST_FILE_BYTES } from '../inspection/saved-cluster/file-limit'
 import { Emitter } from '../shared/emitter'
 import type { FileKind } from '../shared/file-kind'
 import { fileKind, textOfFile } from '../shared/file-kind'

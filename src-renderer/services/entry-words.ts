@@ -21,7 +21,9 @@ export function useEntryWords() {
 
   /** `+139` for vectors: a narrow cell would cut the number in their word. */
   const shortWord = (entry: ShortEntry) =>
-    entry.vectorCount === undefined ? word(entry) : `${entry.kind === 'vector-add' ? '+' : '−'}${String(entry.vectorCount)}`
+    entry.vectorCount === undefined
+      ? word(entry)
+      : `${entry.kind === 'vector-add' ? '+' : '−'}${String(entry.vectorCount)}`
 
   /** `ada = blue`, `ada` if it is deleted, or the word of an internal entry. */
   function label(entry: ShortEntry): string {

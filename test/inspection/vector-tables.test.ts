@@ -50,11 +50,9 @@ describe('the screens, in a cluster with a vector table', () => {
     const { vectorTables } = await cluster.run(reader.catalogue())
     const key = { kind: 'table', tableId: vectorTables[0]?.indexId ?? 0, text: '2' } as const
     const { places } = await cluster.run(readKeyLocation(reader, 20_001, key))
-    expect(places.map(({ columnFamily, storedKey }) => `${columnFamily} ${storedKey.text.split(' @')[0] ?? ''}`)).toEqual([
-      'default points/2',
-      'vector_scalar points/2',
-      'vector_table points/2',
-    ])
+    expect(
+      places.map(({ columnFamily, storedKey }) => `${columnFamily} ${storedKey.text.split(' @')[0] ?? ''}`),
+    ).toEqual(['default points/2', 'vector_scalar points/2', 'vector_table points/2'])
   })
 
   it('split its region at an id', async () => {

@@ -13,7 +13,7 @@ import type { EventBatch } from '../events/topics'
 import { topics } from '../events/topics'
 import type { OpenedItem } from '../../session/file-opener'
 import { bytesUpTo, id, lessonId } from './inputs'
-import { MOST_FILE_BYTES } from '../../inspection/saved-cluster/saved-file'
+import { MOST_FILE_BYTES } from '../../inspection/saved-cluster/file-limit'
 
 export interface SystemInfo {
   readonly program: { readonly title: string; readonly version: string }

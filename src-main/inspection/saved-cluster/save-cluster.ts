@@ -31,7 +31,8 @@ import { AnswerRecorder } from './answer-recorder'
 import { KeyOrder } from './key-order'
 import { pack } from './packed'
 import { removeDataNow } from './remove-data'
-import { encodeSavedCluster, MOST_FILE_BYTES } from './saved-file'
+import { MOST_FILE_BYTES } from './file-limit'
+import { encodeSavedCluster } from './saved-file'
 import { savedHour } from './saved-hour'
 
 export interface SaveOptions {

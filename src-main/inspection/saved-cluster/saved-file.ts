@@ -9,8 +9,6 @@ import { text } from '../../shared/words/text'
 
 /** The extension of the files of saved clusters. */
 export const SAVED_CLUSTER_SUFFIX = '.dingo-cluster'
-/** Of a whole file. Readers keep it in memory. */
-export const MOST_FILE_BYTES = 512 * 1024 * 1024
 
 const SIGNATURE = new TextEncoder().encode('DINGOCLU')
 const VERSION = 1
