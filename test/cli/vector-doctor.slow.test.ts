@@ -1,9 +1,12 @@
 import { fromJson } from '@bufbuild/protobuf'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { SeededRandom } from '../../src-main/env'
 import { SimulatedClock } from '../../src-main/env/simulated'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
 import { readComparison } from '../../src-main/inspection/comparison-view'
 import { readRegionDetail } from '../../src-main/inspection/region-detail'
+import { openSavedCluster } from '../../src-main/inspection/saved-cluster/open-saved-cluster'
+import { saveCluster } from '../../src-main/inspection/saved-cluster/save-cluster'
 import { RegionMetricsSchema } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { reportedIndexOf } from '../../src-main/rpc/messages/index-state'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
@@ -102,6 +105,26 @@ describe('a cluster of DingoDB with index nodes', () => {
     const { clock, cluster, reader } = await clusterWith({ stored: 20 })
     expect(await clock.finish(readComparison(reader, {}))).toMatchObject({ differences: [], uncountedIndexes: 1 })
     expect(cluster.store(LEADER).calls.join()).not.toContain('VectorCount')
+  })
+
+  it('is saved with the reports of its indexes', async () => {
+    // Compression takes real time.
+    const cluster = await FakeDingoDB.open({ moment: 'end', withVectors: true })
+    onTestFinished(() => cluster.close())
+    const { clock } = cluster
+    cluster.region(VECTOR_REGION_ID).index!.failedOn = [LEADER]
+    const saving = saveCluster(cluster.client(), clock, { name: 'a', keysPerRegion: 0, hideKeys: false })
+    const { client, savedAtMs } = openSavedCluster((await saving).bytes, {
+      clock,
+      random: new SeededRandom(1),
+    })
+    const saved = new ClusterReader(
+      () => client,
+      clock,
+      () => ({ timeZone: undefined, savedAtMs }),
+    )
+    const { differences } = await readComparison(saved, { withCounts: true })
+    expect(differences).toMatchObject([{ kind: 'index-failed', severity: 'warning' }])
   })
 
   it('has an index that is not ready only if that lasts', async () => {
