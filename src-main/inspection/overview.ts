@@ -56,8 +56,6 @@ export interface CoordinatorView {
   /** `host:port`; empty unless it reports its Raft group. */
   readonly raftAddress: string
   readonly isLeader: boolean
-  /** The `StoreType` of an index or document node of DingoDB. A region's replicas are all on nodes of one type. */
-  readonly type?: string
   /** Whether it has answered this program within 800 ms; remote nodes get longer. */
   readonly answers: boolean
   /** Whether it answers neither this program nor the leading coordinator. */
@@ -82,6 +80,8 @@ export interface StoreView {
   readonly raftAddress: string
   /** The coordinators' `StoreState`, such as `STORE_NORMAL`, `STORE_OFFLINE` or `STORE_NEW`. */
   readonly state: string
+  /** The `StoreType` of an index or document node of DingoDB. A region's replicas are all on nodes of one type. */
+  readonly type?: string
   /** Whether it has answered this program within 800 ms; remote nodes get longer. */
   readonly answers: boolean
   /** How it fails to answer, if that is known. */
