@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { isThorough } from '../../../support/thorough'
 import { ClaimCheck } from '../claim'
 import { labClaims } from './lab-claims'
 import { LabPlayer } from './lab-player'
@@ -12,7 +13,13 @@ import { simulated } from './simulated'
 const seeds = process.env['CLAIM_SEEDS']
 /** In these seeds, a move ends in time, which is rare in short runs. */
 const WITH_MOVES = '221,236,241'
-const randomRuns = (seeds ?? `1-200,${WITH_MOVES}`).split(',').flatMap((range) => {
+/** Of the first 200. Together they show each text that those show three times, and each action twice, unless it is rarer there. */
+const CHOSEN = [
+  1, 5, 6, 9, 11, 12, 15, 19, 20, 21, 24, 25, 26, 27, 28, 30, 31, 33, 35, 38, 40, 46, 50, 55, 60, 66, 69, 70, 75, 76,
+  77, 78, 83, 87, 91, 92, 96, 99, 102, 105, 106, 111, 115, 120, 121, 124, 132, 133, 136, 141, 145, 147, 150, 154, 161,
+  168, 174, 177, 179, 181, 185, 187, 189, 190, 195, 196, 197,
+].join()
+const randomRuns = (seeds ?? `${isThorough ? '1-200' : CHOSEN},${WITH_MOVES}`).split(',').flatMap((range) => {
   const [first = 1, last = first] = range.split('-').map(Number)
   return Array.from({ length: last - first + 1 }, (_, place) => String(first + place))
 })
@@ -43,7 +50,7 @@ function kindsIn({ branches }: SimulatedRun): readonly string[] {
   }).flatMap(([kind, hasHappened]) => (hasHappened ? kind : []))
 }
 
-it('the Lab says only what is true in all examples and 200 random runs', { timeout: 900_000 }, async () => {
+it('the Lab says only what is true in all examples and in random runs', { timeout: 900_000 }, async () => {
   const read = await simulated(names)
   const check = new ClaimCheck(labClaims)
   const player = new LabPlayer(check)
