@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { CrashOptions } from '../../src-main/env/simulated'
+import { isThorough } from '../support/thorough'
 import type { FaultMix } from './group/fault-mix'
 import type { SimulationReport, SimulationRequest } from './group/simulate-group'
 import { simulateGroup } from './group/simulate-group'
@@ -28,18 +29,23 @@ const shortScenario = (mix: FaultMix, flushesOnRequest: boolean): FaultMix => ({
   meanFaultMs: 100,
 })
 
-/** Node 1 leads at some time; node 3 joins and receives a snapshot. */
+/** Nodes 1 and 2 lead at some time; node 3 joins and receives a snapshot. */
 const LEADER = 1
 const JOINER = 3
 const WANTED = [
   `node ${String(LEADER)}  StateLeader`,
+  'node 2  StateLeader',
   `node ${String(LEADER)}  disk rename /raft/`,
   `node ${String(LEADER)}  disk remove /raft/`,
   `node ${String(LEADER)}  disk rename /snapshot/`,
   `node ${String(JOINER)}  disk rename /snapshot/receiving`,
   `node ${String(JOINER)}  installed`,
 ]
-const MAX_SEEDS = 50
+const MAX_SEEDS = 100
+/** A machine that hardly uses its disk would prove nothing. */
+const LEAST_OPERATIONS = 30
+/** The time grows with its square, because each disk operation needs a run of its own. */
+const EVENTS = isThorough ? 900 : 450
 
 type Run = (seed: number, options?: Partial<SimulationRequest>) => Promise<SimulationReport>
 
@@ -47,10 +53,10 @@ const runner =
   (flushesOnRequest: boolean): Run =>
   (seed, options = {}) => {
     const mix = (drawn: FaultMix): FaultMix => shortScenario(drawn, flushesOnRequest)
-    return simulateGroup({ seed, events: 900, seams: { mix }, ...options })
+    return simulateGroup({ seed, events: EVENTS, seams: { mix }, ...options })
   }
 
-/** The first seed whose run includes everything in `WANTED`. */
+/** The first seed whose run includes everything in `WANTED`, and in which the new node joins early enough. */
 async function findSeed(run: Run): Promise<number> {
   for (let seed = 1; seed <= MAX_SEEDS; seed += 1) {
     const missing = new Set(WANTED)
@@ -59,7 +65,9 @@ async function findSeed(run: Run): Promise<number> {
     }
     const { violation } = await run(seed, { print })
     expect(violation).toBeUndefined()
-    if (missing.size === 0) return seed
+    if (missing.size > 0) continue
+    const powerLoss = { nodeId: JOINER, mutation: LEAST_OPERATIONS, moment: 'after', options: {} } as const
+    if ((await run(seed, { powerLoss })).powerLost) return seed
   }
   throw new Error(`None of ${String(MAX_SEEDS)} seeds includes everything that the test needs.`)
 }
@@ -97,7 +105,6 @@ describe.each(cuts)('a group that truncates its logs after saving $what', (cut) 
       if (!report.powerLost) break
       expect(report.violation, `seed ${String(seed)}, operation ${String(mutation)}`).toBeUndefined()
     }
-    // A machine that hardly uses its disk would prove nothing.
-    expect(mutation).toBeGreaterThan(30)
+    expect(mutation).toBeGreaterThan(LEAST_OPERATIONS)
   })
 })
