@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core'
 import { formatRun } from '../../src-main/simulation/cluster/run-file'
 import { simulateCluster } from '../../src-main/simulation/cluster/simulate-cluster'
 import { lessons } from '../lessons/classroom'
+import { isThorough } from '../support/thorough'
 import { apiOfPage } from './support/api-of-page'
 import { followConsole, reportPage } from './support/page-checks'
 import { goToAddress } from './support/page-scripts.js'
@@ -14,6 +15,16 @@ import type { RunningProgram } from './support/window-hosts'
 
 /** Of a lesson, because the machine may be busy. */
 const PATIENCE_MS = 60_000
+
+/** Those on Storage need RocksDB. */
+const offered = lessons.filter(({ picture }) => picture !== 'storage').map(({ lessonId }) => lessonId)
+/**
+ * Lessons that follow each other. These use what differs on the website: cut links, a new store, a second client and the Lab's
+ * worker. The website's journey kills a store.
+ */
+const courses = isThorough
+  ? [offered]
+  : [['catch-up'], ['split-a-region', 'move-a-replica', 'all-or-nothing', 'two-transfers', 'confirmed-too-early']]
 
 describe('the website', () => {
   let program: RunningProgram | undefined
@@ -35,26 +46,29 @@ describe('the website', () => {
     await program?.end()
   })
 
-  it('leads through all of its lessons by pressing what they offer', { timeout: 400_000 }, async (context) => {
+  it('leads through its lessons by pressing what they offer', { timeout: 400_000 }, async (context) => {
     const page = await thePage(context)
     const api = apiOfPage(page)
     await peopleTable(api)
-    // Those on Storage need RocksDB.
-    const offered = lessons.filter(({ picture }) => picture !== 'storage').map(({ lessonId }) => lessonId)
-    await page
-      .getByRole('button', { name: /^Start: / })
-      .first()
-      .click()
+    const listed = await api.lessons.list.query()
+    expect(listed.map(({ lessonId }) => lessonId)).toEqual(offered)
     const finished = async () => (await api.system.info.query()).preferences.finishedLessons
     const onward = page.locator('.lesson :is(.answers button, footer button:last-child):enabled').first()
-    while ((await finished()).length < offered.length) {
-      await onward.waitFor()
-      const { lessonId, error } = (await api.lessons.progress.query()) ?? {}
-      expect(error, lessonId).toBeUndefined()
-      // Otherwise, it would wait for this button when another one is offered.
-      await onward.click({ force: true })
+    for (const course of courses) {
+      const title = listed.find(({ lessonId }) => lessonId === course[0])?.title.en ?? ''
+      await api.lessons.stop.mutate()
+      await page.evaluate(goToAddress, '/learn')
+      await page.getByRole('button', { name: `Start: ${title}` }).click()
+      while (!(await finished()).includes(course.at(-1) ?? '')) {
+        await onward.waitFor()
+        const { lessonId, error, state } = (await api.lessons.progress.query()) ?? {}
+        expect(error, lessonId).toBeUndefined()
+        if (lessonId === course.at(-1) && state === 'done') continue
+        // Otherwise, it would wait for this button when another one is offered.
+        await onward.click({ force: true })
+      }
     }
-    expect(await finished()).toEqual(offered)
+    expect(await finished()).toEqual(courses.flat())
     expect(complaints).toEqual([])
   })
 
