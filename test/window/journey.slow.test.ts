@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest'
 import type { Page } from 'playwright-core'
+import { isThorough } from '../support/thorough'
 import { apiOfPage } from './support/api-of-page'
-import { beginJourney } from './support/journey'
-import { peopleTable, valueOfRow } from './support/people-table'
+import { beginJourney, takeFirstSteps } from './support/journey'
+import { peopleTable, putRow, valueOfRow } from './support/people-table'
 import { inChromium } from './support/window-hosts'
 
 /** Each test continues where the previous one has ended. */
 describe('a first-time user in a browser', () => {
   const journey = beginJourney(inChromium)
+  // The window and the website take them, and one-moment.slow.test.ts steps and kills stores in a browser.
+  if (isThorough) takeFirstSteps(journey)
   const { thePage, theLiveScreen } = journey
   const openScreen = (page: Page, name: string) =>
     page.getByRole('navigation', { name: 'Screens' }).getByRole('link', { name, exact: true }).click()
@@ -50,6 +53,7 @@ describe('a first-time user in a browser', () => {
     const clusters = page.getByRole('button', { name: /^Cluster: / })
     const first = (await api.session.get.query()).workspace?.name ?? ''
     const { tableId } = await peopleTable(api)
+    await putRow(api, tableId, 'ada', 'kept')
     await clusters.click()
     await page.getByRole('menuitem', { name: 'New cluster' }).click()
     const dialog = page.getByRole('dialog', { name: 'New cluster' })
@@ -60,7 +64,7 @@ describe('a first-time user in a browser', () => {
     await page.getByRole('menuitem', { name: first, exact: true }).click()
     await page.getByText('Three stores keep three copies of every row.').waitFor()
     await page.getByRole('heading', { name: 'Your cluster is running' }).waitFor()
-    expect(await valueOfRow(api, tableId, 'ada')).toBe('blue')
+    expect(await valueOfRow(api, tableId, 'ada')).toBe('kept')
     expect(journey.complaints()).toEqual([])
   })
 

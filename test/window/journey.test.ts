@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { beginJourney } from './support/journey'
+import { beginJourney, takeFirstSteps } from './support/journey'
 import { electron } from './support/window-hosts'
 
-// journey.slow.test.ts repeats it in a browser, which has the same pages, and continues it there.
+// journey.slow.test.ts continues it in a browser, which has the same pages.
 describe('a first-time user', () => {
   const journey = beginJourney(electron)
+  takeFirstSteps(journey)
 
   it('has caused no errors in the console, keeps the cluster when the page crashes, and stops it at the end', async (context) => {
     const page = await journey.thePage(context)

@@ -24,10 +24,7 @@ export interface Journey {
   complaints(): readonly string[]
 }
 
-/**
- * Adds tests of what a new user does first: start, write a row step by step, kill the leader, repair. Each continues where
- * the previous one has ended.
- */
+/** Adds a test of the first start. Each further test continues where the previous one has ended. */
 export function beginJourney(host: WindowHost): Journey {
   const userData = temporaryDirectory()
   let program: RunningProgram | undefined
@@ -63,6 +60,17 @@ export function beginJourney(host: WindowHost): Journey {
     await page.getByText('All stores running').waitFor()
   })
 
+  return {
+    thePage,
+    theLiveScreen,
+    crashPage: (words) => Promise.resolve(program?.crashPage(words)),
+    end,
+    complaints: () => complaints,
+  }
+}
+
+/** Adds tests of what a new user does first: write a row step by step, kill the leader, repair. */
+export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
   it('writes a row step by step, from the search for the leader to the answer', async (context) => {
     const live = await theLiveScreen(context)
     await live.page.getByRole('button', { name: 'Write a row, step by step' }).click()
@@ -103,12 +111,4 @@ export function beginJourney(host: WindowHost): Journey {
     await live.page.getByRole('button', { name: 'Repair everything' }).click()
     await live.headlineSays(/^S\d leads\. All stores are up to date\.$/)
   })
-
-  return {
-    thePage,
-    theLiveScreen,
-    crashPage: (words) => Promise.resolve(program?.crashPage(words)),
-    end,
-    complaints: () => complaints,
-  }
 }
