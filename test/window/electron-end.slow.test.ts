@@ -70,27 +70,29 @@ function expectNothingLeft(): void {
 }
 
 describe('signals to the desktop program', () => {
-  it.for(['SIGTERM', 'SIGINT'] as const)(
-    'stops its cluster at %s, and leaves nothing behind',
-    async (signal, context) => {
-      started = await startWindow(context, userData.path, smallCluster)
-      const api = apiOfPage(started.page)
-      const { tableId } = await peopleTable(api)
-      await putRow(api, tableId, 'ada', 'acknowledged')
+  it('stops its cluster at SIGTERM and at SIGINT, and leaves nothing behind', async (context) => {
+    const stop = async (program: WindowProgram, signal: NodeJS.Signals) => {
       expect(locksLeft()).not.toEqual([])
-      const exit = exitOf(started)
-      started.app.process().kill(signal)
-      expect(await exit).toEqual([0, null])
-      expect(phases().slice(-2)).toEqual(['closing', 'closed'])
+      const exit = exitOf(program)
+      program.app.process().kill(signal)
+      expect(await exit, signal).toEqual([0, null])
+      expect(phases().slice(-2), signal).toEqual(['closing', 'closed'])
       expectNothingLeft()
-      // Both signals close the cluster in the same way.
-      if (signal === 'SIGINT') return
-      started = await startWindow(context, userData.path, smallCluster)
-      const reopened = apiOfPage(started.page)
-      await until('the cluster runs', async () => (await reopened.session.get.query()).phase === 'running')
-      expect(await valueOfRow(reopened, tableId, 'ada')).toBe('acknowledged')
-    },
-  )
+    }
+    started = await startWindow(context, userData.path, smallCluster)
+    const api = apiOfPage(started.page)
+    const { tableId } = await peopleTable(api)
+    await putRow(api, tableId, 'ada', 'acknowledged')
+    await stop(started, 'SIGTERM')
+
+    started = await startWindow(context, userData.path, smallCluster)
+    const reopened = apiOfPage(started.page)
+    await until('the cluster runs', async () => (await reopened.session.get.query()).phase === 'running')
+    expect(await valueOfRow(reopened, tableId, 'ada')).toBe('acknowledged')
+    await stop(started, 'SIGINT')
+    // Otherwise, the last phases could be those of the first start.
+    expect(phases().filter((phase) => phase === 'closed')).toHaveLength(2)
+  })
 
   it('stops gracefully at a signal while it opens the workspace', async (context) => {
     const run = await runWindow(context, userData.path, smallCluster)
