@@ -1,28 +1,45 @@
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { requestContextOf } from '../../src-main/client/region-route'
+import type { ClusterOptions } from '../../src-main/cluster/cluster-options'
 import type { NodeIsolation } from '../../src-main/cluster/node/node-handle'
 import { errnoOf } from '../../src-main/rpc/dingo-error'
 import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
 import { StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
 import { GrpcChannels } from '../../src-main/rpc/grpc/grpc-channels'
-import { requireCapabilityOfAll } from '../support/capabilities'
+import { hasCapability, requireCapabilityOfAll } from '../support/capabilities'
 import { keyOf } from '../support/raft-region'
 import { RealCluster, until } from './real-cluster'
 
 const STORE_1 = 20_001
 const COORDINATOR_1 = 22_001
 
+const rangeOf = (name: string) => ({
+  start: new TextEncoder().encode(`r-${name}-a`),
+  end: new TextEncoder().encode(`r-${name}-b`),
+})
+
 let cluster: RealCluster
-afterEach(() => cluster.remove())
+
+/** Starts one cluster for all tests of a block. Each must leave all nodes running. */
+function withCluster(options: Partial<ClusterOptions>, prepare?: () => Promise<unknown>): void {
+  requireCapabilityOfAll('rocksdb')
+  beforeAll(async () => {
+    cluster = new RealCluster(options)
+    if (!(await hasCapability('rocksdb'))) return
+    await cluster.start()
+    await prepare?.()
+  })
+  afterAll(() => cluster.remove())
+}
 
 // `npm test` builds the bundled node programs first.
 // The simulation tests inline nodes. Killed, they would leave open files in this process.
-describe.each<NodeIsolation>(['worker', 'process'])('a cluster with nodes of kind %s', (isolation) => {
-  requireCapabilityOfAll('rocksdb')
+const isolations: readonly NodeIsolation[] = ['worker', 'process']
 
-  it('gets a store and loses it again at the request of another program', async () => {
-    cluster = new RealCluster({ isolation, topology: { coordinators: 1, stores: 2 } })
-    await cluster.start()
+describe.each(isolations)('two stores of kind %s', (isolation) => {
+  withCluster({ isolation, topology: { coordinators: 1, stores: 2 } })
+
+  it('get another one and lose it again at the request of another program', async () => {
     const { storeId, name } = await cluster.client.stores.add()
     expect([storeId, name]).toEqual([20_003, 'store-3'])
     const regionId = await cluster.createRegion()
@@ -44,12 +61,14 @@ describe.each<NodeIsolation>(['worker', 'process'])('a cluster with nodes of kin
     expect(host.topology.stores).toBe(2)
     expect(await cluster.env.disk.status(`${host.directory}/${name}`)).toBeUndefined()
   })
+})
+
+describe.each(isolations)('a cluster with one store of kind %s', (isolation) => {
+  const settings = { storeHeartbeatMs: 50 }
+  withCluster({ isolation, settings, topology: { coordinators: 1, stores: 1 } }, () => cluster.createRegion())
 
   it('loses no acknowledged write when nodes are paused, killed under load and restarted', async () => {
-    cluster = new RealCluster({ isolation, topology: { coordinators: 1, stores: 1 } })
-    await cluster.start()
     const { host } = cluster
-    await cluster.createRegion()
     await cluster.put('before', 'x')
 
     await host.pauseNode(STORE_1)
@@ -83,34 +102,7 @@ describe.each<NodeIsolation>(['worker', 'process'])('a cluster with nodes of kin
     expect(await host.nodeStatus(STORE_1)).toMatchObject({ nodeId: STORE_1, state: 'running', regionCount: 1 })
   })
 
-  it('handles no message while a majority is paused, and can be killed and restarted then', async () => {
-    cluster = new RealCluster({ isolation, topology: { coordinators: 1, stores: 3 } })
-    await cluster.start()
-    const { host } = cluster
-    const regionId = await cluster.createRegion()
-    await cluster.put('before', 'x')
-    const leader = await cluster.leaderOf(regionId)
-    const [one, other] = host.nodes().filter(({ role, nodeId }) => role === 'store' && nodeId !== leader)
-    await host.pauseNode(one!.nodeId)
-    await host.pauseNode(other!.nodeId)
-    let isAnswered = false
-    const waiting = cluster.put('paused', 'x').then(() => {
-      isAnswered = true
-    })
-    for (let round = 0; round < 20; round++) await cluster.client.regions.list()
-    expect(isAnswered).toBe(false)
-    await host.killNode(one!.nodeId)
-    await host.resumeNode(other!.nodeId)
-    await waiting
-    await host.startNode(one!.nodeId)
-    await cluster.untilEqual(regionId)
-    expect(await cluster.get('paused')).toBe('x')
-  })
-
   it('ends a killed node even if it was paused while it waited for a response', async () => {
-    const settings = { storeHeartbeatMs: 50 }
-    cluster = new RealCluster({ isolation, settings, topology: { coordinators: 1, stores: 1 } })
-    await cluster.start()
     const { host } = cluster
     await host.pauseNode(COORDINATOR_1)
     // By then a heartbeat is waiting for its response.
@@ -120,61 +112,28 @@ describe.each<NodeIsolation>(['worker', 'process'])('a cluster with nodes of kin
     await host.startNode(STORE_1)
     expect(await host.nodeStatus(STORE_1)).toMatchObject({ state: 'running' })
     await host.resumeNode(COORDINATOR_1)
-    await cluster.createRegion()
+    await cluster.client.regions.create({ name: 'later', replicas: 1, range: rangeOf('later') })
   })
 
   it('disconnects and reconnects a node', async () => {
-    cluster = new RealCluster({ isolation, topology: { coordinators: 1, stores: 1 } })
-    await cluster.start()
     const { host } = cluster
-    await cluster.createRegion()
     await host.faults.disconnectLink(STORE_1, 22_001)
     await expect(
-      cluster.client.regions.create({ name: 'cut', replicas: 1, range: otherRange }, { timeoutMs: 1_000 }),
+      cluster.client.regions.create({ name: 'cut', replicas: 1, range: rangeOf('cut') }, { timeoutMs: 1_000 }),
     ).rejects.toThrow()
     await host.faults.reconnectAll()
     await cluster.put('after', 'x')
   })
 })
 
-describe.each([1, 4])('a cluster in %i threads whose leader is killed', (threads) => {
-  requireCapabilityOfAll('rocksdb')
-
-  it('accepts writes and loses none while the leader is killed, restarted and paused', async () => {
-    cluster = new RealCluster({ isolation: 'worker', threads, topology: { coordinators: 1, stores: 3 } })
-    await cluster.start()
-    const { host } = cluster
-    const regionId = await cluster.createRegion()
-    const { writers, stop } = cluster.startWriters(8)
-    const progress = async () => {
-      const seen = writers.acknowledged
-      await until(() => writers.acknowledged > seen + 20)
-    }
-    const leader = await cluster.leaderOf(regionId)
-    await host.killNode(leader)
-    await progress()
-    await host.startNode(leader)
-    await progress()
-    await host.pauseNode(leader)
-    await progress()
-    await host.resumeNode(leader)
-    await progress()
-    await host.restartNode(leader)
-    await progress()
-    await stop()
-    await cluster.untilEqual(regionId)
-    expect(await writers.check(cluster.client)).toEqual([])
-  }, 180_000)
-})
-
-describe.each<NodeIsolation>(['worker', 'process'])('a paused leader on a node of kind %s', (isolation) => {
-  requireCapabilityOfAll('rocksdb')
+describe.each(isolations)('a cluster with three stores of kind %s', (isolation) => {
+  let regionId = 0
+  withCluster({ isolation, topology: { coordinators: 1, stores: 3 } }, async () => {
+    regionId = await cluster.createRegion()
+  })
 
   it('does not answer reads from an old lease after a pause', async () => {
-    cluster = new RealCluster({ isolation, topology: { coordinators: 1, stores: 3 } })
-    await cluster.start()
     const { host } = cluster
-    const regionId = await cluster.createRegion()
     await cluster.put('k', 'old')
     // Served by the lease, so that only its expiry can prevent this read later.
     expect(await cluster.get('k')).toBe('old')
@@ -198,6 +157,53 @@ describe.each<NodeIsolation>(['worker', 'process'])('a paused leader on a node o
     }
     expect(await cluster.get('k')).toBe('new')
   })
+
+  it('handles no message while a majority is paused, and can be killed and restarted then', async () => {
+    const { host } = cluster
+    await cluster.put('before', 'x')
+    const leader = await cluster.leaderOf(regionId)
+    const [one, other] = host.nodes().filter(({ role, nodeId }) => role === 'store' && nodeId !== leader)
+    await host.pauseNode(one!.nodeId)
+    await host.pauseNode(other!.nodeId)
+    let isAnswered = false
+    const waiting = cluster.put('paused', 'x').then(() => {
+      isAnswered = true
+    })
+    for (let round = 0; round < 20; round++) await cluster.client.regions.list()
+    expect(isAnswered).toBe(false)
+    await host.killNode(one!.nodeId)
+    await host.resumeNode(other!.nodeId)
+    await waiting
+    await host.startNode(one!.nodeId)
+    await cluster.untilEqual(regionId)
+    expect(await cluster.get('paused')).toBe('x')
+  })
 })
 
-const otherRange = { start: new TextEncoder().encode('r-other-a'), end: new TextEncoder().encode('r-other-b') }
+describe.each([1, 4])('a cluster in %i threads whose leader is killed', (threads) => {
+  withCluster({ isolation: 'worker', threads, topology: { coordinators: 1, stores: 3 } })
+
+  it('accepts writes and loses none while the leader is killed, restarted and paused', async () => {
+    const { host } = cluster
+    const regionId = await cluster.createRegion()
+    const { writers, stop } = cluster.startWriters(8)
+    const progress = async () => {
+      const seen = writers.acknowledged
+      await until(() => writers.acknowledged > seen + 20)
+    }
+    const leader = await cluster.leaderOf(regionId)
+    await host.killNode(leader)
+    await progress()
+    await host.startNode(leader)
+    await progress()
+    await host.pauseNode(leader)
+    await progress()
+    await host.resumeNode(leader)
+    await progress()
+    await host.restartNode(leader)
+    await progress()
+    await stop()
+    await cluster.untilEqual(regionId)
+    expect(await writers.check(cluster.client)).toEqual([])
+  }, 180_000)
+})
