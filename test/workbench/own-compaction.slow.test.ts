@@ -6,8 +6,6 @@ import { entriesOf, SortedTree } from '../../src-main/raw-engines/memory/sorted-
 import { runOn, testedModule } from './support/run-on'
 
 const RECORD_BYTES = 20
-/** Nothing reads the files. */
-const zeros = new Uint8Array(64 * 1024)
 
 /**
  * Appends all changes to a file, and begins a new one when enough of it is garbage. Has no method `compact`, and forgets all
@@ -35,9 +33,10 @@ const logWithout = (garbageIn: (bytes: number) => number): EngineModule => ({
           const value = change.kind === 'put' ? change.value : new Uint8Array()
           if (change.kind === 'put') tree.put(copyBytes(change.key), copyBytes(value))
           else tree.delete(change.key)
-          await file.write(end, zeros.subarray(0, RECORD_BYTES + value.length))
           end += RECORD_BYTES + value.length
         }
+        // Nothing reads the files, so they need only their size.
+        await file.truncate(end)
         if (garbage < 256 * 1024) return
         const old = file
         file = await create()
@@ -60,6 +59,7 @@ it.each([
   ['counts only the bytes of values', (bytes: number) => bytes, ['does not free the space of empty values']],
   ['counts nothing', () => 0, ['does not free the space of overwritten values']],
 ])('judges an engine without `compact` that %s', async (_, garbageIn, expected) => {
-  const { findings } = await runOn(await testedModule(logWithout(garbageIn)), 'resources', [1])
+  const engine = await testedModule(logWithout(garbageIn))
+  const { findings } = await runOn(engine, 'resources', [1], { measuresMemory: false })
   expect(findings.map(({ title }) => english(title))).toEqual(expected.map((part) => expect.stringContaining(part)))
 })

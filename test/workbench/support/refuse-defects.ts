@@ -34,7 +34,8 @@ export function refuseDefects(runs: readonly RunName[], tickMs: number): readonl
   describe('a storage engine with a planted defect', () => {
     it.each(defects)('is refused: %s (%s)', async (defect, run) => {
       const engine = await testedModule(lsmEngine, { defect })
-      const { findings } = await runOn(engine, run, [firstSeeds[defect] ?? 1, ...SEEDS], { tickMs })
+      const measuresMemory = defect === 'flushed entries stay in memory'
+      const { findings } = await runOn(engine, run, [firstSeeds[defect] ?? 1, ...SEEDS], { tickMs, measuresMemory })
       expect(findings).not.toEqual([])
       for (const { operations, seed = 0, title, rule } of findings) {
         const isOwnMessage = english(title).startsWith('“')

@@ -12,6 +12,7 @@ import { memoryUsage } from '../../../src-main/env/real/memory-usage'
 import type { Finding, RunName } from '../../../src-main/workbench/run-events'
 import { observeEngine } from '../../../src-main/workbench/observe-engine'
 import { runs } from '../../../src-main/workbench/runs/all-runs'
+import { resourcesRun } from '../../../src-main/workbench/runs/resources'
 import type { TestedEngine } from '../../../src-main/workbench/runs/run'
 
 const machineDisk = new RealDisk()
@@ -60,6 +61,7 @@ export async function runOn(
     limitMs,
     isShortening = false,
     tickMs = 500,
+    measuresMemory = true,
   }: {
     operations?: OperationList
     rule?: string
@@ -68,6 +70,8 @@ export async function runOn(
     isShortening?: boolean
     /** Of the clock. There are 10 s for attempts to shorten the operations, and each looks at the clock. */
     tickMs?: number
+    /** In the run `resources`; a browser does not. It takes seconds to collect the garbage of a process that tests share. */
+    measuresMemory?: boolean
   } = {},
 ): Promise<{
   readonly findings: readonly Finding[]
@@ -79,7 +83,8 @@ export async function runOn(
   const directory = (await mkdtemp(join(tmpdir(), 'workbench-'))).replaceAll('\\', '/')
   try {
     const clock = new CountingClock(tickMs)
-    const outcome = await runs[name]({
+    const run = name === 'resources' && !measuresMemory ? resourcesRun(undefined) : runs[name]
+    const outcome = await run({
       engine,
       isExecutable,
       env: { clock, disk: machineDisk, memory: memoryUsage },
