@@ -50,15 +50,12 @@ describe('lab search', () => {
 
 describe('lab shrink', () => {
   it('uses the violation of this version, not the one in the file', async () => {
-    const run = `dingo-lab 1
-seed 1
-cluster 1+3
-bug double-writes
+    const run = `${head}bug double-writes
 @0/1000ms table t
-@0/3000ms get t/k
-@0/3100ms insert t/k 1
-@0/3200ms finish
-@0/3050ms violation liveness "Old"`
+@0/5000ms get t/k
+@0/5100ms insert t/k 1
+@0/5200ms finish
+@0/5050ms violation liveness "Old"`
     const { status, stdout } = await commandLine(run).run('lab', 'shrink', 'run.lab')
     expect(status).toBe(0)
     const { actions, violation } = parseRun(stdout)

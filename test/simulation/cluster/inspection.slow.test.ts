@@ -155,14 +155,16 @@ it('a run takes the same course with inspections that report no side effects', a
     const view = views[inspections.size % views.length]
     if (view !== undefined) inspections.set(random.integer(0, plain.events - 1), view)
   }
-  let inspected = await run(1, inspections)
+  // Earlier inspections have had no side effects, so only the last run needs them again.
+  const nextSpoiled = async (from: number) =>
+    (await run(1, new Map([...inspections].filter(([event]) => event >= from)))).spoiledAt
   let spoiled = 0
   // A leader without a lease asks its quorum. Other seeds have up to 13 such inspections.
-  while (inspected.spoiledAt !== undefined) {
+  for (let event = await nextSpoiled(0); event !== undefined; event = await nextSpoiled(event)) {
     spoiled += 1
-    inspections.delete(inspected.spoiledAt)
-    inspected = await run(1, inspections)
+    inspections.delete(event)
   }
+  const inspected = await run(1, inspections)
   expect(spoiled).toBeLessThan(20)
   expect(inspected.answered).toBeGreaterThan(100)
   expect(inspected.hash).toBe(plain.hash)

@@ -37,10 +37,11 @@ test('searches for vectors find what is committed, also while the vectors are ov
 })
 
 test('a replay says between which events its course begins to differ from the recorded one', async () => {
-  const { run } = await simulateCluster('4', 1_500)
+  const { run } = await replayRun(runOf('@0/3000ms table t\n@0/5000ms put t/k 1\n@0/6000ms get t/k'))
   const [first, second, ...others] = run.actions
   if (first === undefined || second === undefined) throw new Error('The run has no actions.')
   const changed = { ...run, actions: [first, { ...second, traceHash: '0'.repeat(16) }, ...others] }
+  expect(first.event).toBeLessThan(second.event)
   expect((await replayRun(changed)).differsBetween).toEqual([first.event, second.event])
 })
 
