@@ -7,6 +7,7 @@ import { compareBytes } from '../../src-main/shared/bytes'
 import type { RawEngineFixture } from '../../src-main/workbench/conformance/raw-engine-conformance'
 import { RawMemEngine } from '../../src-main/raw-engines/memory/raw-mem-engine'
 import { requireCapabilityOfAll } from '../support/capabilities'
+import { isThorough } from '../support/thorough'
 import { levelFixture, rocksFixture } from './support/fixtures'
 
 // Compares engines with RawMemEngine: after the same operations, both must have the same content.
@@ -173,7 +174,7 @@ describe.each([
           await fixture.dispose()
         }
       }),
-      { numRuns: 60 },
+      { numRuns: isThorough ? 60 : 20 },
     )
   })
 })
