@@ -53,7 +53,8 @@ export const vectorMutants: readonly ClusterMutant[] = [
     plant: inStore((store) => {
       changeIndexes(store, (index) => {
         replaceMethod(index, 'search', (search) => (...request) => {
-          index.written = () => undefined
+          // Searches wait for the end of a write.
+          index.written = () => index.writes.end([])
           return search(...request)
         })
       })
