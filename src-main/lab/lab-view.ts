@@ -20,6 +20,8 @@ export interface LabAnswer {
   readonly isRefused: boolean
   /** The store that has answered. */
   readonly storeId: number | undefined
+  /** Replaces the other fields for requests about vectors or several rows, and for a read that was not sent. */
+  readonly summary?: TextValue
 }
 
 /** Why an action had no effect, or why its client got no answer. */

@@ -1,4 +1,4 @@
-import { regions as regionTable, tables } from '../coordinator/meta/meta-table'
+import { indexes, regions as regionTable, tables } from '../coordinator/meta/meta-table'
 import { DEFAULT_EPOCH_MS } from '../env/simulated'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
@@ -154,7 +154,10 @@ export function branchViewOf(branch: OpenBranch): LabBranch {
 /** Also those that were dropped or merged away, whose tables may be unknown. */
 export function recordedRegionsOf({ metadata }: Replay, parts: ReturnType<typeof partsOf>): readonly RecordedRegion[] {
   const names = new Map(metadata?.list(tables).map((table) => [table.id, table.name]))
-  const known = new Map(metadata?.list(regionTable).map(({ id, tableId }) => [id, names.get(tableId) ?? '']))
+  for (const { id, definition } of metadata?.list(indexes) ?? []) names.set(id, definition.name)
+  const known = new Map(
+    metadata?.list(regionTable).map(({ id, tableId, indexId }) => [id, names.get(tableId || indexId) ?? '']),
+  )
   const recorded = parts.flatMap(({ part }) => [...part.regions.keys()])
   return [...new Set([...known.keys(), ...recorded])].map((regionId) => ({
     regionId,

@@ -22,6 +22,7 @@ import { messageKind } from '../simulation/cluster/message-kind'
 import type { Replay } from '../simulation/cluster/replay'
 import type { RunObserver } from '../simulation/cluster/run-observer'
 import type { KeyValueAnswer } from '../simulation/cluster/key-value-workload'
+import { summaryOfAnswer } from './answer-summary'
 import type { LabAnswer, LabFailure } from './lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica, RegionRecording } from './recording'
 
@@ -177,8 +178,14 @@ export class RunRecorder implements RunObserver {
     this.onPerformed?.(action, answer)
     if (this.#part === undefined) return
     if (action.form.startsWith('disk ')) this.#isClusterChanged = true
-    if (SandboxError.is(answer)) this.#part.answers.set(action, { event: this.#event, error: answer.serialize() })
-    if (SandboxError.is(answer) || answer === undefined || !/^(put|get|delete) /.test(action.form)) return
+    if (SandboxError.is(answer)) {
+      this.#part.answers.set(action, { event: this.#event, error: answer.serialize() })
+      return
+    }
+    const summary = summaryOfAnswer(action, answer)
+    const unknown = { value: undefined, isRefused: false, storeId: undefined }
+    if (summary !== undefined) this.#part.answers.set(action, { event: this.#event, ...unknown, summary })
+    if (answer === undefined || !/^(put|get|delete) /.test(action.form)) return
     const { output, from } = answer as KeyValueAnswer
     const store = this.#run.cluster.host.nodes().find(({ serverAddress }) => serverAddress === from)
     const value = typeof output === 'string' ? output : undefined

@@ -42,7 +42,7 @@ export const useLabStore = defineStore('lab', () => {
   /** The address that the screen has written itself. It outlives the screen, which is recreated for another cluster. */
   const writtenAddress = ref<string>()
   /** Kept while the user looks at other tabs and runs. */
-  const draft = reactive({ key: 'ada', value: 'Byron', statement: '' })
+  const draft = reactive({ key: 'ada', value: 'Byron', id: '1', point: '10', statement: '' })
   const unsaved = protectStoredInput(() => draft)
   const requests = new LatestRequest()
   /** The run, branch and region of the recordings. */
@@ -51,7 +51,7 @@ export const useLabStore = defineStore('lab', () => {
   let events = 0
   /** The answer to an action can arrive before the event with its branch. */
   let awaitedBranch: string | undefined
-  let searchedBug: PlantedBugName | undefined
+  let searched: Parameters<typeof search> = []
 
   const branches = computed(() => view.value?.run?.branches ?? [])
   const branch = computed(
@@ -187,9 +187,9 @@ export const useLabStore = defineStore('lab', () => {
   /** The branch of the cursor may have been removed. */
   const cursor = (): LabPosition => ({ branch: branch.value?.name ?? '', event: position.value.event })
 
-  async function search(bug?: PlantedBugName): Promise<void> {
-    searchedBug = bug
-    await client.lab.search.mutate({ bug })
+  async function search(bug?: PlantedBugName, focus?: 'vectors'): Promise<void> {
+    searched = [bug, focus]
+    await client.lab.search.mutate({ bug, focus })
   }
 
   function showRegion(next: number): void {
@@ -217,7 +217,7 @@ export const useLabStore = defineStore('lab', () => {
     /** The same, for the address bar. */
     address: () => client.lab.address.query({ position: linked.value }),
     /** For the same bug as before. */
-    searchAgain: () => search(searchedBug),
+    searchAgain: () => search(...searched),
     resume: () => client.lab.resume.mutate(),
     shorten: (name: string) => client.lab.shorten.mutate({ branch: name }),
     setShown: (isShown: boolean) => client.lab.setShown.mutate({ isShown }),

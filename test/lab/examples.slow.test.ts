@@ -46,7 +46,7 @@ async function recordedRegion(text: string, change?: (lab: LabRun, done: () => P
   lab.close()
   const stateAt = (storeId: number, event: number) =>
     region.replicas.findLast((each) => each.storeId === storeId && each.at <= event)
-  return { ...region, actions, clusters, requests, stateAt }
+  return { ...region, regions, actions, clusters, requests, stateAt }
 }
 const recordedReplicas = async (text: string) => (await recordedRegion(text)).replicas
 
@@ -59,6 +59,18 @@ it('the stale read has each request with its events, and marks the wrong answer 
   expect(requests.filter(({ mark }) => mark !== undefined)).toMatchObject([
     { mark: 'missed', kind: 'put', key: 'ada', value: 'Paris' },
     { mark: 'wrong', kind: 'get', key: 'ada', value: 'London' },
+  ])
+})
+
+it('a search that misses a vector has its answer in words, and is marked with the write of this vector', async () => {
+  const planted = textOf('8-vectors.lab').replace('cluster 1+3', 'cluster 1+3\nbug lost-vectors')
+  const { actions, requests, regions } = await recordedRegion(planted)
+  expect(regions).toMatchObject([{ tableName: 'points' }])
+  const searches = actions.filter(({ text }) => text.startsWith('search '))
+  expect(searches.map(({ answer }) => answer?.summary)).toEqual(['3 = [40], 2 = [20]', '3 = [40], 2 = [20]'])
+  expect(requests.filter(({ mark }) => mark !== undefined)).toMatchObject([
+    { mark: 'missed', kind: 'put-vector', key: '4', value: '[33]' },
+    { mark: 'wrong', kind: 'search', key: '[35]', wrongRow: { key: '4', value: null } },
   ])
 })
 

@@ -7,6 +7,7 @@ const bugs = [
   'early-answers',
   'early-results',
   'long-leases',
+  'lost-vectors',
   'double-writes',
 ] as const satisfies readonly PlantedBugName[]
 const branch = z.string().max(256)
@@ -46,8 +47,8 @@ export const labRouter = router({
   resume: procedure.mutation(({ ctx }) => ctx.lab.resume()),
   /** Looks for a run in which a rule breaks, and shortens it. The topic `lab` reports the progress. */
   search: procedure
-    .input(z.strictObject({ bug: z.enum(bugs).optional() }))
-    .mutation(({ ctx, input }) => ctx.lab.search(input.bug)),
+    .input(z.strictObject({ bug: z.enum(bugs).optional(), focus: z.literal('vectors').optional() }))
+    .mutation(({ ctx, input }) => ctx.lab.search(input.bug, input.focus)),
   /** Shortens a branch that breaks a rule, as after a search. */
   shorten: procedure.input(z.strictObject({ branch })).mutation(({ ctx, input }) => ctx.lab.shorten(input.branch)),
   /** The shortening pauses while the Lab is not on the screen. */

@@ -8,7 +8,7 @@ export interface CurrentSearchOptions extends Pick<SearchOptions, 'startThread' 
   readonly onChange: (view: LabSearch | undefined, error?: SandboxError) => void
 }
 
-type SearchStart = Pick<SearchOptions, 'bug' | 'firstSeed' | 'given'>
+type SearchStart = Pick<SearchOptions, 'bug' | 'focus' | 'firstSeed' | 'given'>
 
 /** The Lab runs one search at a time. It shortens a run only while the user can see the result. */
 export class CurrentSearch {

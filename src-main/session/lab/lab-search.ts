@@ -1,4 +1,4 @@
-import type { TriedSeed } from '../../lab/lab-calls'
+import type { SeedOptions, TriedSeed } from '../../lab/lab-calls'
 import type { LabSearch } from '../../lab/lab-view'
 import type { RuleName } from '../../shared/lab-rules'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -19,6 +19,7 @@ export interface SearchOptions {
   readonly firstSeed: number
   /** Undefined to test the program as it is. */
   readonly bug: PlantedBugName | undefined
+  readonly focus?: SeedOptions['focus']
   /** A run that breaks a rule. If it is given, the search shortens it and tries no seeds. */
   readonly given?: { readonly text: string; readonly rule: RuleName; readonly actions: number }
   /** Only runs with fewer actions are offered. By default, any simpler run is. */
@@ -126,7 +127,8 @@ export class RunSearch {
   async #tryMany(thread: LabThread, at: number): Promise<LabThread> {
     while (this.#runsLeft > 0 && !this.#isStopped) {
       const seed = String(this.#nextSeed++)
-      const { events, found } = await thread.call('trySeed', seed, EVENTS, { bug: this.#options.bug })
+      const { bug, focus } = this.#options
+      const { events, found } = await thread.call('trySeed', seed, EVENTS, { bug, focus })
       this.#runsLeft -= 1
       this.#eventsBefore += events
       this.#underWay[at] = 0

@@ -181,12 +181,13 @@ export class Lab {
    * Simulates clusters in the background until a run breaks a rule, and shortens this run. Then `search.isDone`.
    *
    * @param bug to plant; undefined to test the program as it is
+   * @param focus default: each seed draws its own, and none has vectors
    * @throws SandboxError CANCELLED once the Lab is closed
    */
-  async search(bug: PlantedBugName | undefined): Promise<void> {
+  async search(bug: PlantedBugName | undefined, focus?: 'vectors'): Promise<void> {
     if (this.#isClosed) throw labClosed()
     this.#view = { ...this.#view, error: undefined }
-    await this.#current.start({ bug, firstSeed: this.#parts.random.integer(1, MOST_SEEDS) })
+    await this.#current.start({ bug, focus, firstSeed: this.#parts.random.integer(1, MOST_SEEDS) })
   }
 
   /**

@@ -4,6 +4,7 @@ import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as learn } from './learn/zh-cn'
 import { zhCN as lab } from './lab/zh-cn'
 import { zhCN as raftLog } from './raft-log/zh-cn'
+import { zhCN as labRequests } from './lab-requests/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
 import { zhCN as story } from './story/zh-cn'
 import { zhCN as raftCourse } from './raft-course/zh-cn'
@@ -146,6 +147,7 @@ export const zhCN: Messages = {
   raftLab,
   raftLog,
   requestBars,
+  labRequests,
   story,
   raftCourse,
   ownRaft,

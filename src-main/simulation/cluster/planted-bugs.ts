@@ -1,7 +1,9 @@
 import type { OpenNode } from '../../cluster/node/node-surroundings'
 import type { RaftLogStore } from '../../raft/log/raft-log-store'
+import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
 import { StoreNode } from '../../store/store-node'
 import { ForwardingLog } from '../forwarding-log'
+import type { Focus } from './draw-focus'
 
 /** A defect that users can plant, to see how it shows and how a search finds it. */
 export interface PlantedBug {
@@ -9,6 +11,8 @@ export interface PlantedBug {
   readonly unnoticedBy?: readonly string[]
   /** Whether it shows only if a leader wakes up after it was replaced. Random faults rarely do that, so each run begins with it. */
   readonly needsOldLeader?: boolean
+  /** The load without which it cannot show. */
+  readonly focus?: Focus
   /** Wraps the Raft logs of all regions. */
   readonly log?: (inner: RaftLogStore) => RaftLogStore
   /** Called for each run of a node before it starts. */
@@ -22,6 +26,9 @@ export class AcknowledgesBeforeSync extends ForwardingLog {
     return Promise.resolve()
   }
 }
+
+/** The stored value of a deleted key. */
+const DELETION = Uint8Array.of(2)
 
 /** By the name in run files. */
 export const plantedBugs = {
@@ -51,6 +58,29 @@ export const plantedBugs = {
       if (!(role instanceof StoreNode)) return
       const open = raftManager.open.bind(raftManager)
       raftManager.open = (options) => open({ ...options, settings: { ...options.settings, leaseMs: 20_000 } })
+    },
+  },
+  /** The index of a new leader lacks the vectors of the last write. DingoDB 4.0.0 has a similar defect. */
+  'lost-vectors': {
+    focus: 'vectors',
+    plant: ({ role }) => {
+      if (!(role instanceof StoreNode)) return
+      const { vectorIndexes, options } = role
+      let last: readonly RawWriteOperation[] = []
+      const write = options.rawEngine.write.bind(options.rawEngine)
+      options.rawEngine.write = (batch, how) => {
+        const of = (family: string) => batch.operations.filter(({ columnFamily }) => columnFamily === family)
+        if (of('vector_scalar').length > 0) last = of('default')
+        return write(batch, how)
+      }
+      const damaged = new WeakSet<object>()
+      const ready = vectorIndexes.ready.bind(vectorIndexes)
+      vectorIndexes.ready = async (regionId) => {
+        const index = await ready(regionId)
+        if (!damaged.has(index)) index.written(last.map((operation) => ({ ...operation, value: DELETION })))
+        damaged.add(index)
+        return index
+      }
     },
   },
   /** Stores apply each command twice. */

@@ -8,10 +8,12 @@ export interface LoggedRequest {
   /** Such as `client 2`. */
   readonly client: string
   /** `append` and `read` are transactions. */
-  readonly kind: 'get' | 'get-past' | 'put' | 'put-if' | 'delete' | 'scan' | 'delete-range' | 'append' | 'read'
-  /** Without its table. Of a range, the table. */
+  readonly kind:
+    | ('get' | 'get-past' | 'put' | 'put-if' | 'delete' | 'scan' | 'delete-range' | 'append' | 'read')
+    | ('put-vector' | 'put-vectors' | 'delete-vector' | 'delete-vectors' | 'search')
+  /** Without its table. Of a range, the table. Of vectors, their ids, such as `3–7`. Of a search, its query. */
   readonly key: string
-  /** The value that it writes, or that a `get` has found: null for nothing. Of a scan, the number of rows. */
+  /** The value that it writes, or that a `get` has found: null for nothing. Of a scan or search, the number of results. */
   value: string | number | null
   readonly askedAt: number
   /** When the client got its answer, or gave up. */
@@ -20,7 +22,7 @@ export interface LoggedRequest {
   outcome?: 'done' | 'refused' | 'unknown'
   /** `wrong`: its answer is impossible. `missed`: the last write of that key that was confirmed before. */
   mark?: 'wrong' | 'missed'
-  /** Of a scan whose answer is impossible. `value` is null if the scan lacks the row. */
+  /** Of a scan or search whose answer is impossible. `value` is null if the answer lacks the row. */
   wrongRow?: { readonly key: string; readonly value: string | null }
 }
 

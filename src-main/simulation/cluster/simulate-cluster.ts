@@ -59,8 +59,8 @@ export const programVersion = program.version
  */
 export async function simulateCluster(seed: string, events: number, options: RunOptions = {}): Promise<ClusterReport> {
   const random = new SeededRandom(seed).fork('actions')
-  const weights = new Weights(random, options.focus)
   const bug: PlantedBug | undefined = options.bug && plantedBugs[options.bug]
+  const weights = new Weights(random, options.focus ?? bug?.focus)
   const settings = {
     ...drawSettings(seed, random, weights),
     // An old leader needs leases, several replicas, and an election that ends while clients still wait.

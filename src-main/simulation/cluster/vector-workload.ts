@@ -1,3 +1,4 @@
+import type { NearRow } from '../../shared/model/vector-row'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
@@ -6,6 +7,7 @@ import { keyOfVector } from '../../client/vectors/vector-table'
 import { MOST_VECTORS, VECTORS_PER_PARTITION } from './actions'
 import type { ClientPool } from './client-pool'
 import { LAST_READ_MS } from './client-pool'
+import type { LoggedRequest, RequestLog } from './request-log'
 import { noSuchTable, splitPath } from './used-table'
 import type { PointSearch } from './vector-history'
 import { VectorHistory } from './vector-history'
@@ -15,6 +17,7 @@ const HNSW = { nlinks: 3, efConstruction: 8 }
 
 export interface VectorWorkloadOptions {
   readonly clients: ClientPool
+  readonly log: RequestLog
   /** By default, the client chooses. */
   readonly replicas: number | undefined
   /** @param path TABLE/ID of the vector concerned */
@@ -24,6 +27,8 @@ export interface VectorWorkloadOptions {
 interface UsedVectorTable {
   readonly table: VectorTable
   readonly history: VectorHistory
+  /** By id, the write that was confirmed last. */
+  readonly confirmed: Map<number, LoggedRequest>
 }
 
 /** Writes and searches in vector tables. Clients repeat a search while an index is not ready; each answer is checked. */
@@ -49,7 +54,7 @@ export class VectorWorkload {
     const boundaries = Array.from({ length: partitions - 1 }, (_, at) => BigInt((at + 1) * VECTORS_PER_PARTITION + 1))
     const description = { name, type, dimension: 1, hnsw: HNSW, boundaries, replicas }
     const table = await clients.next().client.vectors.create(description)
-    this.#tables.set(name, { table, history: new VectorHistory() })
+    this.#tables.set(name, { table, history: new VectorHistory(), confirmed: new Map() })
   }
 
   /** @throws SandboxError as the client does */
@@ -74,40 +79,65 @@ export class VectorWorkload {
    */
   async write(path: string, count: number, point: number | undefined): Promise<void> {
     const [name, key] = splitPath(path)
-    const { table, history } = this.#named(name)
+    const { table, history, confirmed } = this.#named(name)
     if (!isId(key)) throw new SandboxError('INVALID_ARGUMENT', `The ids of vectors are 1 to ${String(MOST_VECTORS)}.`)
     const first = Number(key)
     const ids = Array.from({ length: Math.min(count, MOST_VECTORS - first + 1) }, (_, at) => first + at)
     const points = new Map(ids.map((id, at) => [id, point === undefined ? undefined : point + at]))
-    const { vectors } = this.#options.clients.next().client
+    const { clients, log } = this.#options
+    const { client, name: asker } = clients.next()
+    const { vectors } = client
+    const verb = point === undefined ? 'delete' : 'put'
+    const request =
+      ids.length === 1
+        ? log.begin(asker, `${verb}-vector`, key, point === undefined ? null : vectorText(point))
+        : log.begin(asker, `${verb}-vectors`, `${key}–${String(ids.at(-1))}`)
     const write = history.write(points)
     try {
       const rows = [...points].map(([id, value = 0]) => ({ id: BigInt(id), values: Float32Array.of(value) }))
       await (point === undefined ? vectors.delete(table, ids.map(BigInt)) : vectors.put(table, rows))
       write.confirmed()
+      log.answered(request)
+      for (const id of ids) confirmed.set(id, request)
     } catch (thrown) {
+      if (!SandboxError.is(thrown)) throw thrown
       // Of several vectors, some may be in a region that has not refused.
-      if (ids.length === 1 && SandboxError.is(thrown) && thrown.code !== 'CLIENT_OUTCOME_UNKNOWN') write.refused()
+      const isRefused = ids.length === 1 && thrown.code !== 'CLIENT_OUTCOME_UNKNOWN'
+      if (isRefused) write.refused()
+      log.failed(request, thrown, !isRefused)
       throw thrown
     }
   }
 
   /** @returns the vectors by id, the nearest first. @throws SandboxError as the client does */
   async search(name: string, search: PointSearch, timeoutMs?: number): Promise<ReadonlyMap<string, string>> {
-    const { clients, report } = this.#options
-    const { table, history } = this.#named(name)
+    const { clients, log, report } = this.#options
+    const { table, history, confirmed } = this.#named(name)
     const { client, name: asker } = clients.next()
     const check = history.search(search)
     // With a place for every vector, HNSW misses none.
     const options = { count: search.k, efSearch: MOST_VECTORS, timeoutMs }
-    const rows = await client.vectors.search(table, Float32Array.of(search.point), options)
+    const request = log.begin(asker, 'search', vectorText(search.point))
+    let rows: readonly NearRow[]
+    try {
+      rows = await client.vectors.search(table, Float32Array.of(search.point), options)
+    } catch (thrown) {
+      if (SandboxError.is(thrown)) log.failed(request, thrown, false)
+      throw thrown
+    }
+    log.answered(request, rows.length)
     const found = rows.map(({ id, distance, values }) => ({ id: Number(id), distance, point: values[0] }))
+    const answer = new Map(found.map(({ id, point }) => [String(id), vectorText(point)]))
     const impossible = check(found)
     if (impossible !== undefined) {
+      const key = String(impossible.id)
+      Object.assign(request, { mark: 'wrong', wrongRow: { key, value: answer.get(key) ?? null } })
+      const missed = confirmed.get(impossible.id)
+      if (missed !== undefined && (missed.endedAt ?? Infinity) <= request.askedAt) missed.mark = 'missed'
       const said = { client: asker, table: name, point: String(search.point), reason: impossible.reason }
-      report('vector-search', text('violations.vectorSearch', said), `${name}/${String(impossible.id)}`)
+      report('vector-search', text('violations.vectorSearch', said), `${name}/${key}`)
     }
-    return new Map(found.map(({ id, point }) => [String(id), `[${String(point)}]`]))
+    return answer
   }
 
   /** Searches for all vectors of a cluster that has recovered. */
@@ -128,5 +158,7 @@ export class VectorWorkload {
     return used
   }
 }
+
+const vectorText = (point: number | undefined): string => `[${String(point)}]`
 
 const isId = (key: string): boolean => /^[1-9]\d*$/.test(key) && Number(key) <= MOST_VECTORS

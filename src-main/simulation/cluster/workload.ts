@@ -90,7 +90,7 @@ export class Workload {
       },
     })
     this.vectors = new VectorWorkload({
-      ...{ clients, replicas: options.replicas },
+      ...{ clients, log, replicas: options.replicas },
       report: (check, said, path) => {
         report({ check, text: said, nodeId: 0, regionId: path === undefined ? undefined : this.regionIdOf(path) })
       },

@@ -31,6 +31,14 @@ function act(label: string, ...actions: readonly string[]): void {
 
 const write = () => act(t('live.write'), `put ${quoted(path.value)} ${quoted(lab.draft.value || '1')}`)
 
+const hasVectors = computed(() =>
+  lab.branch?.actions.some(({ text }) => text.startsWith(`vector-table ${quoted(tableName)} `)),
+)
+const point = computed(() => quoted(lab.draft.point.trim() || '1'))
+const writeVector = () =>
+  act(t('live.write'), `put-vector ${quoted(`${tableName}/${lab.draft.id.trim() || '1'}`)} at ${point.value}`)
+const search = () => act(t('labRequests.search'), `search ${quoted(tableName)} for 3 near ${point.value}`)
+
 function runStatement(): void {
   const statement = lab.draft.statement.trim()
   if (statement !== '') act(t('lab.tab.break'), statement)
@@ -62,7 +70,19 @@ function runStatement(): void {
         <ActionButton @click="act(t('lab.repairLinks'), 'reconnect')">{{ t('lab.repairLinks') }}</ActionButton>
       </li>
     </ul>
-    <template v-if="tableName">
+    <template v-if="hasVectors">
+      <h3>{{ t('labRequests.vectors') }}</h3>
+      <form @submit.prevent="writeVector">
+        <p class="quiet">{{ t('labRequests.oneNumber') }}</p>
+        <TextField v-model="lab.draft.id" :label="t('labRequests.id')" mono />
+        <TextField v-model="lab.draft.point" :label="t('labRequests.point')" mono />
+        <footer>
+          <ActionButton @click="writeVector">{{ t('live.write') }}</ActionButton>
+          <ActionButton @click="search">{{ t('labRequests.search') }}</ActionButton>
+        </footer>
+      </form>
+    </template>
+    <template v-else-if="tableName">
       <h3>{{ t('lab.requests') }}</h3>
       <form @submit.prevent="write">
         <TextField v-model="lab.draft.key" :label="t('lab.key')" mono />

@@ -8,6 +8,8 @@ import { useLabStore } from '../../services/lab-store'
 import { useRaftRunStore } from '../../services/raft-run-store'
 import type { MenuItem } from '../../ui/menu-item'
 
+const bugs = ['early-answers', 'early-results', 'long-leases', 'double-writes', 'lost-vectors'] as const
+
 /** The title of the open run, and the menus of the Lab. @param openText asks the user for the text of a run */
 export function useLabMenus(openText: () => void) {
   const { t, locale } = useI18n()
@@ -54,14 +56,17 @@ export function useLabMenus(openText: () => void) {
       run: () => void router.push(`/${name}`).then(() => runAction(t('lab.look'), lab.look)),
     })),
   )
-  const searches = computed<readonly MenuItem[]>(() =>
-    ([undefined, 'early-answers', 'early-results', 'double-writes'] as const).map((bug, at) => ({
-      id: bug ?? 'none',
-      label: bug === undefined ? t('lab.searchAsIs') : t('lab.searchPlanted', { bug: t(`lab.bug.${bug}`) }),
-      separated: at === 1,
-      run: () => void runAction(t('lab.search'), () => lab.search(bug)),
-    })),
-  )
+  const searchItem = (id: string, label: string, ...wanted: Parameters<typeof lab.search>): MenuItem => ({
+    id,
+    label,
+    separated: id === bugs[0],
+    run: () => void runAction(t('lab.search'), () => lab.search(...wanted)),
+  })
+  const searches = computed<readonly MenuItem[]>(() => [
+    searchItem('none', t('lab.searchAsIs')),
+    searchItem('vectors', t('labRequests.testVectors'), undefined, 'vectors'),
+    ...bugs.map((bug) => searchItem(bug, t('lab.searchPlanted', { bug: t(`lab.bug.${bug}`) }), bug)),
+  ])
   /** The table of an old region may be unknown. */
   const regionLabel = (table: string, region: number) =>
     t(table === '' ? 'lab.unnamedRegion' : 'lab.region', { table, region })

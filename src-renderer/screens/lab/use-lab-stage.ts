@@ -8,6 +8,7 @@ import { runAction } from '../../services/commands/run-command'
 import { useEntryWords } from '../../services/entry-words'
 import { errorWords } from '../../services/error-words'
 import { useLabStore } from '../../services/lab-store'
+import { textWords } from '../../services/text-words'
 import { formatCount, formatList } from '../../ui/format'
 import type { MenuItem } from '../../ui/menu-item'
 import { linkDelays } from '../live/link-delays'
@@ -29,8 +30,8 @@ export interface StageSource {
 /** Whether unsaved data may survive the power cut. */
 const mayKeep = (powerCut: string): boolean => !powerCut.endsWith(' keeps none')
 
-/** Such a read sends nothing if the row had no value then. */
-const isOfPast = (request: string): boolean => /^get .* as of \S+$/.test(request)
+/** The actions that the client's card shows. */
+const shownRequests = /^(put|get|delete|get-many|put-vector|delete-vector|search) /
 
 /** The stage of Live for one event of a run. Its menus change the past. */
 export function useLabStage(source: () => StageSource) {
@@ -216,12 +217,12 @@ export function useLabStage(source: () => StageSource) {
 
   /** The last request of a client. */
   const request = computed(() => {
-    const action = source().actions.findLast(
-      (each) => each.event <= event.value && /^(put|get|delete) /.test(each.text) && !isOfPast(each.text),
-    )
+    const action = source().actions.findLast((each) => each.event <= event.value && shownRequests.test(each.text))
     if (action === undefined) return undefined
-    const { answer, failure, text } = action
-    const [verb = ''] = text.split(' ')
+    const { answer, failure } = action
+    const [verb = '', ...words] = action.text.split(' ')
+    // The card would cut off the query.
+    const text = verb === 'search' ? t('requestBars.ask.search', { key: `[${String(words.at(-1))}]` }) : action.text
     const leaderId = stage.leader.value?.storeId
     const calls: readonly StageCall[] = leaderId === undefined ? [] : [{ storeId: leaderId }]
     if (failure !== undefined && failure.event <= event.value) {
@@ -232,6 +233,9 @@ export function useLabStage(source: () => StageSource) {
       return { text, state: t('lab.answer.failed', { reason }), calls }
     }
     const isAnswered = answer !== undefined && answer.event <= event.value
+    if (isAnswered && answer.summary !== undefined) {
+      return { text, state: t('labRequests.answer', { summary: textWords(t, answer.summary) }), calls: [] }
+    }
     const readState = answer?.value === undefined ? 'nothing' : 'read'
     const writeState = answer?.isRefused === true ? 'refused' : 'written'
     const state = !isAnswered ? 'waiting' : verb === 'get' ? readState : writeState

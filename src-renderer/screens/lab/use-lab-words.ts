@@ -125,6 +125,8 @@ export function useLabWords() {
   /** A request in words, with its value and condition. @param text such as `put people/ada 1 if ""`, or only `put people/ada` */
   function requestText(text: string): string {
     const [verb, path, value, , condition] = wordsOf(text)
+    // As in `search colours for 5 near 10`.
+    if (verb === 'search') return t('labRequests.searchNear', { table: path, point: wordsOf(text).at(-1) })
     if (verb !== 'put' || value === undefined) return actionLabel(text)
     const write = t('lab.writeValue', { value: value || '""', key: rowOf(path) })
     if (condition === undefined) return write
@@ -138,6 +140,9 @@ export function useLabWords() {
     if (kind === 'violation') return violation && t(`lab.broken.${ruleOf(violation)}`)
     if (kind === 'restarted' || kind === 'ended') return t(`lab.${kind}`, { node: nameOf(storeId) })
     if (kind === 'action') return t('lab.youDid', { action: actionLabel(text ?? '') })
+    if (answer?.summary !== undefined) {
+      return t('labRequests.answered', { request: requestText(text ?? ''), summary: textWords(t, answer.summary) })
+    }
     if (answer !== undefined) {
       const names = { node: nameOf(answer.storeId ?? 0), action: requestText(text ?? ''), value: answer.value ?? '' }
       if (answer.isRefused) return t('lab.answered.refused', names)

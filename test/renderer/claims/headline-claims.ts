@@ -33,7 +33,7 @@ const answered =
 const request =
   (test: (end: TrueAction['end'], said: Said) => boolean): Claim =>
   (said, truth) => {
-    const last = truth.actions.findLast(({ text }) => /^(put|get|delete) /.test(text) && !/ as of \S+$/.test(text))
+    const last = truth.actions.findLast(({ text }) => /^((put|delete)(-vector)?|get|get-many|search) /.test(text))
     return last !== undefined && test(last.end, said)
   }
 

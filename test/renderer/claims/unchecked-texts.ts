@@ -47,6 +47,6 @@ export const onlyExplain = idsOf({
     key value anyAction statement doIt lastTime nextTime compare endCompare removeBranch branchesText
     nextDifference whereDifferent finish shorten`,
   'lab.challenges': 'lose-a-write.title save-a-write.title',
-  'lab.bug': 'early-answers early-results long-leases double-writes',
+  'lab.bug': 'early-answers early-results long-leases lost-vectors double-writes',
   'lab.tab': 'story rules break stop branches',
 })

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { simulateCluster } from '../../../src-main/simulation/cluster/simulate-cluster'
+import { formatRun, parseRun } from '../../../src-main/simulation/cluster/run-file'
+import { replayRun, simulateCluster } from '../../../src-main/simulation/cluster/simulate-cluster'
 
 it('finds the bug long-leases within the first seeds', async () => {
   let check: string | undefined
@@ -7,4 +8,11 @@ it('finds the bug long-leases within the first seeds', async () => {
     check = (await simulateCluster(String(seed), 4_000, { bug: 'long-leases' })).violation?.check
   }
   expect(check).toBe('linearizability')
+})
+
+it('finds the bug lost-vectors with a load of vectors, and the text of the run repeats it exactly', async () => {
+  const found = await simulateCluster('1', 4_000, { bug: 'lost-vectors' })
+  expect(found.violation?.check).toBe('vector-search')
+  const again = await replayRun(parseRun(formatRun(found.run)))
+  expect([again.traceHash, again.violation?.message]).toEqual([found.traceHash, found.violation?.message])
 })

@@ -127,7 +127,7 @@ export const voteClaims = inLab({
   'live.linkAction.tooSlow': ({ delay, delaysMs }) =>
     (delaysMs as number[]).every((ms) => ms.toLocaleString('en') === delay && 2 * ms >= FORGOTTEN_MS),
   'lab.answer.failed': (_said, truth) => {
-    const last = truth.actions.findLast(({ text }) => /^(put|get|delete) /.test(text) && !/ as of \S+$/.test(text))
+    const last = truth.actions.findLast(({ text }) => /^((put|delete)(-vector)?|get|get-many|search) /.test(text))
     return last?.end?.error !== undefined && last.end.error !== 'CLIENT_OUTCOME_UNKNOWN'
   },
 })

@@ -1,4 +1,4 @@
-import type { RawWriteOperation } from '../../../../src-main/raw-engines/raw-write-batch'
+import { plantedBugs } from '../../../../src-main/simulation/cluster/planted-bugs'
 import type { StoreNode } from '../../../../src-main/store/store-node'
 import type { RegionIndex } from '../../../../src-main/store/vector-indexes/region-index'
 import type { ClusterMutant } from './mutant'
@@ -33,18 +33,7 @@ export const vectorMutants: readonly ClusterMutant[] = [
     name: 'the index of a new leader lacks the last entry',
     caughtBy: ['vector-search'],
     actions,
-    plant: inStore((store, { rawEngine }) => {
-      let last: readonly RawWriteOperation[] = []
-      replaceMethod(rawEngine, 'write', (write) => (batch, options) => {
-        const versions = batch.operations.filter(({ columnFamily }) => columnFamily === 'default')
-        if (versions.length > 0) last = versions
-        return write(batch, options)
-      })
-      changeIndexes(store, (index) => {
-        // The flag 2 marks a deletion.
-        index.written(last.map((operation) => ({ ...operation, value: Uint8Array.of(2) })))
-      })
-    }),
+    plant: plantedBugs['lost-vectors'].plant,
   },
   {
     name: 'an index that has answered a search misses later writes',

@@ -1,0 +1,15 @@
+/** Requests in the Lab that concern vectors, or several rows. */
+export const en = {
+  answer: 'answer: {summary}',
+  answered: 'Answer to “{request}”: {summary}',
+  done: 'done',
+  nothing: 'nothing found',
+  notSent: 'none, because the row had no value then',
+  searchNear: 'search {table} near [{point}]',
+  testVectors: 'Test vector tables, without a planted bug',
+  vectors: 'Vectors',
+  oneNumber: 'Each vector of this table is a single number.',
+  id: 'Id',
+  point: 'Number',
+  search: 'Search near it',
+} as const
