@@ -157,6 +157,9 @@ export const transferStages = [
   'coordinator.finishJob',
 ] as const
 
+/** Work that belongs to no request. A leader passes `index.build` before each part of a region's vectors. */
+const backgroundStages = ['index.build'] as const
+
 export type PartStageName = (typeof partStages)[number]
 export type StageName =
   | (typeof putStages)[number]
@@ -168,6 +171,7 @@ export type StageName =
   | (typeof mergeStages)[number]
   | (typeof peerStages)[number]
   | (typeof transferStages)[number]
+  | (typeof backgroundStages)[number]
   | PartStageName
 
 export const stageNames: readonly StageName[] = [
@@ -181,6 +185,7 @@ export const stageNames: readonly StageName[] = [
     ...mergeStages,
     ...peerStages,
     ...transferStages,
+    ...backgroundStages,
     ...partStages,
   ]),
 ]

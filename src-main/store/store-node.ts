@@ -80,7 +80,8 @@ export class StoreNode {
       this.#finisher.changed(event, this.controller.tracerOf(trace))
     }
     const openIndex: OpenIndex = options.openIndex ?? ((definition, seed) => new SlicedIndex(definition, seed, clock))
-    this.vectorIndexes = new VectorIndexes({ env, rawEngine, openIndex, report, onWarning }, (id) => this.meta.find(id))
+    const { probe = noProbe } = options
+    this.vectorIndexes = new VectorIndexes({ env, rawEngine, openIndex, probe, report, onWarning }, (id) => this.meta.find(id))
     const listener = this.vectorIndexes.listenBefore(reportRegionEvents(this.meta, { report, onChanged, onFailed }))
     const records = this.meta.regions
     this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
@@ -117,7 +118,7 @@ export class StoreNode {
     const isLost = async (regionId: number, incarnation: number) =>
       (await this.#lost?.has(regionId, incarnation)) ?? false
     const parts = { requests: this.#requests, scans: this.#scans, elections: this.#elections, forget, isLost }
-    this.controller = new RegionController({ ...context, ...parts }, options.probe ?? noProbe)
+    this.controller = new RegionController({ ...context, ...parts }, probe)
     this.#revival = new RegionRevival(context, this.controller, (regionId) => {
       this.#elections.begin(regionId)
       report(regionId)

@@ -75,6 +75,13 @@ export class BreakpointMatcher {
     )
   }
 
+  /** Whether a breakpoint names this stage, and fits the region. */
+  mayStopStage(stage: StageName, regionId: number): boolean {
+    return this.#enabled.some(
+      ({ breakpoint }) => breakpoint.stage === stage && (breakpoint.regionId ?? regionId) === regionId,
+    )
+  }
+
   /** Counts a hit for every match and returns the first that pauses. */
   match(moment: StageMoment): Breakpoint | undefined {
     let stopping: Breakpoint | undefined

@@ -74,6 +74,8 @@ export interface TraceProbe {
   /** Whether a breakpoint matches messages outside traced operations. */
   wantsMessage(messageType: string): boolean
   enterMessage(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage
+  /** For work that belongs to no request. Undefined unless a breakpoint names this stage. */
+  enterBackground(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage | undefined
 }
 
 export const noProbe: TraceProbe = {
@@ -87,6 +89,7 @@ export const noProbe: TraceProbe = {
   endRegion: () => undefined,
   wantsMessage: () => false,
   enterMessage: () => passedStage,
+  enterBackground: () => undefined,
 }
 
 const passedStage: OpenStage = { held: undefined, leave: () => undefined }

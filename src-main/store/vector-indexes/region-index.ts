@@ -16,6 +16,8 @@ import type { VectorIndexDefinition } from '../../shared/model/vector-index'
 import { SandboxError } from '../../shared/sandbox-error'
 import { vectorIdsOf } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
+import { jsonDatum } from '../../tracing/stage-data'
+import type { TraceProbe } from '../../tracing/trace-probe'
 import { IndexWrites } from './index-writes'
 import type { OpenIndex, RegionSearch, RegionSearchResults, RunningIndex, VectorChange } from './running-index'
 import { readVectorVersions, versionChangesOf } from './vector-versions'
@@ -32,6 +34,7 @@ export interface RegionIndexContext {
   readonly env: Pick<Env, 'clock' | 'random'>
   readonly rawEngine: RawReader
   readonly openIndex: OpenIndex
+  readonly probe: Pick<TraceProbe, 'enterBackground'>
   /** Reports a region to the coordinators soon. */
   readonly report: (regionId: number) => void
   readonly onWarning: (error: SandboxError) => void
@@ -54,6 +57,8 @@ interface Build {
   readonly cancel: AbortController
   done: number
   total: number | undefined
+  /** At breakpoints. */
+  pausedMs: number
 }
 
 /**
@@ -240,7 +245,7 @@ export class RegionIndex {
     const counts = { count: 0, deletedCount: 0, memoryBytes: 0 }
     const generation = { index, range, epochVersion: epoch.version, counts }
     const cancel = new AbortController()
-    const build: Build = { generation, writtenIds: new Set(), cancel, done: 0, total: undefined }
+    const build: Build = { generation, writtenIds: new Set(), cancel, done: 0, total: undefined, pausedMs: 0 }
     this.#build = build
     const reading = this.#fill(build).catch((thrown: unknown) => {
       this.#failed(generation, thrown)
@@ -259,6 +264,8 @@ export class RegionIndex {
     build.total = measured.keyCount
     if (this.#build === build) this.#context.onChange?.(this.#region.id, { kind: 'building', count: build.total })
     for await (const part of readVectorVersions(rawEngine, generation.range, env.clock.wallTimeMs())) {
+      const paused = this.#passBreakpoint(build)
+      if (paused !== undefined) await paused
       if (this.#build !== build) return
       const unchanged = part.filter(({ id }) => !writtenIds.has(id))
       await Promise.all([this.#change(generation, unchanged), env.clock.sleep(BUILD_PAUSE_MS, cancel.signal)])
@@ -269,8 +276,29 @@ export class RegionIndex {
     await this.#change(generation, [])
     if (this.#build !== build) return
     this.#serve(generation)
-    const durationMs = env.clock.monotonicMs() - startedMs
+    const durationMs = env.clock.monotonicMs() - startedMs - build.pausedMs
     this.#context.onChange?.(this.#region.id, { kind: 'built', count: generation.counts.count, durationMs })
+  }
+
+  /** Undefined unless a breakpoint pauses the build. Then it resolves when the build is resumed or cancelled. */
+  #passBreakpoint(build: Build): Promise<void> | undefined {
+    if (this.#build !== build) return undefined
+    const { env, probe, report, onChange } = this.#context
+    const { done, total = 0, cancel } = build
+    const stage = probe.enterBackground(this.#region.id, 'index.build', () => ({
+      before: [jsonDatum('build', 'index-build', { done, total })],
+      cause: text('causes.index.build', { done, total }),
+    }))
+    const held = stage?.held
+    if (held === undefined) return void stage?.leave()
+    report(this.#region.id)
+    onChange?.(this.#region.id)
+    const pausedAtMs = env.clock.monotonicMs()
+    const cancelled = new Promise((resolve) => cancel.signal.addEventListener('abort', resolve, { once: true }))
+    return Promise.race([held, cancelled]).then(() => {
+      build.pausedMs += env.clock.monotonicMs() - pausedAtMs
+      stage?.leave()
+    })
   }
 
   #serve(generation: Generation): void {

@@ -104,6 +104,10 @@ export const en = {
       'A majority has index {index} on disk, and the entry is of the leader’s own term {term}. It can no longer be lost (Raft paper, section 5.4.2).',
     message: 'A message of type {type} between this node and {peer}. It belongs to no request.',
   },
+  index: {
+    build:
+      'The leader builds the vector index of the region from its data. It has added {done} of {total} vectors, and now adds the next ones.',
+  },
   snapshot: {
     save: 'A new member starts from a snapshot. The leader saves one that names the current members.',
     install:
