@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { Budget, MEBIBYTE } from '../shared/budget'
+import { isLessonColourTable } from '../shared/colour-vector'
 import { LESSON_TABLE } from '../shared/lesson-table'
 import { compareBytes, noBytes } from '../shared/bytes'
 import { groupBy } from '../shared/collections'
@@ -111,7 +112,7 @@ const tableNode = ({
   replicas: definition.replica,
   engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
   columns: definition.columns.length,
-  isOfLesson: definition.comment === LESSON_TABLE,
+  isOfLesson: definition.comment === LESSON_TABLE || (vectors !== undefined && isLessonColourTable(vectors)),
 })
 
 function rowFormatName(source: TableSource, rows: RowFormat | undefined): TableNode['rowFormat'] {

@@ -1,6 +1,9 @@
 import type { ClusterClient, DefinedTable } from '../client/cluster-client'
+import type { VectorTable } from '../client/vectors/vector-table'
 import type { ClusterControl } from '../cluster/cluster-control'
 import type { Clock } from '../env'
+import { colourRows } from '../shared/colour-rows'
+import { COLOUR_INDEX, isLessonColourTable, LESSON_COLOUR_TABLE } from '../shared/colour-vector'
 import { storeIdsOf } from '../shared/model/region'
 import { LESSON_TABLE } from '../shared/lesson-table'
 import { storeNumber } from '../shared/node-number'
@@ -25,6 +28,9 @@ export interface LessonClusterParts {
   >
 }
 
+/** What the table of a lesson contains. */
+export type LessonRows = 'pairs' | 'transactions' | 'colours'
+
 const TABLE = 'lesson'
 /** In a lesson with more stores, the others have no replica. */
 export const MOST_REPLICAS = 3
@@ -40,6 +46,7 @@ export class LessonCluster {
   readonly #parts: LessonClusterParts
   readonly #signal: AbortSignal
   #table: DefinedTable | undefined
+  #colours: VectorTable | undefined
   #regionId: number | undefined
   /** Those with a replica, in the order of {@link storeRoles}. */
   #stores: readonly number[] = []
@@ -72,11 +79,16 @@ export class LessonCluster {
     return this.#table?.name ?? TABLE
   }
 
+  get colours(): VectorTable {
+    if (this.#colours === undefined) throw new SandboxError('INTERNAL', 'The lesson has no table of colours.')
+    return this.#colours
+  }
+
   /**
    * Repairs what is broken, adds missing stores, and creates the table with a single region.
    * @param stores that the lesson needs
    */
-  async prepare(stores: number, hasTransactions: boolean): Promise<void> {
+  async prepare(stores: number, rows: LessonRows): Promise<void> {
     const { client, clock, host } = this.#parts
     const running = () => host.nodes().filter(({ role, state }) => role === 'store' && state === 'running')
     // A store that does not start is replaced by a new one.
@@ -91,14 +103,7 @@ export class LessonCluster {
       return running().every(({ nodeId }) => online.has(nodeId))
     })
     const replicas = Math.min(running().length, MOST_REPLICAS)
-    const table = await client.tables.create({
-      name: await this.#freeName(),
-      comment: LESSON_TABLE,
-      replicas,
-      ...(hasTransactions && { namespace: 'x' }),
-    })
-    this.#table = table
-    const [region] = await client.tables.regions(table)
+    const [region] = await (rows === 'colours' ? this.#createColours(replicas) : this.#createTable(replicas, rows))
     this.#regionId = Number(region?.id?.entityId ?? 0)
     const { entry } = await client.regions.get(this.#regionId)
     this.#stores = storeIdsOf(entry).sort((one, other) => one - other)
@@ -109,11 +114,34 @@ export class LessonCluster {
     if (replicas > 1) await this.waitCopies()
   }
 
-  async #freeName(): Promise<string> {
-    const taken = new Set((await this.#parts.client.tables.list()).map(({ name }) => name))
-    for (let number = 2, name = TABLE; ; number++) {
+  async #createTable(replicas: number, rows: LessonRows) {
+    const { tables } = this.#parts.client
+    this.#table = await tables.create({
+      name: await this.#freeName(TABLE, '-'),
+      comment: LESSON_TABLE,
+      replicas,
+      ...(rows === 'transactions' && { namespace: 'x' }),
+    })
+    return tables.regions(this.#table)
+  }
+
+  async #createColours(replicas: number) {
+    const { vectors } = this.#parts.client
+    this.#colours = await vectors.create({
+      name: await this.#freeName(LESSON_COLOUR_TABLE, '_'),
+      ...COLOUR_INDEX,
+      replicas,
+    })
+    await vectors.put(this.#colours, colourRows())
+    return vectors.regions(this.#colours)
+  }
+
+  async #freeName(wanted: string, separator: string): Promise<string> {
+    const { tables, vectors } = this.#parts.client
+    const taken = new Set([...(await tables.list()), ...(await vectors.list())].map(({ name }) => name))
+    for (let number = 2, name = wanted; ; number++) {
       if (!taken.has(name)) return name
-      name = `${TABLE}-${String(number)}`
+      name = `${wanted}${separator}${String(number)}`
     }
   }
 
@@ -314,7 +342,7 @@ export async function cleanUp(client: ClusterClient): Promise<void> {
   await stopSchedulersUntil(client, 0).finally(() => removeLessonTables(client))
 }
 
-async function removeLessonTables({ tables }: ClusterClient): Promise<void> {
+async function removeLessonTables({ tables, vectors }: ClusterClient): Promise<void> {
   const isOfLesson = ({
     name,
     definition,
@@ -323,6 +351,7 @@ async function removeLessonTables({ tables }: ClusterClient): Promise<void> {
     readonly definition: { readonly comment: string }
   }) => name.startsWith(TABLE) && definition.comment === LESSON_TABLE
   for (const table of await tables.list()) if (isOfLesson(table)) await tables.drop(table)
+  for (const table of await vectors.list()) if (isLessonColourTable(table)) await vectors.drop(table)
 }
 
 /** During a lesson, no region splits, moves or changes its leader automatically. */

@@ -44,6 +44,12 @@ const clusterForms = [
   'expect no copy STORE KEY',
   /** Checks that they are in different regions. */
   'expect KEY apart from KEY',
+  /** With `search` or `watch`, the lesson's table has the 139 colours. */
+  'search for COLOUR expecting VALUE',
+  'watch COLOUR keeping AMOUNT missing VALUE',
+  'compare with all',
+  'pause build',
+  'wait build',
 ] as const
 
 /** On a run of the Lab, whose actions are in quotes. */
@@ -80,6 +86,7 @@ const argumentRules: Readonly<Record<string, ArgumentRule>> = {
     isValid: (value) => stageNames.some((stage) => stage === value),
   },
   AMOUNT: { possible: '30', isValid: (value) => /^[1-9]\d{0,8}$/.test(value) },
+  COLOUR: { possible: '55aa44', isValid: (value) => /^[\da-f]{6}$/.test(value) },
   STORE: {
     possible: storeRoles.join(', '),
     isValid: (value) => storeRoles.some((role) => role === value),

@@ -1,7 +1,7 @@
 import type { Clock } from '../env'
 import { bytesToHex } from '../shared/hex'
 import { valuesOf } from '../shared/statements'
-import type { Breakpoint, StopMode } from '../tracing/breakpoint'
+import type { Breakpoint } from '../tracing/breakpoint'
 import type { OperationName, StageName } from '../shared/stages'
 import { isClientCall, stagesOfOperation } from '../shared/stages'
 import { runComposed } from '../stepping/composed-operation'
@@ -10,13 +10,15 @@ import type { RequestTrace } from '../tracing/trace-probe'
 import type { PausedOperation, TracingControl } from '../tracing/tracing-views'
 import type { LessonMessage, LessonScene, LessonSearch, LessonText } from './lesson'
 import { lessonParts } from './lesson'
-import type { LessonClusterParts } from './lesson-cluster'
+import type { LessonClusterParts, LessonRows } from './lesson-cluster'
 import { cleanUp, LessonCluster } from './lesson-cluster'
+import { LessonColours } from './lesson-colours'
 import type { LessonFailure } from './lesson-failure'
 import { lessonFailed } from './lesson-failure'
 import type { ClusterStatement, Lesson, Placeholder, StoreRole } from './lesson-file'
 import type { LessonPlace } from './lesson-place'
 import { SceneRecorder } from './scene-recorder'
+import { UserBreakpoints } from './user-breakpoints'
 import type { Transfer } from '../stepping/transfers'
 import { tracedTransfer } from '../stepping/transfers'
 
@@ -50,11 +52,11 @@ export class LessonRun implements LessonPlace {
   readonly #cluster: LessonCluster
   readonly #recorder: SceneRecorder
   readonly #rows: readonly string[]
-  readonly #hasTransactions: boolean
+  readonly #kind: LessonRows
+  readonly #colours: LessonColours
+  readonly #ofUser = new UserBreakpoints()
   readonly #onTrace: () => void
   #breakpointIds: readonly string[] = []
-  /** Breakpoints that the lesson has turned off, and the former mode. */
-  #ofUser: { readonly breakpointIds: readonly string[]; readonly mode: StopMode } | undefined
   #traceId: string | undefined
   /** The store whose messages are paused. */
   #receiverId = 0
@@ -76,7 +78,9 @@ export class LessonRun implements LessonPlace {
     const steps = lessonParts.flatMap((part) => lesson.parts[part].steps)
     const rows = steps.flatMap((step) => (step.kind === 'statement' ? valuesOf(step.statement, 'KEY') : []))
     this.#rows = [...new Set(rows)]
-    this.#hasTransactions = steps.some((step) => step.kind === 'statement' && / transfer /.test(step.statement.form))
+    const has = (forms: RegExp) => steps.some((step) => step.kind === 'statement' && forms.test(step.statement.form))
+    this.#kind = has(/^(search|watch) /) ? 'colours' : has(/ transfer /) ? 'transactions' : 'pairs'
+    this.#colours = new LessonColours(this.#cluster, parts.client)
   }
 
   get regionId(): number | undefined {
@@ -92,7 +96,7 @@ export class LessonRun implements LessonPlace {
   }
 
   get scene(): LessonScene {
-    return this.#recorder.scene
+    return { ...this.#recorder.scene, ...this.#colours.scene }
   }
 
   get search(): LessonSearch | undefined {
@@ -111,12 +115,13 @@ export class LessonRun implements LessonPlace {
   async prepare(): Promise<void> {
     // Stores choose no leader while a request that the user has left keeps their time paused.
     await this.#parts.tracing.continueAll()
-    await this.#setUserBreakpointsAside()
-    await this.#cluster.prepare(this.#lesson.stores, this.#hasTransactions)
+    await this.#ofUser.setAside(this.#parts.tracing)
+    await this.#cluster.prepare(this.#lesson.stores, this.#kind)
+    if (this.#kind === 'colours') return
     // The client of traced requests may still know a former leader, which would refuse the first one of the lesson.
     const [row = ''] = this.#rows
     const key = base64(this.#cluster.keyOf(row))
-    const traceId = await this.#send(this.#hasTransactions ? 'TxnGet' : 'KvGet', { key })
+    const traceId = await this.#send(this.#kind === 'transactions' ? 'TxnGet' : 'KvGet', { key })
     await this.#isOver(traceId)
     this.#recorder.begin(this.#lesson, this.#view(traceId)?.stages ?? [])
   }
@@ -138,34 +143,11 @@ export class LessonRun implements LessonPlace {
 
   /** Ends the lesson, and restores the user's breakpoints. */
   async end(): Promise<void> {
-    await this.resume().finally(() => this.#restoreUserBreakpoints())
+    await this.resume().finally(() => this.#ofUser.restore(this.#parts.tracing))
   }
 
   async leave(): Promise<void> {
     await this.#cluster.repair().finally(() => cleanUp(this.#parts.client))
-  }
-
-  /** They would also pause the requests of the lesson. */
-  async #setUserBreakpointsAside(): Promise<void> {
-    const { tracing } = this.#parts
-    const { breakpoints, mode } = tracing.state
-    const enabled = breakpoints.filter(({ isEnabled }) => isEnabled)
-    this.#ofUser = { breakpointIds: enabled.map(({ breakpointId }) => breakpointId), mode }
-    for (const breakpoint of enabled) await tracing.changeBreakpoint({ ...breakpoint, isEnabled: false })
-    await tracing.setMode('all-stop')
-  }
-
-  async #restoreUserBreakpoints(): Promise<void> {
-    const { tracing } = this.#parts
-    const { breakpointIds, mode } = this.#ofUser ?? { breakpointIds: [], mode: tracing.state.mode }
-    this.#ofUser = undefined
-    for (const breakpoint of tracing.state.breakpoints) {
-      // The user may have changed or removed some.
-      if (breakpointIds.includes(breakpoint.breakpointId)) {
-        await tracing.changeBreakpoint({ ...breakpoint, isEnabled: true })
-      }
-    }
-    await tracing.setMode(mode)
   }
 
   /** Replaces placeholders such as `{leader}`. */
@@ -212,6 +194,8 @@ export class LessonRun implements LessonPlace {
       case 'resume':
         return this.resume()
       case 'kill STORE':
+        // The picture must not show an answer of a store that is down.
+        this.#colours.scene = {}
         return cluster.end(first as StoreRole, 'kill')
       case 'stop STORE':
         return cluster.end(first as StoreRole, 'stop')
@@ -249,6 +233,16 @@ export class LessonRun implements LessonPlace {
         return expectSame('unexpectedValue', cluster.copyOn(first as StoreRole, second), undefined)
       case 'expect KEY apart from KEY':
         return expectSame('other', cluster.areApart(first, second), true)
+      case 'search for COLOUR expecting VALUE':
+        return this.#colours.search(first, second)
+      case 'watch COLOUR keeping AMOUNT missing VALUE':
+        return this.#colours.watch(first, Number(second), third)
+      case 'compare with all':
+        return this.#colours.compare()
+      case 'pause build':
+        return this.#pauseBuild()
+      case 'wait build':
+        return this.#pausedOperation().then(() => undefined)
     }
   }
 
@@ -307,6 +301,12 @@ export class LessonRun implements LessonPlace {
     if (!stagesOfOperation.KvPut.has(stage)) return this.#addBreakpoint({ stage, nodeId, regionId: this.regionId })
     const prefixes = this.#rows.map((row) => this.#cluster.keyOf(row))
     return this.#addBreakpoint({ stage, nodeId, operation: 'KvPut', keys: { prefixes, table: undefined } })
+  }
+
+  /** Before its second part. The clocks continue, because a store answers "not ready" only after a while. */
+  async #pauseBuild(): Promise<void> {
+    await this.#parts.tracing.setMode('non-stop')
+    await this.#addBreakpoint({ stage: 'index.build', regionId: this.regionId, hitCount: 2 })
   }
 
   #pauseMessagesTo(role: StoreRole): Promise<void> {

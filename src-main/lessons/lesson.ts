@@ -10,8 +10,8 @@ export interface LessonText {
 export const lessonParts = ['see', 'guess', 'do', 'keep'] as const
 export type LessonPart = (typeof lessonParts)[number]
 
-/** The subject of a lesson. `stores` and `ranges` are on Live, `storage` is on Storage. */
-export const lessonPictures = ['stores', 'ranges', 'storage', 'lab'] as const
+/** The subject of a lesson. `stores` and `ranges` are on Live, `storage` is on Storage, and `search` has a screen of its own. */
+export const lessonPictures = ['stores', 'ranges', 'storage', 'search', 'lab'] as const
 export type LessonPicture = (typeof lessonPictures)[number]
 
 /** The search for a row in the storage engine of a store. */
@@ -27,6 +27,17 @@ export interface LessonMessage {
   readonly to: number
 }
 
+/** A search of the lesson's colours that the page lets the user watch. */
+export interface LessonWatch {
+  readonly tableId: number
+  /** The query, as `#rrggbb`. */
+  readonly colour: string
+  readonly count: number
+  readonly efSearch: number
+  /** Whether the page also shows an exact search. */
+  readonly isCompared: boolean
+}
+
 /** Results of statements that are not traced, for the picture on Live. */
 export interface LessonScene {
   /** The stores that the lesson names, if one of them has no replica. */
@@ -37,6 +48,10 @@ export interface LessonScene {
   readonly version?: number
   /** The user's last request, if it asked one store for its copy. `value` is undefined without such a row. */
   readonly read?: { readonly storeId: number; readonly row: string; readonly value: string | undefined } | undefined
+  /** The user's last search for a colour. `found` names the nearest; it is undefined if the index was not ready. */
+  readonly searched?: { readonly storeId: number; readonly colour: string; readonly found: string | undefined }
+  /** For the picture `search`. */
+  readonly watch?: LessonWatch
   /** The transfer of a second program, which is not traced. */
   readonly transfer?: {
     readonly amount: number

@@ -19,9 +19,21 @@ export const COLOUR_INDEX = {
 /** With it, the three levels have 139, 35 and 6 colours. Other indexes draw their seed, but lessons rely on this graph. */
 export const COLOUR_SEED = 75
 
-/** Whether a table is the example, so that its vectors can be shown as colours. */
-export const isColourTable = (table: { readonly name: string; readonly index: VectorIndexDefinition }): boolean =>
-  /^colours(?:_\d+)?$/.test(table.name) && isColourIndex(table.index)
+/** A lesson writes the colours to a table of its own. */
+export const LESSON_COLOUR_TABLE = 'lesson_colours'
+
+interface NamedIndex {
+  readonly name: string
+  readonly index: VectorIndexDefinition
+}
+
+/** Whether a table is the example or that of a lesson, so that its vectors can be shown as colours. */
+export const isColourTable = (table: NamedIndex): boolean =>
+  /^(?:lesson_)?colours(?:_\d+)?$/.test(table.name) && isColourIndex(table.index)
+
+/** Vector tables have no comment, so the name and the index mark the table of a lesson. */
+export const isLessonColourTable = (table: NamedIndex): boolean =>
+  table.name.startsWith(LESSON_COLOUR_TABLE) && isColourTable(table)
 
 /** Whether an index is defined like that of the example. */
 export function isColourIndex(index: VectorIndexDefinition): boolean {

@@ -81,7 +81,9 @@ export class StoreNode {
     }
     const openIndex: OpenIndex = options.openIndex ?? ((definition, seed) => new SlicedIndex(definition, seed, clock))
     const { probe = noProbe } = options
-    this.vectorIndexes = new VectorIndexes({ env, rawEngine, openIndex, probe, report, onWarning }, (id) => this.meta.find(id))
+    this.vectorIndexes = new VectorIndexes({ env, rawEngine, openIndex, probe, report, onWarning }, (id) =>
+      this.meta.find(id),
+    )
     const listener = this.vectorIndexes.listenBefore(reportRegionEvents(this.meta, { report, onChanged, onFailed }))
     const records = this.meta.regions
     this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))

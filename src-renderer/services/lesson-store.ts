@@ -9,10 +9,11 @@ export const useLessonStore = defineStore('lesson', () => {
   const progress = shallowRef<LessonProgress>()
   const lessons = shallowRef<readonly LessonSummary[]>([])
   const latestRequest = new LatestRequest()
-  /** Each lesson belongs to one of three screens. */
+  /** Each lesson belongs to one of four screens. */
   const onStorage = computed(() => (progress.value?.picture === 'storage' ? progress.value : undefined))
+  const onSearch = computed(() => (progress.value?.picture === 'search' ? progress.value : undefined))
   const inLab = computed(() => (progress.value?.lab === undefined ? undefined : progress.value))
-  const onLive = computed(() => ((onStorage.value ?? inLab.value) ? undefined : progress.value))
+  const onLive = computed(() => ((onStorage.value ?? onSearch.value ?? inLab.value) ? undefined : progress.value))
   /** The screen must not show the answer yet. */
   const isGuessing = computed(() => ['see', 'guess'].includes(progress.value?.part ?? ''))
 
@@ -29,5 +30,5 @@ export const useLessonStore = defineStore('lesson', () => {
     lessons.value = await client.lessons.list.query()
   }
 
-  return { progress, onLive, onStorage, inLab, isGuessing, lessons, receive, load, loadList }
+  return { progress, onLive, onStorage, onSearch, inLab, isGuessing, lessons, receive, load, loadList }
 })

@@ -48,9 +48,17 @@ export function openForLesson(isDrawerOpen: Ref<boolean>, lesson: () => LessonPr
   )
 }
 
-/** The screen with its picture. */
+const routeOfPicture = {
+  stores: 'live',
+  ranges: 'live',
+  storage: 'storage',
+  search: 'search-lesson',
+  lab: 'lab',
+} as const
+
+/** The name of the route with its picture. */
 export const screenOfLesson = (lesson: Pick<LessonSummary, 'picture'> | undefined): string =>
-  lesson?.picture === 'lab' || lesson?.picture === 'storage' ? lesson.picture : 'live'
+  routeOfPicture[lesson?.picture ?? 'stores']
 
 /** Shows the screen with its picture. A notice says why one does not start. */
 export function useStartLesson(): (lessonId: string) => Promise<boolean> {

@@ -26,7 +26,7 @@ export function useLinkToHere(): () => Promise<string> {
     if (name === 'raft-course') return linkTo(`${path}?step=${String(Number(query['step']) || 1)}`)
     const [, screen = ''] = path.split('/')
     const { progress: lesson } = lessons
-    if (lesson && screenOfLesson(lesson) === screen) return linkTo(`/learn?lesson=${lesson.lessonId}`)
+    if (lesson && screenOfLesson(lesson) === name) return linkTo(`/learn?lesson=${lesson.lessonId}`)
     return linkTo(screen === 'lab' ? await lab.link() : `/${screen}`)
   }
 }

@@ -79,6 +79,7 @@ export const routes: RouteRecordRaw[] = [
   { path: '/learn', name: 'learn', component: () => import('../screens/learn/LearnScreen.vue') },
   // `?step=3`
   { path: '/learn/raft', name: 'raft-course', component: () => import('../screens/learn/course/CourseScreen.vue') },
+  { path: '/learn/search', name: 'search-lesson', component: () => import('../screens/learn/SearchLessonScreen.vue') },
   { path: '/live', name: 'live', component: () => import('../screens/live/LiveScreen.vue') },
   // A table's id, the keys of all tables, or the form for a new one.
   { path: '/data/:table(\\d+|all|new)?', name: 'data', component: () => import('../screens/data/DataScreen.vue') },

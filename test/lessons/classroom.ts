@@ -26,7 +26,7 @@ export const lessons = [...lessonSources]
 
 /** The ids of those that need neither the Lab nor RocksDB. */
 export const simulated = lessons
-  .filter(({ picture }) => picture === 'stores' || picture === 'ranges')
+  .filter(({ picture }) => picture !== 'lab' && picture !== 'storage')
   .map(({ lessonId }) => lessonId)
 
 /** {@link Classroom.state} without rows of the user. */

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest'
 import type { LessonText } from '../../src-main/lessons/lesson'
 import { lessonParts } from '../../src-main/lessons/lesson'
 import type { Lesson } from '../../src-main/lessons/lesson-file'
+import { LessonCheck, textsOf as claimedTextsOf } from '../renderer/claims/live/lesson-check'
 import { Classroom, lessons, simulated, sound } from './classroom'
+import { searchLessonClaims, SearchTruth } from './search-lesson-claims'
 
 describe('lessons', () => {
   it('numbers lessons from 1', () => {
@@ -28,6 +30,21 @@ describe('lessons', () => {
     expect(await room.state()).toEqual(sound)
     const { client } = room.cluster
     expect(await room.cluster.run(client.regions.list())).toEqual([])
+  })
+
+  it('says only what is true about the searches of find-what-is-similar', async () => {
+    const lesson = lessons.find(({ picture }) => picture === 'search')!
+    const room = await Classroom.open({ coordinators: 1, stores: 1 })
+    await room.start(lesson.lessonId)
+    await room.finish()
+    const texts = new LessonCheck()
+    for (const progress of room.told) {
+      const watch = progress?.scene?.watch
+      if (progress === undefined || watch === undefined || progress.state === 'working') continue
+      texts.check(lesson, searchLessonClaims[lesson.lessonId]!, [progress], new SearchTruth(watch), 'one store')
+    }
+    expect([...texts.falsehoods.values()]).toEqual([])
+    expect([...texts.met].sort()).toEqual(claimedTextsOf(lesson).toSorted())
   })
 
   it('says what inside-the-engine needs if the engine does not report its files', async () => {

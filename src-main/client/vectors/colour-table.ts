@@ -1,5 +1,5 @@
 import { colourRows } from '../../shared/colour-rows'
-import { COLOUR_INDEX, COLOUR_TABLE, isColourTable } from '../../shared/colour-vector'
+import { COLOUR_INDEX, COLOUR_TABLE, isColourTable, isLessonColourTable } from '../../shared/colour-vector'
 import { DEFAULT_SCHEMA } from '../../shared/table-description'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ClusterClient } from '../cluster-client'
@@ -28,7 +28,7 @@ export async function ensureColourTable(client: ClusterClient, options: Operatio
 async function findOrCreate({ tables, vectors }: ClusterClient, options: OperationOptions): Promise<VectorTable> {
   const inSchema = { ...options, schema: DEFAULT_SCHEMA }
   const [others, withVectors] = await Promise.all([tables.list(inSchema), vectors.list(inSchema)])
-  const known = withVectors.find(isColourTable)
+  const known = withVectors.find((table) => isColourTable(table) && !isLessonColourTable(table))
   if (known !== undefined) return known
   const taken = new Set([...others, ...withVectors].map(({ name }) => name.toLowerCase()))
   let name = COLOUR_TABLE

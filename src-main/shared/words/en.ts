@@ -4,6 +4,7 @@ import { en as tracing } from './trace/en'
 import { en as learn } from './learn/en'
 import { en as lab } from './lab/en'
 import { en as raftLog } from './raft-log/en'
+import { en as vectorLessons } from './vector-lessons/en'
 import { en as labRequests } from './lab-requests/en'
 import { en as requestBars } from './request-bars/en'
 import { en as story } from './story/en'
@@ -148,6 +149,7 @@ export const en = {
   raftLog,
   requestBars,
   labRequests,
+  vectorLessons,
   story,
   raftCourse,
   ownRaft,

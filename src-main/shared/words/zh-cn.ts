@@ -4,6 +4,7 @@ import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as learn } from './learn/zh-cn'
 import { zhCN as lab } from './lab/zh-cn'
 import { zhCN as raftLog } from './raft-log/zh-cn'
+import { zhCN as vectorLessons } from './vector-lessons/zh-cn'
 import { zhCN as labRequests } from './lab-requests/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
 import { zhCN as story } from './story/zh-cn'
@@ -148,6 +149,7 @@ export const zhCN: Messages = {
   raftLog,
   requestBars,
   labRequests,
+  vectorLessons,
   story,
   raftCourse,
   ownRaft,

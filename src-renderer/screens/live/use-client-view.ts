@@ -108,7 +108,17 @@ export function useClientView() {
 
   /** The client of a lesson, while no request is traced. */
   function untraced(): StageRequest | undefined {
-    const { read } = scene.value ?? {}
+    const { read, searched } = scene.value ?? {}
+    if (searched !== undefined) {
+      const { storeId, colour, found } = searched
+      const isRefusal = found === undefined
+      const answer = { share: 1, text: isRefusal ? t('vectorLessons.notReady') : undefined, isRefusal }
+      return {
+        text: t('vectorLessons.search', { colour }),
+        state: found === undefined ? t('vectorLessons.waits') : t('vectorLessons.found', { name: found }),
+        calls: [{ storeId, answer }],
+      }
+    }
     if (read === undefined) {
       return (
         versions.value && {

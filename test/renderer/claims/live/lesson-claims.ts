@@ -1,4 +1,5 @@
 import { idOf } from '../truth'
+import { indexLessonClaims } from './index-lesson-claims'
 import type { LessonClaims, Named } from './lesson-check'
 import { EXPLAINS } from './lesson-check'
 import type { LiveTruth } from './live-truth'
@@ -65,6 +66,7 @@ const prewrites = (truth: LiveTruth) => truth.calls.filter(({ method }) => metho
 
 /** For the lessons on Live, by their ids. */
 export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
+  'the-index-is-gone': indexLessonClaims,
   'one-write': {
     'You write a row.': ({ leader, other, third }, truth) =>
       truth.leads(leader) && truth.indexOf(leader, 'ada') > 0 && areSame(truth.stores, ids(leader, other, third)),

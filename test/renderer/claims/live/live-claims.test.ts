@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest'
+import { searchLessonClaims } from '../../../lessons/search-lesson-claims'
 import { storageLessonClaims } from '../../../lessons/storage-lesson-claims'
 import { labLessonClaims } from './lab-lesson-claims'
 import { keyOf, textsOf } from './lesson-check'
@@ -18,7 +19,8 @@ describe('Live says only what is true', () => {
 })
 
 it.each(lessons)('each text of $lessonId has a claim or only explains, and each claim has a text', (lesson) => {
-  const claims = { ...lessonClaims, ...labLessonClaims, ...storageLessonClaims }[lesson.lessonId] ?? {}
+  const claims =
+    { ...lessonClaims, ...labLessonClaims, ...storageLessonClaims, ...searchLessonClaims }[lesson.lessonId] ?? {}
   const texts = textsOf(lesson)
   const missing = texts.filter((text) => keyOf(text, claims) === undefined)
   expect(missing, 'Add the first words of the text to the claims of its lesson').toEqual([])

@@ -74,6 +74,7 @@ export class ProgramWatch {
       epochMs: clock.epochMs,
       rows: new Map(),
       regions: new Map(),
+      indexes: new Map(),
       calls: [],
       commands: [],
       lookUps: [],
@@ -137,8 +138,10 @@ export class ProgramWatch {
   settled(): void {
     // Most events are heartbeats, and a look at everything would take longer than they do.
     let state = ''
-    for (const { raftManager } of this.#nodes.nodes.values()) {
-      for (const { lastStatus, log: stored } of raftManager.nodes) {
+    for (const { raftManager, role: node } of this.#nodes.nodes.values()) {
+      for (const { regionId, lastStatus, log: stored } of raftManager.nodes) {
+        const index = node instanceof StoreNode ? node.vectorIndexes.find(regionId)?.state : undefined
+        if (index !== undefined) state += String(index.build?.done)
         const { role, term, vote, log } = lastStatus
         state +=
           role +
@@ -161,6 +164,8 @@ export class ProgramWatch {
         return [id, { state, version: epoch.version, range: keys }]
       })
       this.#note(historyIn(this.truth.regions, nodeId), Object.fromEntries(regions))
+      const [index] = regions.flatMap(([id]) => role.vectorIndexes.find(id)?.state ?? [])
+      this.#note(historyIn(this.truth.indexes, nodeId), index && { isReady: index.isReady, build: index.build })
     }
   }
 

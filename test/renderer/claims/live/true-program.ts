@@ -1,3 +1,4 @@
+import type { RegionIndexState } from '../../../../src-main/shared/model/index-state'
 import type { History, TrueRun } from '../true-run'
 
 /** In the storage engine of a store. */
@@ -57,6 +58,8 @@ export interface TrueProgram extends TrueRun {
   readonly rows: Map<number, History<Readonly<Record<string, TrueRow>>>>
   /** By store, and then by region. */
   readonly regions: Map<number, History<Readonly<Record<number, TrueRegion>>>>
+  /** By store: its vector index, if it has one. */
+  readonly indexes: Map<number, History<Pick<RegionIndexState, 'isReady' | 'build'> | undefined>>
   readonly calls: TrueCall[]
   /** Clients have asked the coordinators for regions. */
   readonly lookUps: Array<{ readonly at: number; readonly client: number }>

@@ -1,0 +1,75 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RankedVector, RecordedSearch } from '../../../src-main/shared/model/watched-search'
+import { provideCommands } from '../../services/commands/command-registry'
+import NearestTable from '../data/watch/NearestTable.vue'
+import { momentsOfSearch } from '../data/watch/search-moments'
+import SearchPlayer from '../data/watch/SearchPlayer.vue'
+import { useWatchWords } from '../data/watch/watch-words'
+
+/** A search of a lesson's colours. The user can step through it at any time. */
+const { search, isCompared } = defineProps<{
+  search: RecordedSearch
+  /** Goes to the last step, Compare with all. */
+  isCompared: boolean
+}>()
+
+const { t } = useI18n()
+const words = useWatchWords(() => ({ search, isColours: true }))
+const moments = computed(() => momentsOfSearch(search))
+const last = computed(() => moments.value.length - 1)
+const at = ref(0)
+watch([() => search, () => isCompared], () => (at.value = isCompared ? last.value : 0), { immediate: true })
+const moment = computed(() => moments.value[at.value])
+const named = (vectors: readonly RankedVector[]) =>
+  vectors.flatMap(({ id }) => search.drawn.find((each) => each.id === id) ?? [])
+
+provideCommands([
+  {
+    id: 'tracing.over',
+    title: () => t('live.next'),
+    group: 'run',
+    keys: ['F10'],
+    browserKeys: ['F10', 'Alt+F10'],
+    unavailable: () => (at.value < last.value ? undefined : words.say('lastStep')),
+    run: () => void (at.value += 1),
+  },
+])
+</script>
+
+<template>
+  <SearchPlayer v-model="at" class="grow" :search :moments :words>
+    <div class="below">
+      <template v-if="at === last">
+        <NearestTable
+          :title="t('vectorLessons.byIndex', { number: search.comparedCount })"
+          :vectors="named(search.answer)"
+          :words
+        />
+        <NearestTable
+          :title="t('vectorLessons.byAll', { number: search.exact.distanceCount })"
+          :vectors="named(search.exact.answer)"
+          :missed="search.exact.missed"
+          :words
+        />
+      </template>
+      <p v-else-if="moment" class="line medium">{{ words.tell(moment)[1] }}</p>
+    </div>
+  </SearchPlayer>
+</template>
+
+<style scoped>
+.below {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(200px, 320px));
+  gap: 12px 40px;
+  align-content: start;
+  min-height: 60px;
+  padding-top: 14px;
+}
+
+.line {
+  grid-column: 1 / -1;
+}
+</style>

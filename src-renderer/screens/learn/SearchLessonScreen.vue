@@ -1,0 +1,69 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { vectorOfColour } from '../../../src-main/shared/colour-vector'
+import ErrorCard from '../../services/ErrorCard.vue'
+import { useLessonStore } from '../../services/lesson-store'
+import { openForLesson } from '../../services/lessons'
+import ScreenFrame from '../../services/ScreenFrame.vue'
+import { useInView } from '../../ui/in-view'
+import LoadingNote from '../../ui/LoadingNote.vue'
+import { useWatchedSearch } from '../data/watch/use-watched-search'
+import LessonAside from '../live/LessonAside.vue'
+import LessonSearch from './LessonSearch.vue'
+
+/** The screen of a lesson with the picture `search`. Without such a lesson, it leads to Learn. */
+const { t } = useI18n()
+const router = useRouter()
+const lesson = useLessonStore()
+const isInView = useInView()
+const isDrawerOpen = ref(false)
+openForLesson(isDrawerOpen, () => lesson.onSearch)
+
+const watched = computed(() => lesson.onSearch?.scene?.watch)
+const input = computed(() => {
+  if (watched.value === undefined) return undefined
+  const { tableId, colour, count, efSearch } = watched.value
+  return { tableId, like: { values: [...(vectorOfColour(colour) ?? [])] }, count, efSearch }
+})
+const { search, error, record } = useWatchedSearch(
+  () => input.value,
+  () => isInView.value,
+)
+
+const isWithoutLesson = () => isInView.value && lesson.onSearch === undefined
+watch(
+  isWithoutLesson,
+  async () => {
+    // The progress of a lesson that has just started may still be on its way.
+    if (isWithoutLesson()) await lesson.load()
+    if (isWithoutLesson()) await router.replace('/learn')
+  },
+  { immediate: true },
+)
+</script>
+
+<template>
+  <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.learn')" :aside-label="t('live.explanation')" flush>
+    <div class="lesson-search column">
+      <ErrorCard v-if="watched && error" :error :retry="record" />
+      <LessonSearch v-else-if="watched && search" :search :is-compared="watched.isCompared" />
+      <LoadingNote v-else-if="lesson.onSearch?.state !== 'failed'" :text="t('vectorLessons.preparing')" />
+    </div>
+    <template v-if="lesson.onSearch" #aside><LessonAside :progress="lesson.onSearch" /></template>
+  </ScreenFrame>
+</template>
+
+<style scoped>
+.lesson-search {
+  min-height: 100%;
+  padding: 0 26px 14px 24px;
+}
+
+@media (max-width: 599px), (max-height: 479px) {
+  .lesson-search {
+    padding: 0 12px;
+  }
+}
+</style>
