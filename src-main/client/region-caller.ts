@@ -59,6 +59,8 @@ export interface RegionAnswer<Output extends DescMessage> {
 
 /** After more redirects, wait until the nodes agree on the leader and the epoch. */
 const REDIRECTS_WITHOUT_PAUSE = 2
+/** More than the pause before an attempt and a store's wait for its index together. */
+const LAST_ATTEMPT_MS = 1_500
 
 /** Finds the leader, uses the hints in errors, and retries until the deadline. */
 export class RegionCaller {
@@ -244,6 +246,8 @@ class Attempts {
   readonly #key: Uint8Array
   readonly #random: Random
   #pauses = 0
+  /** A store waits for its index before it refuses. If the deadline ends this wait, the last refusal explains more. */
+  #lateRefusal: unknown
   readonly #isRead: boolean
 
   constructor(
@@ -280,6 +284,8 @@ class Attempts {
   refused(error: ErrorMessage): void {
     this.failures++
     this.lastFailure = responseError({ error })
+    const isLate = error.errcode === Errno.EVECTOR_INDEX_NOT_READY && this.deadline.remainingMs < LAST_ATTEMPT_MS
+    this.#lateRefusal = isLate ? this.lastFailure : undefined
   }
 
   /** @throws SandboxError if another attempt cannot help or could write twice */
@@ -306,6 +312,8 @@ class Attempts {
 
   async pause(): Promise<void> {
     this.redirects = 0
+    if (SandboxError.is(this.lastFailure, 'RPC_DEADLINE_EXCEEDED'))
+      this.lastFailure = this.#lateRefusal ?? this.lastFailure
     const pauseMs = retryPauseMs(++this.#pauses, this.#random)
     await this.guard(() => this.deadline.pause(pauseMs, this.lastFailure, this.#what))
   }
