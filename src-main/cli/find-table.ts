@@ -56,6 +56,12 @@ export async function findVectorTable(...[reader, name, schema, signal]: Search)
   return tables.some(isNamed(name, schema)) ? undefined : vectorTables.find(isNamed(name, schema))
 }
 
+/** As {@link findTable}, for a vector index of the SQL layer. Undefined for other names. */
+export async function findSqlVectors(...search: Search): Promise<VectorTable | undefined> {
+  const { exact, similar } = await tablesNamed(...search)
+  return (exact ?? (similar.length === 1 ? similar[0] : undefined))?.vectors
+}
+
 /** As {@link findVectorTable}, for `--table`. */
 export async function vectorTableOption(reader: TableReader, options: ParsedOptions, signal: AbortSignal) {
   const name = options.text('table')

@@ -14,6 +14,7 @@ import { withTable } from './connection'
 import { findTable, vectorTableOption } from './find-table'
 import type { Option, ParsedOptions } from './options'
 import { clusterOptions, writingOptions } from './options'
+import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { isRaw, readKeys, readPair, readRowArgument } from './row-arguments'
 import type { NamedCells } from './table-rows'
 import { rowJson, shortCell, shownRow } from './table-rows'
@@ -84,12 +85,13 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
       placeholder: 'FILE',
       help: 'write the exact bytes of the value to this file; - for standard output',
     },
+    scalarsOption,
     ...clusterOptions,
   ],
   async run(options, world) {
     const keysOf = await readKeys(options, world)
     return withTable(world, options, 'reads', async (client, { tables }) => {
-      const vectors = await vectorTableOption(tables, options, world.signal)
+      const vectors = await vectorTableToRead(tables, options.text('table'), 'printed', options, world)
       if (vectors !== undefined) return (await vectorRows()).getVector(client, vectors, options, world)
       const words = await keyWords(tables, options, world.signal, findTable)
       const names = await tables.catalogue()

@@ -15,6 +15,7 @@ import { withClient } from './connection'
 import { findOwnTable, findTable, findVectorTable, shortName } from './find-table'
 import type { Option } from './options'
 import { clusterOptions, refused, writingOptions } from './options'
+import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { incomplete, readByRegion } from './pairs-by-region'
 import { RefusedLines } from './refused-lines'
 import { expectColumns } from './table-rows'
@@ -33,6 +34,7 @@ Vectors are exported as JSON lines.`,
       placeholder: rowFileFormats.join('|'),
       help: 'default: by the name of the file, such as rows.jsonl, or else csv',
     },
+    scalarsOption,
     ...clusterOptions,
   ],
   async run(options, world) {
@@ -40,7 +42,7 @@ Vectors are exported as JSON lines.`,
     const path = options.text('output')
     const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? 'csv'
     return withClient(world, options, 'reads', async (client, { reader }) => {
-      const vectors = await findVectorTable(reader, name, options.text('schema'), world.signal)
+      const vectors = await vectorTableToRead(reader, name, 'needed', options, world)
       if (vectors !== undefined) return exportVectors(client, vectors, options, world)
       const table = await findTable(reader, name, options.text('schema'), world.signal)
       expectColumns(table, 'Try again later.')

@@ -13,9 +13,10 @@ import { hexOption, keyOptions, keyWords, readable, bytesOf } from './byte-argum
 import type { Command, Output } from './command'
 import { exitStatus, jsonLine, WRITE_CHARACTERS } from './command'
 import { withTable } from './connection'
-import { findTable, vectorTableOption } from './find-table'
+import { findTable } from './find-table'
 import type { ParsedOptions } from './options'
 import { clusterOptions, refused } from './options'
+import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { incomplete, readByRegion } from './pairs-by-region'
 import type { NamedCells } from './table-rows'
 import { expectColumns, keysFrom, rowJson, shortCell, shownRow, textOrderNote } from './table-rows'
@@ -39,13 +40,15 @@ In a vector table, START and END are ids.`,
     { name: 'limit', placeholder: 'N', help: 'print at most this many pairs' },
     { name: 'keys', help: 'print keys without values' },
     { name: 'count', help: 'print only the number of pairs' },
+    scalarsOption,
     ...clusterOptions,
   ],
   async run(options, world) {
     const { output, signal } = world
     const limit = options.wholeNumber('limit', 0, Number.MAX_SAFE_INTEGER) ?? Infinity
     return withTable(world, options, 'reads', async (client, { tables }) => {
-      const vectors = await vectorTableOption(tables, options, signal)
+      const scalars = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'
+      const vectors = await vectorTableToRead(tables, options.text('table'), scalars, options, world)
       if (vectors !== undefined) return listVectors(limit, client, vectors, options, world)
       const words = await keyWords(tables, options, signal, findTable)
       // With --hex, rows are pairs as well.

@@ -11,12 +11,13 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import { MOST_NEAREST } from '../client/vectors/vector-reads'
 import type { Command } from './command'
-import { exitStatus, jsonLine } from './command'
+import { exitStatus, jsonLine, unlessInterrupted } from './command'
 import { requireOwnCluster, withClient } from './connection'
 import { explainedSearchText } from './explain-search'
-import { findTable, findVectorTable, shortName } from './find-table'
+import { findTable, shortName } from './find-table'
 import type { ParsedOptions } from './options'
 import { clusterOptions, refused } from './options'
+import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { textTable } from './shapes'
 
 export const searchCommand: Command = {
@@ -36,6 +37,7 @@ export const searchCommand: Command = {
     { name: 'ef', placeholder: 'N', help: 'candidates that HNSW keeps (efSearch): more are slower and miss less' },
     { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it has missed' },
     { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' },
+    scalarsOption,
     ...clusterOptions,
   ],
   async run(options, world) {
@@ -53,7 +55,9 @@ export const searchCommand: Command = {
     if (efSearch !== undefined && options.flag('connection')) throw refused('--ef cannot be combined with --connection')
     // DingoDB's own nodes keep efSearch for later searches, so the guard counts it as a change.
     return withClient(world, options, efSearch === undefined ? 'reads' : 'writes', async (client, { reader }) => {
-      const table = await findVectorTable(reader, name, options.text('schema'), signal)
+      const find = () => vectorTableToRead(reader, name, options.flag('where') ? 'needed' : 'printed', options, world)
+      // Only the map of regions has the indexes that no list names.
+      const table = (await find()) ?? (await unlessInterrupted(reader.maps(), signal).then(find))
       if (table === undefined) {
         const other = await findTable(reader, name, options.text('schema'), signal)
         throw refused(`${shortName(other)} is not a vector table`, 'Create one with "table create NAME --vector N"')

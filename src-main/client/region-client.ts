@@ -369,3 +369,12 @@ export async function replicasToCreate(
   await awaitStores(core, replicas ?? (engine === 'raft' ? USUAL_REPLICAS : 1), deadline, onWait)
   return replicas ?? defaultReplicas(core, engine, deadline)
 }
+
+/** The default for a vector table. DingoDB puts it on index nodes, of which it can have fewer than stores. */
+export async function replicasForVectors(core: ClientCore, deadline: Deadline): Promise<number> {
+  const { storemap } = await core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
+  const nodes = (storemap?.stores ?? []).filter(
+    ({ storeType, inState }) => storeType === StoreType.NODE_TYPE_INDEX && inState === StoreInState.STORE_IN,
+  )
+  return nodes.length > 0 ? Math.min(USUAL_REPLICAS, nodes.length) : replicasToCreate(core, {}, deadline)
+}

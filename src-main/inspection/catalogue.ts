@@ -1,3 +1,4 @@
+import { largerKey, smallerKey } from '../shared/bytes'
 import { groupBy } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import type { RowFormat } from '../shared/rows/row-columns'
@@ -5,7 +6,7 @@ import { rowFormatOf } from '../shared/rows/row-columns'
 import { TimeZone } from '../shared/rows/time-zone'
 import { isTransactionalKey, partitionIdOf } from '../shared/store-key'
 import { text } from '../shared/words/text'
-import type { Region } from '../shared/model/region'
+import type { Region, RegionEntry } from '../shared/model/region'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Schema } from '../rpc/generated/dingodb/meta_pb'
 import { TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
@@ -166,9 +167,9 @@ export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: 
     const [{ name: regionName, schemaId, tableId } = { name: '', schemaId: 0, tableId: 0 }] = own
     const [, name] = REGION_NAME.exec(regionName) ?? []
     if (name === undefined || ownId === 0) continue
-    const partitions = own.map(partitionMessage)
-    const definition = messageOf(TableDefinitionSchema, { name, tablePartition: { partitions } })
     const vectorIndex = own[0]?.vectorIndex
+    const partitions = (vectorIndex ? wholePartitions(own) : own).map(partitionMessage)
+    const definition = messageOf(TableDefinitionSchema, { name, tablePartition: { partitions } })
     if (vectorIndex !== undefined) definition.indexParameter = indexParameterMessage(vectorIndex)
     const schema = String(schemaId)
     schemas.set(schemaId, { schemaId, name: schema })
@@ -179,13 +180,38 @@ export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: 
   return {
     schemas: [...schemas.values()],
     tables: all
-      .filter(({ tableId, parentId }) => tableId === parentId)
+      // A vector index can be read without its table.
+      .filter(({ tableId, parentId, definition }) =>
+        listed.has(parentId) ? tableId === parentId : definition.indexParameter !== undefined,
+      )
       .map((table) => ({
         ...table,
         source: 'regions',
         indexes: (byParent.get(table.tableId) ?? []).filter(({ tableId }) => tableId !== table.tableId),
       })),
   }
+}
+
+/** Joins the regions of each partition. */
+const wholePartitions = (regions: readonly Region[]): TablePartition[] =>
+  [...groupBy(regions, ({ partitionId }) => partitionId)].map(([partitionId, own]) => ({
+    partitionId,
+    range: own
+      .map(({ range }) => range)
+      .reduce((all, { start, end }) => ({ start: smallerKey(all.start, start), end: largerKey(all.end, end) })),
+  }))
+
+/** Whether a region is like those that the SQL layer creates for a vector index. */
+export const isOfSqlVectors = ({ vectorIndex, range, state }: RegionEntry): boolean =>
+  vectorIndex !== undefined && isTransactionalKey(range.start) && !state.startsWith('REGION_DELET')
+
+/** As {@link tablesOfRegions}, without those that the coordinators list. @param regions see {@link isOfSqlVectors} */
+export function vectorIndexesOfRegions(regions: readonly Region[], { vectorTables = [] }: TableList): TableList {
+  const listed = new Set(vectorTables.map(({ indexId }) => indexId))
+  return tablesOfRegions(
+    regions.filter(({ indexId }) => !listed.has(indexId)),
+    () => false,
+  )
 }
 
 /** INVALID_ARGUMENT: changes beside the SQL layer would damage its indexes and its list of tables. */

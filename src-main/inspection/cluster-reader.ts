@@ -2,6 +2,7 @@ import { Budget, MEBIBYTE } from '../shared/budget'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { MappedRegion } from '../shared/model/mapped-region'
+import type { RegionEntry } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
 import type { Clock } from '../env'
 import type { ClusterClient } from '../client/cluster-client'
@@ -9,7 +10,14 @@ import type { DefinedTable } from '../client/table-client'
 import type { IndexSummaries } from './ask-indexes'
 import { refreshIndexes } from './ask-indexes'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
-import { catalogueOf, listedSchemaOf, readVectorTables, tablesOfRegions } from './catalogue'
+import {
+  catalogueOf,
+  isOfSqlVectors,
+  listedSchemaOf,
+  readVectorTables,
+  tablesOfRegions,
+  vectorIndexesOfRegions,
+} from './catalogue'
 import { findLeaders } from './find-leaders'
 import type { StoreReport } from './report-reducer'
 import { readStores } from './read-stores'
@@ -110,6 +118,8 @@ export class ClusterReader {
   #sqlTimeZone: Cached<string | undefined> | undefined
   /** Tables of regions that no list has, for instance because they were dropped. */
   #unlisted: ReadonlySet<number> = new Set()
+  /** Of the last map. They name their indexes if the cluster has no list of SQL tables. */
+  #sqlVectors: { readonly client: ClusterClient; readonly regions: readonly RegionEntry[] } | undefined
   #maps:
     | { readonly client: ClusterClient; readonly atMs: number; value: Promise<ClusterMaps>; ttlMs: number }
     | undefined
@@ -180,6 +190,7 @@ export class ClusterReader {
     this.#sqlTables = undefined
     this.#sqlTimeZone = undefined
     this.#unlisted = new Set()
+    this.#sqlVectors = undefined
     this.#lastMaps = undefined
     this.#coordinators = undefined
     this.#reports = undefined
@@ -252,8 +263,10 @@ export class ClusterReader {
     const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
     const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
     const askedIndexes = await refreshIndexes(client, { stores, regions, reports }, this.isRemote)
-    let current = names
-    const missing = missingTables(names, regions)
+    const before = this.#sqlVectors?.regions.length ?? 0
+    this.#sqlVectors = { client, regions: regions.map(({ entry }) => entry).filter(isOfSqlVectors) }
+    let current = before === this.#sqlVectors.regions.length ? names : await this.catalogue(0)
+    const missing = missingTables(current, regions)
     if ([...missing].some((tableId) => !this.#unlisted.has(tableId))) {
       current = await this.catalogue(UNKNOWN_TABLES_TTL_MS)
       this.#unlisted = missingTables(current, regions)
@@ -293,7 +306,9 @@ export class ClusterReader {
     }
     const hasSqlTables = sql.list.tables.length > 0
     const timeZone = this.#remote()?.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
-    return catalogueOf([own, sql.list], timeZone, {
+    // Beside such a list, they would bring back dropped tables, whose regions stay for a while.
+    const regions = hasSqlTables || this.#sqlVectors?.client !== client ? [] : this.#sqlVectors.regions
+    return catalogueOf([own, sql.list, vectorIndexesOfRegions(regions, own)], timeZone, {
       unreadableEntries: sql.known?.catalogue.unreadableEntries ?? 0,
       sqlError: sql.error,
     })

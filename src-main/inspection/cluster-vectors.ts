@@ -42,7 +42,7 @@ export class ClusterVectors {
     this.#watching = new SearchWatching(reader)
   }
 
-  /** A vector table, or a vector index of the SQL layer. */
+  /** A vector table, or a vector index of the SQL layer; `withoutScalars` if reading them could end a node. */
   async table(tableId: number): Promise<VectorTable> {
     return (await this.#listed(tableId)).vectors
   }
@@ -56,24 +56,23 @@ export class ClusterVectors {
     }
   }
 
-  /** Whether reads must leave out the scalar values; see {@link areScalarsSafe}. */
-  lacksScalars(table: VectorTable): boolean {
-    const isAllowed = this.#allowed.get(this.#reader.client())?.has(table.indexId) === true
-    return this.#isDingoDb() && !areScalarsSafe(table) && !isAllowed
-  }
-
   /** Reads the scalar values of a table from now on, until the cluster is closed. */
   async allowScalars(tableId: number): Promise<void> {
     const client = this.#reader.client()
     const { indexId } = await this.table(tableId)
     this.#allowed.set(client, (this.#allowed.get(client) ?? new Set<number>()).add(indexId))
+    this.#watching.forget()
   }
 
   /** @param from the lowest id */
   async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
     const table = await this.table(tableId)
-    const rows = await this.#first(table, { start: from, limit: limit + 1 })
-    return { rows: rows.slice(0, limit).map(shortened), next: rows[limit]?.id, lacksScalars: this.lacksScalars(table) }
+    const rows = await firstVectors(this.#reader.client(), table, { start: from, limit: limit + 1 })
+    return {
+      rows: rows.slice(0, limit).map(shortened),
+      next: rows[limit]?.id,
+      lacksScalars: table.withoutScalars === true,
+    }
   }
 
   /** With all its numbers; undefined if there is none. */
@@ -92,9 +91,8 @@ export class ClusterVectors {
     try {
       const { like, values } = await this.#resolve(table, subject, options)
       const wanted = like === undefined ? count : count + 1
-      const lacksScalars = this.lacksScalars(table)
-      const asked = { ...options, count: wanted, withoutScalars: lacksScalars }
-      const found = await this.#reader.client().vectors.search(table, values, asked)
+      const lacksScalars = table.withoutScalars === true
+      const found = await this.#reader.client().vectors.search(table, values, { ...options, count: wanted })
       const others = found.filter(({ id }) => id !== like?.id)
       return { values, like, rows: others.slice(0, count).map(shortened), lacksScalars }
     } catch (thrown) {
@@ -147,8 +145,11 @@ export class ClusterVectors {
 
   async #listed(tableId: number) {
     const listed = (await this.#reader.catalogue()).table(tableId) ?? (await this.#reader.freshTable(tableId))
-    if (listed.vectors !== undefined) return { ...listed, vectors: listed.vectors }
-    throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: listed.name }))
+    const { vectors, name } = listed
+    if (vectors === undefined) throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.noTable', { table: name }))
+    const isAllowed = this.#allowed.get(this.#reader.client())?.has(tableId) === true
+    const readsScalars = isAllowed || !this.#isDingoDb() || areScalarsSafe(vectors)
+    return { ...listed, vectors: readsScalars ? vectors : { ...vectors, withoutScalars: true as const } }
   }
 
   async #toChange(tableId: number): Promise<VectorTable> {
@@ -158,13 +159,9 @@ export class ClusterVectors {
     return listed.vectors
   }
 
-  #first(table: VectorTable, options: Parameters<typeof firstVectors>[2]): Promise<VectorRow[]> {
-    return firstVectors(this.#reader.client(), table, { ...options, withoutScalars: this.lacksScalars(table) })
-  }
-
   /** A scan also finds it in a table that is partitioned by hash. */
   async #row(table: VectorTable, id: bigint, options: OperationOptions): Promise<VectorRow | undefined> {
-    return (await this.#first(table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+    return (await firstVectors(this.#reader.client(), table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
   }
 
   async #resolve(table: VectorTable, subject: SearchSubject, options: OperationOptions) {
@@ -181,11 +178,11 @@ export class ClusterVectors {
 
   /** The stores filter by the name, so that the vectors need not be read. The first row shows which scalar value is the name. */
   async #idOfName(table: VectorTable, name: string, options: OperationOptions): Promise<bigint | undefined> {
-    if (this.lacksScalars(table)) {
+    if (table.withoutScalars === true) {
       throw new SandboxError('CLIENT_NOT_FOUND', text('vectorTables.scalarsUnread', { table: table.name }))
     }
     const client = this.#reader.client()
-    const [first] = await this.#first(table, { ...options, limit: 1 })
+    const [first] = await firstVectors(client, table, { ...options, limit: 1 })
     if (first === undefined) return undefined
     const key = nameKeyOf(first.scalars) ?? 'name'
     const { index } = table

@@ -23,11 +23,14 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   const selected = shallowRef<{ readonly id: bigint; readonly row: VectorRow | undefined }>()
   const form = ref<'add' | 'edit'>()
   let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
+  /** Of the rows; undefined unless they are all of their table. */
+  const wholeTableId = ref<number>()
 
   async function read(tableId: number, from: bigint | undefined, before: readonly VectorRow[]): Promise<void> {
     await listRequest.load(vectors.page.query({ tableId, from, limit: PAGE_ROWS }), (page) => {
       rows.value = [...before, ...page.rows]
       next.value = page.next
+      wholeTableId.value = listed?.from === undefined && page.next === undefined ? tableId : undefined
       lacksScalars.value = page.lacksScalars
     })
   }
@@ -79,11 +82,11 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   function clear(): void {
     listRequest.forget()
     rowRequest.forget()
-    listed = rows.value = next.value = selected.value = form.value = undefined
+    listed = wholeTableId.value = rows.value = next.value = selected.value = form.value = undefined
     lacksScalars.value = false
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
   const errors = { listError: listRequest.error, rowError: rowRequest.error }
-  return { rows, next, lacksScalars, selected, form, ...errors, list, more, select, put, remove, clear }
+  return { rows, next, wholeTableId, lacksScalars, selected, form, ...errors, list, more, select, put, remove, clear }
 })

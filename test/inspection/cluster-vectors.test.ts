@@ -77,3 +77,13 @@ describe('a vector table', () => {
     await expect(cluster.run(creation)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
   })
 })
+
+it('says that a search waits for a leader, and searches again when there is one', async () => {
+  const storeIds = [20_001, 20_002, 20_003]
+  for (const storeId of storeIds) await cluster.run(cluster.host.killNode(storeId))
+  expect(await namesLike({ values: [0, 0, 0] }, 1)).toBe('leader')
+  for (const storeId of storeIds) await cluster.run(cluster.host.startNode(storeId))
+  await cluster.until(async () =>
+    Array.isArray(await vectors.search(colours, { id: 1n }, 1).then((found) => found.waitsFor ?? found.rows)),
+  )
+})

@@ -15,7 +15,7 @@ import type { ClientCore } from '../client-core'
 import type { Deadline, OperationOptions } from '../deadline'
 import type { CallForItems } from '../kv-client'
 import { forEachRegion } from '../kv-client'
-import { replicasToCreate } from '../region-client'
+import { replicasForVectors, replicasToCreate } from '../region-client'
 import type { NamedSchema } from '../table-calls'
 import { absentAs, awaitTable, creationTimeoutMs, listInSchemas, schemaIdOf, schemaNamed } from '../table-calls'
 import type { CreateTableOptions } from '../table-client'
@@ -51,7 +51,10 @@ export class VectorClient {
     const wanted = { schemaId: schemaIdOf(schema.id), count: total + 1 }
     const { tableIds } = await core.ask(MetaService.method.createTableIds, wanted, deadline)
     const [indexId = 0, ...partitionIds] = tableIds.map(({ entityId }) => toNumber(entityId, 'The id of an index'))
-    const replicas = await replicasToCreate(core, description, deadline)
+    const replicas =
+      description.replicas === undefined
+        ? await replicasForVectors(core, deadline)
+        : await replicasToCreate(core, description, deadline)
     const request = createIndexRequest(description, { schemaId: schema.id, indexId, partitionIds }, replicas)
     try {
       await core.change(MetaService.method.createIndex, request, deadline)
@@ -146,7 +149,8 @@ export class VectorClient {
     ids: readonly bigint[],
     { idsOnly = false, ...options }: OperationOptions & Pick<VectorListOptions, 'idsOnly'> = {},
   ): Promise<Array<VectorRow | undefined>> {
-    const without = { withoutVectorData: idsOnly, withoutScalarData: idsOnly, withoutTableData: true }
+    const withoutScalarData = idsOnly || table.withoutScalars === true
+    const without = { withoutVectorData: idsOnly, withoutScalarData, withoutTableData: true }
     const found = new Map<bigint, VectorRow>()
     await this.#inRegions(table, itemsOf(ids), options, async (take, key, deadline) => {
       const { response } = await this.#core.caller.call(

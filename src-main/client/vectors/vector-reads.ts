@@ -27,8 +27,6 @@ export interface VectorListOptions extends OperationOptions, VectorIdBounds {
   readonly limit?: number | undefined
   /** Leaves out the numbers and the scalar values. */
   readonly idsOnly?: boolean | undefined
-  /** See {@link areScalarsSafe}. */
-  readonly withoutScalars?: boolean | undefined
 }
 
 export interface NearestOptions extends OperationOptions {
@@ -42,8 +40,6 @@ export interface NearestOptions extends OperationOptions {
   readonly where?: ScalarCells | undefined
   /** Leaves out the numbers of the results. */
   readonly withoutValues?: boolean | undefined
-  /** See {@link areScalarsSafe}. */
-  readonly withoutScalars?: boolean | undefined
 }
 
 /**
@@ -156,7 +152,7 @@ export async function searchVectors(
   const parameter = {
     topN: count,
     withoutVectorData: options.withoutValues === true,
-    withoutScalarData: options.withoutScalars === true,
+    withoutScalarData: table.withoutScalars === true,
     withoutTableData: true,
     // A flat index is exact anyway, and a node of DingoDB with binary vectors would end its process.
     useBruteForce: options.isExact === true && type !== 'flat' && type !== 'binary-flat',
@@ -211,7 +207,7 @@ export async function* scanVectors(
       const { end } = vectorIdsOf(range)
       if (first >= end) break
       const page = { vectorIdStart: first, vectorIdEnd: end - 1n, maxScanCount: BigInt(wanted) }
-      const withoutScalarData = idsOnly || options.withoutScalars === true
+      const withoutScalarData = idsOnly || table.withoutScalars === true
       const without = { withoutVectorData: idsOnly, withoutScalarData, withoutTableData: true }
       const { vectors, route } = await readPage(core, key, { ...page, ...without }, options)
       // Each page must make progress, even if a node answers other ids.

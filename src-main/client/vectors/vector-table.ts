@@ -46,6 +46,8 @@ export interface VectorTable {
   readonly index: VectorIndexDefinition
   /** By their first ids. */
   readonly partitions: readonly VectorPartition[]
+  /** Makes all reads and searches leave out the scalar values; see `areScalarsSafe`. */
+  readonly withoutScalars?: true
 }
 
 export interface VectorPartition {

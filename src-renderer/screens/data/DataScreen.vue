@@ -67,7 +67,7 @@ const tableId = computed(() => (typeof table.value === 'number' ? table.value : 
 const regions = useRegions(() => tableId.value)
 /** Indexes are only in the detail. */
 const node = computed(() => regions.detail.value?.table ?? tables.tablesById.get(tableId.value ?? 0))
-const { table: vectors, about: aboutVectors, isExpected: hasVectors } = useVectorTable(tableId, node, regions)
+const { table: vectors, isExpected: hasVectors, ...ofVectors } = useVectorTable(tableId, node, regions)
 const listed = computed(() => (table.value === 'new' ? undefined : table.value))
 const list = useRowList(
   () => (hasVectors.value ? undefined : listed.value),
@@ -240,7 +240,11 @@ provideDataCommands({
     </template>
     <div class="data stack full-height" :class="{ narrow: isNarrow }">
       <IncompleteTables class="whole-width" />
-      <TableMenu v-if="!isNarrow" :selected="table" :counted="isFiltered || hasVectors ? undefined : counted" />
+      <TableMenu
+        v-if="!isNarrow"
+        :selected="table"
+        :counted="hasVectors ? ofVectors.counted.value : isFiltered ? undefined : counted"
+      />
       <div v-if="table === 'new'" class="main scroll column">
         <NewTable @created="openTable($event, {}, 'replace')" @cancel="openTable(undefined, {}, 'replace')" />
       </div>
@@ -252,7 +256,7 @@ provideDataCommands({
           <div class="title grow">
             <h2 class="headline one-line">{{ name }}</h2>
             <p :title="counted?.isExact === false ? t('data.aboutHint') : undefined" aria-live="polite">
-              {{ hasVectors ? aboutVectors : about }}
+              {{ hasVectors ? ofVectors.about.value : about }}
             </p>
           </div>
           <SegmentedControl v-if="views.length > 1" v-model="view" :label="t('data.view.label')" :options="views" />

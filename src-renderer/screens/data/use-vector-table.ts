@@ -3,7 +3,9 @@ import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableNode } from '../../../src-main/inspection/table-answers'
 import { useIndexWords } from '../../services/index-words'
+import { useVectorRowsStore } from '../../services/vector-rows-store'
 import { formatCount } from '../../ui/format'
+import type { RowCount } from './row-lines'
 import type { Regions } from './use-regions'
 import type { ShownVectors } from './vectors/vector-text'
 
@@ -20,6 +22,7 @@ export function useVectorTable(
   regions: Regions,
 ) {
   const { t, locale } = useI18n()
+  const store = useVectorRowsStore()
   const words = useIndexWords()
   const table = computed<ShownVectors | undefined>(() => {
     const { tableId = 0, name = '', vectorIndex: index } = node.value ?? {}
@@ -30,19 +33,20 @@ export function useVectorTable(
     () =>
       table.value !== undefined || (openId.value !== undefined && regions.segments.value.some(({ index }) => index)),
   )
-  /** Undefined until the indexes of all regions have been counted. */
-  const count = computed(() => {
+  /** Stores report the counts of their indexes late. */
+  const counted = computed<RowCount | undefined>(() => {
+    if (store.rows && store.wholeTableId === openId.value) return { count: store.rows.length, isExact: true }
     const counts = regions.segments.value.map(({ index }) => index?.count ?? Number.NaN)
-    const sum = counts.reduce((all, each) => all + each, 0)
-    return counts.length === regions.regionCount.value && sum > 0 ? sum : undefined
+    const count = counts.reduce((all, each) => all + each, 0)
+    return counts.length === regions.regionCount.value && count > 0 ? { count, isExact: false } : undefined
   })
-  /** Stores report their counts late. */
   const about = computed(() => {
     const regionCount = regions.regionCount.value
     if (regionCount === undefined) return ''
     const inRegions = t('data.regionCount', { count: formatCount(regionCount, locale.value) }, regionCount)
-    if (count.value === undefined) return inRegions
-    return t('data.summary', { rows: t('data.about', { count: words.vectors(count.value) }), regions: inRegions })
+    if (counted.value === undefined) return inRegions
+    const count = words.vectors(counted.value.count)
+    return t('data.summary', { rows: counted.value.isExact ? count : t('data.about', { count }), regions: inRegions })
   })
-  return { table, isExpected, about }
+  return { table, isExpected, counted, about }
 }

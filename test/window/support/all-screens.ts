@@ -71,6 +71,13 @@ export const screens: readonly ShownScreen[] = [
     ready: '.waterfall .stands',
     during: 'a paused put',
   },
+  { name: 'data-vectors', address: (_table, colours) => `/data/${colours}?id=11`, ready: rows, during: 'the colours' },
+  {
+    name: 'data-search',
+    address: (_table, colours) => `/data/${colours}?view=search`,
+    ready: 'table.similar',
+    during: 'the colours',
+  },
   {
     name: 'data-watch',
     address: (_table, colours) => `/data/${colours}/watch?colour=c0c020&ef=5&step=all`,

@@ -79,7 +79,7 @@ async function create(): Promise<void> {
       t(job.state === 'failed' ? 'action.retry' : 'data.newTable')
     }}</ActionButton>
   </template>
-  <form v-else :class="{ sql: isSql }" @submit.prevent="create">
+  <form v-else :class="{ sql: isSql, vectors: hasVectors }" @submit.prevent="create">
     <div class="fields shrinkable">
       <h2 class="headline">{{ t('data.newTable') }}</h2>
       <SegmentedControl v-model="store.form.kind" :label="t('newTable.kind.label')" :options="kinds" />
@@ -147,6 +147,10 @@ form,
 form {
   max-width: 440px;
   padding-bottom: var(--space-6);
+}
+
+form.vectors {
+  max-width: 640px;
 }
 
 form.sql {

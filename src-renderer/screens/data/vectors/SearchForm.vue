@@ -83,11 +83,12 @@ watchDebounced(
 
 <template>
   <div
-    class="search-form stack gap-3"
+    class="search-form stack gap-2"
     role="search"
     :aria-label="t('vectorData.search.title')"
     @keydown.enter.exact="sendFromField"
   >
+    <h3 class="heavy">{{ t('vectorData.search.title') }}</h3>
     <SegmentedControl
       v-model="by"
       :label="t('vectorData.search.title')"
@@ -127,6 +128,10 @@ watchDebounced(
 <style scoped>
 .search-form {
   grid-template-columns: minmax(0, 1fr);
+}
+
+h3 {
+  font-size: var(--text-large);
 }
 
 .segmented {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { Plus } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
-import { computed, ref, watch } from 'vue'
+import { computed, onScopeDispose, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
@@ -75,6 +75,7 @@ watch(
 )
 watch(selectedId, (id) => ((store.form = undefined), store.select(table.tableId, id)))
 void store.select(table.tableId, selectedId.value)
+onScopeDispose(() => (store.form = undefined))
 
 function readAhead({ to }: GridRange): void {
   if (to + ROWS_AHEAD >= (store.rows?.length ?? 0)) void store.more()

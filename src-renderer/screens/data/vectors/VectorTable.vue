@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onScopeDispose, useTemplateRef } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useApiClient } from '../../../services/api-client'
 import { runAction } from '../../../services/commands/run-command'
@@ -31,7 +31,6 @@ const shown = useTemplateRef<{ read(): Promise<void>; readonly lacksScalars: boo
 const lacksScalars = computed(() => shown.value?.lacksScalars === true)
 
 store.clear()
-onScopeDispose(() => (store.form = undefined))
 provideVectorCommands(
   table.tableId,
   () => canWrite,

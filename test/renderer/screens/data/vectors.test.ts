@@ -146,7 +146,7 @@ describe('a search', () => {
     answer('vectors.search', found)
     await vi.advanceTimersByTimeAsync(1_000)
     await flushPromises()
-    expect(screen.get('section h3').text()).toBe('Nearest to aliceblue')
+    expect(screen.get('header h3').text()).toBe('Nearest to aliceblue')
   })
 })
 

@@ -1,0 +1,40 @@
+import type { VectorTable } from '../client/cluster-client'
+import { isSandboxVersion } from '../client/inspection-client'
+import { areScalarsSafe } from '../client/vectors/vector-reads'
+import type { CommandWorld } from './command'
+import type { TableReader } from './find-table'
+import { findSqlVectors, findVectorTable } from './find-table'
+import type { Option, ParsedOptions } from './options'
+import { refused } from './options'
+
+/** For the commands that use {@link vectorTableToRead}. */
+export const scalarsOption: Option = {
+  name: 'scalars',
+  help: 'read the scalar values of vectors from DingoDB, even if that can end a node',
+}
+
+const DANGER = 'a node of DingoDB 4.0 crashes when it reads those of a vector that has a ttl, but no scalar values'
+const ADVICE = 'If the table has no such vectors, add --scalars'
+
+/**
+ * As `findVectorTable`, but also finds the vector indexes of the SQL layer, and leaves out scalar values whose reading could end a node.
+ *
+ * @param scalars how much the command needs them: without them, it prints a note, or fails
+ * @throws SandboxError INVALID_ARGUMENT if they are `needed`, and the user has not allowed reading them
+ */
+export async function vectorTableToRead(
+  reader: TableReader,
+  name: string | undefined,
+  scalars: 'unused' | 'printed' | 'needed',
+  options: ParsedOptions,
+  { signal, output }: CommandWorld,
+): Promise<VectorTable | undefined> {
+  if (name === undefined) return undefined
+  const search = [reader, name, options.text('schema'), signal] as const
+  const table = (await findVectorTable(...search)) ?? (await findSqlVectors(...search))
+  if (table === undefined || scalars === 'unused' || options.flag('scalars') || areScalarsSafe(table)) return table
+  if (isSandboxVersion(await reader.client().inspection.versionTag({ signal }))) return table
+  if (scalars === 'needed') throw refused(`This needs the scalar values, and ${DANGER}`, ADVICE)
+  output.note(`Scalar values are left out: ${DANGER}. ${ADVICE}.`)
+  return { ...table, withoutScalars: true }
+}
