@@ -30,7 +30,7 @@ const phases = computed(() => {
 <template>
   <div class="player column">
     <SearchHeader v-model="at" :moments :words />
-    <RequestPhases v-bind="phases" />
+    <RequestPhases class="phases" v-bind="phases" />
     <SearchPicture class="picture" :search :moments :at :words />
     <slot />
   </div>
@@ -53,6 +53,21 @@ const phases = computed(() => {
 
   .player :deep(.headline) {
     min-height: 44px;
+  }
+}
+
+/* The whole picture is in sight on a phone in landscape format. */
+@media (max-height: 479px) {
+  .phases {
+    display: none;
+  }
+
+  .picture {
+    flex: 0 0 max(200px, 100vh - 140px);
+  }
+
+  .player :deep(.headline) {
+    min-height: 0;
   }
 }
 </style>

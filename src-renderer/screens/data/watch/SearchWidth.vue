@@ -4,7 +4,7 @@ import type { RecordedSearch } from '../../../../src-main/shared/model/watched-s
 import { WATCH_LIMITS } from '../../../../src-main/shared/model/watched-search'
 import type { WatchWords } from './watch-words'
 
-/** Makes a search narrower or wider, and shows its work beside that of comparing with all. */
+/** Makes a search narrower or wider, and shows its work beside that of comparing with all. The slot is below the slider. */
 const { search, words } = defineProps<{
   search: RecordedSearch
   words: WatchWords
@@ -70,6 +70,7 @@ const bars = computed(() => {
         {{ words.say('wide') }}
       </div>
       <p class="quiet small">{{ keeps }}</p>
+      <slot />
     </div>
     <dl class="stack gap-2 numbers" aria-live="polite">
       <div v-for="{ label, share, work, finds, missed } in bars" :key="label" class="row wrap spread">

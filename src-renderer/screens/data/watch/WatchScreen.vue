@@ -47,6 +47,8 @@ const { search, waiting, error, record } = useWatchedSearch(
   () => isInView.value,
 )
 
+const isEmpty = computed(() => search.value?.drawn.length === 0 && search.value.tableAnswer.length === 0)
+
 function load(): void {
   void line.open(tableId.value, undefined)
   void tables.load()
@@ -57,7 +59,7 @@ watchDebounced([() => overview.overview, isInView], () => isInView.value && load
 </script>
 
 <template>
-  <WatchView v-if="input && search && !error" :search :is-colours @again="record" />
+  <WatchView v-if="input && search && !error && !isEmpty" :search :is-colours @again="record" />
   <WatchFrame v-else :table="table?.name ?? ''">
     <div class="state">
       <ErrorCard v-if="!table && tables.error" :error="tables.error" :retry="load" />
@@ -80,6 +82,7 @@ watchDebounced([() => overview.overview, isInView], () => isInView.value && load
           })
         "
       />
+      <EmptyState v-else-if="isEmpty" :title="t('vectorData.search.none')" :text="t('vectorData.search.noneText')" />
       <LoadingNote v-else :text="t('watchSearch.loading')" />
     </div>
   </WatchFrame>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { onKeyStroke, useMediaQuery } from '@vueuse/core'
-import { computed, ref, watch } from 'vue'
+import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { WatchedSearch } from '../../../../src-main/shared/model/watched-search'
 import { provideCommands } from '../../../services/commands/command-registry'
@@ -98,6 +98,13 @@ const suggestions = computed(() => {
   return items
 })
 
+// The button that has led here is gone.
+const root = useTemplateRef<HTMLElement>('root')
+onMounted(() => {
+  if (document.activeElement !== document.body) return
+  root.value?.querySelector<HTMLElement>('header .primary')?.focus({ preventScroll: true })
+})
+
 provideCommands([
   {
     id: 'tracing.over',
@@ -117,7 +124,7 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
 
 <template>
   <WatchFrame v-model:drawer="isDrawerOpen" :table="search.table">
-    <div class="watch column">
+    <div ref="root" class="watch column">
       <p v-if="search.source.kind === 'copy'" class="note">
         {{ words.say('copyNote') }}
         <strong v-if="at === last">{{
@@ -145,7 +152,11 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
             :words
             :is-checked="at === last"
             @change="address.change({ ef: String($event) })"
-          />
+          >
+            <button v-if="offersMiss" class="link medium" type="button" @click="address.showMiss">
+              {{ words.say('seeMiss') }}
+            </button>
+          </SearchWidth>
           <ol v-else class="stack" :aria-label="words.say('stepList')">
             <li
               v-for="({ step, text }, age) in why ? lines.slice(0, 1) : lines"
@@ -159,9 +170,6 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
           </ol>
           <p v-if="why" class="quiet">
             <strong>{{ why.title }}</strong> {{ t('sentences', { first: why.texts[0], second: why.texts[1] }) }}
-            <button v-if="offersMiss" class="link medium" type="button" @click="address.showMiss">
-              {{ words.say('seeMiss') }}
-            </button>
           </p>
         </div>
       </SearchPlayer>
@@ -190,12 +198,12 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
 /* Equally high in all steps, so that the picture keeps its size. */
 .below {
   align-content: start;
-  min-height: 110px;
+  min-height: 114px;
   padding-top: 14px;
 }
 
 .below.narrow {
-  min-height: 156px;
+  min-height: 166px;
 }
 
 ol {
@@ -207,6 +215,7 @@ li {
 }
 
 .link {
+  justify-self: start;
   min-height: 24px;
   color: var(--color-accent);
 }

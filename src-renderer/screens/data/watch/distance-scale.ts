@@ -35,17 +35,17 @@ function fromZero(metric: RecordedSearch['metric'], far: number): DistanceScale 
   }
 }
 
-/** The first ring is at about the distance `near`. */
+/** The first ring is just inside the distance `near`. */
 function fromNear(metric: RecordedSearch['metric'], near: number, far: number): DistanceScale {
   const round = roundUp((far - near || Math.abs(near) / 10) / 2, [1, 2, 3, 4, 5])
   const step = metric === 'hamming' ? Math.ceil(round) : round
-  const first = Math.round(near / step)
+  const first = Math.floor(near / step)
   return {
     rings: RINGS.map((ring) => (first + ring - 1) * step),
     isCut: true,
     radiusOf(distance) {
       const radius = distance / step - first + 1
-      return radius >= 0.5 ? radius : 0.5 / (1.5 - radius)
+      return radius >= 1 ? radius : 1 / (2 - radius)
     },
   }
 }

@@ -41,32 +41,36 @@ export function cheapestOf<Item>(items: readonly Item[], costOf: (item: Item) =>
   return items[costs.indexOf(Math.min(...costs))]
 }
 
-/** Turns the picture so that it can be largest. `unit` is the radius of the first ring. */
-function fitInto({ drawn }: RecordedSearch, scale: DistanceScale, width: number, height: number) {
+/** The largest picture that fits. `unit` is the radius of the first ring. */
+function fitInto({ drawn }: RecordedSearch, scale: DistanceScale, turn: number, width: number, height: number) {
   const polar = drawn.map((vector) => ({ vector, radius: scale.radiusOf(vector.distance) }))
-  function fit(turn: number) {
-    const points = polar.map(({ vector, radius }) => around({ x: 0, y: 0 }, radius, vector.angle + turn))
-    const extent = (axis: 'x' | 'y', size: number) => {
-      const all = [-scale.rings.length, scale.rings.length, ...points.map((point) => point[axis])]
-      const [low, high] = [Math.min(...all), Math.max(...all)]
-      return { middle: (low + high) / 2, unit: Math.max(1, size - 2 * MARGIN) / (high - low) }
-    }
-    const [across, down] = [extent('x', width), extent('y', height)]
-    const unit = Math.min(across.unit, down.unit)
-    const centre = { x: width / 2 - across.middle * unit, y: height / 2 - down.middle * unit }
-    return { scale, polar, turn, unit, centre }
+  const points = polar.map(({ vector, radius }) => around({ x: 0, y: 0 }, radius, vector.angle + turn))
+  const extent = (axis: 'x' | 'y', size: number) => {
+    const all = [-scale.rings.length, scale.rings.length, ...points.map((point) => point[axis])]
+    const [low, high] = [Math.min(...all), Math.max(...all)]
+    return { middle: (low + high) / 2, unit: Math.max(1, size - 2 * MARGIN) / (high - low) }
   }
+  const [across, down] = [extent('x', width), extent('y', height)]
+  const unit = Math.min(across.unit, down.unit)
+  return { scale, polar, unit, centre: { x: width / 2 - across.middle * unit, y: height / 2 - down.middle * unit } }
+}
+
+/** Turns the long side of the picture across. The real size has no say, or the picture would turn with the window. */
+function bestTurn(search: RecordedSearch): number {
+  const scale = distanceScale(search, 6)
   // Half a turn more would fit just as well.
-  return cheapestOf(DIRECTIONS.slice(0, DIRECTIONS.length / 2).map(fit), ({ unit }) => -unit) ?? fit(0)
+  const turns = DIRECTIONS.slice(0, DIRECTIONS.length / 2)
+  return cheapestOf(turns, (turn) => -fitInto(search, scale, turn, 870, 540).unit) ?? 0
 }
 
 /** Fits the rings and all drawn vectors into a picture. Only directions are changed for that, and never the order of distances. */
 export function layOutSearch(search: RecordedSearch, width: number, height: number): SearchLayout {
-  const fitOf = (most: number) => fitInto(search, distanceScale(search, most), width, height)
+  const turn = bestTurn(search)
+  const fitOf = (most: number) => fitInto(search, distanceScale(search, most), turn, width, height)
   const tight = fitOf(3.8)
   // Far vectors get more room if the rings need not shrink much for it.
   const roomy = [7.5, 6, 5.2, 4.5].map(fitOf).find((each) => each.unit >= Math.min(0.88 * tight.unit, ROOMY_RING))
-  const { scale, polar, turn, unit, centre } = roomy ?? tight
+  const { scale, polar, unit, centre } = roomy ?? tight
 
   const placed: Array<PicturePoint & { readonly vector: DrawnVector }> = []
   const isInside = ({ x, y }: PicturePoint) => Math.min(x, y, width - x, height - y) >= MARGIN / 2

@@ -42,7 +42,7 @@ export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMo
     'compared',
     past.flatMap((each) => each.compared),
   )
-  if (!isOver) give('way', way)
+  if (!isOver) give('way', [...way.slice(0, 1), ...way.slice(-STRONG_ARROWS)])
   give('new', compared)
   give('current', current)
   give('found', found)

@@ -5,6 +5,7 @@ import { COLOUR_INDEX } from '../../../../../src-main/shared/colour-vector'
 import type { RecordedSearch, WatchedSource } from '../../../../../src-main/shared/model/watched-search'
 import WatchScreen from '../../../../../src-renderer/screens/data/watch/WatchScreen.vue'
 import { findCommand } from '../../../../../src-renderer/services/commands/command-registry'
+import DropdownMenu from '../../../../../src-renderer/ui/DropdownMenu.vue'
 import { FakeApi } from '../../../support/fake-api'
 import { table } from '../some-tables'
 import { colourSearch, randomSearch } from './some-searches'
@@ -85,13 +86,24 @@ describe('Watch it search', () => {
     expect(screen.text()).not.toContain('Kill')
   })
 
+  it('watches another region of the table from its first step', async () => {
+    const regions = [100, 200].map((regionId) => ({ regionId, storeId: 20_002, inAnswer: regionId === 100 ? 5 : 0 }))
+    answerWith(({ like }) => colourSearch(like.values), { kind: 'leader', regionId: 100, storeId: 20_002, regions })
+    await open('/data/1/watch?step=4')
+    expect(screen.text()).toContain('Each of 2 regions searches its own index')
+    screen.getComponent(DropdownMenu).props('items')[1]?.run()
+    await flushPromises()
+    expect(api.calls.findLast(({ procedure }) => procedure === 'vectors.watch')?.input).toMatchObject({ regionId: 200 })
+    expect(step()).toBeUndefined()
+  })
+
   it.each([
     [20, 'A flat index compares every vector'],
-    [0, 'The index has nothing to find'],
+    [0, 'The table has no vectors to compare with'],
   ])('explains a flat index with %d vectors', async (count, expected) => {
     answerWith(() => randomSearch(count, { metric: 'l2', dimension: 3 }))
     await open('/data/2/watch?vector=1,2,3')
-    expect(headline()).toBe(expected)
+    expect(screen.text()).toContain(expected)
   })
 
   it('asks nothing if the address has no valid query', async () => {
