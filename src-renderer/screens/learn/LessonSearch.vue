@@ -62,9 +62,10 @@ provideCommands([
 <style scoped>
 .below {
   display: grid;
-  grid-template-columns: repeat(auto-fit, minmax(200px, 320px));
+  grid-template-columns: repeat(auto-fit, minmax(200px, 1fr));
   gap: 12px 40px;
   align-content: start;
+  max-width: 760px;
   min-height: 60px;
   padding-top: 14px;
 }
