@@ -1,56 +1,23 @@
 import { en as cluster } from './cluster/en'
 import { en as storage } from './storage/en'
-import { en as tracing } from './trace/en'
 import { en as learn } from './learn/en'
-import { en as lab } from './lab/en'
-import { en as raftLog } from './raft-log/en'
 import { en as vectorLessons } from './vector-lessons/en'
-import { en as labRequests } from './lab-requests/en'
-import { en as requestBars } from './request-bars/en'
-import { en as story } from './story/en'
-import { en as raftCourse } from './raft-course/en'
-import { en as ownRaft } from './own-raft/en'
-import { en as raftLab } from './raft-lab/en'
-import { en as live } from './live/en'
-import { en as conditions } from './conditions/en'
 import { en as connect } from './connect/en'
-import { en as overview } from './overview/en'
-import { en as data } from './data/en'
-import { en as newTable } from './new-table/en'
 import { en as metrics } from './metrics/en'
 import { en as regions } from './regions/en'
-import { en as vectorRequests } from './vector-requests/en'
-import { en as violations } from './violations/en'
 import { en as watchSearch } from './watch-search/en'
-import { en as raftBench } from './raft-bench/en'
 import { en as workbench } from './workbench/en'
 import { en as newCluster } from './new-cluster/en'
 import { en as savedCluster } from './saved-cluster/en'
-import { logEntryWords } from './log-entries'
-import { en as causes } from './causes/en'
-import { en as advice } from './advice/en'
-import { en as clusterErrors } from './cluster-errors/en'
-import { en as requestErrors } from './request-errors/en'
-import { en as diskErrors } from './disk-errors/en'
-import { en as regionErrors } from './region-errors/en'
-import { en as sessionErrors } from './session-errors/en'
-import { en as traceErrors } from './trace-errors/en'
-import { en as labErrors } from './lab-errors/en'
-import { en as dataErrors } from './data-errors/en'
-import { en as storeErrors } from './store-errors/en'
-import { en as tableErrors } from './table-errors/en'
-import { en as vectorTables } from './vector-tables/en'
 import { en as vectorData } from './vector-data/en'
-import { en as engines } from './engines/en'
-import { en as error } from './errors/en'
 import { glossary } from './glossary/en'
-import { en as indexState } from './index-state/en'
 import { en as history } from './history/en'
+import { programTexts } from './program-texts'
 import { en as shell } from './shell/en'
 
-/** Other languages must have the same keys (messages.ts). */
+/** All texts, for the page. Other languages must have the same keys (messages.ts). */
 export const en = {
-  sentences: '{first} {second}',
+  ...programTexts,
   action: {
     copied: 'Copied',
     notCopied: 'The browser did not allow copying.',
@@ -67,7 +34,6 @@ export const en = {
     keep: 'Keep editing',
   },
   ...shell,
-  logEntry: logEntryWords.en,
   welcome: {
     noWorkspace: 'No cluster is open.',
     title: 'Ready on this machine',
@@ -106,51 +72,18 @@ export const en = {
     level: { name: 'LevelDB', purpose: 'A smaller LSM tree, for comparison' },
     memory: { name: 'Memory', purpose: 'A sorted map in memory, for tests and quick trials' },
   },
-  causes,
-  advice,
-  clusterErrors,
-  diskErrors,
-  regionErrors,
-  requestErrors,
-  sessionErrors,
-  tableErrors,
-  vectorTables,
-  storeErrors,
-  vectorRequests,
-  dataErrors,
-  labErrors,
-  traceErrors,
-  engines,
-  error,
   learn,
-  live,
   connect,
-  overview,
-  conditions,
   newCluster,
   cluster,
   savedCluster,
-  data,
-  newTable,
   vectorData,
   regions,
-  indexState,
   history,
   glossary,
   storage,
   metrics,
-  tracing,
-  violations,
   watchSearch,
   workbench,
-  raftBench,
-  lab,
-  raftLab,
-  raftLog,
-  requestBars,
-  labRequests,
   vectorLessons,
-  story,
-  raftCourse,
-  ownRaft,
 }

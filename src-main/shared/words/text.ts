@@ -1,4 +1,4 @@
-import { en } from './en'
+import { programTexts } from './program-texts'
 
 /** Such as `region` and `job` of `Region {region} is being changed by job {job}.` */
 type ParametersIn<Words extends string> = string extends Words
@@ -20,7 +20,7 @@ type WordsAt<Texts, Id extends string> = Id extends keyof Texts
     : never
 
 /** The place of a text in the catalogue, such as `regionChange.beingChanged`. */
-export type TextId = IdsIn<typeof en>
+export type TextId = IdsIn<typeof programTexts>
 
 /** A string is the words of another program. Several sentences follow each other. */
 export type TextValue = string | number | Sentences
@@ -32,7 +32,7 @@ export interface Text {
   readonly parameters: Readonly<Record<string, TextValue>>
 }
 
-type Values<Id extends TextId> = Readonly<Record<ParametersIn<WordsAt<typeof en, Id> & string>, TextValue>>
+type Values<Id extends TextId> = Readonly<Record<ParametersIn<WordsAt<typeof programTexts, Id> & string>, TextValue>>
 
 /** The compiler checks the id and the names of the parameters. */
 export function text<const Id extends TextId>(
@@ -83,7 +83,10 @@ function formsAt(id: string): Forms | undefined {
 function wordsAt(id: string): string | undefined {
   const words = id
     .split('.')
-    .reduce<unknown>((texts, key) => (isObject(texts) && Object.hasOwn(texts, key) ? texts[key] : undefined), en)
+    .reduce<unknown>(
+      (texts, key) => (isObject(texts) && Object.hasOwn(texts, key) ? texts[key] : undefined),
+      programTexts,
+    )
   return typeof words === 'string' ? words : undefined
 }
 
