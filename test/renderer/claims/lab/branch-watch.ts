@@ -1,4 +1,4 @@
-import { regions, tables } from '../../../../src-main/coordinator/meta/meta-table'
+import { indexes, regions, tables } from '../../../../src-main/coordinator/meta/meta-table'
 import { messagesOf } from '../../../../src-main/raft/node/heartbeat-batches'
 import type { PeerMessage } from '../../../../src-main/raft/transport/peer-message'
 import type { Action } from '../../../../src-main/simulation/cluster/actions'
@@ -80,8 +80,8 @@ export class BranchWatch extends RunWatch {
 
   #noteTables(): void {
     const metadata = this.#source?.replay.metadata
-    for (const { id, tableId } of metadata?.list(regions) ?? []) {
-      const table = metadata?.get(tables, tableId)
+    for (const { id, tableId, indexId } of metadata?.list(regions) ?? []) {
+      const table = metadata?.get(tables, tableId) ?? metadata?.get(indexes, indexId)?.definition
       if (table !== undefined) this.#tables.set(id, table.name)
     }
   }
