@@ -16,12 +16,15 @@ if (host === null)
 
 const openIndex = indexesWithSimd(new RealClock())
 const indexes = new Map<number, RunningIndex>()
+/** By the id of the call. */
+const searches = new Map<number, AbortController>()
 const answer = (message: MessageFromIndexThread) => host.postMessage(message)
 
 host.on('message', (message: MessageToIndexThread) => {
   const { indexId } = message
   const index = indexes.get(indexId)
   if (message.kind === 'open') indexes.set(indexId, openIndex(...message.args))
+  else if (message.kind === 'cancel') searches.get(message.callId)?.abort()
   else if (message.kind === 'close') {
     index?.close()
     indexes.delete(indexId)
@@ -29,7 +32,10 @@ host.on('message', (message: MessageToIndexThread) => {
     const { callId } = message
     const call = async () => {
       if (index === undefined) throw new SandboxError('CANCELLED', 'The vector index was closed.')
-      return message.kind === 'change' ? index.change(...message.args) : index.search(...message.args)
+      if (message.kind === 'change') return index.change(...message.args)
+      const caller = new AbortController()
+      searches.set(callId, caller)
+      return index.search(...message.args, caller.signal).finally(() => searches.delete(callId))
     }
     call().then(
       (result) => answer({ callId, result }),

@@ -3,7 +3,9 @@ import type { IndexCounts } from '../../shared/model/index-state'
 import type { SerializedSandboxError } from '../../shared/sandbox-error'
 import { SandboxError } from '../../shared/sandbox-error'
 import type {
+  IndexedIds,
   OpenIndex,
+  RegionSearch,
   RegionSearchResults,
   RunningIndex,
   VectorChange,
@@ -11,11 +13,12 @@ import type {
 
 type IndexCall =
   | { readonly kind: 'change'; readonly args: Parameters<RunningIndex['change']> }
-  | { readonly kind: 'search'; readonly args: Parameters<RunningIndex['search']> }
+  | { readonly kind: 'search'; readonly args: [RegionSearch, IndexedIds | undefined] }
 
 export type MessageToIndexThread = { readonly indexId: number } & (
   | { readonly kind: 'open'; readonly args: Parameters<OpenIndex> }
   | { readonly kind: 'close' }
+  | { readonly kind: 'cancel'; readonly callId: number }
   | (IndexCall & { readonly callId: number })
 )
 
@@ -79,7 +82,7 @@ class IndexThread {
     this.#post({ kind: 'open', indexId, args })
     return {
       change: (changes, nowMs) => this.#call(indexId, { kind: 'change', args: [packed(changes), nowMs] }),
-      search: (search, within) => this.#call(indexId, { kind: 'search', args: [search, within] }),
+      search: (search, within, signal) => this.#call(indexId, { kind: 'search', args: [search, within] }, signal),
       close: () => {
         this.#post({ kind: 'close', indexId })
         this.#open.delete(indexId)
@@ -88,13 +91,16 @@ class IndexThread {
     }
   }
 
-  #call<Result>(indexId: number, call: IndexCall): Promise<Result> {
+  #call<Result>(indexId: number, call: IndexCall, signal?: AbortSignal): Promise<Result> {
     if (this.#ended !== undefined) return Promise.reject(this.#ended)
-    return new Promise((resolve, reject) => {
-      const callId = ++this.#lastId
+    const callId = ++this.#lastId
+    const cancel = () => this.#post({ kind: 'cancel', indexId, callId })
+    return new Promise<Result>((resolve, reject) => {
       this.#post({ ...call, indexId, callId })
       this.#calls.set(callId, { resolve: resolve as WaitingCall['resolve'], reject })
-    })
+      if (signal?.aborted === true) cancel()
+      else signal?.addEventListener('abort', cancel)
+    }).finally(() => signal?.removeEventListener('abort', cancel))
   }
 
   #post(message: MessageToIndexThread): void {

@@ -101,7 +101,8 @@ async function search(
     index.writes.between(() =>
       read(async (vectors) => {
         const { check, ...among } = narrow()
-        const found = await index.search(call.epoch, { ...options, ...among, queries: queries.map(indexedValuesOf) })
+        const wanted = { ...options, ...among, queries: queries.map(indexedValuesOf) }
+        const found = await index.search(call.epoch, wanted, call.signal.signal)
         const most = rangeResultsPerQuery(queries.length)
         if (parameter.enableRangeSearch && found.some(({ length }) => length > most)) {
           throw dingoError(Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT, text('vectorRequests.manyResults', { most }))

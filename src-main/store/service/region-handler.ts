@@ -55,7 +55,7 @@ const NOT_WRITTEN = -1
 
 /** A request whose region was found. Its epoch is the one that was checked, so a split refuses what follows. */
 export interface RegionRequestContext extends StorageContext {
-  readonly signal: Pick<CallContext, 'aborted' | 'expiresAtMs' | 'isCppSdk'>
+  readonly signal: Pick<CallContext, 'aborted' | 'signal' | 'expiresAtMs' | 'isCppSdk'>
   /** Undefined if not traced. */
   readonly serviceTrace: ServiceTrace | undefined
   /** Monotonic; {@link NOT_WRITTEN} for reads. */

@@ -127,9 +127,9 @@ export class RegionIndex {
    * Searches among the vectors of all writes that were applied before this call, except expired ones.
    *
    * @param epoch of the request
-   * @throws SandboxError DINGODB_ERROR EVECTOR_INDEX_NOT_READY, EREGION_VERSION
+   * @throws SandboxError DINGODB_ERROR EVECTOR_INDEX_NOT_READY, EREGION_VERSION; CANCELLED
    */
-  async search(epoch: Epoch, search: RegionSearch): Promise<RegionSearchResults> {
+  async search(epoch: Epoch, search: RegionSearch, signal?: AbortSignal): Promise<RegionSearchResults> {
     const { id, range, epoch: current } = this.#region
     if (epoch.version !== current.version) {
       const words = text('storeErrors.otherEpoch', { region: id, epoch: epochText(current), given: epochText(epoch) })
@@ -140,7 +140,7 @@ export class RegionIndex {
     const within = isSameRange(serving.range, range) ? undefined : vectorIdsOf(range)
     const [isChanged, found] = await Promise.allSettled([
       this.#change(serving, []),
-      serving.index.search(search, within),
+      serving.index.search(search, within, signal),
     ])
     if (isChanged.status === 'rejected' || !isChanged.value) throw this.#notReady()
     if (found.status === 'fulfilled') return found.value

@@ -43,8 +43,11 @@ export interface RunningIndex {
    * @throws if the index is closed or broken. It is then of no further use
    */
   change(changes: readonly VectorChange[], nowMs: number): Promise<IndexCounts>
-  /** @param within default: all ids */
-  search(search: RegionSearch, within?: IndexedIds): Promise<RegionSearchResults>
+  /**
+   * @param within default: all ids
+   * @param signal ends the search before its next query, with CANCELLED
+   */
+  search(search: RegionSearch, within?: IndexedIds, signal?: AbortSignal): Promise<RegionSearchResults>
   /** Frees the memory. Calls that have not ended fail. */
   close(): void
 }

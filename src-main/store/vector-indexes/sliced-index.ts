@@ -59,7 +59,11 @@ export class SlicedIndex implements RunningIndex {
     })
   }
 
-  search({ queries, filter, isWatched, ...options }: RegionSearch, within?: IndexedIds): Promise<RegionSearchResults> {
+  search(
+    { queries, filter, isWatched, ...options }: RegionSearch,
+    within?: IndexedIds,
+    signal?: AbortSignal,
+  ): Promise<RegionSearchResults> {
     const accepts = (id: bigint) =>
       (within === undefined || (id >= within.start && id < within.end)) &&
       (filter === undefined || filter.ids.has(id) !== (filter.isNegated === true))
@@ -67,6 +71,7 @@ export class SlicedIndex implements RunningIndex {
     return this.#inOrder(async (index) => {
       const results: FoundVector[][] & { record?: RecordedSearch } = []
       await this.#inSlices(queries, (query) => {
+        if (signal?.aborted === true) throw new SandboxError('CANCELLED', 'The search was cancelled.')
         const watched = isWatched === true ? recordSearch(index, query, search) : undefined
         results.push(watched?.found ?? index.search(query, search))
         if (watched !== undefined) results.record = watched.record

@@ -23,15 +23,19 @@ async function start(engine?: 'mono') {
       expiresAtMs: undefined,
     })
   /** The two nearest to (0, 0) with the tag `a`, as id, x and distance. */
-  const search = async () => {
+  const search = async (timeoutMs?: number) => {
     const answer = await cluster.simulated
       .createChannels()
       .to(route?.leader ?? '')
-      .unary(IndexService.method.vectorSearch, {
-        context: requestContextOf(route!),
-        parameter: { topN: 2, vectorFilterType: VectorFilterType.QUERY_PRE },
-        vectorWithIds: [pointAt(0)],
-      })
+      .unary(
+        IndexService.method.vectorSearch,
+        {
+          context: requestContextOf(route!),
+          parameter: { topN: 2, vectorFilterType: VectorFilterType.QUERY_PRE },
+          vectorWithIds: [pointAt(0)],
+        },
+        { timeoutMs },
+      )
     return checked(answer).batchResults[0]?.vectorWithDistances.map(({ vectorWithId, distance }) => {
       const { id, values } = vectorRowOf(vectorWithId!)
       return [Number(id), values[0], distance]
@@ -80,4 +84,19 @@ describe('a search sees one moment', () => {
       [4, 4, 16],
     ])
   })
+})
+
+it('does not search for a caller who has given up', async () => {
+  const { cluster, store, search } = await start()
+  const { clock } = store.options.env
+  const outcomes: unknown[] = []
+  replaceMethod(cluster.index()!, 'search', (find) => async (...wanted) => {
+    await clock.sleep(100)
+    const found = find(...wanted)
+    outcomes.push(...(await Promise.allSettled([found])))
+    return found
+  })
+  await expect(cluster.run(search(50))).rejects.toMatchObject({ code: 'RPC_DEADLINE_EXCEEDED' })
+  expect(await cluster.run(search())).toHaveLength(2)
+  expect(outcomes).toMatchObject([{ reason: { code: 'CANCELLED' } }, { status: 'fulfilled' }])
 })

@@ -41,6 +41,22 @@ describe('a running index', () => {
     expect(await other.change([], 0)).toMatchObject({ count: 0 })
   })
 
+  it.each(places)('ends the searches whose callers are gone, and no others (%s)', async (_, open) => {
+    const index = open(SMALL_HNSW, 1)
+    onTestFinished(() => index.close())
+    await index.change(added(idsBetween(1, 600)), 0)
+    const caller = new AbortController()
+    const long = { queries: Array.from({ length: 20_000 }, () => Float32Array.of(0, 0)), k: 1, exact: true }
+    const searches = [caller.signal, caller.signal, AbortSignal.abort()].map((signal) =>
+      index.search(long, undefined, signal),
+    )
+    const other = index.search({ queries, k: 1 }, undefined, new AbortController().signal)
+    setImmediate(() => caller.abort())
+    const cancelled = { status: 'rejected', reason: { code: 'CANCELLED' } }
+    expect(await Promise.allSettled(searches)).toMatchObject([cancelled, cancelled, cancelled])
+    expect(await other).toEqual([[{ id: 1n, distance: 1 }]])
+  })
+
   it('lets other work run while it adds a batch', async () => {
     let nowMs = 0
     let turns = 0
