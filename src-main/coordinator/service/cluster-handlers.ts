@@ -189,7 +189,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       const { storeIds: wanted } = requestFields(request)
       return control.read((state) => {
         for (const storeId of wanted) requireStore(state, storeId)
-        const storeIds = wanted.length === 0 ? state.list(stores).map(({ id }) => id) : wanted
+        const storeIds = wanted.length === 0 ? state.list(stores).map(({ id }) => id) : [...new Set(wanted)]
         return { storeOwnMetrics: storeIds.flatMap((id) => reports.ownOf(id) ?? []) }
       })
     },

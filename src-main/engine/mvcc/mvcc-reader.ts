@@ -24,6 +24,7 @@ import { measureRange } from './measure-range'
 import { MvccScan } from './mvcc-scan'
 import { newestVersions } from './mvcc-store'
 import type { MvccStore } from './mvcc-store'
+import { nameOfKey } from './newest-timestamps'
 
 /** Reads the newest version up to a timestamp, like DingoDB's KvReader. */
 export class MvccReader implements EngineReader {
@@ -77,8 +78,14 @@ export class MvccReader implements EngineReader {
     try {
       this.#checkIsKept(ts)
       const nowMs = this.#nowMs()
-      const stored = await newestVersions(snapshot, keys, ts, this.#cause)
-      return stored.map((version) => version && visibleValue(version, nowMs))
+      // Each read copies its value, so a repeated key is read once.
+      const names = keys.map((key) => nameOfKey(key))
+      const distinct = new Map(keys.map((key, at) => [names[at], key]))
+      const stored = await newestVersions(snapshot, [...distinct.values()], ts, this.#cause)
+      const values = new Map(
+        [...distinct.keys()].map((name, at) => [name, stored[at] && visibleValue(stored[at], nowMs)]),
+      )
+      return names.map((name) => values.get(name))
     } finally {
       await snapshot.close()
     }

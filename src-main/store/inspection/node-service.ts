@@ -74,12 +74,12 @@ export function createNodeService({
 }
 
 /**
- * All if no id is given.
+ * All if no id is given. Each only once, so that a short request cannot ask for a huge answer.
  *
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND
  */
 export function selectRegions(regions: StoreReplicas, regionIds: readonly bigint[]): readonly Replica[] {
-  return regionIds.length === 0 ? regions.list() : regionIds.map((id) => requireRegionById(regions, id))
+  return regionIds.length === 0 ? regions.list() : [...new Set(regionIds)].map((id) => requireRegionById(regions, id))
 }
 
 /** @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND */

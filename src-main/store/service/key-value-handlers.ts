@@ -10,6 +10,7 @@ import { intersectRanges } from '../../shared/model/key-range'
 import type { RegionRequestContext, StoreServiceContext } from './region-handler'
 import { regionHandler } from './region-handler'
 import {
+  checkAnswerBytes,
   checkEpoch,
   checkRequestKey,
   checkKeyInRange,
@@ -76,7 +77,9 @@ export function readHandlers(context: StoreServiceContext) {
         const reader = await newReader(call, request, request.keys)
         const values = await reader.kvBatchGet(request.keys, readTimestampOf(request.ts))
         checkIsStillHere(call, request)
-        return { kvs: request.keys.flatMap((key, i) => (values[i] === undefined ? [] : [{ key, value: values[i] }])) }
+        const kvs = request.keys.flatMap((key, i) => (values[i] === undefined ? [] : [{ key, value: values[i] }]))
+        checkAnswerBytes(kvs)
+        return { kvs }
       },
     }),
   }

@@ -1,6 +1,7 @@
 import { epochText } from '../../shared/model/epoch'
 import { rangeContains, prefixRange, isEmptyRange } from '../../shared/model/key-range'
 import type { KeyRange } from '../../shared/model/key-range'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../../rpc/call-errors'
 import { dingoError } from '../../rpc/dingo-error'
 import type { RegionEpoch as WireEpoch, RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
@@ -194,6 +195,20 @@ export function checkWriteBytes(bytes: number, maxBytes: number): void {
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeErrors.longWrite', { bytes, most: maxBytes }), {
     details: { bytes, maxBytes },
   })
+}
+
+/**
+ * Call it before an answer is encoded: a small request can name the same large value thousands of times.
+ *
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
+ */
+export function checkAnswerBytes(pairs: ReadonlyArray<{ readonly value?: Uint8Array | undefined }>): void {
+  const bytes = pairs.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
+  if (bytes <= DEFAULT_MAX_MESSAGE_BYTES) return
+  throw dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('storeErrors.longAnswer', { bytes, most: DEFAULT_MAX_MESSAGE_BYTES }),
+  )
 }
 
 /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */

@@ -11,6 +11,7 @@ import { checkVectorMutations, withVectorsAsValues } from '../index-service/vect
 import type { RegionRequestContext, StoreServiceContext } from './region-handler'
 import { regionHandler } from './region-handler'
 import {
+  checkAnswerBytes,
   checkEpoch,
   checkRequestKey,
   checkKeyInRange,
@@ -29,7 +30,10 @@ import {
   MAX_KEYS,
 } from './transaction-checks'
 
-type SimpleKind = Exclude<TransactionKind, 'prewrite' | 'resolveLock' | 'deleteRange' | 'removeRecords'>
+type SimpleKind = Exclude<
+  TransactionKind,
+  'prewrite' | 'pessimisticLock' | 'resolveLock' | 'deleteRange' | 'removeRecords'
+>
 
 const keysOf = ({ keys }: { readonly keys: readonly Uint8Array[] }) => keys
 const keysOfMutations = ({ mutations }: { readonly mutations: readonly Mutation[] }) => mutations.map(({ key }) => key)
@@ -153,11 +157,19 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
       },
     }),
 
-    txnPessimisticLock: handler('txnPessimisticLock', 'pessimisticLock', keysOfMutations, (request) => {
-      const { mutations, primaryLock, startTs, lockTtl, forUpdateTs } = request
-      checkCount(mutations.length, 'mutations')
-      checkSet({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, for_update_ts: forUpdateTs })
-      checkPessimisticLock(request)
+    txnPessimisticLock: regionHandler('txnPessimisticLock', context, {
+      kind: 'write',
+      async answer(request, call) {
+        const { mutations, primaryLock, startTs, lockTtl, forUpdateTs } = request
+        checkRequest(call, request, keysOfMutations(request), () => {
+          checkCount(mutations.length, 'mutations')
+          checkSet({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, for_update_ts: forUpdateTs })
+          checkPessimisticLock(request)
+        })
+        const answer = await transact<'pessimisticLock'>(call, { case: 'pessimisticLock', value: request })
+        checkAnswerBytes(answer.kvs ?? [])
+        return answer
+      },
     }),
 
     txnPessimisticRollback: handler('txnPessimisticRollback', 'pessimisticRollback', keysOf, (request) => {

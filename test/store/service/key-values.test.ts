@@ -1,4 +1,5 @@
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ManagedReader } from '../../../src-main/raw-engines/core/managed-reader'
 import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import type { StoreUnderTest } from './support/store-under-test'
 import { errorName, storeUnderTest } from './support/store-under-test'
@@ -39,6 +40,17 @@ describe('the key-value calls of StoreService', () => {
       ['wd', ''],
       ['wb', '1'],
     ])
+  })
+
+  it('KvBatchGet reads a repeated key once, and builds no answer that cannot be sent', async () => {
+    await put('wb', 'v'.repeat(2 ** 20))
+    const batchGet = (length: number) =>
+      store.call(methods.kvBatchGet, { context: store.context(), keys: Array.from({ length }, () => bytes('wb')) })
+    expect((await batchGet(2)).kvs).toHaveLength(2)
+    const walks = vi.spyOn(ManagedReader.prototype, 'iterate')
+    onTestFinished(() => walks.mockRestore())
+    expect(errorName(await batchGet(65))).toBe('EILLEGAL_PARAMTETERS')
+    expect(walks).toHaveBeenCalledOnce()
   })
 
   it('entries expire after their ttl', async () => {

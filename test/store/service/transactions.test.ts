@@ -43,6 +43,22 @@ async function write(key: string, regionId?: number): Promise<void> {
 const valueOf = async (key: string, regionId?: number) =>
   (await store.call(txnGet, { context: contextOf(regionId), key: bytes(key), startTs: 2n ** 62n })).value
 
+it('builds no answer to a pessimistic lock that cannot be sent', async () => {
+  const key = bytes('xc')
+  const lock = { context: contextOf(), primaryLock: key, lockTtl: 1n }
+  const put = { op: Op.Put, key, value: new Uint8Array(2 ** 20) }
+  const { onePcCommitTs: ts } = await store.call(txnPrewrite, {
+    ...lock,
+    mutations: [put],
+    startTs: 5n,
+    txnSize: 1n,
+    tryOnePc: true,
+  })
+  const mutations = Array.from({ length: 65 }, () => ({ op: Op.Lock, key }))
+  const request = { ...lock, mutations, startTs: ts + 1n, forUpdateTs: ts + 1n, returnValues: true }
+  expect(errorName(await store.call(txnPessimisticLock, request))).toBe('EILLEGAL_PARAMTETERS')
+})
+
 describe('deletion of a range', () => {
   const deleteRange = async (startKey: string, endKey: string) =>
     errorName(

@@ -15,6 +15,7 @@ export const en = {
     'Region {region} accepts no writes on this store, because its process has reached the limit of open files. Raise the limit (ulimit -n), then restart the store.',
   longKey: 'The key {key} has {bytes} bytes. Use at most {most}.',
   longValue: 'A value has {bytes} bytes. Use at most {most}.',
+  longAnswer: 'The answer would have {bytes} bytes of values, but the limit is {most}. Ask for fewer keys.',
   longWrite: 'The write has {bytes} bytes of keys and values, but this store accepts at most {most}. Split it.',
   state: 'Region {region} is {state} on this store and accepts no requests.',
   otherRange: '{keys} is not in region {region}, which has {range}.',

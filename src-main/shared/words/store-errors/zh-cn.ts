@@ -14,6 +14,7 @@ export const zhCN: Texts<typeof en> = {
     'Region {region} 在此 Store 上不接受写入，因为进程打开的文件数已达上限。请提高上限（ulimit -n），然后重启该 Store。',
   longKey: 'key {key} 有 {bytes} 字节。最多可用 {most} 字节。',
   longValue: '有一个值有 {bytes} 字节。最多可用 {most} 字节。',
+  longAnswer: '应答中的值将有 {bytes} 字节，而上限是 {most} 字节。请减少请求的 key。',
   longWrite: '此写入的 key 和值共 {bytes} 字节，而此 Store 最多接受 {most} 字节。请拆分它。',
   state: 'Region {region} 在此 Store 上的状态是 {state}，不接受请求。',
   otherRange: '{keys} 不在 Region {region} 中，它的范围是 {range}。',
