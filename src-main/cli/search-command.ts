@@ -76,17 +76,15 @@ export const searchCommand: Command = {
       }
       const found = await client.vectors.search(table, values, {
         ...{ signal, efSearch, isRequested: true, withoutValues: true },
-        count: likeId === undefined ? limit : limit + 1,
+        count: limit,
+        except: likeId,
         isExact: options.flag('exact'),
         where: readFilter(table, options),
       })
-      const rows = found
-        .filter(({ id }) => id !== likeId)
-        .slice(0, limit)
-        .map(
-          ({ id, distance, scalars }) =>
-            [String(id), JSON.stringify(shortFloat(distance)), scalarCellsJson(scalars)] as const,
-        )
+      const rows = found.map(
+        ({ id, distance, scalars }) =>
+          [String(id), JSON.stringify(shortFloat(distance)), scalarCellsJson(scalars)] as const,
+      )
       if (options.flag('json')) {
         const results = rows.map(([id, distance, cells]) => `{"id":"${id}","distance":${distance},"scalars":${cells}}`)
         await output.write(`{"results":[${results.join()}]}\n`)

@@ -90,11 +90,9 @@ export class ClusterVectors {
     const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : PATIENCE_MS }
     try {
       const { like, values } = await this.#resolve(table, subject, options)
-      const wanted = like === undefined ? count : count + 1
       const lacksScalars = table.withoutScalars === true
-      const found = await this.#reader.client().vectors.search(table, values, { ...options, count: wanted })
-      const others = found.filter(({ id }) => id !== like?.id)
-      return { values, like, rows: others.slice(0, count).map(shortened), lacksScalars }
+      const found = await this.#reader.client().vectors.search(table, values, { ...options, count, except: like?.id })
+      return { values, like, rows: found.map(shortened), lacksScalars }
     } catch (thrown) {
       const waitsFor = obstacleOf(thrown)
       if (waitsFor === undefined) throw thrown

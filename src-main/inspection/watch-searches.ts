@@ -57,9 +57,9 @@ export class SearchWatching {
     checkRowValues(table, values)
     const { like, efSearch, count = 10, signal } = options
     const { index, names } = await this.#copyOf(client, table)
-    const wanted = { signal, isRequested: true, withoutValues: true, count: like === undefined ? count : count + 1 }
-    const found = (await client.vectors.search(table, values, wanted)).filter(({ id }) => id !== like?.id)
-    const whole = tableAnswerOf(table, found.slice(0, count), like)
+    const wanted = { signal, isRequested: true, withoutValues: true, count, except: like?.id }
+    const found = await client.vectors.search(table, values, wanted)
+    const whole = tableAnswerOf(table, found, like)
     const { record } = recordSearch(index, values, { k: count, ef: efSearch, filter: (id) => id !== like?.id })
     const drawn = record.drawn.map((vector) => ({ ...vector, ...names.get(vector.id) }))
     // The cluster rounds differently, which would hide equal distances.

@@ -53,6 +53,13 @@ describe('a watched search of the colours', () => {
     expect((await watch(own, colours, missing, { count: 5, efSearch: 20 })).exact.missed).toEqual([])
   })
 
+  // A search for one more result finds other colours for these.
+  it.each(['gold', 'silver'])('is the search of the list of results: %s', async (name) => {
+    const { tableAnswer } = await watch(own, colours, { name }, { count: 8 })
+    const rows = tableAnswer.map(({ id }) => ({ id: BigInt(id) }))
+    expect(await cluster.run(own.search(colours, { name }, 8))).toMatchObject({ rows })
+  })
+
   it('takes the same steps on a new leader', async () => {
     const { source, ...before } = await watch(own, colours, missing, { count: 5 })
     if (source.kind !== 'leader') throw new Error('No leader was watched.')

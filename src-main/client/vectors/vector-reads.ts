@@ -38,6 +38,8 @@ export interface NearestOptions extends OperationOptions {
   readonly isExact?: boolean | undefined
   /** Only vectors with these scalar values. */
   readonly where?: ScalarCells | undefined
+  /** Leaves out this vector, such as the one whose numbers are searched for. The search can still pass it. */
+  readonly except?: bigint | undefined
   /** Leaves out the numbers of the results. */
   readonly withoutValues?: boolean | undefined
 }
@@ -127,13 +129,8 @@ export async function countVectors(
   return count
 }
 
-/** Makes a search ask for its steps. */
-export interface SearchWatcher {
-  /** The search can pass this vector, but does not return it. */
-  readonly except: bigint | undefined
-  /** @param steps the field `sandbox` of the answer */
-  readonly answered: (regionId: number, steps: string) => void
-}
+/** Makes a search ask for its steps. @param steps the field `sandbox` of the answer */
+type SearchWatcher = (regionId: number, steps: string) => void
 
 /** See `VectorClient.search`. */
 export async function searchVectors(
@@ -144,26 +141,30 @@ export async function searchVectors(
   watcher?: SearchWatcher,
 ): Promise<NearRow[]> {
   checkRowValues(table, values)
-  const { count = 10, efSearch, where = {} } = options
+  const { count = 10, efSearch, except, where = {} } = options
   if (!Number.isInteger(count) || count < 1 || count > MOST_NEAREST) {
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.count', { most: MOST_NEAREST, given: count }))
   }
   const { type } = table.index
+  const hasWhere = Object.keys(where).length > 0
+  // A search has only one filter. Asking for one more result instead is the same for an exact index, but HNSW would take other steps.
+  const filtersId = except !== undefined && !hasWhere && (type === 'hnsw' || watcher !== undefined)
+  const topN = except === undefined || filtersId ? count : Math.min(count + 1, MOST_NEAREST)
   const parameter = {
-    topN: count,
+    topN,
     withoutVectorData: options.withoutValues === true,
     withoutScalarData: table.withoutScalars === true,
     withoutTableData: true,
     // A flat index is exact anyway, and a node of DingoDB with binary vectors would end its process.
     useBruteForce: options.isExact === true && type !== 'flat' && type !== 'binary-flat',
     ...(type === 'hnsw' && { search: { case: 'hnsw', value: { efSearch: efSearch ?? 0 } } as const }),
-    ...(Object.keys(where).length > 0 && {
+    ...(hasWhere && {
       vectorFilter: VectorFilter.SCALAR_FILTER,
       vectorFilterType: VectorFilterType.QUERY_PRE,
     }),
-    ...(watcher?.except !== undefined && {
+    ...(filtersId && {
       vectorFilter: VectorFilter.VECTOR_ID_FILTER,
-      vectorIds: [watcher.except],
+      vectorIds: [except],
       isNegation: true,
     }),
   }
@@ -181,9 +182,10 @@ export async function searchVectors(
       },
       deadline,
     )
-    watcher?.answered(route.id, response.sandbox)
-    for (const { vectorWithId, distance } of response.batchResults[0]?.vectorWithDistances.slice(0, count) ?? []) {
-      if (vectorWithId !== undefined) found.set(vectorWithId.id, { ...vectorRowOf(vectorWithId), distance })
+    watcher?.(route.id, response.sandbox)
+    for (const { vectorWithId, distance } of response.batchResults[0]?.vectorWithDistances.slice(0, topN) ?? []) {
+      if (vectorWithId === undefined || vectorWithId.id === except) continue
+      found.set(vectorWithId.id, { ...vectorRowOf(vectorWithId), distance })
     }
     return route
   })

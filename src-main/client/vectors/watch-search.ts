@@ -8,7 +8,7 @@ import type { NearestOptions } from './vector-reads'
 import { searchVectors } from './vector-reads'
 import type { VectorTable } from './vector-table'
 
-export interface WatchOptions extends Omit<NearestOptions, 'isExact' | 'where' | 'withoutValues'> {
+export interface WatchOptions extends Omit<NearestOptions, 'isExact' | 'except' | 'where' | 'withoutValues'> {
   /** The row whose numbers are searched for. It is left out of the answers. */
   readonly like?: VectorRow | undefined
   /** The region whose steps to return. By default, and if it no longer exists: the one with the nearest vector. */
@@ -31,8 +31,8 @@ export async function watchVectorSearch(
     core,
     table,
     values,
-    { ...options, withoutValues: true },
-    { except: like?.id, answered },
+    { ...options, withoutValues: true, except: like?.id },
+    answered,
   )
   const whole = tableAnswerOf(table, found, like)
   const inAnswer = new Set(whole.tableAnswer.map(({ id }) => id))
