@@ -118,19 +118,25 @@ export class ClusterVectors {
     }
   }
 
+  /** @throws as {@link checkPut} */
+  async put(...wanted: Parameters<ClusterVectors['checkPut']>): Promise<void> {
+    const { table, row } = await this.checkPut(...wanted)
+    await this.#writer().vectors.put(table, [row])
+  }
+
   /**
-   * Stores cannot write a vector only if it is absent, so without `replaces` it looks first.
+   * Returns what to write. Stores cannot write a vector only if it is absent, so without `replaces` it looks first.
    *
    * @throws SandboxError CLIENT_KEY_EXISTS; INVALID_ARGUMENT for a row that does not fit, and for an index of the SQL layer
    */
-  async put(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
+  async checkPut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
     const table = await this.#toChange(tableId)
     const { vectors } = this.#writer()
     const [present] = replaces ? [] : await vectors.get(table, [row.id], { idsOnly: true })
     if (present !== undefined) {
       throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
     }
-    await vectors.put(table, [{ ...row, values: vectorValuesOf(table.index, row.values) }])
+    return { table, row: { ...row, values: vectorValuesOf(table.index, row.values) } }
   }
 
   /** @returns the row that it had, to undo it. @throws SandboxError INVALID_ARGUMENT for an index of the SQL layer */

@@ -106,7 +106,7 @@ const isTakeOver = ({ stage, cause }: StepStage): boolean =>
 
 /** Whether an operation changes tables or regions, not rows. */
 export const isChange = (operation: string | undefined): boolean =>
-  operation !== undefined && !/^(Kv|T(xn|ransaction$))/.test(operation)
+  operation !== undefined && !/^(Kv|Vector|T(xn|ransaction$))/.test(operation)
 
 /** The part of a traced stage that decides its step. */
 export interface StepStage {

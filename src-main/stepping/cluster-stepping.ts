@@ -1,12 +1,17 @@
+import { create } from '@bufbuild/protobuf'
+import type { VectorRow } from '../shared/model/vector-row'
+import type { OperationName } from '../shared/stages'
 import { textOfBytes } from '../shared/visible-text'
-import type { ClusterClientOptions } from '../client/cluster-client'
+import type { ClusterClientOptions, VectorTable } from '../client/cluster-client'
 import { ClusterClient } from '../client/cluster-client'
+import { keyOfVector } from '../client/vectors/vector-table'
 import type { Clock, Random } from '../env'
 import { FreezableClock } from '../env/freezable-clock'
 import { TraceController } from '../tracing/controller/trace-controller'
 import type { TraceControllerOptions } from '../tracing/controller/trace-controller'
 import type { ComposedRequest } from '../tracing/tracing-views'
 import { withClock } from '../rpc/clocked-channels'
+import { VectorAddResponseSchema } from '../rpc/generated/dingodb/index_pb'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import type { ComposedOperation } from './composed-operation'
 import { runComposed } from './composed-operation'
@@ -101,13 +106,26 @@ export class ClusterStepping {
     if (!isTransactionalKey(from) || !isTransactionalKey(to) || compareBytes(from, to) === 0) {
       throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.noTransfer'))
     }
-    const operation = tracedTransfer(wanted)
-    return this.controller.runWork(
-      'Transaction',
-      undefined,
-      (trace, onRouted) => this.#send(operation, trace, onRouted),
-      { step: 'each' },
-    )
+    return this.#stepThrough('Transaction', tracedTransfer(wanted))
+  }
+
+  /** Starts a traced write of a vector, which pauses at each stage. @throws SandboxError INVALID_ARGUMENT */
+  async putVector(table: VectorTable, row: VectorRow): Promise<{ readonly traceId: string }> {
+    this.client.vectors.check(table, row)
+    return this.#stepThrough('VectorAdd', {
+      firstKey: keyOfVector(table, row.id),
+      answer: VectorAddResponseSchema,
+      async run(client, observer) {
+        await client.vectors.put(table, [row], { observer })
+        return create(VectorAddResponseSchema)
+      },
+    })
+  }
+
+  #stepThrough(name: OperationName, operation: ComposedOperation): Promise<{ readonly traceId: string }> {
+    return this.controller.runWork(name, undefined, (trace, onRouted) => this.#send(operation, trace, onRouted), {
+      step: 'each',
+    })
   }
 
   /**

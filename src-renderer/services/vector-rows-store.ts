@@ -7,6 +7,13 @@ import { useSessionStore } from './session-store'
 
 const PAGE_ROWS = 200
 
+function rowInput({ id, values, scalars = {} }: VectorRow) {
+  const cells = Object.entries(scalars).map(([key, cell]) => {
+    return [key, typeof cell === 'object' && !(cell instanceof Uint8Array) ? [...cell] : cell] as const
+  })
+  return { id, values: [...values], scalars: Object.fromEntries(cells) }
+}
+
 /** The rows of the open vector table, and the selected one. */
 export const useVectorRowsStore = defineStore('vectorRows', () => {
   const { vectors } = useApiClient()
@@ -22,6 +29,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   /** With all its numbers. `row` is undefined if the table has none with this id. */
   const selected = shallowRef<{ readonly id: bigint; readonly row: VectorRow | undefined }>()
   const form = ref<'add' | 'edit'>()
+  /** A watched write ends on Live, so its row is not in `rows`. */
+  const hasWatchedWrite = ref(false)
   let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
   /** Of the rows; undefined unless they are all of their table. */
   const wholeTableId = ref<number>()
@@ -64,12 +73,14 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /** @throws API errors; CLIENT_KEY_EXISTS without `replaces` */
   async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
-    const cells = Object.entries(row.scalars ?? {}).map(([key, cell]) => {
-      return [key, typeof cell === 'object' && !(cell instanceof Uint8Array) ? [...cell] : cell] as const
-    })
-    const scalars = Object.fromEntries(cells)
-    await vectors.put.mutate({ tableId, id: row.id, values: [...row.values], scalars, replaces })
+    await vectors.put.mutate({ tableId, ...rowInput(row), replaces })
     changed(tableId, row.id, row)
+  }
+
+  /** As {@link put}, but paused at each stage. @returns the trace id */
+  async function watchPut(tableId: number, row: VectorRow, replaces: boolean): Promise<string> {
+    hasWatchedWrite.value = true
+    return (await vectors.watchPut.mutate({ tableId, ...rowInput(row), replaces })).traceId
   }
 
   /** @returns the row that it was. @throws API errors */
@@ -83,10 +94,26 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     listRequest.forget()
     rowRequest.forget()
     listed = wholeTableId.value = rows.value = next.value = selected.value = form.value = undefined
-    lacksScalars.value = false
+    lacksScalars.value = hasWatchedWrite.value = false
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
   const errors = { listError: listRequest.error, rowError: rowRequest.error }
-  return { rows, next, wholeTableId, lacksScalars, selected, form, ...errors, list, more, select, put, remove, clear }
+  return {
+    rows,
+    next,
+    wholeTableId,
+    lacksScalars,
+    selected,
+    form,
+    hasWatchedWrite,
+    ...errors,
+    list,
+    more,
+    select,
+    put,
+    watchPut,
+    remove,
+    clear,
+  }
 })

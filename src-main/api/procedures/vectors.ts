@@ -13,6 +13,11 @@ const vectorId = z
 const values = z.array(z.number()).max(MAX_VECTOR_DIMENSION)
 const name = z.string().max(8192)
 const ofRow = z.strictObject({ tableId: id, id: vectorId })
+const put = ofRow.extend({
+  values,
+  scalars: z.record(name, z.union([scalar, z.array(scalar).max(100_000)])),
+  replaces: z.boolean(),
+})
 const search = z.strictObject({
   tableId: id,
   like: z.union([z.strictObject({ id: vectorId }), z.strictObject({ name }), z.strictObject({ values })]),
@@ -47,14 +52,14 @@ export const vectorsRouter = router({
     .input(search.extend({ efSearch: z.int().min(1).max(WATCH_LIMITS.efSearch).optional(), regionId: id.optional() }))
     .query(({ ctx, input: { tableId, like, ...wanted } }) => ctx.vectors.watch(tableId, like, wanted)),
   put: procedure
-    .input(
-      ofRow.extend({
-        values,
-        scalars: z.record(name, z.union([scalar, z.array(scalar).max(100_000)])),
-        replaces: z.boolean(),
-      }),
-    )
+    .input(put)
     .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.vectors.put(tableId, row, replaces)),
+  /** As `put`, but traced and paused at each stage. Returns the trace id at once. */
+  watchPut: procedure.input(put).mutation(async ({ ctx, input: { tableId, replaces, ...wanted } }) => {
+    const stepping = ctx.stepping.running()
+    const { table, row } = await ctx.vectors.checkPut(tableId, wanted, replaces)
+    return stepping.putVector(table, row)
+  }),
   /** Returns the row that was deleted. */
   delete: procedure.input(ofRow).mutation(({ ctx, input }) => ctx.vectors.delete(input.tableId, input.id)),
 })

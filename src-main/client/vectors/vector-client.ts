@@ -132,6 +132,7 @@ export class VectorClient {
           method: IndexService.method.vectorAdd,
           key,
           effect: 'write',
+          stage: 'client.kvPut',
           request: (context, route) => ({
             context,
             isUpdate: true,

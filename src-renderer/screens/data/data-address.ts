@@ -11,7 +11,7 @@ export type TableChoice = number | 'all' | 'new'
 export type DataView = 'rows' | 'search' | 'structure' | 'locks'
 
 /** See vectors/vector-address.ts. */
-type VectorParameter = 'id' | 'like' | 'vector' | 'colour' | 'count'
+type VectorParameter = 'id' | 'like' | 'vector' | 'colour' | 'count' | 'add'
 
 type Query = Readonly<Partial<Record<'key' | 'view' | 'region' | VectorParameter, string | undefined>>>
 

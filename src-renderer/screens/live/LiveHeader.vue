@@ -25,7 +25,6 @@ const { canStep } = defineProps<{
   readonly headline: string
   readonly hasSteps: boolean
   readonly canStep: boolean
-  /** Rows cannot be written to such a region. */
   readonly hasVectors?: boolean
 }>()
 const emit = defineEmits<{ step: []; finish: []; write: []; own: []; search: [] }>()
@@ -107,9 +106,9 @@ const lastVote = computed(() => {
     </template>
     <template v-else-if="!lesson.onLive" #default>
       <ActionButton v-if="lastVote" large @click="live.show(lastVote.id)">{{ t('live.watchVote') }}</ActionButton>
-      <ActionButton v-else-if="!hasVectors" large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
-      <ActionButton v-if="hasVectors" large primary @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
-      <ActionButton v-else large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
+      <ActionButton v-else-if="hasVectors" large @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
+      <ActionButton v-else large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
+      <ActionButton large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
     </template>
   </StepHeader>
 </template>

@@ -149,7 +149,10 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target }) => {
 })
 
 const hasVectors = computed(() => region.tile.value?.index !== undefined)
-const openSearch = () => void router.push(`/data/${String(region.tableId.value ?? '')}?view=search`)
+const openData = (query: string) => void router.push(`/data/${String(region.tableId.value ?? '')}?${query}`)
+const openSearch = () => openData('view=search')
+/** No example vector fits every table, so the user enters one. */
+const write = () => (hasVectors.value ? openData('add') : void rows.write())
 /** What the side explains while no request is shown. */
 const idleWords = computed(() => {
   if (headline.isElection.value) return vote.why.value
@@ -175,11 +178,10 @@ const afterwards = computed<readonly MenuItem[]>(() => {
 })
 
 const requests = computed<readonly MenuItem[]>(() => {
-  if (hasVectors.value) return [{ id: 'search', label: t('indexState.search'), run: openSearch }]
-  return [
-    { id: 'write', label: t('learn.write'), run: () => void rows.write() },
-    { id: 'own', label: t('tracing.own.suggest'), run: () => void rows.enterOwn() },
-  ]
+  const other = hasVectors.value
+    ? { id: 'search', label: t('indexState.search'), run: openSearch }
+    : { id: 'own', label: t('tracing.own.suggest'), run: () => void rows.enterOwn() }
+  return [{ id: 'write', label: t('learn.write'), run: write }, other]
 })
 
 const regions = computed(() =>
@@ -231,7 +233,7 @@ provideCommands([
         :has-vectors="hasVectors"
         @step="step"
         @finish="request.finish()"
-        @write="rows.write"
+        @write="write"
         @own="rows.enterOwn"
         @search="openSearch"
       />

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, onMounted, reactive, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
 import { colourOfVector, isColourTable, vectorOfColour } from '../../../../src-main/shared/colour-vector'
 import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
 import { nameKeyOf } from '../../../../src-main/shared/model/vector-row'
@@ -13,6 +14,7 @@ import {
 import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
 import { toApiError } from '../../../services/api-client'
 import ErrorCard from '../../../services/ErrorCard.vue'
+import { useSessionStore } from '../../../services/session-store'
 import { useVectorRowsStore } from '../../../services/vector-rows-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import TextField from '../../../ui/TextField.vue'
@@ -30,6 +32,8 @@ const emit = defineEmits<{ saved: [id: bigint]; cancel: [] }>()
 const EXAMPLE = '{"year": 1843}'
 
 const { t } = useI18n()
+const router = useRouter()
+const session = useSessionStore()
 const store = useVectorRowsStore()
 const words = useVectorWords()
 const isNew = row === undefined
@@ -59,7 +63,7 @@ const shown = (problem: string | undefined) => (wasSent.value ? problem : undefi
 
 onMounted(() => nameField.value?.focus())
 
-async function save(): Promise<void> {
+async function send(write: (written: VectorRow) => Promise<void>): Promise<void> {
   wasSent.value = true
   const [rowId, numbers, cells] = [id.value.value, values.value.value, others.value.value]
   if (rowId === undefined || numbers === undefined || cells === undefined || isSaving.value) return
@@ -67,15 +71,28 @@ async function save(): Promise<void> {
   isSaving.value = true
   error.value = undefined
   try {
-    await store.put(table.tableId, { id: rowId, values: numbers, scalars }, !isNew)
-    unsaved.saved()
-    emit('saved', rowId)
+    await write({ id: rowId, values: numbers, scalars })
   } catch (thrown) {
     error.value = toApiError(thrown)
   } finally {
     isSaving.value = false
   }
 }
+
+const save = () =>
+  send(async (written) => {
+    await store.put(table.tableId, written, !isNew)
+    unsaved.saved()
+    emit('saved', written.id)
+  })
+
+const watchWrite = () =>
+  send(async (written) => {
+    const trace = await store.watchPut(table.tableId, written, !isNew)
+    unsaved.saved()
+    emit('cancel')
+    await router.push({ name: 'live', query: { trace } })
+  })
 </script>
 
 <template>
@@ -104,8 +121,11 @@ async function save(): Promise<void> {
       :error="shown(others.problem)"
     />
     <ErrorCard v-if="error" :error />
-    <div class="row gap-2">
+    <div class="row wrap gap-2">
       <ActionButton primary type="submit" :disabled="isSaving">{{ t('vectorData.form.save') }}</ActionButton>
+      <ActionButton v-if="session.remote === undefined" :disabled="isSaving" @click="watchWrite">{{
+        t('data.form.watch')
+      }}</ActionButton>
       <ActionButton quiet @click="emit('cancel')">{{ t('action.cancel') }}</ActionButton>
     </div>
   </form>

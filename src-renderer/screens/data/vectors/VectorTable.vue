@@ -1,11 +1,12 @@
 <script setup lang="ts">
-import { computed, useTemplateRef } from 'vue'
+import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useApiClient } from '../../../services/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import { useSessionStore } from '../../../services/session-store'
 import { useVectorRowsStore } from '../../../services/vector-rows-store'
 import ActionButton from '../../../ui/ActionButton.vue'
+import { useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import { useDataAddress } from '../data-address'
 import StructureView from '../StructureView.vue'
@@ -40,6 +41,8 @@ provideVectorCommands(
 async function read(): Promise<void> {
   await Promise.all([shown.value?.read(), store.select(table.tableId, selectedId.value)])
 }
+
+watch(useInView(), (isShown) => isShown && store.hasWatchedWrite && read())
 
 async function allowScalars(): Promise<void> {
   await client.vectors.allowScalars.mutate({ tableId: table.tableId })

@@ -1,5 +1,6 @@
-import { shallowRef } from 'vue'
+import { shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
 import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
 import { provideCommands } from '../../../services/commands/command-registry'
 import { runAction } from '../../../services/commands/run-command'
@@ -29,6 +30,17 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
     store.form = form
     onForm()
   }
+
+  // Live links here. The form needs the rows, to suggest an id.
+  const route = useRoute()
+  watch(
+    () => route.query['add'] !== undefined && store.rows !== undefined,
+    async (isWanted) => {
+      if (!isWanted) return
+      await change({ add: undefined }, 'replace')
+      if (canWrite()) await openForm('add')
+    },
+  )
 
   async function remove(): Promise<void> {
     const { id } = store.selected ?? {}

@@ -102,6 +102,17 @@ describe('the rows of a vector table', () => {
     expect(query()).toEqual({ id: '4' })
   })
 
+  it('are written step by step, in the form that Live links to', async () => {
+    answer('vectors.watchPut', { traceId: 'a1' })
+    await open('/data/1?add')
+    expect(query()).toEqual({})
+    await screen.get('form textarea').setValue('1 2 3')
+    const push = vi.spyOn(api.router, 'push')
+    await press('Watch this write')
+    expect(asked['vectors.watchPut']).toMatchObject([{ id: 4n, values: [1, 2, 3], replaces: false }])
+    expect(push).toHaveBeenCalledWith({ name: 'live', query: { trace: 'a1' } })
+  })
+
   it('are restored after a deletion', async () => {
     answer('vectors.delete', rows[0])
     await open('/data/1?id=1')
