@@ -121,7 +121,7 @@ export class ClusterVectors {
   /** @throws as {@link checkPut} */
   async put(...wanted: Parameters<ClusterVectors['checkPut']>): Promise<void> {
     const { table, row } = await this.checkPut(...wanted)
-    await this.#writer().vectors.put(table, [row])
+    await this.#changing(this.#writer().vectors.put(table, [row]))
   }
 
   /**
@@ -143,7 +143,7 @@ export class ClusterVectors {
   async delete(tableId: number, id: bigint): Promise<VectorRow | undefined> {
     const table = await this.#toChange(tableId)
     const row = await this.#row(table, id, {})
-    if (row !== undefined) await this.#writer().vectors.delete(table, [id])
+    if (row !== undefined) await this.#changing(this.#writer().vectors.delete(table, [id]))
     return row
   }
 
@@ -159,8 +159,12 @@ export class ClusterVectors {
   async #toChange(tableId: number): Promise<VectorTable> {
     const listed = await this.#listed(tableId)
     if (listed.source !== 'coordinator') throw managedBySql(listed)
-    this.#watching.forget()
     return listed.vectors
+  }
+
+  /** A copy for watching is outdated afterwards, also one that began during the write. */
+  #changing(write: Promise<unknown>): Promise<unknown> {
+    return write.finally(() => this.#watching.forget())
   }
 
   /** A scan also finds it in a table that is partitioned by hash. */

@@ -94,10 +94,23 @@ describe('for a remote cluster', () => {
     expect(watched.tableAnswer).toMatchObject(watched.exact.answer)
     await watch(remote, colours, { id: 1n }, { count: 1 })
     expect(copies()).toBe(1)
-    await cluster.run(remote.delete(colours, 500n))
+    await cluster.run(remote.delete(colours, 139n))
     await watch(remote, colours, { id: 1n }, { count: 1 })
     expect(copies()).toBe(2)
     expect(search.mock.calls.filter(([, , options]) => options?.efSearch !== undefined)).toEqual([])
+    vi.restoreAllMocks()
+  })
+
+  it('does not keep a copy that was made during a write of this program', async () => {
+    const { vectors } = cluster.client
+    const { indexId } = await cluster.run(vectors.create({ name: 'changing', dimension: 1 }))
+    const put = vectors.put.bind(vectors)
+    vi.spyOn(vectors, 'put').mockImplementationOnce(async (...written) => {
+      await remote.watch(indexId, { values: [1] }, { count: 1 })
+      await put(...written)
+    })
+    await cluster.run(remote.put(indexId, { id: 7n, values: [1] }, true))
+    expect((await watch(remote, indexId, { values: [1] }, { count: 1 })).answer).toMatchObject([{ id: '7' }])
     vi.restoreAllMocks()
   })
 
