@@ -10,7 +10,11 @@ type WatchInput = Parameters<ApiClient['vectors']['watch']['query']>[0]
 
 const RETRY_MS = 500
 
-/** Records a search whenever its input changes, and again until the region can answer. The last record stays meanwhile. */
+/** Each step changes the address, and so makes a new but equal input. */
+const inputText = (input: unknown) =>
+  JSON.stringify(input, (_key, value: unknown) => (typeof value === 'bigint' ? String(value) : value))
+
+/** Records a search whenever its input changes, and again until the region can answer. The last record of the same query stays meanwhile. */
 export function useWatchedSearch(input: () => WatchInput | undefined, isInView: () => boolean) {
   const client = useApiClient()
   const request = new LatestRequest()
@@ -26,11 +30,16 @@ export function useWatchedSearch(input: () => WatchInput | undefined, isInView: 
     })
   }
 
-  // Each step changes the address, and so makes a new but equal input.
-  const inputText = () =>
-    JSON.stringify(input(), (_key, value: unknown) => (typeof value === 'bigint' ? String(value) : value))
-  watch(inputText, record, { immediate: true })
+  // The first record of a remote table can take a minute.
+  watch(
+    () => inputText([input()?.tableId, input()?.like]),
+    () => {
+      request.forget()
+      search.value = waiting.value = undefined
+    },
+  )
+  watch(() => inputText(input()), record, { immediate: true })
   watchDebounced([waiting, isInView], () => waiting.value && isInView() && record(), { debounce: RETRY_MS })
 
-  return { search, waiting, error: request.error, isLoading: request.isLoading, record }
+  return { search, waiting, error: request.error, record }
 }

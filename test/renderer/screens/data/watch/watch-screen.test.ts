@@ -106,6 +106,17 @@ describe('Watch it search', () => {
     expect(screen.text()).toContain(expected)
   })
 
+  it('does not show the record of another query while it waits', async () => {
+    await open('/data/1/watch?colour=5aaa46')
+    api.answers.set('vectors.watch', () => new Promise(() => undefined))
+    await api.router.push('/data/1/watch?colour=5aaa46&ef=20')
+    await flushPromises()
+    expect(headline()).toContain('The search starts')
+    await api.router.push('/data/2/watch?vector=1,2,3')
+    await flushPromises()
+    expect(screen.text()).toContain('Recording the search')
+  })
+
   it('asks nothing if the address has no valid query', async () => {
     await open('/data/2/watch?vector=1,2')
     expect(screen.text()).toContain('This address names no search.')
