@@ -79,7 +79,7 @@ describe('inspection of a store', () => {
     it('returns the records of the requested regions, or of all', async () => {
       const all = await store.call(method.getRegionInfo, {})
       expect(all.regions.map(({ id }) => id)).toEqual([1001n, 1002n])
-      const one = await store.call(method.getRegionInfo, { regionIds: [1002n] })
+      const one = await store.call(method.getRegionInfo, { regionIds: [1002n, 1002n] })
       expect(one.regions.map(({ id, state }) => [id, state])).toEqual([[1002n, StoreRegionState.STANDBY]])
       expect(errorName(await store.call(method.getRegionInfo, { regionIds: [9n] }))).toBe('EREGION_NOT_FOUND')
     })
