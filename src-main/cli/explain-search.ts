@@ -6,8 +6,8 @@ import { printableLine } from '../shared/visible-text'
 import { textTable } from './shapes'
 
 const STOPS = {
-  'no-nearer': 'Stops, because the remaining vectors are farther than those that it keeps.',
-  'no-candidates': 'Stops, because no vector is left to go to.',
+  'no-nearer': 'Stops, because the remaining vectors are farther away than the candidates that it keeps.',
+  'no-candidates': 'Stops, because no candidates are left.',
   'compared-all': 'Stops.',
 } as const
 
@@ -52,7 +52,7 @@ export function explainedSearchText(search: WatchedSearch): string {
     textTable(['LEVEL', 'STEP'], steps),
     `It compared ${String(comparedCount)} of ${counted(levelCounts[0] ?? 0, 'vector')}. Missed among the nearest: ${missed}.`,
     '',
-    ...(hasOthers ? [`The answer is merged from ${counted(source.regions.length, 'region')}.`] : []),
+    ...(hasOthers ? [`The results are merged from ${counted(source.regions.length, 'region')}.`] : []),
     rows.length === 0 ? 'No vector was found.' : textTable(['ID', 'DISTANCE', 'NAME'], rows),
   ].join('\n')
 }

@@ -10,10 +10,10 @@ import { refused } from './options'
 /** For the commands that use {@link vectorTableToRead}. */
 export const scalarsOption: Option = {
   name: 'scalars',
-  help: 'read the scalar values of vectors from DingoDB, even if that can end a node',
+  help: 'read the scalar values of vectors from DingoDB, even though that can crash a node',
 }
 
-const DANGER = 'a node of DingoDB 4.0 crashes when it reads those of a vector that has a ttl, but no scalar values'
+const DANGER = 'a DingoDB 4.0 node crashes when it reads them for a vector that has a ttl but no scalar values'
 const ADVICE = 'If the table has no such vectors, add --scalars'
 
 /**

@@ -22,20 +22,20 @@ import { textTable } from './shapes'
 
 export const searchCommand: Command = {
   details: `Prints the nearest first. A smaller distance is always nearer: l2 is the square of the distance, inner-product and cosine are
-1 minus the product. An HNSW index may miss some vectors; --exact finds out which.`,
+1 minus the dot product. An HNSW index may miss some vectors; --exact finds out which.`,
   options: [
-    { name: 'like', placeholder: 'ID', help: 'search for what is like this vector of the table, and leave it out' },
+    { name: 'like', placeholder: 'ID', help: 'find vectors similar to the one with this id, excluding itself' },
     { name: 'vector', placeholder: 'LIST', help: "search for these numbers, such as '[0.5, 1]'; - for standard input" },
     { name: 'limit', placeholder: 'N', help: 'how many vectors to find (default: 10)' },
     {
       name: 'where',
       placeholder: 'NAME=VALUE',
       repeatable: true,
-      help: 'only vectors with this scalar value; write a text that looks like a number in double quotes',
+      help: 'only vectors with this scalar value; put a string that looks like a number in double quotes',
     },
     { name: 'exact', help: 'compare with all vectors instead of using the index' },
-    { name: 'ef', placeholder: 'N', help: 'candidates that HNSW keeps (efSearch): more are slower and miss less' },
-    { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it has missed' },
+    { name: 'ef', placeholder: 'N', help: 'candidates that HNSW keeps (efSearch): higher is slower but misses fewer' },
+    { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it missed' },
     { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' },
     scalarsOption,
     ...clusterOptions,

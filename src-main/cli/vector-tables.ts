@@ -25,7 +25,7 @@ export const vectorOptions: readonly Option[] = [
   {
     name: 'distance',
     placeholder: 'NAME',
-    help: 'l2, inner-product, cosine, or hamming for vectors of bits (default: l2)',
+    help: 'l2, inner-product, cosine, or hamming for binary vectors (default: l2)',
   },
   { name: 'index', placeholder: 'hnsw|flat', help: 'hnsw is fast and may miss vectors; flat is exact (default: hnsw)' },
   { name: 'links', placeholder: 'N', help: 'neighbours of a vector in HNSW, nlinks (default: 16)' },

@@ -76,7 +76,7 @@ describe('commands for vector tables', () => {
     await printed('table export points --output out.jsonl')
     const { status, stdout, stderr } = await run('table import points out.jsonl')
     expect([status, stdout]).toEqual([1, 'Wrote 0 rows to points, 4 rows refused.\n'])
-    expect(stderr).toContain('Lines 1 to 4: CLIENT_KEY_EXISTS: A vector with this id exists already.')
+    expect(stderr).toContain('Lines 1 to 4: CLIENT_KEY_EXISTS: A vector with this id already exists.')
     expect(stderr).toMatch(/--replace.*--first-id/)
     expect(await json('table import points out.jsonl --replace')).toEqual({ written: 4, refused: 0 })
   })

@@ -36,12 +36,12 @@ export class SearchTruth {
 export const searchLessonClaims: Readonly<Record<string, LessonClaims<SearchTruth>>> = {
   'find-what-is-similar': {
     'This table has 139': (_named, { record }) => record.levelCounts[0] === 139 && record.dimension === 3,
-    'You have asked': (_named, { record }) => record.count === 5 && nameOf(record.answer[0]?.id) === 'forestgreen',
+    'You asked': (_named, { record }) => record.count === 5 && nameOf(record.answer[0]?.id) === 'forestgreen',
     'Comparing with all would': (_named, { record }) => Math.round(139 / record.comparedCount) === 5,
     'Click "Next step"': (_named, { watch }) => !watch.isCompared,
     'Comparing with all 139': (_named, { record, watch }) =>
       watch.isCompared && record.exact.missed.length === 0 && record.comparedCount === 27,
-    'This search has missed': (_named, truth) => {
+    'This search missed': (_named, truth) => {
       const { exact, efSearch, steps } = truth.record
       const last = steps.at(-1)
       const stoppedEarly = last?.kind === 'stop' && last.reason === 'no-nearer'

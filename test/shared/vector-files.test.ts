@@ -53,7 +53,7 @@ describe('a file of vectors', () => {
       row(5, '1,2'),
       row(9, '3,4', '"n":1'),
       '4: A vector of the table t has 2 numbers, not 1.',
-      '5: A vector can only have finite numbers that fit into 32 bits.',
+      '5: A vector can only have finite numbers that fit in a 32-bit float.',
       expect.stringContaining('6: Each vector needs a line of its own'),
     ])
   })
@@ -115,7 +115,7 @@ describe('a file of vectors', () => {
     ['is stored by columns', npy('<f4', '(2, 2)', new Float32Array(4), 'True'), 'is stored by columns'],
     ['has three dimensions', npy('<f4', '(1, 2, 2)', new Float32Array(4)), 'one vector in each row'],
     ['has objects of Python', npy('|O', '(2, 2)', new Float32Array(4)), 'one vector in each row'],
-    ['is a text', Buffer.from('id,vector,name,more'), 'not in the format .npy'],
+    ['is a text', Buffer.from('id,vector,name,more'), 'not in the NumPy .npy format'],
   ])('from NumPy is refused if it %s', async (_what, file, message) => {
     await expect(read('npy', file)).rejects.toThrow(message)
   })

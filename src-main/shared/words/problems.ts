@@ -150,23 +150,23 @@ const en = {
     title: '{count} region could not build its vector index | {count} regions could not build their vector indexes',
     effect: 'Searches and writes fail, unless an older index still answers.',
     advice:
-      'Look for the reason in the log of store {store}, and check its free memory. Stores of this program try again. For one of DingoDB, call DebugService.TriggerRebuildVectorIndex with vector_index_id {region}.',
+      'Look for the reason in the log of store {store}, and check its free memory. The stores of this program retry by themselves. On a DingoDB store, call DebugService.TriggerRebuildVectorIndex with vector_index_id {region}.',
   },
   'index-not-ready': {
     label: 'index not ready',
     title:
       '{count} region has a vector index that is not ready | {count} regions have vector indexes that are not ready',
     effect: 'Searches and writes fail until the leader has loaded or built it. Reads by id work.',
-    advice: 'Wait: a large index takes minutes after a change of the leader. Otherwise, read the log of store {store}.',
+    advice: 'Wait: a large index takes minutes after a leader change. If it stays that way, read the log of store {store}.',
   },
   'index-incomplete': {
     label: 'index lacks vectors',
     title:
       '{count} region has vectors that are not in its index | {count} regions have vectors that are not in their indexes',
     effect:
-      'They are stored, but searches do not find them. DingoDB 4.0.0 can lose them at a restart or a change of the leader.',
+      'They are stored, but searches do not find them. DingoDB 4.0.0 can lose them after a restart or a leader change.',
     advice:
-      'To bring them back, call DebugService.TriggerRebuildVectorIndex on store {store}, with vector_index_id {region}. If they stay missing, a stored vector has a wrong dimension field: delete it, and call again.',
+      'To bring them back, call DebugService.TriggerRebuildVectorIndex on store {store}, with vector_index_id {region}. If they are still missing, a stored vector has a wrong dimension field: delete it, and call again.',
   },
   'apply-lag': {
     label: 'entries not applied',

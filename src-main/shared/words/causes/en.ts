@@ -106,7 +106,7 @@ export const en = {
   },
   index: {
     build:
-      'The leader builds the vector index of the region from its data. It has added {done} of {total} vectors, and now adds the next ones.',
+      'The leader builds the vector index of the region from its data. It has added {done} of {total} vectors, and now adds the next batch.',
   },
   snapshot: {
     save: 'A new member starts from a snapshot. The leader saves one that names the current members.',

@@ -18,8 +18,8 @@ export const en = {
   /** On the card of a store. */
   card: {
     ready: 'Index ready, {vectors}',
-    building: 'Builds its index',
-    buildingWith: 'Builds its index: {done} of {total}',
+    building: 'Building its index',
+    buildingWith: 'Building its index: {done} of {total}',
     other: 'Index: {state}',
     absent: 'Has no index',
     notYet: 'Has no index yet',
@@ -33,11 +33,11 @@ export const en = {
   },
   why: {
     title: 'Why only the leader has an index',
-    text: 'Every store has the vectors on its disk, because they came through the log. The index only makes searches fast, and only the leader answers them. So it builds the index in its memory, and searches wait until that is done.',
+    text: 'Every store has the vectors on its disk, because they came through the log. The index only makes searches fast, and only the leader answers them. So the leader builds the index in memory, and searches wait until that is done.',
   },
   title: 'Index',
   uncounted:
-    'The vectors of {count} region were not counted, so its index may lack some. Busy and very large regions are left out. | The vectors of {count} regions were not counted, so their indexes may lack some. Busy and very large regions are left out.',
+    'The vectors of {count} region were not counted, so its index may be missing some. Busy and very large regions are skipped. | The vectors of {count} regions were not counted, so their indexes may be missing some. Busy and very large regions are skipped.',
   search: 'Search in this table',
   noLoad: 'The write load writes rows, but this region has vectors.',
   ids: { all: 'all ids', before: 'ids below {to}', between: 'ids {from} to {last}', from: 'ids from {from}' },

@@ -1,9 +1,9 @@
-/** Vector tables on the screen Data. */
+/** Vector tables on the Data screen. */
 export const en = {
   tryColours: 'Try it with colours',
   coloursCommand: 'Try it with colours: a vector table',
   creatingColours: 'Creating the colours …',
-  coloursHint: 'New to vectors? The example has 139 colours, and finds those that are like yours.',
+  coloursHint: 'New to vectors? The example has 139 colours, and finds the ones most like yours.',
   id: 'Id',
   name: 'Name',
   vector: 'Vector',
@@ -14,12 +14,12 @@ export const en = {
   index: 'Index',
   numbers: '{count} number | {count} numbers',
   bits: '{count} bits',
-  dimensionHint: 'How many numbers each vector has. The model that makes your vectors decides it.',
+  dimensionHint: 'How many numbers each vector has. It depends on the model that produces your vectors.',
   dimensionRange: 'Enter a whole number from 1 to {most}.',
   metric: {
-    l2: { name: 'L2', text: 'The straight line between two vectors, squared' },
-    'inner-product': { name: 'Inner product', text: '1 minus their product: direction and length count' },
-    cosine: { name: 'Cosine', text: 'Only the direction counts; usual for texts' },
+    l2: { name: 'L2', text: 'The straight-line distance, squared' },
+    'inner-product': { name: 'Inner product', text: '1 minus the dot product: direction and length count' },
+    cosine: { name: 'Cosine', text: 'Only the direction counts; common for text' },
     hamming: { name: 'Hamming', text: 'The number of bits that differ' },
   },
   type: {
@@ -29,7 +29,7 @@ export const en = {
   rows: {
     from: 'Start at id',
     emptyText: 'Each row has an id and a vector, and can have a name and other scalar values.',
-    noneFrom: 'No rows from the id {id}',
+    noneFrom: 'No rows from id {id} onwards',
     noneFromText: 'All rows have lower ids.',
     selectHint: 'Select a row to see its whole vector, or to find similar ones.',
     missing: 'There is no row with this id.',
@@ -38,7 +38,7 @@ export const en = {
     colourParts: 'Lightness, green to red, and blue to yellow (L*, a*, b*).',
   },
   unread: {
-    text: 'Names and scalar values are not read: a node of DingoDB 4.0 crashes when it reads those of a vector that has a time to live (ttl), but no scalar values.',
+    text: 'Names and scalar values are not read: a DingoDB 4.0 node crashes when it reads them for a vector that has a time to live (ttl) but no scalar values.',
     allow: 'This table has no such vectors: read them',
   },
   form: {
@@ -61,24 +61,24 @@ export const en = {
     like: 'Nearest to {subject}',
     yourColour: 'your colour',
     yourNumbers: 'your numbers',
-    likeThis: 'Find what is like {subject}',
+    likeThis: 'Find rows similar to {subject}',
     none: 'Nothing was found',
     noneText: 'The table has no vectors to compare with. Add some under Rows.',
     nearer: 'The smaller the distance, the more similar.',
-    mayMiss: 'The index compares only some of the vectors, so it may miss near ones.',
+    mayMiss: 'The index compares only some of the vectors, so it may miss nearby ones.',
     merged: 'Each of the {count} regions was searched, and these are the nearest of all.',
     waitsFor: {
       index:
         'The index is not ready. Only the leader of a region has one, so a new leader must first build or load it.',
-      leader: 'A region of this table has no leader that answers. Only leaders can search.',
+      leader: 'A region of this table has no reachable leader. Only leaders can search.',
     },
-    retries: 'The search is repeated until it succeeds.',
+    retries: 'The search is retried until it succeeds.',
   },
   structure: {
     links: 'Links (nlinks)',
     linksText: '{count} for each vector on the upper levels, twice as many on level 0',
     candidates: 'Candidates for links (efConstruction)',
     anyScalars: 'any',
-    regions: 'Each region has the vectors of some ids. Its leader has an index of them.',
+    regions: 'Each region stores the vectors for some of the ids. Its leader has an index of them.',
   },
 } as const

@@ -41,7 +41,7 @@ export const zhCN: Texts<typeof en> = {
   },
   unread: {
     text: '未读取名称和标量值：如果某个向量设有存活时间（ttl）却没有标量值，DingoDB 4.0 的节点读取其标量值时会崩溃。',
-    allow: '此表没有这种向量，读取',
+    allow: '此表没有这种向量，继续读取',
   },
   form: {
     numbersHint: '{count} 个数，用逗号或空格分隔',
@@ -65,13 +65,13 @@ export const zhCN: Texts<typeof en> = {
     yourNumbers: '你的数值',
     likeThis: '查找与 {subject} 相似的行',
     none: '没有结果',
-    noneText: '表中没有可供比较的向量。请在“行”中添加。',
+    noneText: '表中没有可供比较的向量。请在“数据”视图中添加。',
     nearer: '距离越小越相似。',
     mayMiss: '索引只比较部分向量，因此可能遗漏相近的向量。',
     merged: '已搜索全部 {count} 个 Region，这些是其中最接近的。',
     waitsFor: {
-      index: '索引尚未就绪。只有 Region 的 Leader 才有索引，新 Leader 必须先构建或加载索引。',
-      leader: '此表的某个 Region 没有可响应的 Leader。只有 Leader 能够搜索。',
+      index: '索引尚未就绪。只有 Region 的 leader 才有索引，新 leader 必须先构建或加载索引。',
+      leader: '此表的某个 Region 没有可响应的 leader。只有 leader 能够搜索。',
     },
     retries: '将自动重试，直到搜索成功。',
   },
@@ -80,6 +80,6 @@ export const zhCN: Texts<typeof en> = {
     linksText: '上层每个向量 {count} 个，第 0 层加倍',
     candidates: '连接的候选数（efConstruction）',
     anyScalars: '任意',
-    regions: '每个 Region 保存一部分 ID 的向量，其 Leader 持有这些向量的索引。',
+    regions: '每个 Region 保存一部分 ID 的向量，其 leader 持有这些向量的索引。',
   },
 }

@@ -1,15 +1,15 @@
 /** Errors about the definitions of vector tables, and about vectors that do not fit them. */
 export const en = {
   noTable: 'There is no vector table {table}.',
-  tooMany: 'A cluster has {most} vector tables at most.',
+  tooMany: 'A cluster can have at most {most} vector tables.',
   otherIndex:
-    'This program has no index of the type {type}. Use HNSW, which is fast, or FLAT, which is exact; for vectors of bits, BINARY_FLAT.',
+    'This program has no index of the type {type}. Use HNSW, which is fast, or FLAT, which is exact; for binary vectors, BINARY_FLAT.',
   noDocuments: 'This program has no full-text search. Use a vector table, with filters on its scalar values.',
   noHashing: 'The partitions of a vector table must start at different ids. Partition it by ranges, not by hash.',
   dimension: 'A vector has 1 to {most} dimensions, not {dimension}.',
   binaryDimension: 'The dimension of binary vectors counts bits and must be a multiple of 8, not {dimension}.',
-  metric: 'Vectors of numbers need the distance L2, inner product or cosine.',
-  binaryMetric: 'Binary vectors need the distance Hamming.',
+  metric: 'Vectors of numbers need the L2, inner product or cosine distance.',
+  binaryMetric: 'Binary vectors need the Hamming distance.',
   efConstruction: 'efConstruction must be at least 1.',
   nlinks: 'nlinks must be at least 2, not {nlinks}.',
   scalarKey: 'Each scalar value needs a name of its own, but one is named "{key}".',
@@ -24,7 +24,7 @@ export const en = {
   noRowWithName: 'The table {table} has no vector with the name "{name}".',
   values: 'A vector of the table {table} has {expected} numbers, not {given}.',
   bytes: 'A vector of the table {table} has {expected} bytes, not {given}.',
-  notFinite: 'A vector can only have finite numbers that fit into 32 bits.',
+  notFinite: 'A vector can only have finite numbers that fit in a 32-bit float.',
   scalarValue: 'The scalar value {key} must have the type {type}.',
   count: 'A search finds 1 to {most} vectors, not {given}.',
   notWatchable:
@@ -43,11 +43,11 @@ export const en = {
   shortened: 'NumPy has left out numbers of this vector and written "..." instead. Save it as vector.tolist().',
   noVectorColumn:
     'The first line must name the columns. Name the column with the vectors "vector", or those with their numbers 0, 1, 2 and so on.',
-  idExists: 'A vector with this id exists already.',
+  idExists: 'A vector with this id already exists.',
   notJsonLines: 'Each vector needs a line of its own. With pandas, use to_json(orient="records", lines=True).',
-  notNpy: 'The file is not in the format .npy of NumPy. Write it with numpy.save.',
+  notNpy: 'The file is not in the NumPy .npy format. Write it with numpy.save.',
   npyLayout: 'The array must have one vector in each row, of numbers such as float32 or float64.',
   npyByColumns: 'The array is stored by columns. Save it as numpy.ascontiguousarray(array).',
   npyEnds: 'The file ends after {done} of its {rows} rows.',
-  boundaries: 'The ids at which partitions start must ascend.',
+  boundaries: 'The ids at which partitions start must be in ascending order.',
 } as const

@@ -26,7 +26,7 @@ export const indexLessonClaims: LessonClaims<LiveTruth> = {
   'Raft copies the colours': (_named, truth) => buildsLater(truth),
   'Try it.': (_named, truth) => buildsLater(truth),
   'Kill {leader}': ({ leader }, truth) => truth.leads(leader),
-  'The index of {other}': ({ leader, other }, truth) =>
+  'The index was only': ({ leader, other }, truth) =>
     !truth.isRunning(other) && truth.leads(leader) && isPaused(truth, leader),
   '{leader} answers "not ready"': ({ leader }, truth) => isPaused(truth, leader),
   'The index is ready': ({ leader }, truth) => indexOn(truth, leader)?.isReady === true && hasColours(truth, leader),

@@ -119,7 +119,7 @@ describe('Watch it search', () => {
 
   it('asks nothing if the address has no valid query', async () => {
     await open('/data/2/watch?vector=1,2')
-    expect(screen.text()).toContain('This address names no search.')
+    expect(screen.text()).toContain('This link does not describe a search.')
     expect(api.calls.map(({ procedure }) => procedure)).not.toContain('vectors.watch')
   })
 })
