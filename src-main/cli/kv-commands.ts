@@ -19,7 +19,7 @@ import { isRaw, readKeys, readPair, readRowArgument } from './row-arguments'
 import type { NamedCells } from './table-rows'
 import { rowJson, shortCell, shownRow } from './table-rows'
 
-/** Most tables have no vectors, and loading takes time. */
+/** Loaded lazily, because most tables have no vectors. */
 const vectorRows = () => import('./vector-rows')
 
 const keyFileOption: Option = {

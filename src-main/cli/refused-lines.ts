@@ -2,7 +2,7 @@ import type { RefusedRow } from '../inspection/import-rows'
 import type { CommandWorld } from './command'
 import { errorLine } from './command'
 
-/** Lists the rows that an import refuses. Consecutive lines with the same reason share one note, because often all have it. */
+/** Lists the rows that an import refuses. Consecutive lines with the same reason share one note, because one mistake often affects all lines. */
 export class RefusedLines {
   readonly #output: CommandWorld['output']
   #open: { readonly first: number; last: number; readonly reason: string } | undefined

@@ -56,7 +56,7 @@ export const searchCommand: Command = {
     // DingoDB's own nodes keep efSearch for later searches, so the guard counts it as a change.
     return withClient(world, options, efSearch === undefined ? 'reads' : 'writes', async (client, { reader }) => {
       const find = () => vectorTableToRead(reader, name, options.flag('where') ? 'needed' : 'printed', options, world)
-      // Only the map of regions has the indexes that no list names.
+      // Indexes that are in no table list can only be found in the region map.
       const table = (await find()) ?? (await unlessInterrupted(reader.maps(), signal).then(find))
       if (table === undefined) {
         const other = await findTable(reader, name, options.text('schema'), signal)

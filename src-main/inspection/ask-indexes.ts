@@ -31,7 +31,7 @@ export const reportedIndex = (
 ): IndexSummary | undefined => reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader?.index
 
 /**
- * Asks a store about its indexes. That reads no vectors, and starts no build. Regions about which it says nothing are left out.
+ * Asks a store about its indexes. That reads no vectors, and starts no build. Regions that it does not report are left out.
  *
  * @throws the errors of `NodeInspection`
  */
@@ -56,7 +56,7 @@ export async function askIndexes(
   return indexes
 }
 
-/** After a split or merge, a store of DingoDB answers with the index of another region or epoch, whose count is not the region's. */
+/** After a split or merge, a DingoDB store answers with the index of another region or epoch, whose count is not the region's. */
 function listedIndex(entry: DebugResponse_VectorIndexMetricsEntry, { epoch, vectorIndex }: Region): IndexSummary {
   const isOld = entry.entries.some(
     (part) => part.comment !== 'own index' || Number(part.epoch?.version ?? 0n) < epoch.version,
@@ -83,7 +83,7 @@ async function whyNotListed(
   }
 }
 
-/** A leader's answer is newer than its report. But a store of DingoDB says only in the report that a build has failed. */
+/** A leader's answer is newer than its report. But a DingoDB store mentions a failed build only in its report. */
 export function newestIndex(asked: IndexSummary | undefined, reported: IndexSummary | undefined) {
   if (asked === undefined) return reported
   const hasFailed = reported?.failure === undefined && reported?.state.endsWith('failed') === true
@@ -92,7 +92,7 @@ export function newestIndex(asked: IndexSummary | undefined, reported: IndexSumm
 }
 
 /**
- * Asks the leaders of up to 16 vector regions, because reports are late: by seconds from our stores, and by up to a minute from
+ * Asks the leaders of up to 16 vector regions, because reports lag: by seconds from our stores, and by up to a minute from
  * DingoDB's. A remote leader is only asked if its report does not say "ready". Never rejects.
  */
 export async function refreshIndexes(

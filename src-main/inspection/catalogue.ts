@@ -52,7 +52,7 @@ export interface Catalogue extends TableNames {
   readonly schemas: readonly ListedSchema[]
   /** All tables, without their indexes. */
   readonly tables: readonly CatalogueTable[]
-  /** Those of the coordinators. They are not among `tables`, because they have neither rows nor pairs. */
+  /** The coordinators' vector tables. They are not among `tables`, because they have neither SQL rows nor key-value pairs. */
   readonly vectorTables: readonly VectorTable[]
   vectorTableOfPartition(partitionId: number): VectorTable | undefined
   /** Finds a table, a vector table or an index by its id. */

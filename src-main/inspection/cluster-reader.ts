@@ -76,7 +76,7 @@ export interface ClusterMaps {
   readonly regions: readonly MappedRegion[]
   /** By store; up to 3 s older than the rest. Those of a large remote cluster: see {@link ClusterReader.mapsOrLast}. */
   readonly reports: Reports
-  /** What the leaders of some vector regions have just answered. */
+  /** The latest answers from the leaders of some vector regions. */
   readonly askedIndexes?: IndexSummaries
   readonly names: Catalogue
   /** The number of regions after the first 200,000, which are not read. Default 0. */
@@ -306,7 +306,7 @@ export class ClusterReader {
     }
     const hasSqlTables = sql.list.tables.length > 0
     const timeZone = this.#remote()?.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
-    // Beside such a list, they would bring back dropped tables, whose regions stay for a while.
+    // Combined with such a list, they would bring back dropped tables, whose regions stay for a while.
     const regions = hasSqlTables || this.#sqlVectors?.client !== client ? [] : this.#sqlVectors.regions
     return catalogueOf([own, sql.list, vectorIndexesOfRegions(regions, own)], timeZone, {
       unreadableEntries: sql.known?.catalogue.unreadableEntries ?? 0,

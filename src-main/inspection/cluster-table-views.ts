@@ -74,7 +74,7 @@ export class ClusterTableViews {
     const client = this.#reader.client()
     const writer = this.#client()
     const { name } = description
-    // Vectors are on other nodes than tables, so only the name is checked here.
+    // Vectors and ordinary tables can be on different nodes, so only the name is checked here.
     const problems = [...checkTable({ name }), ...(await previewTable(client, { name })).problems]
     const ofName = problems.filter(({ path }) => path === 'name')
     if (ofName.length > 0) throw invalidTable(name, ofName)

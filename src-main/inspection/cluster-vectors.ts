@@ -17,7 +17,7 @@ import type { ClusterReader } from './cluster-reader'
 import type { SearchSubject, SimilarVectors, VectorPage, WaitingForRegion } from './vector-answers'
 import { SearchWatching } from './watch-searches'
 
-/** Lists get no more of a vector. */
+/** Lists get at most this many numbers of each vector. */
 const LISTED_NUMBERS = 8
 /** After this time, the page says what a read waits for. Remote clusters keep the time limit of their client. */
 const PATIENCE_MS = 2_500
@@ -42,7 +42,7 @@ export class ClusterVectors {
     this.#watching = new SearchWatching(reader)
   }
 
-  /** A vector table, or a vector index of the SQL layer; `withoutScalars` if reading them could end a node. */
+  /** A vector table, or a vector index of the SQL layer; `withoutScalars` if reading them could crash a node. */
   async table(tableId: number): Promise<VectorTable> {
     return (await this.#listed(tableId)).vectors
   }
@@ -139,7 +139,7 @@ export class ClusterVectors {
     return { table, row: { ...row, values: vectorValuesOf(table.index, row.values) } }
   }
 
-  /** @returns the row that it had, to undo it. @throws SandboxError INVALID_ARGUMENT for an index of the SQL layer */
+  /** @returns the deleted row, for undo. @throws SandboxError INVALID_ARGUMENT for an index of the SQL layer */
   async delete(tableId: number, id: bigint): Promise<VectorRow | undefined> {
     const table = await this.#toChange(tableId)
     const row = await this.#row(table, id, {})
@@ -206,7 +206,7 @@ export class ClusterVectors {
 
 const shortened = <Row extends VectorRow>(row: Row): Row => ({ ...row, values: row.values.slice(0, LISTED_NUMBERS) })
 
-/** Undefined for an error that will not pass by itself, and for a search that was only slow. */
+/** Undefined for an error that is not transient, and for a search that was only slow. */
 function obstacleOf(thrown: unknown): WaitingForRegion['waitsFor'] | undefined {
   if (!SandboxError.is(thrown, 'CLIENT_TIMED_OUT')) return undefined
   const { cause } = thrown

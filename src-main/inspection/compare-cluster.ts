@@ -47,7 +47,7 @@ export interface ClusterComparison {
   readonly hasAllTables: boolean
   /** Only if the cluster is too large. Keys without a region, and replicas of unknown regions, are then not reported. */
   readonly regionsLeftOut?: number
-  /** Vector regions whose index was not compared with their stored vectors: they were busy or too many, or nobody asked for it. */
+  /** Vector regions whose index was not compared with their stored vectors: they were busy or too many, or the user did not ask for it. */
   readonly uncountedIndexes?: number
   /** Stores that did not answer. Nothing is known about their replicas, so none of them counts as missing. */
   readonly unread: readonly UnreadStore[]

@@ -93,7 +93,7 @@ async function askInPages(
   return asked
 }
 
-/** Both counts from a time in which the region has applied no entry. Undefined if there was none, or the store has refused a call. */
+/** Both counts, from a period in which the region applied no entry. Undefined if there was none, or the store has refused a call. */
 async function countAtRest(node: NodeInspection, region: Region, options: OperationOptions) {
   const position = async () => (await node.raftStatus([region.id], options))[0]?.raftStatus
   try {

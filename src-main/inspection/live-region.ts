@@ -45,7 +45,7 @@ export interface ReplicaMoment {
   readonly isAsleep?: boolean
   /** Only while it leads a region with vectors. */
   readonly index?: IndexSummary | undefined
-  /** What has just happened to that index. */
+  /** The latest event of that index. */
   readonly indexEvent?: IndexEvent | undefined
   /** The last 16 entries of its log. */
   readonly entries: readonly ShortEntry[]

@@ -1,6 +1,6 @@
 import type { NearRow, VectorRow } from '../shared/model/vector-row'
 
-/** What a search is for: a row of the table, by its id or its name, or any numbers. */
+/** The query of a search: a row of the table, by id or name, or a vector. */
 export type SearchSubject = { readonly id: bigint } | { readonly name: string } | { readonly values: readonly number[] }
 
 /** Consecutive rows by id, each with only its first numbers. */
@@ -8,7 +8,7 @@ export interface VectorPage {
   readonly rows: readonly VectorRow[]
   /** The id with which the next page begins; undefined after the last row. */
   readonly next: bigint | undefined
-  /** Whether scalar values were left out, because reading them could end a node of DingoDB. */
+  /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
   readonly lacksScalars: boolean
 }
 

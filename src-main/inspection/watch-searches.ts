@@ -17,7 +17,7 @@ import type { ClusterReader } from './cluster-reader'
 /** From the end of its build. Others may change the table meanwhile. */
 const COPY_KEPT_MS = 60_000
 const SLICE_MS = 8
-/** The cluster names these parameters, and larger ones would block the thread for each vector. */
+/** These parameters come from the cluster, and larger ones would block the thread for each vector. */
 const MOST_LINKS = 256
 const MOST_CANDIDATES = 1_024
 
@@ -104,7 +104,7 @@ export class SearchWatching {
       nlinks: Math.max(2, Math.min(hnsw.nlinks, MOST_LINKS)),
       efConstruction: Math.min(hnsw.efConstruction, MOST_CANDIDATES),
     }
-    // Any fixed seed repeats the steps. This one gives the colours their usual graph.
+    // Any fixed seed makes the steps reproducible. This one gives the colours their usual graph.
     const index = createVectorIndex({ metric, dimension, hnsw: links, seed: COLOUR_SEED })
     const names = new Map<string, Pick<DrawnVector, 'name'>>()
     let sliceEndsAtMs = 0

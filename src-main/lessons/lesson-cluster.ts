@@ -28,7 +28,7 @@ export interface LessonClusterParts {
   >
 }
 
-/** What the table of a lesson contains. */
+/** The contents of a lesson's table. */
 export type LessonRows = 'pairs' | 'transactions' | 'colours'
 
 const TABLE = 'lesson'

@@ -66,6 +66,6 @@ export class LessonColours {
   }
 }
 
-/** The client repeats such a search until its time limit, and then reports the last refusal as the cause. */
+/** The client retries such a search until it times out, and then reports the last refusal as the cause. */
 const isNotReady = (error: unknown): boolean =>
   error instanceof Error && (errnoOf(error) === Errno.EVECTOR_INDEX_NOT_READY || isNotReady(error.cause))

@@ -16,7 +16,7 @@ export interface CallContext {
   readonly traceId: string | undefined
   /** See expiry.ts. */
   readonly expiresAtMs?: number | undefined
-  /** Whether the caller may be DingoDB's C++ SDK, or its Python SDK, which wraps it. Some valid answers end their process. */
+  /** Whether the caller may be DingoDB's C++ SDK, or its Python SDK, which wraps it. Some valid responses crash them. */
   readonly isCppSdk?: boolean
   /** Called when the handler fails, before its error becomes a response. */
   failed?(error: SandboxError): void

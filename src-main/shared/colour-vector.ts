@@ -1,4 +1,4 @@
-// Colours as vectors: CIE L*a*b* with the white of D65, in which equal distances look about equally different.
+// Colours as vectors: CIE L*a*b* with the D65 white point, in which equal distances look about equally different.
 import type { VectorIndexDefinition } from './model/vector-index'
 
 type Triple = readonly [number, number, number]
@@ -16,7 +16,7 @@ export const COLOUR_INDEX = {
   scalarSchema: [{ key: 'name', type: 'STRING', isSpedUp: false }],
 } as const
 
-/** With it, the three levels have 139, 35 and 6 colours. Other indexes draw their seed, but lessons rely on this graph. */
+/** With it, the three levels have 139, 35 and 6 colours. Other indexes get a random seed, but lessons rely on this graph. */
 export const COLOUR_SEED = 75
 
 /** A lesson writes the colours to a table of its own. */
@@ -74,7 +74,7 @@ export function vectorOfColour(colour: string): Float32Array | undefined {
   return Float32Array.from([116 * y - 16, 500 * (x - y), 200 * (y - z)], (part) => Math.round(part * 100) / 100 + 0)
 }
 
-/** The reverse of {@link vectorOfColour}, as `#rrggbb`. Channels that a screen cannot show are cut off. */
+/** The reverse of {@link vectorOfColour}, as `#rrggbb`. Channels that a screen cannot show are clamped. */
 export function colourOfVector(values: ArrayLike<number>): string {
   const [lightness = 0, a = 0, b = 0] = Array.from(values)
   const y = (lightness + 16) / 116

@@ -4,7 +4,7 @@ import { text } from './words/text'
 
 /**
  * In the first three states, searches work. `rebuilding`: the index from before a split, or one with many deleted vectors, still
- * answers. `not-ready`: a store of DingoDB loads or builds it. `closed`: the store has not opened the region since it started.
+ * answers. `not-ready`: a DingoDB store is loading or building it. `closed`: the store has not opened the region since it started.
  * `absent`: of a follower.
  */
 export type IndexCondition =
@@ -26,7 +26,7 @@ export interface IndexSummary {
   readonly count?: number | undefined
   /** Only in the state `building`. */
   readonly build?: RegionIndexState['build']
-  /** Why the last build failed. Stores of DingoDB do not say. */
+  /** Why the last build failed. DingoDB stores do not report it. */
   readonly failure?: string | undefined
 }
 

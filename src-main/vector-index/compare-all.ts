@@ -10,7 +10,7 @@ export function nearestFirst(a: FoundVector, b: FoundVector): number {
 const byDistance = (a: FoundVector, b: FoundVector) => Number(a.distance > b.distance) - Number(a.distance < b.distance)
 const byId = (a: FoundVector, b: FoundVector) => Number(a.id > b.id) - Number(a.id < b.id)
 
-/** An exact search for the query of the slots. `order` decides among equal distances, and among all results of a range search. */
+/** An exact search for the query of the slots. `order` breaks ties, and orders all results of a range search. */
 export function compareAll(
   slots: VectorSlots,
   { k, radius, filter, observer }: IndexSearch,

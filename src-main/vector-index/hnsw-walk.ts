@@ -9,7 +9,7 @@ export interface NearSlot {
   readonly distance: number
 }
 
-/** One way down through the levels, to the query of the slots, for a search or an insert. */
+/** One descent through the levels towards the slots' query, for a search or an insert. */
 export interface GraphWalk {
   /** Slots that it refuses still lead the way, but are no results. */
   readonly accepts?: (slot: number) => boolean

@@ -12,7 +12,7 @@ export function anglesAround(centre: Float32Array, vectors: readonly Float32Arra
   const first = mainDirection(rests, centre.length)
   for (const rest of rests) addScaled(rest, first, -dot(rest, first))
   const second = mainDirection(rests, centre.length)
-  // If the vectors lie on a line, the rests are rounding errors, which can point along it.
+  // If the vectors lie on a line, the residuals are rounding errors, which can point along it.
   addScaled(second, first, -dot(second, first))
   const [x, y] = [dot(centre, first), dot(centre, second)]
   // Rounded, because `atan2` can differ between machines.
@@ -21,7 +21,7 @@ export function anglesAround(centre: Float32Array, vectors: readonly Float32Arra
   )
 }
 
-/** Power iteration from the longest row. Zero if all rows are. */
+/** Power iteration from the longest row. Zero if all rows are zero. */
 function mainDirection(rows: readonly Float64Array[], length: number): Float64Array {
   const zero = new Float64Array(length)
   let direction = unit(rows.reduce((longest, row) => (dot(row, row) > dot(longest, longest) ? row : longest), zero))

@@ -80,7 +80,7 @@ const rankedOf = ({ id, distance }: FoundVector): RankedVector => ({
   distance: finiteDistance(distance),
 })
 
-/** Reads what a search does not report. Valid until the index changes. */
+/** Gives access to details that a search does not report. Valid until the index changes. */
 class IndexView {
   readonly #index: VectorIndex
   readonly #filter: IndexSearch['filter']

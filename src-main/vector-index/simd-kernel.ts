@@ -65,7 +65,7 @@ const VARIABLES = list([
   [5, type.v128],
 ])
 
-/** What two numbers, or two pairs, add to a sum. `spare` is a variable of their type. */
+/** The term that two numbers, or two pairs, add to a sum. `spare` is a variable of their type. */
 type Term = (math: typeof f64 | typeof f64x2, a: Bytes, b: Bytes, spare: number) => Bytes
 
 const square: Term = ({ sub, mul }, a, b, spare) => [...set(spare, sub(a, b)), ...mul(get(spare), get(spare))]
@@ -105,7 +105,7 @@ function assemble(term: Term): Uint8Array {
 
 const modules: { squares?: object; products?: object } = {}
 
-/** Its memory is empty. @throws if the processor has no SIMD, or addresses are limited, as with `ulimit -v` */
+/** Its memory is empty. @throws if the processor has no SIMD, or the address space is limited, as with `ulimit -v` */
 export function createSimdKernel(terms: 'squares' | 'products'): SimdKernel {
   modules[terms] ??= new WebAssembly.Module(assemble(terms === 'squares' ? square : product))
   return new WebAssembly.Instance(modules[terms]).exports

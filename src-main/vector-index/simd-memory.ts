@@ -6,7 +6,7 @@ import type { FastMemory, OpenFastMemory } from './vector-values'
 const PAGE_BYTES = 1 << 16
 
 /**
- * Gives large indexes a memory of WebAssembly. Each reserves about 10 GB of addresses, however small it is, and a store can have
+ * Gives large indexes a WebAssembly memory. Each reserves about 10 GB of address space, however small it is, and a store can have
  * thousands of indexes. Not for the page, whose content security policy forbids WebAssembly.
  *
  * @param leastBytes smaller indexes get none

@@ -66,11 +66,11 @@ export interface VectorIndex {
   readonly options: VectorIndexOptions
   /** Vectors that a search can return. */
   readonly count: number
-  /** Deleted vectors that still lead the way in HNSW; always 0 in a flat index. DingoDB's `current_count` includes them. */
+  /** Deleted vectors that searches still pass through in HNSW; always 0 in a flat index. DingoDB's `current_count` includes them. */
   readonly deletedCount: number
   /** Bytes of all typed arrays. */
   readonly memoryBytes: number
-  /** What a search does not report. Only for reading, and valid until the index changes. */
+  /** Details that a search does not report. Read-only, and valid until the index changes. */
   readonly contents: IndexContents
   /** Adds a copy of the vector, or overwrites the one with this id. @throws SandboxError INTERNAL for a wrong length */
   add(id: bigint, values: IndexedValues): void

@@ -2,7 +2,7 @@ import type { VectorMetric } from '../shared/model/vector-index'
 import { distanceFunctions } from './distance'
 import type { DistanceFunction } from './distance'
 
-/** Memory in which distances take less time than in an ordinary array. They are the same, bit for bit. */
+/** Memory in which distances are computed faster than in an ordinary array. The results are the same, bit for bit. */
 export interface FastMemory {
   /** All numbers, at least `length`; arrays returned earlier become empty. Undefined if there is no room. */
   grow(length: number): Float32Array | undefined
@@ -21,7 +21,7 @@ const NUMBERS_PER_LINE = 16
 
 /** Prepared vectors in one array. */
 export class VectorValues {
-  /** What {@link prefetch} has read. Without it, the compiler would drop the reads. */
+  /** A sink for the values that {@link prefetch} reads. Without it, the compiler would drop the reads. */
   prefetched = 0
   readonly #metric: VectorMetric
   readonly #width: number
@@ -70,7 +70,7 @@ export class VectorValues {
   }
 
   /**
-   * Brings the first eight lines of some rows into the processor's cache. It then waits for all at once, instead of once in each
+   * Brings the first eight cache lines of some rows into the CPU cache. It then waits for all at once, instead of once in each
    * distance. The fewer instructions there are between the reads, the more of them overlap; hence integers and no inner loop.
    */
   prefetch(rows: Int32Array, count: number): void {

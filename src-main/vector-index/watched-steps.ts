@@ -9,7 +9,7 @@ interface Move {
   readonly compared: FoundVector[]
 }
 
-/** Observes one search, and groups its many small steps into those that a person watches. */
+/** Observes one search, and groups its many small steps into those that the user sees. */
 export class StepRecorder {
   /** The distance of each compared vector. */
   readonly compared = new Map<bigint, number>()

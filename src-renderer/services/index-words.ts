@@ -14,7 +14,7 @@ export function useIndexWords() {
   /** `139 vectors` */
   const vectors = (count: number) => textWords(t, vectorCountText(count, format))
 
-  /** For the card of the store that has the index: `Builds its index: 60 of 139`. */
+  /** For the card of the store that has the index: `Building its index: 60 of 139`. */
   function line(index: IndexSummary): string {
     const { count, build } = index
     if (count !== undefined) return t('indexState.card.ready', { vectors: vectors(count) })

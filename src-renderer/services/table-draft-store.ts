@@ -142,7 +142,7 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
   const client = useApiClient()
   const jobs = useTableJobsStore()
   const form = reactive<TableForm>(freshForm())
-  // Choosing a kind alone is nothing to lose.
+  // Choosing only a kind does not count as an unsaved change.
   const unsaved = protectStoredInput(() => ({ ...form, kind: undefined }))
   const preview = shallowRef<TablePreview>()
   const error = shallowRef<SerializedSandboxError>()

@@ -20,7 +20,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   const session = useSessionStore()
   const listRequest = new LatestRequest()
   const rowRequest = new LatestRequest()
-  /** By id, each with only its first numbers. Undefined until the first page has come. */
+  /** By id, each with only its first numbers. Undefined until the first page arrives. */
   const rows = shallowRef<readonly VectorRow[]>()
   /** Undefined after the last page. */
   const next = ref<bigint>()
@@ -83,7 +83,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     return (await vectors.watchPut.mutate({ tableId, ...rowInput(row), replaces })).traceId
   }
 
-  /** @returns the row that it was. @throws API errors */
+  /** @returns the deleted row. @throws API errors */
   async function remove(tableId: number, id: bigint): Promise<VectorRow | undefined> {
     const row = await vectors.delete.mutate({ tableId, id })
     changed(tableId, id, undefined)

@@ -41,7 +41,7 @@ export const vectorsRouter = router({
   page: procedure
     .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
     .query(({ ctx, input }) => ctx.vectors.page(input.tableId, input.from, input.limit)),
-  /** The user accepts that reading the table's scalar values can end a node of DingoDB; see `lacksScalars`. */
+  /** The user accepts that reading the table's scalar values can crash a DingoDB node; see `lacksScalars`. */
   allowScalars: procedure
     .input(z.strictObject({ tableId: id }))
     .mutation(({ ctx, input }) => ctx.vectors.allowScalars(input.tableId)),

@@ -45,8 +45,8 @@ export interface NearestOptions extends OperationOptions {
 }
 
 /**
- * A node of DingoDB 4.0.0 ends its process when it reads the scalar values of a vector that has a `ttl` and none of them. There is no
- * such vector if transactions write the table, or if its schema demands a value.
+ * A DingoDB 4.0.0 node crashes when it reads the scalar values of a vector that has a `ttl` but no scalar values. There is no
+ * such vector if transactions write the table, or if its schema requires a value.
  */
 export const areScalarsSafe = ({ index, partitions }: VectorTable): boolean =>
   index.scalarSchema.some(({ isSpedUp }) => isSpedUp) ||

@@ -9,7 +9,7 @@ import { searchVectors } from './vector-reads'
 import type { VectorTable } from './vector-table'
 
 export interface WatchOptions extends Omit<NearestOptions, 'isExact' | 'except' | 'where' | 'withoutValues'> {
-  /** The row whose numbers are searched for. It is left out of the answers. */
+  /** The row whose vector is the query. It is left out of the results. */
   readonly like?: VectorRow | undefined
   /** The region whose steps to return. By default, and if it no longer exists: the one with the nearest vector. */
   readonly regionId?: number | undefined

@@ -37,7 +37,7 @@ import { nextTableId } from '../model/tables'
 import { commonIdMessage, requireSchemaId } from './request-fields'
 import type { GetServiceContext } from './service-context'
 
-/** Regions usually serve much sooner. A call that timed out would be repeated, and fail with EINDEX_EXISTS. */
+/** Regions are usually ready much sooner. A call that timed out would be retried, and fail with EINDEX_EXISTS. */
 const NEW_REGIONS_WAIT_MS = 4_000
 
 /** Handlers of MetaService for vector tables, which DingoDB calls indexes. */
@@ -191,7 +191,7 @@ function indexMessage(
   return { indexId: indexIdMessage(index), indexDefinition, tenantId: BigInt(index.tenantId) }
 }
 
-/** With the types in which stores give the scalar values to the SDK. */
+/** Uses the types in which stores return scalar values to the SDK. */
 function withCppScalarTypes(definition: IndexDefinition): IndexDefinition {
   const copy = clone(IndexDefinitionSchema, definition)
   const schema = copy.indexParameter?.vectorIndexParameter?.scalarSchema

@@ -36,7 +36,7 @@ export function indexStateOf(message: RegionMetrics): RegionIndexState | undefin
 }
 
 /**
- * What a replica's report says about its index. A store of DingoDB reports late: its status is empty until it has had an index,
+ * The index state in a replica's report. A DingoDB store reports late: its status is empty until it has had an index,
  * even if searches already work, and it keeps the log ids of one that it has dropped. It counts every five minutes, also as a follower.
  */
 export function reportedIndexOf(message: RegionMetrics): IndexSummary {

@@ -10,7 +10,7 @@ export const WATCH_LIMITS = {
   efSearch: 1_024,
   /** Vectors in the picture. */
   drawn: 400,
-  /** Steps of the kind `expand`. One step `more` sums up the later ones. */
+  /** Steps of the kind `expand`. One `more` step summarises the later ones. */
   hops: 150,
   /** Up to this dimension, drawn vectors have their numbers. */
   dimensionWithValues: 4,
@@ -22,7 +22,7 @@ export const WATCH_LIMITS = {
   name: 80,
 } as const
 
-/** A vector and its distance from the query, as DingoDB answers it: squared for L2, and maybe negative for the inner product. */
+/** A vector and its distance from the query, as DingoDB returns it: squared for L2, and maybe negative for the inner product. */
 export interface RankedVector {
   readonly id: string
   readonly distance: number
@@ -38,7 +38,7 @@ export interface DrawnVector extends RankedVector {
   readonly name?: string | undefined
   /** Only for few dimensions. With the metric `cosine`, they are scaled to the length 1. */
   readonly values?: readonly number[] | undefined
-  /** Why it can lead the way, but not be in the answer. `filter`: it is the query's own row, or belongs to another region since a split. */
+  /** Why the search can pass through it, but not return it. `filter`: it is the query's own row, or belongs to another region since a split. */
   readonly excluded?: 'deleted' | 'filter' | undefined
 }
 
@@ -98,7 +98,7 @@ export interface RecordedSearch {
   readonly count: number
   /** The numbers of the query; only for few dimensions. */
   readonly query?: readonly number[] | undefined
-  /** The vectors on each level, from level 0, which has all. Includes the deleted ones that still lead the way. */
+  /** The vectors on each level, from level 0, which has all. Includes the deleted ones that searches still pass through. */
   readonly levelCounts: readonly number[]
   readonly steps: readonly WatchedStep[]
   /** The nearest first. */
@@ -115,7 +115,7 @@ export interface RecordedSearch {
     readonly distanceCount: number
   }
   /**
-   * The nearest first. If there is no room for all, these come first: both answers, the way, the nearest so far of each step, the other
+   * The nearest first. If there is no room for all, these come first: both answers, the path, the nearest so far of each step, the other
    * compared vectors from the nearest, and an even sample of the rest.
    */
   readonly drawn: readonly DrawnVector[]

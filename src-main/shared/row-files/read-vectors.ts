@@ -79,7 +79,7 @@ function numbersIn(fields: CsvRecord['fields']): number[] {
   return (fields.length === 1 && typeof first === 'string' ? first.trim().split(/\s+/) : fields).map(numberIn)
 }
 
-/** pandas names the columns of an array 0, 1, 2 and so on. A shorter line of that kind is more probably a vector. */
+/** pandas names the columns of an array 0, 1, 2 and so on. A shorter line of that kind is more likely a vector. */
 const isNumbering = (fields: CsvRecord['fields']): boolean =>
   fields.length > 2 && fields.every((field, at) => field === String(at))
 

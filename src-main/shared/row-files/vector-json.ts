@@ -45,7 +45,7 @@ export function parseVectorValues(index: VectorIndexDefinition, words: string): 
 }
 
 /**
- * Reads numbers as people paste them: with commas or spaces, with or without brackets, also as NumPy prints them.
+ * Parses pasted numbers: with commas or spaces, with or without brackets, or as NumPy prints them.
  *
  * @throws SandboxError INVALID_ARGUMENT unless they fit the table
  */
@@ -98,7 +98,7 @@ export function parseVectorRow(index: VectorIndexDefinition, words: string, defa
   return { id, values: valuesOfJson(index, vector), scalars: cells }
 }
 
-/** Reads what {@link scalarCellsJson} writes. @throws SandboxError INVALID_ARGUMENT */
+/** Parses the output of {@link scalarCellsJson}. @throws SandboxError INVALID_ARGUMENT */
 export function parseScalarCells(words: string): ScalarCells {
   const json = jsonOf(words)
   if (isRecord(json)) return cellsOfJson(json)

@@ -11,7 +11,7 @@ export interface PlantedBug {
   readonly unnoticedBy?: readonly string[]
   /** Whether it shows only if a leader wakes up after it was replaced. Random faults rarely do that, so each run begins with it. */
   readonly needsOldLeader?: boolean
-  /** The load without which it cannot show. */
+  /** The workload that is needed to expose it. */
   readonly focus?: Focus
   /** Wraps the Raft logs of all regions. */
   readonly log?: (inner: RaftLogStore) => RaftLogStore

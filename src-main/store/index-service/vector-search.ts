@@ -115,7 +115,7 @@ async function search(
     ? find(() => ({ k: options.k, filter: ids, check: after }))
     : index.writes.collecting(async (written) => {
         const passing = await read((vectors) => idsThatPass(vectors, before))
-        // Vectors that were written since that snapshot may pass or not. They get extra places, and are checked afterwards.
+        // Vectors that were written since that snapshot may or may not pass. Ask for extra results, and check them afterwards.
         return find(() => {
           for (const id of written) passing.add(id)
           return { k: options.k + written.size, filter: { ids: passing }, check: written.size > 0 ? before : undefined }

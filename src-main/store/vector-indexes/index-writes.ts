@@ -1,6 +1,6 @@
 import type { VectorChange } from './running-index'
 
-/** The engine shows a write a little before the index gets it. This lets a search read both at a moment when they agree. */
+/** A write becomes visible in the engine shortly before the index gets it. This lets a search read both at a moment when they agree. */
 export class IndexWrites {
   #isWriting = false
   #waiting: Array<() => void> = []

@@ -15,7 +15,7 @@ export const VectorTableViews = defineAsyncComponent(() => import('./vectors/Vec
 /** As {@link VectorTableViews}. */
 export const VectorAside = defineAsyncComponent(() => import('./vectors/VectorDetail.vue'))
 
-/** What the screen Data needs to know if the open table has vectors. */
+/** The state that the Data screen needs if the open table has vectors. */
 export function useVectorTable(
   openId: ComputedRef<number | undefined>,
   node: ComputedRef<TableNode | undefined>,

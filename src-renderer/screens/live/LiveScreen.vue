@@ -153,7 +153,7 @@ const openData = (query: string) => void router.push(`/data/${String(region.tabl
 const openSearch = () => openData('view=search')
 /** No example vector fits every table, so the user enters one. */
 const write = () => (hasVectors.value ? openData('add') : void rows.write())
-/** What the side explains while no request is shown. */
+/** The explanation in the side panel while no request is shown. */
 const idleWords = computed(() => {
   if (headline.isElection.value) return vote.why.value
   if (hasVectors.value) return { title: t('indexState.why.title'), text: t('indexState.why.text') }

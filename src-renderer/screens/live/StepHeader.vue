@@ -4,7 +4,7 @@ import { computed } from 'vue'
 /** A headline, with a line above it (slot `about`) and the buttons that lead to other steps. */
 const { headline } = defineProps<{
   readonly headline: string
-  /** Keeps the buttons at their place while the headline changes. */
+  /** Keeps the buttons in place while the headline changes. */
   readonly hasSteps: boolean
 }>()
 
@@ -33,7 +33,7 @@ header {
   padding: 2px 0 16px;
 }
 
-/* Room for two small lines, so that "Next step" stays at its place. */
+/* Room for two small lines, so that "Next step" does not move. */
 .steps {
   align-items: flex-start;
   min-height: 70px;

@@ -6,7 +6,7 @@ import ColourSwatch from './ColourSwatch.vue'
 import type { ShownVectors } from './vector-text'
 import { firstNumbersText, otherScalars, scalarText, similarityText, vectorLabel } from './vector-text'
 
-/** The results of a search. A click on one searches for what is like it. */
+/** The results of a search. Clicking one searches for similar rows. */
 defineProps<{ table: ShownVectors; rows: readonly NearRow[]; label: string }>()
 const emit = defineEmits<{ choose: [id: bigint] }>()
 

@@ -8,7 +8,7 @@ import IndexList from './IndexList.vue'
 import { useVectorWords } from './use-vector-words'
 import type { ShownVectors } from './vector-text'
 
-/** What Structure shows of a vector table instead of columns. */
+/** The definition of a vector table, which Structure shows instead of columns. */
 const { table } = defineProps<{ table: ShownVectors; regions: Regions }>()
 
 const { t } = useI18n()

@@ -20,7 +20,7 @@ import { FIRST_COLOUR, useVectorAddress } from './vector-address'
 import type { ShownVectors } from './vector-text'
 import { vectorLabel } from './vector-text'
 
-/** Asks what is like a row, numbers or a colour. The query is in the address. */
+/** Searches for rows that are similar to a row, a vector or a colour. The query is in the address. */
 const { table, regions } = defineProps<{ table: ShownVectors; regions: Regions }>()
 
 const { t } = useI18n()
@@ -58,7 +58,7 @@ const notes = computed(() => {
 })
 const unready = computed(() => regions.segments.value.filter(({ index }) => index && !indexAnswers(index)))
 
-/** The same query again is no change of the address. */
+/** Repeating a query does not change the address. */
 async function search(next: TypedSubject, most: number, how: 'push' | 'replace'): Promise<void> {
   const isSame = next.by === subject.value?.by && next.words === subject.value.words && most === count.value
   await (isSame ? run() : address.search(next, most, how))

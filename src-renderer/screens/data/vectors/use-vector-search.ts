@@ -24,7 +24,7 @@ export function useVectorSearch(tableId: number, like: () => SearchSubject | und
   const session = useSessionStore()
   const isInView = useInView()
   const request = new LatestRequest()
-  /** That of the last query stays until the next one has come. */
+  /** The previous result stays until the next one arrives. */
   const answer = shallowRef<SimilarVectors | WaitingForRegion>()
   const waitsFor = computed(() => (request.error.value ? undefined : answer.value?.waitsFor))
   const found = computed(() => (request.error.value || answer.value?.waitsFor !== undefined ? undefined : answer.value))

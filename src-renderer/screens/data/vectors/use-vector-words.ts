@@ -15,7 +15,7 @@ export function useVectorWords() {
   const dimension = (index: VectorIndexDefinition) =>
     t(isBinaryIndex(index) ? 'vectorData.bits' : 'vectorData.numbers', counted(index.dimension), index.dimension)
 
-  /** Others than ours have the names that DingoDB gives them. */
+  /** Those that this program lacks keep DingoDB's names. */
   const type = (index: VectorIndexDefinition) =>
     index.type === 'hnsw' || index.type === 'flat'
       ? t(`vectorData.type.${index.type}.name`)
@@ -26,7 +26,7 @@ export function useVectorWords() {
     return t('vectorData.form.bytesHint', counted(index.dimension / 8), index.dimension / 8)
   }
 
-  /** What `parse` returns, or why it refuses. */
+  /** The result of `parse`, or its error message. */
   function attempt<Value>(parse: () => Value): { readonly value?: Value; readonly problem?: string } {
     try {
       return { value: parse() }

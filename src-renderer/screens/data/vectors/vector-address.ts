@@ -4,13 +4,13 @@ import { MOST_SIMILAR } from '../../../../src-main/shared/model/vector-row'
 import { isVectorId, vectorIdOf } from '../../../../src-main/shared/vector-key'
 import { useDataAddress } from '../data-address'
 
-/** What a search is for, as the user has entered it: `rrggbb`, an id or a name, or numbers. */
+/** The query as the user entered it: `rrggbb`, an id or a name, or numbers. */
 export interface TypedSubject {
   readonly by: 'colour' | 'row' | 'numbers'
   readonly words: string
 }
 
-/** What the example searches for until the user picks another colour. */
+/** The example's query until the user picks another colour. */
 export const FIRST_COLOUR: TypedSubject = { by: 'colour', words: '5aaa46' }
 
 const PARAMETERS = { colour: 'colour', row: 'like', numbers: 'vector' } as const

@@ -25,7 +25,7 @@ export function otherScalars({ scalars = {} }: VectorRow): ScalarCells {
   return Object.fromEntries(Object.entries(scalars).filter(([key]) => key !== nameKey))
 }
 
-/** Texts have no quotes. */
+/** Strings are not quoted. */
 export const scalarText = (cell: ScalarCells[string] | undefined): string =>
   cell === undefined ? '' : typeof cell === 'string' ? cell : scalarCellJson(cell)
 

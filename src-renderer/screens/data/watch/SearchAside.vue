@@ -109,7 +109,7 @@ h2 {
   line-height: 21px;
 }
 
-/* Room for the longest explanation, so that the rest stays at its place. */
+/* Room for the longest explanation, so that the rest does not move. */
 .why {
   align-content: start;
   min-height: 192px;

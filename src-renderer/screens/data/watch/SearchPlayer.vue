@@ -56,7 +56,7 @@ const phases = computed(() => {
   }
 }
 
-/* The whole picture is in sight on a phone in landscape format. */
+/* The whole picture is visible on a phone in landscape mode. */
 @media (max-height: 479px) {
   .phases {
     display: none;

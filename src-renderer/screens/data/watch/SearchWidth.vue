@@ -23,7 +23,7 @@ watch(
   () => (chosen.value = search.efSearch ?? 0),
   { immediate: true },
 )
-/** A search keeps at least as many as it answers. */
+/** A search keeps at least as many candidates as it returns results. */
 const widths = computed(() => {
   const useful = WIDTHS.filter((width, at) => width > search.count && (WIDTHS[at - 1] ?? 0) < words.total())
   return [...new Set([search.count, search.efSearch ?? search.count, ...useful])].sort((a, b) => a - b)

@@ -50,7 +50,7 @@ function fromNear(metric: RecordedSearch['metric'], near: number, far: number): 
   }
 }
 
-/** Gives the nearest vectors most of the room, and shortens the distances beyond the last ring. @param most the largest radius */
+/** Gives the nearest vectors most of the room, and compresses the distances beyond the last ring. @param most the largest radius */
 export function distanceScale(
   { drawn, metric, dimension, count }: Pick<RecordedSearch, 'drawn' | 'metric' | 'dimension' | 'count'>,
   most: number,

@@ -1,7 +1,7 @@
 import type { PicturePoint } from './search-layout'
 import { cheapestOf } from './search-layout'
 
-/** A rectangle around its middle. */
+/** A rectangle, given by its centre. */
 export interface LabelBox extends PicturePoint {
   readonly width: number
   readonly height: number
@@ -39,7 +39,7 @@ const SIDES = [
 /** A label that is farther from its dot gets a line to it. */
 const GAPS = [2, 16, 32, 52]
 
-/** The room of a text of 12 px in Inter. It is estimated, because measuring would be slow. */
+/** The size of a text in 12 px Inter. It is estimated, because measuring would be slow. */
 export function labelBoxOf(text: string, { x, y }: PicturePoint): LabelBox {
   const widthOf = (character: string) =>
     /[^ -ɏ]/.test(character)

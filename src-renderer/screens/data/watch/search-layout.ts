@@ -21,7 +21,7 @@ export interface SearchLayout {
 const MARGIN = 14
 /** A first ring of this radius is large enough. */
 const ROOMY_RING = 66
-/** Dots that are closer than this turn aside, if there is room nearby. */
+/** Dots that are closer than this are moved aside, if there is room nearby. */
 const DOT_GAP = 13
 const ASIDE = [0, 1, -1, 2, -2, 3, -3]
 const DIRECTIONS = Array.from({ length: 24 }, (_, at) => (at * Math.PI) / 12)
@@ -55,7 +55,7 @@ function fitInto({ drawn }: RecordedSearch, scale: DistanceScale, turn: number, 
   return { scale, polar, unit, centre: { x: width / 2 - across.middle * unit, y: height / 2 - down.middle * unit } }
 }
 
-/** Turns the long side of the picture across. The real size has no say, or the picture would turn with the window. */
+/** Rotates the picture so that its long side is horizontal. It ignores the real size, or resizing the window would rotate it. */
 function bestTurn(search: RecordedSearch): number {
   const scale = distanceScale(search, 6)
   // Half a turn more would fit just as well.

@@ -8,7 +8,7 @@ export type DotRole = 'pale' | 'compared' | 'way' | 'new' | 'current' | 'found' 
 export interface SearchScene {
   /** The others are `pale`. */
   readonly roles: ReadonlyMap<string, DotRole>
-  /** The links that the search has followed. Older ones are faint, so that a long way hides nothing. */
+  /** The links that the search has followed. Older ones are faint, so that a long path hides nothing. */
   readonly arrows: ReadonlyArray<{ readonly from: string; readonly to: string; readonly isFaint: boolean }>
   /** The comparisons of this step. */
   readonly probes: ReadonlyArray<{ readonly from: string; readonly to: string }>

@@ -17,7 +17,7 @@ export function useWatchAddress() {
     return given && Math.min(given, WATCH_LIMITS.efSearch)
   })
 
-  /** Steps do not fill the history. */
+  /** Steps add no entries to the browser history. */
   const change = (query: LocationQueryRaw) => void router.replace({ query: { ...route.query, ...query } })
 
   const showMiss = () => void router.push({ query: { ...MISSING_SEARCH, step: 'all' } })
