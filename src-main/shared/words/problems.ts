@@ -157,7 +157,8 @@ const en = {
     title:
       '{count} region has a vector index that is not ready | {count} regions have vector indexes that are not ready',
     effect: 'Searches and writes fail until the leader has loaded or built it. Reads by id work.',
-    advice: 'Wait: a large index takes minutes after a leader change. If it stays that way, read the log of store {store}.',
+    advice:
+      'Wait: a large index takes minutes after a leader change. If it stays that way, read the log of store {store}.',
   },
   'index-incomplete': {
     label: 'index lacks vectors',
