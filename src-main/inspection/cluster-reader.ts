@@ -10,22 +10,14 @@ import type { DefinedTable } from '../client/table-client'
 import type { IndexSummaries } from './ask-indexes'
 import { refreshIndexes } from './ask-indexes'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
-import {
-  catalogueOf,
-  isOfSqlVectors,
-  listedSchemaOf,
-  readVectorTables,
-  tablesOfRegions,
-  vectorIndexesOfRegions,
-} from './catalogue'
+import { catalogueOf, isOfSqlVectors, listedSchemaOf, readVectorTables, vectorIndexesOfRegions } from './catalogue'
 import { findLeaders } from './find-leaders'
 import type { StoreReport } from './report-reducer'
 import { readStores } from './read-stores'
 import { ReportReducer } from './report-reducer'
-import { transactionsOf } from './scan-pairs'
-import type { VersionedSqlCatalogue } from './sql-catalogue'
-import { readSqlCatalogue } from './sql-catalogue'
-import { lacksKeys, readRegionMap } from './region-map'
+import type { SqlTables } from './read-sql-tables'
+import { readSqlTables, sqlRetryMs } from './read-sql-tables'
+import { readRegionMap } from './region-map'
 import { storeIdLookup } from './replica-raft'
 import type { CoordinatorList } from './coordinator-list'
 import { coordinatorListOf } from './coordinator-list'
@@ -54,10 +46,6 @@ const TABLES_TTL_MS = 5_000
 const TABLES_OF_MAPS_TTL_MS = 15_000
 /** For tables that other programs have created. */
 const UNKNOWN_TABLES_TTL_MS = 900
-/** After an error, the SQL layer's tables are not read for this long: its stores may not answer. */
-const SQL_RETRY_MS = 15_000
-/** A list that was too large is unlikely to shrink. */
-const LARGE_SQL_RETRY_MS = 300_000
 /** For the reports of all stores together: 200,000 regions with three replicas need half of it. */
 const REPORTS_LIMITS = { bytes: 512 * MEBIBYTE, entries: 30_000_000 }
 const TIME_ZONE_TTL_MS = 60_000
@@ -314,22 +302,11 @@ export class ClusterReader {
     })
   }
 
-  /** If they cannot be read, returns the last ones, or those that the regions name. */
   async #readSqlTables(client: ClusterClient, listing: Promise<readonly DefinedTable[]>): Promise<SqlTables> {
-    const transactions = transactionsOf(client)
-    if (transactions === undefined) return NO_SQL_TABLES
     const last = this.#sqlTables?.client === client ? this.#sqlTables : undefined
-    const retryMs = last?.value.error?.code === 'CLIENT_TOO_LARGE' ? LARGE_SQL_RETRY_MS : SQL_RETRY_MS
-    if (last?.value.error !== undefined && this.clock.monotonicMs() - last.atMs < retryMs) return last.value
-    let value: SqlTables
-    try {
-      const known = await readSqlCatalogue(transactions, last?.value.known, this.#timeoutOr(TIMEOUT_MS))
-      value = { known, list: known.catalogue, error: undefined }
-    } catch (thrown) {
-      const known = last?.value.known
-      const list = known?.catalogue ?? (await tablesByRegion(client, await listing, this.#timeoutMs))
-      value = { known, list, error: SandboxError.from(thrown) }
-    }
+    if (last !== undefined && this.clock.monotonicMs() - last.atMs < sqlRetryMs(last.value)) return last.value
+    const timeouts = { tablesMs: this.#timeoutOr(TIMEOUT_MS), regionsMs: this.#timeoutMs }
+    const value = await readSqlTables(client, listing, last?.value.known, timeouts)
     this.#sqlTables = { client, atMs: this.clock.monotonicMs(), value }
     return value
   }
@@ -417,24 +394,4 @@ export class ClusterReader {
 function missingTables(names: Catalogue, regions: readonly MappedRegion[]): ReadonlySet<number> {
   const tableIds = new Set(regions.map(({ entry }) => entry.tableId || entry.indexId))
   return new Set([...tableIds].filter((tableId) => tableId > 0 && names.table(tableId) === undefined))
-}
-
-interface SqlTables {
-  readonly known: VersionedSqlCatalogue | undefined
-  readonly list: TableList
-  readonly error: SandboxError | undefined
-}
-
-const NO_SQL_TABLES: SqlTables = { known: undefined, list: { schemas: [], tables: [] }, error: undefined }
-
-async function tablesByRegion(
-  client: ClusterClient,
-  listed: readonly DefinedTable[],
-  timeoutMs: number,
-): Promise<TableList> {
-  const tableIds = new Set(listed.map(({ tableId }) => tableId))
-  // The caller reports that tables may be missing.
-  const regions = await readRegionMap(client, { timeoutMs, onLeftOut: () => undefined })
-  const entries = regions.map(({ entry }) => entry).filter((entry) => !lacksKeys(entry))
-  return tablesOfRegions(entries, (tableId) => tableIds.has(tableId))
 }
