@@ -49,6 +49,7 @@ const middle = computed(() => layout.you.x + layout.you.width / 2)
     :style="{ ...column, top: `${layout.you.y}px` }"
     :name="request.name"
     :text="request.text"
+    :swatch="request.swatch"
     :state="request.state"
     :version="request.version"
   />

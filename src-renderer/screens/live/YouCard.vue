@@ -3,9 +3,15 @@ import { User } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 
 /** The user's request and its state. */
-const { name = undefined, version = undefined } = defineProps<{
+const {
+  name = undefined,
+  version = undefined,
+  swatch = undefined,
+} = defineProps<{
   text: string
   state: string
+  /** A CSS colour, shown before the text. */
+  swatch?: string | undefined
   /** Shown instead of "You". */
   name?: string | undefined
   /** The region's version as the client knows it. */
@@ -21,7 +27,7 @@ const { t } = useI18n()
       <User :size="15" aria-hidden="true" />{{ name ?? t('live.you') }}
       <b v-if="version !== undefined" class="version at-end small">{{ t('live.client.version', { version }) }}</b>
     </strong>
-    <span class="one-line bold" :title="text">{{ text }}</span>
+    <span class="one-line bold" :title="text"><i v-if="swatch" :style="{ background: swatch }" />{{ text }}</span>
     <small class="small quiet clipped" :title="state">{{ state }}</small>
   </section>
 </template>
@@ -51,6 +57,15 @@ span {
   display: block;
   margin-top: 5px;
   line-height: 17px;
+}
+
+i {
+  display: inline-block;
+  width: 13px;
+  height: 13px;
+  margin-right: 6px;
+  border-radius: 3px;
+  vertical-align: -2px;
 }
 
 small {

@@ -36,6 +36,8 @@ export interface StageRequest {
   /** Default: "You". */
   readonly name?: string
   readonly text: string
+  /** The CSS colour that is searched for. */
+  readonly swatch?: string
   readonly state: string
   /** One for each store. */
   readonly calls: readonly StageCall[]

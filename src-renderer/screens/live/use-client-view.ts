@@ -111,11 +111,12 @@ export function useClientView() {
     const { read, searched } = scene.value ?? {}
     if (searched !== undefined) {
       const { storeId, colour, found } = searched
-      const isRefusal = found === undefined
-      const answer = { share: 1, text: isRefusal ? t('vectorLessons.notReady') : undefined, isRefusal }
+      // A label on the arrow would cover the line about the index.
+      const answer = { share: 1, text: undefined, isRefusal: found === undefined }
       return {
-        text: t('vectorLessons.search', { colour }),
-        state: found === undefined ? t('vectorLessons.waits') : t('vectorLessons.found', { name: found }),
+        text: t('vectorLessons.search'),
+        swatch: colour,
+        state: found === undefined ? t('vectorLessons.notReady') : t('vectorLessons.found', { name: found }),
         calls: [{ storeId, answer }],
       }
     }

@@ -124,6 +124,8 @@ export function useLiveHeadline(region: LiveRegion) {
     if (reached.length * 2 <= stores.length && reached.length < runningIn(moment).length) {
       return t('live.leaderCutOff', { leader })
     }
+    if (moment.replicas.get(leaderId)?.index?.state === 'building')
+      return t('indexState.event.stillBuilding', { store: leader })
     const cutOff = runningIn(moment).filter((id) => id !== leaderId && isCutOff(moment, id))
     if (cutOff.length > 0) return t('live.cutOff', { leader, stores: listOf(cutOff.map(nameOf)) }, cutOff.length)
     const down = stores.filter((id) => !isRunningIn(moment, id))

@@ -30,6 +30,7 @@ export const en = {
     built: '{store} has built the index of {vectors} in {time}',
     failed: '{store} could not build the index, and will try again',
     group: 'Build the index',
+    stillBuilding: '{store} leads, and is still building its index',
   },
   why: {
     title: 'Why only the leader has an index',

@@ -31,6 +31,7 @@ export const zhCN: Texts<typeof en> = {
     built: '{store} 用 {time} 构建了 {vectors}的索引',
     failed: '{store} 未能构建索引，将会重试',
     group: '构建索引',
+    stillBuilding: '{store} 是 leader，仍在构建索引',
   },
   why: {
     title: '为什么只有 leader 有索引',

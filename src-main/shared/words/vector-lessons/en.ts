@@ -1,10 +1,11 @@
 /** The pictures of the lessons about vectors. */
 export const en = {
-  search: 'Search {colour}',
+  search: 'Find similar',
   found: 'nearest: {name}',
-  waits: 'no result yet',
-  notReady: 'index not ready',
+  notReady: 'refused: index not ready',
   byIndex: 'With the index: {number} compared',
   byAll: 'Without it: all {number} compared',
+  task: 'Which colours are most like yours?',
+  guessFirst: 'The steps come after your guess.',
   preparing: 'Writing 139 colours …',
 } as const
