@@ -1,6 +1,7 @@
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
 import { useApiClient } from './api-client'
+import { useSessionStore } from './session-store'
 import { useTablesStore } from './tables-store'
 
 /** Shared by the buttons and the command. */
@@ -11,6 +12,16 @@ export function useColourExample() {
   const client = useApiClient()
   const tables = useTablesStore()
   const router = useRouter()
+  const session = useSessionStore()
+
+  /** Whether the list of tables offers it. A remote cluster should not get a table by a stray click. */
+  const isSuggested = computed(
+    () =>
+      session.view?.capabilities.write === true &&
+      !session.remote &&
+      tables.tables.length > 0 &&
+      tables.tables.every(({ vectorIndex }) => vectorIndex === undefined),
+  )
 
   /** Creates it unless it exists, and opens its search, unless the user has gone elsewhere meanwhile. @throws API errors */
   async function open(): Promise<void> {
@@ -26,5 +37,5 @@ export function useColourExample() {
     }
   }
 
-  return { isCreating: computed(() => isCreating.value), open }
+  return { isCreating: computed(() => isCreating.value), isSuggested, open }
 }

@@ -17,14 +17,11 @@ import { useTableJobsStore } from '../../services/table-jobs-store'
 import { useTablesStore } from '../../services/tables-store'
 import ActionButton from '../../ui/ActionButton.vue'
 import ConfirmDialog from '../../ui/ConfirmDialog.vue'
-import DropdownMenu from '../../ui/DropdownMenu.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
 import IconButton from '../../ui/IconButton.vue'
 import { useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
-import type { MenuItem } from '../../ui/menu-item'
-import SegmentedControl from '../../ui/SegmentedControl.vue'
 import { mayDiscardVisible } from '../../ui/unsaved-input'
 import { useDataAddress } from './data-address'
 import type { DataView } from './data-address'
@@ -40,6 +37,8 @@ import RowForm from './RowForm.vue'
 import RowsView from './RowsView.vue'
 import SelectedRows from './SelectedRows.vue'
 import StructureView from './StructureView.vue'
+import TableDropdown from './TableDropdown.vue'
+import TableHeading from './TableHeading.vue'
 import TableMenu from './TableMenu.vue'
 import TryColours from './TryColours.vue'
 import { useMissingTable } from './use-missing-table'
@@ -114,10 +113,6 @@ const view = computed({
   get: () => (shownView.value === 'search' && !hasVectors.value ? 'rows' : shownView.value),
   set: (next) => void change({ view: next === 'rows' ? undefined : next }),
 })
-const tableMenu = computed<MenuItem[]>(() => [
-  ...tables.tables.map(({ tableId: id, name: label }) => ({ id: String(id), label, run: () => void openTable(id) })),
-  { id: 'all', label: t('data.allKeys'), separated: true, run: () => void openTable('all') },
-])
 
 /** Columns need the width while no row is selected. */
 const hasAside = computed(
@@ -220,7 +215,7 @@ provideDataCommands({
     flush
   >
     <template #about>
-      <DropdownMenu v-if="isNarrow" :label="name || t('data.tables')" :items="tableMenu" />
+      <TableDropdown v-if="isNarrow" :name />
     </template>
     <template #commands>
       <span v-if="session.remote && !session.neverChanges && !isNarrow" class="note">{{ t('data.safeReads') }}</span>
@@ -252,15 +247,13 @@ provideDataCommands({
         <ActionButton @click="openTable(undefined)">{{ t('data.showTables') }}</ActionButton>
       </EmptyState>
       <div v-else-if="table !== undefined" class="main column">
-        <header class="flex gap-4">
-          <div class="title grow">
-            <h2 class="headline one-line">{{ name }}</h2>
-            <p :title="counted?.isExact === false ? t('data.aboutHint') : undefined" aria-live="polite">
-              {{ hasVectors ? ofVectors.about.value : about }}
-            </p>
-          </div>
-          <SegmentedControl v-if="views.length > 1" v-model="view" :label="t('data.view.label')" :options="views" />
-        </header>
+        <TableHeading
+          v-model="view"
+          :name
+          :about="hasVectors ? ofVectors.about.value : about"
+          :is-estimate="counted?.isExact === false"
+          :views
+        />
         <p v-if="isOfSqlLayer" class="note">{{ t('data.managedBySql') }}</p>
         <ErrorCard v-if="error" :error :retry="() => (load(), list.read())" />
         <VectorTableViews
@@ -377,11 +370,6 @@ provideDataCommands({
   padding: 0 28px;
 }
 
-header {
-  align-items: flex-end;
-}
-
-.title p,
 .note,
 .hint {
   min-height: 20px;
@@ -390,12 +378,6 @@ header {
 
 .hint {
   padding-top: var(--space-6);
-}
-
-/* The list is named by its table already. */
-header :deep(.segmented .label) {
-  position: absolute;
-  clip-path: inset(50%);
 }
 
 .aside {

@@ -2,6 +2,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
+import { useColourExample } from '../../services/colour-example'
+import { runAction } from '../../services/commands/run-command'
 import { useKeyLineStore } from '../../services/key-line-store'
 import { useTableJobsStore } from '../../services/table-jobs-store'
 import { useTablesStore } from '../../services/tables-store'
@@ -21,6 +23,7 @@ const { t, locale } = useI18n()
 const tables = useTablesStore()
 const line = useKeyLineStore()
 const jobs = useTableJobsStore()
+const { isSuggested, isCreating, open } = useColourExample()
 
 const hasSchemas = computed(() => tables.tables.some(({ schema }) => schema !== tables.tables[0]?.schema))
 const items = computed(() =>
@@ -73,6 +76,15 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
       :title="t('data.allKeysHint')"
       >{{ t('data.allKeys') }}</RouterLink
     >
+    <button
+      v-if="isSuggested"
+      class="example small medium"
+      type="button"
+      :aria-busy="isCreating"
+      @click="runAction(t('vectorData.tryColours'), open)"
+    >
+      {{ t(isCreating ? 'vectorData.creatingColours' : 'vectorData.coloursLink') }}
+    </button>
   </nav>
 </template>
 
@@ -125,6 +137,14 @@ h2:first-child {
 
 .job {
   padding: var(--space-1) 10px;
+}
+
+.example {
+  flex: none;
+  padding: 7px 10px;
+  color: var(--color-accent);
+  text-align: start;
+  cursor: pointer;
 }
 
 .all {

@@ -20,6 +20,8 @@ const shownOn = {
   split: 'regions',
   merge: 'regions',
   transaction: 'data',
+  vector: 'data',
+  vectorIndex: 'data',
   memtable: 'storage',
   wal: 'storage',
   compaction: 'storage',

@@ -37,6 +37,14 @@ export const glossary = {
     name: 'Transaction',
     text: 'Changes several rows together: all of them, or none. It locks them first, and then commits.',
   },
+  vector: {
+    name: 'Vector',
+    text: 'A list of numbers that describes something, such as a colour or a text. Similar things have similar numbers.',
+  },
+  vectorIndex: {
+    name: 'Vector index (HNSW)',
+    text: 'Links each vector to a few similar ones. A search follows the links instead of comparing with all, so it is fast, but may miss some.',
+  },
   memtable: {
     name: 'Memtable',
     text: 'The newest writes of a storage engine, sorted in memory. A flush writes them to an SST file.',

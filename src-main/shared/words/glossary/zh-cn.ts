@@ -30,6 +30,11 @@ export const glossary: Texts<typeof en> = {
     name: '事务（transaction）',
     text: '修改多行数据，要么全部生效，要么都不生效。它先锁定这些行，再提交。',
   },
+  vector: { name: '向量（vector）', text: '描述某个事物（如颜色或文本）的一串数。相似的事物，数值也相近。' },
+  vectorIndex: {
+    name: '向量索引（HNSW）',
+    text: '把每个向量与几个相似的向量连接起来。搜索沿着连接前进，而不是逐个比较，所以很快，但可能有遗漏。',
+  },
   memtable: { name: '内存表（memtable）', text: '存储引擎在内存中排好序的最新写入。刷盘时把它们写成 SST 文件。' },
   wal: { name: '预写日志（WAL）', text: '存储引擎追加记录写入的文件，崩溃后用它恢复 memtable。' },
   compaction: { name: '压实（compaction）', text: '合并 SST 文件，并丢弃已被覆盖或删除的值。' },

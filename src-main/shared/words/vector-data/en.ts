@@ -1,9 +1,12 @@
 /** Vector tables on the Data screen. */
 export const en = {
   tryColours: 'Try it with colours',
+  coloursLink: 'Try vector search with colours',
   coloursCommand: 'Try it with colours: a vector table',
   creatingColours: 'Creating the colours …',
   coloursHint: 'New to vectors? The example has 139 colours, and finds the ones most like yours.',
+  coloursAbout:
+    'Each colour is stored as a vector, a list of numbers: its lightness, green to red, and blue to yellow.',
   id: 'Id',
   name: 'Name',
   vector: 'Vector',
@@ -65,7 +68,7 @@ export const en = {
     none: 'Nothing was found',
     noneText: 'The table has no vectors to compare with. Add some under Rows.',
     nearer: 'The smaller the distance, the more similar.',
-    mayMiss: 'The index compares only some of the vectors, so it may miss nearby ones.',
+    mayMiss: 'The index is a shortcut: it compares only some of the vectors, so it may miss nearby ones.',
     merged: 'Each of the {count} regions was searched, and these are the nearest of all.',
     waitsFor: {
       index:

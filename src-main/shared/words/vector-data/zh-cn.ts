@@ -3,9 +3,11 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   tryColours: '用颜色试一试',
+  coloursLink: '用颜色试试向量搜索',
   coloursCommand: '用颜色试一试：向量表',
   creatingColours: '正在创建颜色…',
   coloursHint: '不熟悉向量？示例中有 139 种颜色，可以找出与你所选颜色相似的颜色。',
+  coloursAbout: '每种颜色存为一个向量，也就是一串数：明度、绿到红、蓝到黄。',
   id: 'ID',
   name: '名称',
   vector: '向量',
@@ -67,7 +69,7 @@ export const zhCN: Texts<typeof en> = {
     none: '没有结果',
     noneText: '表中没有可供比较的向量。请在“数据”视图中添加。',
     nearer: '距离越小越相似。',
-    mayMiss: '索引只比较部分向量，因此可能遗漏相近的向量。',
+    mayMiss: '索引是一条捷径：它只比较部分向量，因此可能遗漏相近的向量。',
     merged: '已搜索全部 {count} 个 Region，这些是其中最接近的。',
     waitsFor: {
       index: '索引尚未就绪。只有 Region 的 leader 才有索引，新 leader 必须先构建或加载索引。',

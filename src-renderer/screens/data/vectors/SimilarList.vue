@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import type { NearRow } from '../../../../src-main/shared/model/vector-row'
@@ -7,10 +8,11 @@ import type { ShownVectors } from './vector-text'
 import { firstNumbersText, otherScalars, scalarText, similarityText, vectorLabel } from './vector-text'
 
 /** The results of a search. Clicking one searches for similar rows. */
-defineProps<{ table: ShownVectors; rows: readonly NearRow[]; label: string }>()
+const { rows } = defineProps<{ table: ShownVectors; rows: readonly NearRow[]; label: string }>()
 const emit = defineEmits<{ choose: [id: bigint] }>()
 
 const { t, locale } = useI18n()
+const hasScalars = computed(() => rows.some((row) => Object.keys(otherScalars(row)).length > 0))
 
 function about(row: NearRow): string {
   const cells = Object.entries(otherScalars(row)).map(([key, cell]) => `${key}: ${scalarText(cell)}`)
@@ -24,7 +26,7 @@ function about(row: NearRow): string {
       <tr>
         <th scope="col" class="name">{{ t('vectorData.name') }}</th>
         <th scope="col" class="id">{{ t('vectorData.id') }}</th>
-        <td class="about" />
+        <th scope="col" class="about">{{ t(hasScalars ? 'vectorData.scalars' : 'vectorData.vector') }}</th>
         <th scope="col" class="distance">{{ t('vectorData.distance') }}</th>
       </tr>
     </thead>

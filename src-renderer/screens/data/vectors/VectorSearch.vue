@@ -54,7 +54,7 @@ const notes = computed(() => {
     t('vectorData.search.nearer'),
     ...(isExact ? [] : [t('vectorData.search.mayMiss')]),
     ...(regionCount > 1 ? [t('vectorData.search.merged', { count: regionCount })] : []),
-  ].join(' ')
+  ].reduce((first, second) => t('sentences', { first, second }))
 })
 const unready = computed(() => regions.segments.value.filter(({ index }) => index && !indexAnswers(index)))
 

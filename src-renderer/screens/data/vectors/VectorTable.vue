@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { useApiClient } from '../../../services/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import { useSessionStore } from '../../../services/session-store'
@@ -32,6 +33,8 @@ const shown = useTemplateRef<{ read(): Promise<void>; readonly lacksScalars: boo
 const lacksScalars = computed(() => shown.value?.lacksScalars === true)
 
 store.clear()
+// Otherwise the example would have "about 139" colours until its rows are shown.
+if (isColourTable(table) && view.value !== 'rows' && !session.remote) void store.list(table.tableId, undefined)
 provideVectorCommands(
   table.tableId,
   () => canWrite,
@@ -60,6 +63,7 @@ defineExpose({ read })
         t('vectorData.unread.allow')
       }}</ActionButton>
     </p>
+    <p v-if="isColourTable(table) && view !== 'structure'" class="about quiet">{{ t('vectorData.coloursAbout') }}</p>
     <template v-if="view === 'structure'">
       <StructureView
         v-if="regions.detail.value"
@@ -82,6 +86,7 @@ defineExpose({ read })
   min-height: 0;
 }
 
+.about,
 .unread {
   padding-top: var(--space-3);
 }

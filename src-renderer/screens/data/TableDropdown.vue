@@ -1,0 +1,31 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useColourExample } from '../../services/colour-example'
+import { runAction } from '../../services/commands/run-command'
+import { useTablesStore } from '../../services/tables-store'
+import DropdownMenu from '../../ui/DropdownMenu.vue'
+import type { MenuItem } from '../../ui/menu-item'
+import { useDataAddress } from './data-address'
+
+/** Replaces the list of tables in a narrow window. */
+defineProps<{ name: string }>()
+
+const { t } = useI18n()
+const tables = useTablesStore()
+const { openTable } = useDataAddress()
+const { isSuggested, open } = useColourExample()
+
+const items = computed<MenuItem[]>(() => {
+  const run = () => void runAction(t('vectorData.tryColours'), open)
+  return [
+    ...tables.tables.map(({ tableId: id, name: label }) => ({ id: String(id), label, run: () => void openTable(id) })),
+    { id: 'all', label: t('data.allKeys'), separated: true, run: () => void openTable('all') },
+    ...(isSuggested.value ? [{ id: 'colours', label: t('vectorData.coloursLink'), run }] : []),
+  ]
+})
+</script>
+
+<template>
+  <DropdownMenu :label="name || t('data.tables')" :items />
+</template>
