@@ -36,7 +36,7 @@ export class SearchTruth {
 export const searchLessonClaims: Readonly<Record<string, LessonClaims<SearchTruth>>> = {
   'find-what-is-similar': {
     'This table has 139': (_named, { record }) => record.levelCounts[0] === 139 && record.dimension === 3,
-    'You asked': (_named, { record }) => record.count === 5 && nameOf(record.answer[0]?.id) === 'forestgreen',
+    'You want': (_named, { record }) => record.count === 5,
     'Comparing with all would': (_named, { record }) => Math.round(139 / record.comparedCount) === 5,
     'Click "Next step"': (_named, { watch }) => !watch.isCompared,
     'Comparing with all 139': (_named, { record, watch }) =>

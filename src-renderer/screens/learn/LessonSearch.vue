@@ -5,15 +5,19 @@ import type { RankedVector, RecordedSearch } from '../../../src-main/shared/mode
 import { provideCommands } from '../../services/commands/command-registry'
 import NearestTable from '../data/watch/NearestTable.vue'
 import { momentsOfSearch } from '../data/watch/search-moments'
+import SearchPicture from '../data/watch/SearchPicture.vue'
 import SearchPlayer from '../data/watch/SearchPlayer.vue'
 import { useWatchWords } from '../data/watch/watch-words'
 
-/** A search of a lesson's colours. The user can step through it at any time. */
-const { search, isCompared } = defineProps<{
+/** A search of a lesson's colours. Its steps are hidden until the user has guessed. */
+const { search, isCompared, hasSteps } = defineProps<{
   search: RecordedSearch
   /** Goes to the last step, Compare with all. */
   isCompared: boolean
+  hasSteps: boolean
 }>()
+/** `walk`: whether the user still has steps to go through before the lesson continues. */
+const emit = defineEmits<{ walk: [isWalking: boolean] }>()
 
 const { t } = useI18n()
 const words = useWatchWords(() => ({ search, isColours: true }))
@@ -21,6 +25,8 @@ const moments = computed(() => momentsOfSearch(search))
 const last = computed(() => moments.value.length - 1)
 const at = ref(0)
 watch([() => search, () => isCompared], () => (at.value = isCompared ? last.value : 0), { immediate: true })
+const isWalking = computed(() => hasSteps && !isCompared && at.value < last.value - 1)
+watch(isWalking, (now) => emit('walk', now), { immediate: true })
 const moment = computed(() => moments.value[at.value])
 const named = (vectors: readonly RankedVector[]) =>
   vectors.flatMap(({ id }) => search.drawn.find((each) => each.id === id) ?? [])
@@ -32,14 +38,19 @@ provideCommands([
     group: 'run',
     keys: ['F10'],
     browserKeys: ['F10', 'Alt+F10'],
-    unavailable: () => (at.value < last.value ? undefined : words.say('lastStep')),
+    unavailable: () =>
+      !hasSteps ? t('vectorLessons.guessFirst') : at.value < last.value ? undefined : words.say('lastStep'),
     run: () => void (at.value += 1),
   },
 ])
 </script>
 
 <template>
-  <SearchPlayer v-model="at" class="grow" :search :moments :words>
+  <div v-if="!hasSteps" class="grow column gap-3">
+    <h2 class="headline">{{ t('vectorLessons.task') }}</h2>
+    <SearchPicture class="still" :search :moments :at="-1" :words />
+  </div>
+  <SearchPlayer v-else v-model="at" class="grow" :search :moments :words :is-secondary="!isWalking">
     <div class="below">
       <template v-if="at === last">
         <NearestTable
@@ -60,6 +71,10 @@ provideCommands([
 </template>
 
 <style scoped>
+.still {
+  flex: 1 0 300px;
+}
+
 .below {
   display: grid;
   grid-template-columns: repeat(auto-fit, minmax(200px, 1fr));

@@ -19,6 +19,8 @@ const router = useRouter()
 const lesson = useLessonStore()
 const isInView = useInView()
 const isDrawerOpen = ref(false)
+const isWalking = ref(false)
+const hasSteps = computed(() => lesson.onSearch?.part === 'do' || lesson.onSearch?.part === 'keep')
 openForLesson(isDrawerOpen, () => lesson.onSearch)
 
 const watched = computed(() => lesson.onSearch?.scene?.watch)
@@ -48,10 +50,18 @@ watch(
   <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.learn')" :aside-label="t('live.explanation')" flush>
     <div class="lesson-search column">
       <ErrorCard v-if="watched && error" :error :retry="record" />
-      <LessonSearch v-else-if="watched && search" :search :is-compared="watched.isCompared" />
+      <LessonSearch
+        v-else-if="watched && search"
+        :search
+        :is-compared="watched.isCompared"
+        :has-steps
+        @walk="isWalking = $event"
+      />
       <LoadingNote v-else-if="lesson.onSearch?.state !== 'failed'" :text="t('vectorLessons.preparing')" />
     </div>
-    <template v-if="lesson.onSearch" #aside><LessonAside :progress="lesson.onSearch" /></template>
+    <template v-if="lesson.onSearch" #aside
+      ><LessonAside :progress="lesson.onSearch" :is-secondary="isWalking"
+    /></template>
   </ScreenFrame>
 </template>
 

@@ -16,6 +16,8 @@ const { progress, canContinue = true } = defineProps<{
   progress: LessonProgress
   /** False while the picture shows an earlier moment. */
   canContinue?: boolean
+  /** A button of the picture is the main one. */
+  isSecondary?: boolean
 }>()
 
 const parts: readonly LessonPart[] = ['see', 'guess', 'do', 'keep']
@@ -132,7 +134,7 @@ async function ask(work: () => Promise<unknown>): Promise<void> {
       <ActionButton v-if="progress.state === 'failed' && toNext" quiet :disabled="isAsking" @click="ask(toNext.run)">{{
         toNext.text
       }}</ActionButton>
-      <ActionButton primary :disabled="isAsking || !canGoOn" @click="ask(onward.run)"
+      <ActionButton :primary="!isSecondary" :disabled="isAsking || !canGoOn" @click="ask(onward.run)"
         >{{ onward.text }}<ChevronRight :size="14" aria-hidden="true"
       /></ActionButton>
     </footer>

@@ -33,6 +33,7 @@ const tabs = computed(() => [
   { id: 'why' as const, label: t('live.tab.why') },
   { id: 'result' as const, label: words.say('resultTab') },
 ])
+const links = computed(() => search.nlinks ?? 0)
 const why = computed(() => words.why(moment))
 const vectorsOf = (ids: readonly string[]) => ids.flatMap((id) => search.drawn.find((each) => each.id === id) ?? [])
 /** The vectors that the headline is about. */
@@ -63,7 +64,7 @@ const nearest = computed(() => ({
         <h2>{{ words.say('theIndex') }}</h2>
         <dl class="stack">
           <dt class="quiet">{{ words.say('typeFact') }}</dt>
-          <dd>{{ words.say(search.type === 'flat' ? 'flatType' : 'hnswType', { links: search.nlinks ?? 0 }) }}</dd>
+          <dd>{{ words.say(search.type === 'flat' ? 'flatType' : 'hnswType', { links, twice: 2 * links }) }}</dd>
           <dt class="quiet">{{ words.say('distanceColumn') }}</dt>
           <dd>{{ t(`watchSearch.rings.${search.metric}`) }}</dd>
           <dt class="quiet">{{ words.say('whereFact') }}</dt>
@@ -94,6 +95,12 @@ const nearest = computed(() => ({
         :vectors="search.tableAnswer"
         :words
       />
+      <p
+        v-if="['stop', 'check'].includes(moment.kind) && search.distanceCount > search.comparedCount"
+        class="quiet small"
+      >
+        {{ words.say('workAgain', { number: words.count(search.distanceCount) }) }}
+      </p>
     </template>
   </div>
 </template>

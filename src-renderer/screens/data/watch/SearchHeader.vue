@@ -11,6 +11,8 @@ import type { WatchWords } from './watch-words'
 const { moments, words } = defineProps<{
   moments: readonly SearchMoment[]
   words: WatchWords
+  /** Another button of the screen is the main one. */
+  isSecondary?: boolean
 }>()
 const at = defineModel<number>({ required: true })
 
@@ -42,7 +44,7 @@ async function go(to: number): Promise<void> {
     <ActionButton ref="back" large :disabled="at === 0" @click="go(at - 1)">
       <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.back') }}
     </ActionButton>
-    <ActionButton ref="next" large primary :disabled="at > answerAt" @click="go(at + 1)">
+    <ActionButton ref="next" large :primary="!isSecondary" :disabled="at > answerAt" @click="go(at + 1)">
       {{ t('live.next') }}<kbd>F10</kbd>
     </ActionButton>
     <ActionButton large :disabled="at >= answerAt" @click="go(answerAt)">{{ t('live.finish') }}</ActionButton>

@@ -8,17 +8,20 @@ import { layOutSearch, pixelsBetween } from './search-layout'
 import type { SearchMoment } from './search-moments'
 import type { DotRole } from './search-scene'
 import { sceneOfSearch } from './search-scene'
+import SearchLegend from './SearchLegend.vue'
 import type { WatchWords } from './watch-words'
 
 /** One step of a search: the query in the centre, and each vector at its distance. It fills the room that it is given. */
 const { search, moments, at, words } = defineProps<{
   search: RecordedSearch
   moments: readonly SearchMoment[]
+  /** -1 shows the vectors before the search. */
   at: number
   words: WatchWords
 }>()
 
 const RADII: Readonly<Record<DotRole | 'query', number>> = {
+  below: 1.5,
   pale: 4,
   compared: 6,
   way: 7,
@@ -85,32 +88,27 @@ const labels = computed(() => {
     return { ...dot, radius: dot.radius + 2, text: dot.role === 'missed' ? words.say('missedName', { name }) : name }
   })
   const costOf = ({ id, role }: (typeof named)[number]) =>
-    role === 'pale' ? 1 : scene.value.named.includes(id) ? 40 : 9
+    role === 'pale' || role === 'below' ? 1 : scene.value.named.includes(id) ? 40 : 9
   return placeLabels(wanted, {
     width: width.value,
     height: height.value,
     texts: rings.value.map(({ box }) => box),
     dots: [{ ...query, cost: 80 }, ...Array.from(dots.value.values(), (dot) => ({ ...dot, cost: costOf(dot) }))],
-    lines: [...arrows.value.filter(({ isFaint }) => !isFaint), ...probes.value].map(({ ends }) => ends),
+    lines: [
+      ...arrows.value.map(({ ends, isFaint }) => ({ ends, cost: isFaint ? 12 : 36 })),
+      ...probes.value.map(({ ends }) => ({ ends, cost: 6 })),
+    ],
   })
 })
 
-const compared = computed(() => moments[at]?.comparedSoFar ?? 0)
+const moment = computed(() => moments[at])
 </script>
 
 <template>
-  <figure class="canvas column small" :class="{ colours: words.isColours() }">
-    <ul class="legend row wrap quiet numbers">
-      <li class="row"><i class="solid" />{{ words.say('comparedLegend', { number: words.count(compared) }) }}</li>
-      <li class="row"><i />{{ words.say('paleLegend', { number: words.count(words.total() - compared) }) }}</li>
-      <li v-if="search.type === 'hnsw'" class="row wide"><b />{{ words.say('wayLegend') }}</li>
-      <li v-if="search.type === 'hnsw'" class="row wide"><b class="dotted" />{{ words.say('probeLegend') }}</li>
-      <li v-if="search.drawn.length < words.total()" class="at-end">
-        {{ words.say('drawnLegend', { number: words.count(search.drawn.length) }) }}
-      </li>
-    </ul>
+  <figure class="canvas column small" :class="{ colours: words.isColours(), before: !moment }">
+    <SearchLegend v-if="moment" :search :moment :words />
     <div ref="plot" class="plot relative">
-      <svg :viewBox="`0 0 ${width} ${height}`" role="img" :aria-label="words.picture(moments[at])">
+      <svg :viewBox="`0 0 ${width} ${height}`" role="img" :aria-label="words.picture(moment)">
         <marker :id="head" viewBox="0 0 10 10" refX="8" refY="5" markerWidth="5" markerHeight="5" orient="auto">
           <path class="head" d="M0 0L10 5L0 10z" />
         </marker>
@@ -169,45 +167,9 @@ figure {
   padding: 10px 0;
 }
 
-.legend,
 figcaption {
   padding: 0 16px;
   line-height: 17px;
-}
-
-.legend {
-  gap: 0 16px;
-}
-
-.legend i {
-  width: 8px;
-  height: 8px;
-  margin-right: 6px;
-  border-radius: 50%;
-  background: var(--color-line-strong);
-  opacity: 0.35;
-}
-
-.legend .solid {
-  width: 11px;
-  height: 11px;
-  opacity: 1;
-}
-
-.legend b {
-  width: 16px;
-  margin-right: 6px;
-  border-top: 2px solid var(--color-text);
-}
-
-.legend .dotted {
-  border-top: 2px dotted var(--color-done-by-person);
-}
-
-@container (max-width: 560px) {
-  .wide {
-    display: none;
-  }
 }
 
 .plot {
@@ -233,7 +195,7 @@ svg {
   transition: opacity var(--motion-message);
 }
 
-:is(.pale, .compared) .dot {
+:is(.below, .pale, .compared) .dot {
   fill: var(--color-line-strong);
 }
 
@@ -241,19 +203,24 @@ svg {
   opacity: 0.35;
 }
 
+/* The edge keeps almost white dots visible. */
 .colours .pale .dot {
-  opacity: 0.42;
-  stroke-opacity: 0.6;
+  opacity: 1;
+  fill-opacity: 0.45;
+  stroke-opacity: 0.65;
+}
+
+.before.colours .dot {
+  fill-opacity: 1;
+}
+
+.below .dot {
+  opacity: 0.4;
 }
 
 :is(.way, .current) .dot {
   stroke: var(--color-text);
   stroke-width: 2;
-}
-
-.new .dot {
-  stroke: var(--color-done-by-person);
-  stroke-width: 1.5;
 }
 
 .query,

@@ -13,6 +13,8 @@ const { search, moments, words } = defineProps<{
   search: RecordedSearch
   moments: readonly SearchMoment[]
   words: WatchWords
+  /** Another button of the screen is the main one. */
+  isSecondary?: boolean
 }>()
 const at = defineModel<number>({ required: true })
 
@@ -29,7 +31,7 @@ const phases = computed(() => {
 
 <template>
   <div class="player column">
-    <SearchHeader v-model="at" :moments :words />
+    <SearchHeader v-model="at" :moments :words :is-secondary />
     <RequestPhases class="phases" v-bind="phases" />
     <SearchPicture class="picture" :search :moments :at :words />
     <slot />

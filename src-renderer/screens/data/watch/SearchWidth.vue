@@ -36,18 +36,18 @@ function choose(event: Event): void {
 }
 
 const bars = computed(() => {
-  const { distanceCount, comparedCount, exact } = search
+  const { comparedCount, exact } = search
   const wanted = exact.answer.length
-  const bar = (label: string, work: number, again: number, missed: number) => ({
+  const bar = (label: string, work: number, missed: number) => ({
     label,
-    share: `${String((100 * work) / Math.max(1, distanceCount, exact.distanceCount))}%`,
-    work: words.say(again > 0 ? 'workAgain' : 'work', { number: words.count(work), again: words.count(again) }, work),
+    share: `${String((100 * work) / Math.max(1, comparedCount, exact.distanceCount))}%`,
+    work: words.say('comparedLegend', { number: words.count(work) }),
     finds: words.say('finds', { number: wanted - missed, wanted }),
     missed,
   })
   return [
-    bar(words.say('thisSearch'), distanceCount, distanceCount - comparedCount, exact.missed.length),
-    bar(words.say('checkPhase'), exact.distanceCount, 0, 0),
+    bar(words.say('thisSearch'), comparedCount, exact.missed.length),
+    bar(words.say('checkPhase'), exact.distanceCount, 0),
   ]
 })
 </script>

@@ -15,7 +15,7 @@ import { searchSubjectOf } from '../vectors/use-vector-search'
 import { useVectorWords } from '../vectors/use-vector-words'
 import { FIRST_COLOUR, useVectorAddress } from '../vectors/vector-address'
 import { useWatchedSearch } from './use-watched-search'
-import { useWatchAddress } from './watch-address'
+import { MISSING_SEARCH, useWatchAddress } from './watch-address'
 import WatchFrame from './WatchFrame.vue'
 import WatchView from './WatchView.vue'
 
@@ -25,7 +25,7 @@ const tables = useTablesStore()
 const line = useKeyLineStore()
 const overview = useOverviewStore()
 const isInView = useInView()
-const { tableId, efSearch, regionId, leave } = useWatchAddress()
+const { tableId, efSearch, regionId, isExample, leave } = useWatchAddress()
 const { subject, count } = useVectorAddress()
 const words = useVectorWords()
 
@@ -36,10 +36,15 @@ const table = computed(() => {
 const isColours = computed(() => table.value !== undefined && isColourTable(table.value))
 /** Undefined if the address has no valid query for a vector table. */
 const input = computed(() => {
-  const typed = subject.value ?? (isColours.value ? FIRST_COLOUR : undefined)
+  const example = isExample.value && isColours.value ? MISSING_SEARCH : undefined
+  const typed = example?.subject ?? subject.value ?? (isColours.value ? FIRST_COLOUR : undefined)
   const like = words.attempt(() => table.value && typed && searchSubjectOf(table.value, typed)).value
   if (like === undefined) return undefined
-  const choices = { count: count.value, efSearch: efSearch.value, regionId: regionId.value }
+  const choices = {
+    count: example?.count ?? count.value,
+    efSearch: efSearch.value ?? example?.efSearch,
+    regionId: regionId.value,
+  }
   return { tableId: tableId.value, like: 'values' in like ? { values: [...like.values] } : like, ...choices }
 })
 const { search, waiting, error, record } = useWatchedSearch(

@@ -18,7 +18,7 @@ import { momentsOfSearch, stepInAddress, stepOfAddress } from './search-moments'
 import SearchAside from './SearchAside.vue'
 import SearchPlayer from './SearchPlayer.vue'
 import SearchWidth from './SearchWidth.vue'
-import { useWatchAddress } from './watch-address'
+import { MISSING_SEARCH, useWatchAddress } from './watch-address'
 import { useWatchWords } from './watch-words'
 import WatchFrame from './WatchFrame.vue'
 
@@ -38,7 +38,12 @@ const isInView = useInView()
 const isNarrow = useMediaQuery(NARROW)
 const isDrawerOpen = ref(false)
 
-const words = useWatchWords(() => ({ search, isColours, like: search.like }))
+const isExample = computed(() => isColours && address.isExample.value)
+const words = useWatchWords(() => ({
+  search,
+  isColours,
+  like: isExample.value ? { id: '', name: t('watchSearch.example') } : search.like,
+}))
 const moments = computed(() => momentsOfSearch(search))
 const last = computed(() => moments.value.length - 1)
 const at = computed({
@@ -82,6 +87,7 @@ const regions = computed(() =>
 )
 const regionLabel = computed(() => regions.value.find(({ id }) => id === String(leader.value?.regionId))?.label ?? '')
 
+const showMiss = () => address.showExample('miss')
 const offersMiss = computed(() => isColours && at.value === last.value && search.exact.missed.length === 0)
 const suggestions = computed(() => {
   const items: MenuItem[] = []
@@ -90,7 +96,7 @@ const suggestions = computed(() => {
     const label = words.say('compareAll', { number: words.count(search.exact.distanceCount) })
     items.push({ id: 'data', label, run: () => (at.value = last.value) })
   }
-  if (offersMiss.value) items.push({ id: 'read', label: words.say('seeMiss'), run: address.showMiss })
+  if (offersMiss.value) items.push({ id: 'read', label: words.say('seeMiss'), run: showMiss })
   if (storeId !== undefined && !hasMoved.value && session.view?.capabilities.control === true) {
     const label = words.say('kill', { store: store.value })
     items.push({ id: 'kill', label, run: () => void control.onNode('kill', storeId) })
@@ -139,6 +145,10 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
         <DropdownMenu :label="regionLabel" :items="regions" />
       </div>
       <div role="status">
+        <p v-if="isExample" class="note row wrap spread">
+          {{ words.say('exampleNote', { number: MISSING_SEARCH.efSearch }) }}
+          <ActionButton @click="address.showExample(undefined)">{{ words.say('leaveExample') }}</ActionButton>
+        </p>
         <p v-if="hasMoved" class="note row wrap spread">
           {{ words.say('earlierNote', { store }) }}
           <ActionButton @click="emit('again')">{{ words.say('searchAgain') }}</ActionButton>
@@ -153,7 +163,7 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
             :is-checked="at === last"
             @change="address.change({ ef: String($event) })"
           >
-            <button v-if="offersMiss" class="link medium" type="button" @click="address.showMiss">
+            <button v-if="offersMiss" class="link medium" type="button" @click="showMiss">
               {{ words.say('seeMiss') }}
             </button>
           </SearchWidth>

@@ -22,7 +22,7 @@ export interface LabelObstacles {
   readonly texts: readonly LabelBox[]
   /** Covered only if there is no better place. A higher cost protects a dot more. */
   readonly dots: ReadonlyArray<PicturePoint & { readonly radius: number; readonly cost: number }>
-  readonly lines: ReadonlyArray<readonly [PicturePoint, PicturePoint]>
+  readonly lines: ReadonlyArray<{ readonly ends: readonly [PicturePoint, PicturePoint]; readonly cost: number }>
 }
 
 /** Above, below, beside, and then the corners. */
@@ -100,12 +100,12 @@ export function placeLabels<Label extends WantedLabel>(
       ({ box, cost, pointer }) =>
         cost +
         dots.reduce((sum, dot) => sum + (touches(box, dot, dot.radius - 1) ? dot.cost : 0), 0) +
-        5 * crossed.filter((line) => crosses(box, line)).length +
+        crossed.reduce((sum, line) => sum + (crosses(box, line.ends) ? line.cost : 0), 0) +
         20 * taken.filter((other) => pointer && crosses(other, [label, pointer])).length,
     )
     if (best === undefined) return []
     taken.push(best.box)
-    if (best.pointer) crossed.push([label, best.pointer])
+    if (best.pointer) crossed.push({ ends: [label, best.pointer], cost: 10 })
     return [best]
   })
 }

@@ -9,6 +9,8 @@ export type SearchMoment = (
   readonly goesDown?: boolean
   /** The vectors that this step has brought among the nearest so far. */
   readonly joined: readonly string[]
+  /** The recorded steps. There are several if hops in a row change nothing. */
+  readonly parts?: readonly SearchMoment[]
 }
 
 /** Levels of the index from `top` down to `bottom`. */
@@ -19,6 +21,25 @@ export interface SearchPhase {
 
 /** More would not fit side by side. */
 const MOST_UPPER_PHASES = 3
+
+const changesNothing = (moment: SearchMoment | undefined) =>
+  moment?.kind === 'expand' && moment.level === 0 && moment.nearer === undefined && moment.joined.length === 0
+
+function joinIdleHops(moments: readonly SearchMoment[]): SearchMoment[] {
+  const runs: SearchMoment[][] = []
+  for (const [at, moment] of moments.entries()) {
+    if (changesNothing(moment) && changesNothing(moments[at - 1])) runs.at(-1)?.push(moment)
+    else runs.push([moment])
+  }
+  return runs.flatMap((hops) =>
+    hops.slice(-1).map((last) => ({
+      ...last,
+      parts: hops,
+      compared: hops.flatMap(({ compared }) => compared),
+      comparedCount: hops.reduce((sum, { comparedCount }) => sum + comparedCount, 0),
+    })),
+  )
+}
 
 /** The steps of a record, in which going down belongs to the hop before it, and then Compare with all. */
 export function momentsOfSearch({ steps, answer, exact, comparedCount }: RecordedSearch): SearchMoment[] {
@@ -31,7 +52,7 @@ export function momentsOfSearch({ steps, answer, exact, comparedCount }: Recorde
   })
   const nearest = exact.answer.map(({ id }) => id)
   const unchanged = { level: 0, compared: [], comparedCount: 0, comparedSoFar: comparedCount, joined: [] }
-  return [...moments, { kind: 'check', nearest, ...unchanged }]
+  return [...joinIdleHops(moments), { kind: 'check', nearest, ...unchanged }]
 }
 
 /** The levels from the top. Upper ones are together if the search only passed through them, or if there are many. */

@@ -1,8 +1,8 @@
 import type { RecordedSearch } from '../../../../src-main/shared/model/watched-search'
 import type { SearchMoment } from './search-moments'
 
-/** The role of a vector in one step, from the least to the most important. */
-export type DotRole = 'pale' | 'compared' | 'way' | 'new' | 'current' | 'found' | 'missed'
+/** The role of a vector in one step, from the least to the most important. `below`: it is only on lower levels. */
+export type DotRole = 'below' | 'pale' | 'compared' | 'way' | 'new' | 'current' | 'found' | 'missed'
 
 /** The content of the picture in one step, with ids instead of places. */
 export interface SearchScene {
@@ -20,7 +20,7 @@ const STRONG_ARROWS = 6
 
 /** The scene of the step `at`. */
 export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMoment[], at: number): SearchScene {
-  const past = moments.slice(0, at + 1)
+  const past = moments.slice(0, at + 1).flatMap((each) => each.parts ?? [each])
   const now = moments[at]
   const hop = now?.kind === 'expand' ? now : undefined
   const isOver = now?.kind === 'stop' || now?.kind === 'check'
@@ -28,7 +28,8 @@ export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMo
     each.kind === 'expand' && each.from !== undefined ? [{ from: each.from, to: each.id }] : [],
   )
   const way = past.flatMap((each) => ('id' in each ? [each.id] : []))
-  const current = now !== undefined && 'id' in now ? [now.id] : []
+  const parts = now?.parts ?? []
+  const current = parts.flatMap((each) => ('id' in each ? [each.id] : []))
   const joined = hop?.level === 0 ? hop.joined : []
   const found = isOver ? search.answer.map(({ id }) => id) : hop?.nearer === undefined ? [] : [hop.nearer]
   const missed = now?.kind === 'check' ? search.exact.missed : []
@@ -38,6 +39,7 @@ export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMo
   const give = (role: DotRole, ids: readonly string[]) => {
     for (const id of ids) roles.set(id, role)
   }
+  for (const { id, level } of search.drawn) if (level < (now?.level ?? 0)) roles.set(id, 'below')
   give(
     'compared',
     past.flatMap((each) => each.compared),
@@ -48,15 +50,16 @@ export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMo
   give('found', found)
   give('missed', missed)
 
-  const others = hop
-    ? [...joined, ...(hop.from === undefined ? [] : [hop.from]), ...compared.slice(0, 4), ...way.slice(0, 1)]
-    : now?.kind === 'enter' || isOver
-      ? []
-      : (now?.nearest ?? [])
+  const others =
+    hop && parts.length === 1
+      ? [...joined, ...(hop.from === undefined ? [] : [hop.from]), ...compared.slice(0, 4), ...way.slice(0, 1)]
+      : hop || now?.kind === 'enter' || isOver
+        ? []
+        : (now?.nearest ?? [])
   return {
     roles,
     arrows: links.map((link, place) => ({ ...link, isFaint: isOver || place < links.length - STRONG_ARROWS })),
-    probes: hop?.compared.map((to) => ({ from: hop.id, to })) ?? [],
+    probes: parts.flatMap((each) => (each.kind === 'expand' ? each.compared.map((to) => ({ from: each.id, to })) : [])),
     named: [...new Set([...missed, ...found, ...current, ...others])],
   }
 }

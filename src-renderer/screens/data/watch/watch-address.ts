@@ -5,7 +5,7 @@ import { WATCH_LIMITS } from '../../../../src-main/shared/model/watched-search'
 import { idInAddress } from '../../../services/address-number'
 
 /** A search of the example that misses the very nearest colour, and finds it when it is a little wider. */
-export const MISSING_SEARCH = { colour: 'c0c020', ef: '5' } as const
+export const MISSING_SEARCH = { subject: { by: 'colour', words: 'c0c020' }, count: 5, efSearch: 5 } as const
 
 /** The address of a watched search, except for its query: `/data/60001/watch?like=teal&ef=20&region=80001&step=5`. */
 export function useWatchAddress() {
@@ -20,14 +20,33 @@ export function useWatchAddress() {
   /** Steps add no entries to the browser history. */
   const change = (query: LocationQueryRaw) => void router.replace({ query: { ...route.query, ...query } })
 
-  const showMiss = () => void router.push({ query: { ...MISSING_SEARCH, step: 'all' } })
+  /** The user's own query stays in the address meanwhile. */
+  const isExample = computed(() => route.query['example'] === 'miss')
+  const showExample = (example: 'miss' | undefined) =>
+    void router.push({ query: { ...route.query, example, ef: undefined, region: undefined, step: 'all' } })
 
   /** Opens the results of the same query. */
   function leave(): void {
-    const query = { ...route.query, view: 'search', ef: undefined, region: undefined, step: undefined }
+    const query = {
+      ...route.query,
+      view: 'search',
+      example: undefined,
+      ef: undefined,
+      region: undefined,
+      step: undefined,
+    }
     void router.push({ path: `/data/${String(tableId.value)}`, query })
   }
 
   const regionId = computed(() => idInAddress(route.query['region']))
-  return { tableId, efSearch, regionId, step: computed(() => route.query['step']), change, showMiss, leave }
+  return {
+    tableId,
+    efSearch,
+    regionId,
+    step: computed(() => route.query['step']),
+    isExample,
+    change,
+    showExample,
+    leave,
+  }
 }

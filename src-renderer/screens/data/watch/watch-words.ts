@@ -83,11 +83,18 @@ export function useWatchWords(shown: () => ShownSearch) {
       return [say(isItself ? 'itself' : 'nearer', values), then(say('nearerLine', values))]
     }
     if (hop.goesDown === true) return [say('down'), say('downLine', { ...of, level, next: level - 1 })]
+    const hops = hop.parts?.length ?? 1
+    if (hops > 1) {
+      const first = say('comparesManyLine', { number: count(comparedCount) })
+      return [say('nothingMany', { amount: amount(hops) }), t('sentences', { first, second: say('nothingLine') })]
+    }
     if (comparedCount === 0) return [say('known', of), say('known', of)]
     if (joined.length === 0) return [say('nothing', of), then(say('nothingLine'))]
     const names = formatList(joined.map(name), locale.value)
     const joins =
-      joined.length > 2 ? say('joinMany', { number: joined.length }) : say('joins', { names }, joined.length)
+      joined.length > 2
+        ? say('joinMany', { number: joined.length, compared: comparedCount })
+        : say('joins', { names }, joined.length)
     return [joins, then(joins)]
   }
 
@@ -150,7 +157,7 @@ export function useWatchWords(shown: () => ShownSearch) {
 
   function phase({ top, bottom }: SearchPhase): string {
     if (top > bottom) return say('levelsPhase', { top, bottom })
-    if (top === 0) return say(search.value.type === 'flat' ? 'flatPhase' : 'allPhase')
+    if (search.value.type === 'flat') return say('flatPhase')
     return say('levelPhase', { level: top, amount: amount(search.value.levelCounts[top] ?? 0) })
   }
 
@@ -162,6 +169,7 @@ export function useWatchWords(shown: () => ShownSearch) {
     ring: (value: number) => figure(value, 7),
     colour: (id: string) => colourOf(byId.value.get(id)?.values),
     queryColour: () => colourOf(search.value.query),
-    picture: (moment: SearchMoment | undefined) => say('picture', { headline: moment ? tell(moment)[0] : '' }),
+    picture: (moment: SearchMoment | undefined) =>
+      say('picture', { headline: moment ? tell(moment)[0] : amount(total()) }),
   }
 }

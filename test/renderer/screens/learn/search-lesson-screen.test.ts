@@ -26,6 +26,11 @@ it('shows the search of a lesson, compares it with all when the lesson says so, 
   await flushPromises()
   const store = useLessonStore(api.pinia)
   expect(screen.text()).toContain('step 1 of')
+  expect(screen.findAll('button.primary').map((each) => each.text())).toEqual(['Next stepF10'])
+
+  store.receive({ ...progressOf(false), part: 'guess' })
+  await flushPromises()
+  expect(screen.text()).not.toContain('compared')
 
   store.receive(progressOf(true))
   await flushPromises()

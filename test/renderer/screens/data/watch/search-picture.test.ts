@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { labelBoxOf, placeLabels } from '../../../../../src-renderer/screens/data/watch/label-places'
 import { layOutSearch, pixelsBetween } from '../../../../../src-renderer/screens/data/watch/search-layout'
-import { phasesOfSearch } from '../../../../../src-renderer/screens/data/watch/search-moments'
+import { momentsOfSearch, phasesOfSearch } from '../../../../../src-renderer/screens/data/watch/search-moments'
+import { sceneOfSearch } from '../../../../../src-renderer/screens/data/watch/search-scene'
 import { colourSearch, randomSearch } from './some-searches'
 
 const hnsw = { nlinks: 2, efConstruction: 8 }
@@ -50,6 +51,15 @@ describe('the picture of a search', () => {
     expect(covered).toEqual([])
     expect(labels[0]?.label).toBe(wanted[0])
     expect(labels.length).toBeLessThan(wanted.length)
+  })
+
+  it('makes one step of hops in a row that change nothing, and loses none of their comparisons or links', () => {
+    const search = colourSearch([63, -43, 43], 5, 30)
+    const moments = momentsOfSearch(search)
+    expect(moments.at(-3)?.parts?.length).toBeGreaterThan(5)
+    expect(moments.flatMap(({ compared }) => compared)).toEqual(search.steps.flatMap(({ compared }) => compared))
+    const links = search.steps.filter((step) => step.kind === 'expand' && step.from !== undefined)
+    expect(sceneOfSearch(search, moments, moments.length - 1).arrows).toHaveLength(links.length)
   })
 
   it('has at most four phases for the levels, and each level is in one', () => {

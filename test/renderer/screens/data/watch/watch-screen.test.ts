@@ -67,7 +67,7 @@ describe('Watch it search', () => {
   })
 
   it('shows a search that misses a colour, and finds it when it is wider', async () => {
-    await open('/data/1/watch')
+    await open('/data/1/watch?colour=5aaa46')
     await press('Compare with all 139')
     expect(headline()).toBe('Comparing with all finds nothing nearer')
     await press('See a search that misses a colour')
@@ -77,6 +77,15 @@ describe('Watch it search', () => {
     await screen.get('input[type=range]').setValue(1)
     await flushPromises()
     expect([headline(), step()]).toEqual(['Comparing with all finds nothing nearer', 'all'])
+    expect(screen.text()).toContain('This example has another colour')
+    await press('Change the search')
+    await expect.poll(() => api.router.currentRoute.value.query).toEqual({ colour: '5aaa46', view: 'search' })
+  })
+
+  it('sets apart the vectors that are not on the level of the step', async () => {
+    await open('/data/1/watch?colour=5aaa46&step=3')
+    expect(screen.findAll('svg g.below')).toHaveLength(139 - 35)
+    expect(screen.text()).toContain('104 only on lower levels')
   })
 
   it('says that the index of a remote cluster cannot be watched', async () => {
