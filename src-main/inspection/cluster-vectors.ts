@@ -11,6 +11,7 @@ import type { ClusterClient, OperationOptions, VectorTable } from '../client/clu
 import { ensureColourTable } from '../client/vectors/colour-table'
 import { firstVectors } from '../client/vectors/vector-pages'
 import type { WatchOptions } from '../client/vectors/watch-search'
+import type { VectorListOptions } from '../client/vectors/vector-reads'
 import { areScalarsSafe } from '../client/vectors/vector-reads'
 import { managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
@@ -126,6 +127,7 @@ export class ClusterVectors {
 
   /**
    * Returns what to write. Stores cannot write a vector only if it is absent, so without `replaces` it looks first.
+   * A replaced row keeps its `table_data`, except on DingoDB's nodes. It loses its `ttl`, which no call returns.
    *
    * @throws SandboxError CLIENT_KEY_EXISTS; INVALID_ARGUMENT for a row that does not fit, and for an index of the SQL layer
    */
@@ -136,13 +138,15 @@ export class ClusterVectors {
     if (present !== undefined) {
       throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
     }
-    return { table, row: { ...row, values: vectorValuesOf(table.index, row.values) } }
+    const values = vectorValuesOf(table.index, row.values)
+    const tableData = row.tableData ?? (replaces ? (await this.#wholeRow(table, row.id))?.tableData : undefined)
+    return { table, row: { ...row, values, tableData } }
   }
 
   /** @returns the deleted row, for undo. @throws SandboxError INVALID_ARGUMENT for an index of the SQL layer */
   async delete(tableId: number, id: bigint): Promise<VectorRow | undefined> {
     const table = await this.#toChange(tableId)
-    const row = await this.#row(table, id, {})
+    const row = await this.#wholeRow(table, id)
     if (row !== undefined) await this.#changing(this.#writer().vectors.delete(table, [id]))
     return row
   }
@@ -167,8 +171,13 @@ export class ClusterVectors {
     return write.finally(() => this.#watching.forget())
   }
 
+  /** With its `table_data`, unless reading that could crash a node. */
+  #wholeRow(table: VectorTable, id: bigint): Promise<VectorRow | undefined> {
+    return this.#row(table, id, { withTableData: !this.#isDingoDb() })
+  }
+
   /** A scan also finds it in a table that is partitioned by hash. */
-  async #row(table: VectorTable, id: bigint, options: OperationOptions): Promise<VectorRow | undefined> {
+  async #row(table: VectorTable, id: bigint, options: VectorListOptions): Promise<VectorRow | undefined> {
     return (await firstVectors(this.#reader.client(), table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
   }
 

@@ -7,11 +7,11 @@ import { useSessionStore } from './session-store'
 
 const PAGE_ROWS = 200
 
-function rowInput({ id, values, scalars = {} }: VectorRow) {
+function rowInput({ id, values, scalars = {}, tableData }: VectorRow) {
   const cells = Object.entries(scalars).map(([key, cell]) => {
     return [key, typeof cell === 'object' && !(cell instanceof Uint8Array) ? [...cell] : cell] as const
   })
-  return { id, values: [...values], scalars: Object.fromEntries(cells) }
+  return { id, values: [...values], scalars: Object.fromEntries(cells), ...(tableData && { tableData }) }
 }
 
 /** The rows of the open vector table, and the selected one. */

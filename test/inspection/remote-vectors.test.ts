@@ -103,6 +103,8 @@ describe('a vector table of DingoDB', () => {
     const found = await cluster.run(vectors.search(tableId, { name: 'p3' }, 1))
     expect(found).toMatchObject({ lacksScalars: false, rows: [{ scalars: { name: 'p2' } }] })
     await expect(cluster.run(vectors.delete(tableId, 1n))).rejects.toMatchObject({ code: 'CLIENT_READ_ONLY' })
+    await cluster.run(vectors.checkPut(tableId, { id: 1n, values: [1, 2] }, true))
+    expect(sent.filter(({ request }) => !JSON.stringify(request).includes('"withoutTableData":true'))).toEqual([])
   })
 
   it('has scalar values on the command line only with --scalars', async () => {

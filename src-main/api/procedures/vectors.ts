@@ -2,9 +2,10 @@ import { z } from 'zod'
 import { MAX_VECTOR_DIMENSION } from '../../shared/model/vector-index'
 import { MOST_SIMILAR } from '../../shared/model/vector-row'
 import { WATCH_LIMITS } from '../../shared/model/watched-search'
+import { MEBIBYTE } from '../../shared/budget'
 import { VECTOR_ID_END } from '../../shared/vector-key'
 import { procedure, router } from '../trpc'
-import { id, scalar } from './inputs'
+import { bytesUpTo, id, scalar } from './inputs'
 
 const vectorId = z
   .bigint()
@@ -12,10 +13,13 @@ const vectorId = z
   .max(VECTOR_ID_END - 1n)
 const values = z.array(z.number()).max(MAX_VECTOR_DIMENSION)
 const name = z.string().max(8192)
+const bytes = bytesUpTo(32 * MEBIBYTE)
 const ofRow = z.strictObject({ tableId: id, id: vectorId })
 const put = ofRow.extend({
   values,
   scalars: z.record(name, z.union([scalar, z.array(scalar).max(100_000)])),
+  /** Of a deleted row that is restored. */
+  tableData: z.strictObject({ tableKey: bytes, tableValue: bytes }).optional(),
   replaces: z.boolean(),
 })
 const search = z.strictObject({

@@ -27,6 +27,8 @@ export interface VectorListOptions extends OperationOptions, VectorIdBounds {
   readonly limit?: number | undefined
   /** Leaves out the numbers and the scalar values. */
   readonly idsOnly?: boolean | undefined
+  /** Like reading scalar values, this can crash a DingoDB node; see {@link areScalarsSafe}. */
+  readonly withTableData?: boolean | undefined
 }
 
 export interface NearestOptions extends OperationOptions {
@@ -210,7 +212,11 @@ export async function* scanVectors(
       if (first >= end) break
       const page = { vectorIdStart: first, vectorIdEnd: end - 1n, maxScanCount: BigInt(wanted) }
       const withoutScalarData = idsOnly || table.withoutScalars === true
-      const without = { withoutVectorData: idsOnly, withoutScalarData, withoutTableData: true }
+      const without = {
+        withoutVectorData: idsOnly,
+        withoutScalarData,
+        withoutTableData: options.withTableData !== true,
+      }
       const { vectors, route } = await readPage(core, key, { ...page, ...without }, options)
       // Each page must make progress, even if a node answers other ids.
       const rows = vectors.filter(({ id }) => id >= first && id < end).slice(0, wanted)

@@ -9,7 +9,7 @@ import { ScalarFieldType, ValueType } from '../generated/dingodb/common_pb'
 import { enumName, enumValue } from './enums'
 
 /** A scalar value with one item is that item; any other is a list. */
-export function vectorRowOf({ id, vector, scalarData }: VectorWithId): VectorRow {
+export function vectorRowOf({ id, vector, scalarData, tableData }: VectorWithId): VectorRow {
   const values =
     vector?.valueType === ValueType.UINT8
       ? Uint8Array.from(vector.binaryValues, (bytes) => bytes[0] ?? 0)
@@ -18,7 +18,12 @@ export function vectorRowOf({ id, vector, scalarData }: VectorWithId): VectorRow
     const items = fields.flatMap(({ data }) => (data.case === 'intData' ? BigInt(data.value) : (data.value ?? [])))
     return [key, (items.length === 1 ? items[0] : undefined) ?? items] as const
   })
-  return { id, values, scalars: Object.fromEntries(cells) }
+  const row = { id, values, scalars: Object.fromEntries(cells) }
+  if (tableData === undefined || tableData.tableKey.length + tableData.tableValue.length === 0) return row
+  return {
+    ...row,
+    tableData: { tableKey: Uint8Array.from(tableData.tableKey), tableValue: Uint8Array.from(tableData.tableValue) },
+  }
 }
 
 /**
@@ -28,13 +33,13 @@ export function vectorRowOf({ id, vector, scalarData }: VectorWithId): VectorRow
  */
 export function vectorRowMessage(
   index: VectorIndexDefinition,
-  { id, values, scalars }: VectorRow,
+  { id, values, scalars, tableData }: VectorRow,
 ): MessageInitShape<typeof VectorWithIdSchema> {
   const { dimension } = index
   const vector = isBinaryIndex(index)
     ? { dimension, valueType: ValueType.UINT8, binaryValues: Array.from(values, (byte) => Uint8Array.of(byte)) }
     : { dimension, floatValues: Array.from(values) }
-  return { id, vector, scalarData: scalarDataMessage(index, scalars) }
+  return { id, vector, scalarData: scalarDataMessage(index, scalars), ...(tableData && { tableData }) }
 }
 
 /** @throws as {@link vectorRowMessage} */

@@ -17,6 +17,8 @@ export interface VectorRow {
   /** Bytes in an index of binary vectors. Empty if they were not asked for. */
   readonly values: Float32Array | Uint8Array
   readonly scalars?: ScalarCells | undefined
+  /** DingoDB's `table_data`. Only if it was asked for, and is not empty. */
+  readonly tableData?: { readonly tableKey: Uint8Array; readonly tableValue: Uint8Array } | undefined
 }
 
 /** A result of a search. */

@@ -32,6 +32,7 @@ export const en = {
   rows: {
     from: 'Start at id',
     emptyText: 'Each row has an id and a vector, and can have a name and other scalar values.',
+    importHint: 'To load a CSV, JSON Lines or NumPy file, use the command line:',
     noneFrom: 'No rows from id {id} onwards',
     noneFromText: 'All rows have lower ids.',
     selectHint: 'Select a row to see its whole vector, or to find similar ones.',
@@ -49,6 +50,9 @@ export const en = {
     bytesHint: '{count} byte from 0 to 255 | {count} bytes from 0 to 255, with commas or spaces between them',
     others: 'Other scalar values',
     othersHint: 'Optional, as JSON: {example}',
+    loses: 'If the row has a time to live (ttl), saving removes it: clients cannot read it.',
+    losesRemote:
+      'If the row has a time to live (ttl), saving removes it. On the nodes of DingoDB it also removes table_data, because reading that can crash them.',
     save: 'Save',
   },
   search: {
@@ -66,6 +70,8 @@ export const en = {
     yourNumbers: 'your numbers',
     likeThis: 'Find rows similar to {subject}',
     none: 'Nothing was found',
+    noDirection:
+      'A vector of only zeros has no direction. With the cosine, all rows are equally far from it, so these are arbitrary.',
     noneText: 'The table has no vectors to compare with. Add some under Rows.',
     nearer: 'The smaller the distance, the more similar.',
     mayMiss: 'The index is a shortcut: it compares only some of the vectors, so it may miss nearby ones.',

@@ -33,6 +33,7 @@ export const zhCN: Texts<typeof en> = {
   rows: {
     from: '起始 ID',
     emptyText: '每行有一个 ID 和一个向量，还可以有名称和其他标量值。',
+    importHint: '要导入 CSV、JSON Lines 或 NumPy 文件，请使用命令行：',
     noneFrom: '从 ID {id} 起没有行',
     noneFromText: '所有行的 ID 都更小。',
     selectHint: '选择一行，查看完整向量或查找相似的行。',
@@ -50,6 +51,9 @@ export const zhCN: Texts<typeof en> = {
     bytesHint: '{count} 个字节（0 到 255），用逗号或空格分隔',
     others: '其他标量值',
     othersHint: '可选，JSON 格式：{example}',
+    loses: '如果此行设有存活时间（ttl），保存会将其清除：客户端无法读取它。',
+    losesRemote:
+      '如果此行设有存活时间（ttl），保存会将其清除。在 DingoDB 的节点上还会清除 table_data，因为读取它可能使节点崩溃。',
     save: '保存',
   },
   search: {
@@ -67,6 +71,7 @@ export const zhCN: Texts<typeof en> = {
     yourNumbers: '你的数值',
     likeThis: '查找与 {subject} 相似的行',
     none: '没有结果',
+    noDirection: '全为 0 的向量没有方向。按余弦计算，所有行与它的距离都相同，因此这些结果是任意的。',
     noneText: '表中没有可供比较的向量。请在“数据”视图中添加。',
     nearer: '距离越小越相似。',
     mayMiss: '索引是一条捷径：它只比较部分向量，因此可能遗漏相近的向量。',

@@ -22,7 +22,7 @@ const { table, subject, count } = defineProps<{
   subject: TypedSubject | undefined
   count: number
 }>()
-const emit = defineEmits<{ search: [subject: TypedSubject, count: number, how: 'push' | 'replace'] }>()
+const emit = defineEmits<{ search: [subject: TypedSubject, count: number, how: 'push' | 'replace']; refuse: [] }>()
 
 const { t } = useI18n()
 const words = useVectorWords()
@@ -59,7 +59,10 @@ watch([() => subject, () => count], follow, { immediate: true })
 
 function send(how: 'push' | 'replace'): void {
   wasSent.value = true
-  if (problem.value ?? countProblem.value) return
+  if (problem.value ?? countProblem.value) {
+    emit('refuse')
+    return
+  }
   const { words: given } = entered.value
   // Spaces would be escaped in the address.
   const short = by.value === 'numbers' ? given.replace(/\s*,\s*|\s+/g, ',') : given

@@ -120,6 +120,9 @@ const watchWrite = () =>
       :hint="t('vectorData.form.othersHint', { example: EXAMPLE })"
       :error="shown(others.problem)"
     />
+    <p v-if="!isNew" class="small quiet">
+      {{ t(session.remote ? 'vectorData.form.losesRemote' : 'vectorData.form.loses') }}
+    </p>
     <ErrorCard v-if="error" :error />
     <div class="row wrap gap-2">
       <ActionButton primary type="submit" :disabled="isSaving">{{ t('vectorData.form.save') }}</ActionButton>

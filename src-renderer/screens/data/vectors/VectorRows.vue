@@ -33,6 +33,7 @@ const { t } = useI18n()
 const store = useVectorRowsStore()
 const words = useVectorWords()
 const { selectedId, select } = useVectorAddress()
+const importCommand = computed(() => `dingo-sandbox table import ${table.name} vectors.csv`)
 const typedFrom = ref('')
 const from = computed(() => typedVectorId(typedFrom.value.trim()))
 const fromProblem = computed(() => {
@@ -95,7 +96,11 @@ defineExpose({ read, lacksScalars: computed(() => store.lacksScalars) })
     :title="t('data.noRows')"
     :text="t('vectorData.rows.emptyText')"
   >
-    <ActionButton v-if="canWrite" primary @click="runCommand('data.add')">{{ t('data.addRow') }}</ActionButton>
+    <div v-if="canWrite" class="import stack gap-2">
+      <ActionButton primary @click="runCommand('data.add')">{{ t('data.addRow') }}</ActionButton>
+      <p class="small quiet">{{ t('vectorData.rows.importHint') }}</p>
+      <code class="small copyable">{{ importCommand }}</code>
+    </div>
   </EmptyState>
   <template v-else>
     <div class="tools flex gap-2 spread">
@@ -140,6 +145,10 @@ defineExpose({ read, lacksScalars: computed(() => store.lacksScalars) })
 
 .tools > .field {
   width: 200px;
+}
+
+.import {
+  justify-items: center;
 }
 
 .list {

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
@@ -41,6 +41,12 @@ const { found, waitsFor, error, isLoading, run } = useVectorSearch(
   () => like.value,
   () => count.value,
 )
+/** The results of an earlier query would look like those of a wrong one. */
+const isRefused = ref(false)
+watch([subject, count], () => (isRefused.value = false))
+const lacksDirection = computed(
+  () => table.index.metric === 'cosine' && found.value?.values.every((each) => each === 0),
+)
 
 const heading = computed(() => {
   const row = found.value?.like
@@ -60,6 +66,7 @@ const unready = computed(() => regions.segments.value.filter(({ index }) => inde
 
 /** Repeating a query does not change the address. */
 async function search(next: TypedSubject, most: number, how: 'push' | 'replace'): Promise<void> {
+  isRefused.value = false
   const isSame = next.by === subject.value?.by && next.words === subject.value.words && most === count.value
   await (isSame ? run() : address.search(next, most, how))
 }
@@ -73,8 +80,9 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
 <template>
   <div class="vector-search grow scroll">
     <div class="parts stack">
-      <SearchForm :table :subject :count @search="search" />
-      <p v-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">{{ words.reason(error) }}</p>
+      <SearchForm :table :subject :count @search="search" @refuse="isRefused = true" />
+      <p v-if="isRefused" class="quiet">{{ t('vectorData.search.hint') }}</p>
+      <p v-else-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">{{ words.reason(error) }}</p>
       <ErrorCard v-else-if="error" :error :retry="run" />
       <div v-else-if="waitsFor" class="waiting canvas stack gap-2" role="status">
         <p class="bold">{{ t(`vectorData.search.waitsFor.${waitsFor}`) }}</p>
@@ -92,6 +100,7 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
           <h3 class="grow one-line heavy" aria-live="polite">{{ heading }}</h3>
           <ActionButton primary @click="watchIt">{{ t('watchSearch.title') }}</ActionButton>
         </header>
+        <p v-if="lacksDirection" class="alarm" role="alert">{{ t('vectorData.search.noDirection') }}</p>
         <SimilarList :table :rows="found.rows" :label="heading" @choose="address.findSimilar" />
         <p class="small quiet">{{ notes }}</p>
       </section>

@@ -114,10 +114,11 @@ describe('the rows of a vector table', () => {
   })
 
   it('are restored after a deletion', async () => {
-    answer('vectors.delete', rows[0])
+    const tableData = { tableKey: Uint8Array.of(1), tableValue: Uint8Array.of(2) }
+    answer('vectors.delete', { ...rows[0], tableData })
     await open('/data/1?id=1')
     expect([await runCommand('data.delete'), await runCommand('data.undo')]).toEqual([true, true])
-    expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, replaces: false }])
+    expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, tableData, replaces: false }])
   })
 
   it('cannot be changed in a read-only cluster', async () => {
@@ -147,6 +148,27 @@ describe('a search', () => {
     await press('Search')
     expect(query()).toEqual({ view: 'search', vector: '[1,2,3]', count: '7' })
     expect(asked['vectors.search']).toEqual([{ tableId: 1, like: { values: [1, 2, 3] }, count: 7 }])
+  })
+
+  it('hides the results of the query before a wrong one', async () => {
+    await open('/data/1?view=search&vector=1,2,3')
+    await screen.get('textarea').setValue('1 2')
+    await press('Search')
+    expect(screen.text()).not.toMatch(/antiquewhite|Watch it search/)
+    await screen.get('textarea').setValue('1 2 3')
+    await press('Search')
+    expect(screen.text()).toContain('antiquewhite')
+  })
+
+  it('says that zeros have no direction, and has no column for names that no row has', async () => {
+    const cosine = { ...colours, name: 'docs', vectorIndex: { ...vectorIndex, metric: 'cosine' } }
+    answer('tables.tree', [{ schemaId: 2, name: 'DINGO', tables: [cosine] }])
+    answer('tables.detail', { ...detail(1), table: cosine })
+    const values = new Float32Array(3)
+    answer('vectors.search', { values, rows: [{ id: 77n, values, distance: 1 }] })
+    await open('/data/1?view=search&vector=0,0,0')
+    expect(screen.text()).toContain('has no direction')
+    expect(screen.get('.similar').text()).not.toMatch(/Name|77.*77/)
   })
 
   it('says why it waits, and is repeated', async () => {
