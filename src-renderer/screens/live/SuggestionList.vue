@@ -20,14 +20,23 @@ const icons: Readonly<Partial<Record<string, Component>>> = {
 }
 
 const { t } = useI18n()
+let chosen: string | undefined
+
+/** The first click of a double click can move another suggestion under the pointer. */
+function choose(item: MenuItem, { detail: clicks }: MouseEvent): void {
+  if (clicks > 1 && item.id !== chosen) return
+  chosen = item.id
+  item.run()
+}
 </script>
 
 <template>
   <h2>{{ t('live.tryIt') }}</h2>
   <ul class="stack">
-    <li v-for="{ id, label, run } in suggestions" :key="id">
-      <button class="row" type="button" @click="run">
-        <component :is="icons[id] ?? ChevronRight" class="icon rigid" :size="15" aria-hidden="true" />{{ label
+    <li v-for="item in suggestions" :key="item.id">
+      <button class="row" type="button" @click="choose(item, $event)">
+        <component :is="icons[item.id] ?? ChevronRight" class="icon rigid" :size="15" aria-hidden="true" />{{
+          item.label
         }}<ChevronRight class="quiet rigid at-end" :size="14" aria-hidden="true" />
       </button>
     </li>

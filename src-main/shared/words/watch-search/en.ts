@@ -47,13 +47,14 @@ export const en = {
   noCandidatesLine: 'Stops: no {thing} is left whose links are worth following',
   comparedAllLine: 'Stops: it has compared them all',
   missedNone: 'Comparing with all finds nothing nearer',
+  missedNoneInRegion: 'Comparing with all in this region finds nothing nearer',
   missedOne: 'The search missed {name}',
   missedMany: 'The search missed {number} of the {wanted} nearest',
 
   picture: '{headline}. The picture has {query} in the centre. The Result tab lists the distances.',
   caption: 'The nearer the centre, the more similar. The direction only spreads out the {things}.',
   captionCut:
-    'The nearer the centre, the more similar; the centre is not 0. The direction only spreads out the {things}.',
+    'The nearer the centre, the more similar; the shaded circle is not to scale. The direction only spreads out the {things}.',
   comparedLegend: '{number} compared',
   paleLegend: '{number} not compared',
   belowLegend: '{number} only on lower levels',
@@ -110,6 +111,7 @@ export const en = {
   resultTab: 'Result',
   nearestSoFar: 'Nearest so far',
   trueNearest: 'The nearest of all',
+  trueNearestInRegion: 'The nearest in this region',
   comparedNow: 'Compared in this step',
   tableAnswer: 'Result from all regions',
   clusterAnswer: 'Result from the cluster',
@@ -121,6 +123,7 @@ export const en = {
   example: 'the example',
   exampleNote: 'This example has another colour, and starts narrow: with {number} candidates.',
   leaveExample: 'Back to your colour',
+  fromStart: 'Watch it again from the start',
   kill: 'Kill {store}, which has this index',
 
   width: 'How wide should it search?',

@@ -43,7 +43,8 @@ const marked = computed(() => {
 })
 const missed = computed(() => (moment.kind === 'check' ? search.exact.missed : []))
 const nearest = computed(() => ({
-  title: words.say(moment.kind === 'check' ? 'trueNearest' : moment.kind === 'stop' ? 'answerPhase' : 'nearestSoFar'),
+  title:
+    moment.kind === 'check' ? words.trueNearest() : words.say(moment.kind === 'stop' ? 'answerPhase' : 'nearestSoFar'),
   vectors: vectorsOf(moment.nearest).filter(
     ({ id }, at) => tab.value === 'result' || at < MOST_BESIDE_WHY || missed.value.slice(0, 3).includes(id),
   ),

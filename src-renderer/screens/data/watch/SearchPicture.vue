@@ -45,11 +45,14 @@ const scene = computed(() => sceneOfSearch(search, moments, at))
 const dots = computed(() => {
   const all = Array.from(layout.value.dots, ([id, { x, y }]) => {
     const role = scene.value.roles.get(id) ?? 'pale'
-    return { id, x, y, role, radius: radiusOf(role) }
+    // The row that is searched for is the query, so its links lead to the centre.
+    return { id, ...(words.isQuery(id) ? layout.value.centre : { x, y }), role, radius: radiusOf(role) }
   })
   // Larger ones are drawn later, on top.
   return new Map(all.sort((a, b) => a.radius - b.radius).map((dot) => [dot.id, dot]))
 })
+
+const otherDots = computed(() => [...dots.value.values()].filter(({ id }) => !words.isQuery(id)))
 
 /** From the edge of one dot to the edge of the other; nothing if they touch. */
 function lineOf<Link extends { from: string; to: string }>(link: Link) {
@@ -76,13 +79,10 @@ const rings = computed(() =>
 const labels = computed(() => {
   const query = { ...layout.value.centre, id: '', role: 'query' as const, radius: radiusOf('query') }
   const short = (name: string) => (name.length > LONGEST_LABEL ? `${name.slice(0, LONGEST_LABEL - 1)}…` : name)
-  // The row that is searched for has its name at the centre already.
-  const isQuery = (dot: PicturePoint & { id: string }) =>
-    pixelsBetween(dot, query) < 4 && words.name(dot.id) === words.query()
   const named = scene.value.named
     .slice(0, isSmall.value ? 6 : 10)
     .flatMap((id) => dots.value.get(id) ?? [])
-    .filter((dot) => !isQuery(dot))
+    .filter(({ id }) => !words.isQuery(id))
   const wanted = [query, ...named].map((dot) => {
     const name = short(dot.role === 'query' ? words.query() : words.name(dot.id))
     return { ...dot, radius: dot.radius + 2, text: dot.role === 'missed' ? words.say('missedName', { name }) : name }
@@ -113,9 +113,10 @@ const moment = computed(() => moments[at])
           <path class="head" d="M0 0L10 5L0 10z" />
         </marker>
         <circle
-          v-for="{ radius } in rings"
+          v-for="({ radius }, place) in rings"
           :key="radius"
           class="ring"
+          :class="{ cut: layout.isCut && place === 0 }"
           :cx="layout.centre.x"
           :cy="layout.centre.y"
           :r="radius"
@@ -136,12 +137,7 @@ const moment = computed(() => moments[at])
           <circle class="query" :r="radiusOf('query')" />
           <circle class="query-dot" :r="radiusOf('query') - 3.5" :style="{ fill: words.queryColour() }" />
         </g>
-        <g
-          v-for="{ id, x, y, role, radius } in dots.values()"
-          :key="id"
-          :class="role"
-          :transform="`translate(${x} ${y})`"
-        >
+        <g v-for="{ id, x, y, role, radius } in otherDots" :key="id" :class="role" :transform="`translate(${x} ${y})`">
           <title>{{ words.name(id) }}: {{ words.distance(id) }}</title>
           <circle v-if="role === 'found' || role === 'missed'" class="halo" :r="radius" />
           <circle
@@ -187,6 +183,13 @@ svg {
   fill: none;
   stroke: var(--color-line-strong);
   stroke-opacity: 0.35;
+}
+
+.cut {
+  fill: var(--color-line-strong);
+  fill-opacity: 0.14;
+  stroke-dasharray: 4 3;
+  stroke-opacity: 0.8;
 }
 
 .dot {

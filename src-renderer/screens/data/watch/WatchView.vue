@@ -78,6 +78,12 @@ const index = computed(() => {
   const reported = region.value?.leaderStoreId === leader.value?.storeId ? region.value?.index : undefined
   return reported?.state === 'ready' ? { ...reported, count: undefined } : reported
 })
+/** Whether the region can elect a new leader without the one that has the index. */
+const canLoseLeader = computed(() => {
+  const storeIds = region.value?.storeIds ?? []
+  const others = storeIds.filter((id) => id !== leader.value?.storeId && overview.storesById.get(id)?.answers !== false)
+  return others.length > storeIds.length / 2
+})
 const regions = computed(() =>
   (leader.value?.regions ?? []).map(({ regionId, inAnswer }) => ({
     id: String(regionId),
@@ -95,9 +101,12 @@ const suggestions = computed(() => {
   if (at.value < last.value) {
     const label = words.say('compareAll', { number: words.count(search.exact.distanceCount) })
     items.push({ id: 'data', label, run: () => (at.value = last.value) })
+  } else {
+    // Otherwise Kill would move up, under the pointer.
+    items.push({ id: 'again', label: words.say('fromStart'), run: () => (at.value = 0) })
   }
   if (offersMiss.value) items.push({ id: 'read', label: words.say('seeMiss'), run: showMiss })
-  if (storeId !== undefined && !hasMoved.value && session.view?.capabilities.control === true) {
+  if (storeId !== undefined && !hasMoved.value && canLoseLeader.value && session.view?.capabilities.control === true) {
     const label = words.say('kill', { store: store.value })
     items.push({ id: 'kill', label, run: () => void control.onNode('kill', storeId) })
   }

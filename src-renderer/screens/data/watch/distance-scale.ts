@@ -4,7 +4,7 @@ import type { RecordedSearch } from '../../../../src-main/shared/model/watched-s
 export interface DistanceScale {
   /** The distances of the rings, from the inside. */
   readonly rings: readonly number[]
-  /** Whether the distance at the centre is not 0. */
+  /** Whether the distances inside the first ring are compressed. */
   readonly isCut: boolean
   /** Grows with the distance. */
   readonly radiusOf: (distance: number) => number
@@ -45,7 +45,9 @@ function fromNear(metric: RecordedSearch['metric'], near: number, far: number): 
     isCut: true,
     radiusOf(distance) {
       const radius = distance / step - first + 1
-      return radius >= 1 ? radius : 1 / (2 - radius)
+      if (radius >= 1) return radius
+      // Only a copy of the query may look like one. An inner product does not tell.
+      return metric === 'inner-product' ? 0.5 + 0.5 / (2 - radius) : Math.sqrt(Math.max(0, distance) / (first * step))
     },
   }
 }

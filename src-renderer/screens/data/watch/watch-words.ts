@@ -1,13 +1,13 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { colourOfVector } from '../../../../src-main/shared/colour-vector'
-import type { DrawnVector, RecordedSearch } from '../../../../src-main/shared/model/watched-search'
+import type { DrawnVector, RecordedSearch, WatchedSource } from '../../../../src-main/shared/model/watched-search'
 import { formatCount, formatList } from '../../../ui/format'
 import type { SearchMoment, SearchPhase } from './search-moments'
 
 /** A record, with the facts of its table and query. */
 export interface ShownSearch {
-  readonly search: RecordedSearch
+  readonly search: RecordedSearch & { readonly source?: WatchedSource }
   /** Whether the vectors are those of the example `colours`. */
   readonly isColours: boolean
   /** The row that was searched for, if any. */
@@ -32,6 +32,8 @@ export function useWatchWords(shown: () => ShownSearch) {
   const search = computed(() => shown().search)
   const byId = computed(() => new Map(search.value.drawn.map((vector) => [vector.id, vector])))
   const isColours = () => shown().isColours
+  /** Whether the index has only one of the table's regions. */
+  const isPart = () => search.value.source?.kind === 'leader' && search.value.source.regions.length > 1
   const total = () => search.value.levelCounts[0] ?? 0
   const count = (number: number) => formatCount(number, locale.value)
   const thing = (number: number) => t(isColours() ? 'watchSearch.colour' : 'watchSearch.vector', number)
@@ -101,7 +103,9 @@ export function useWatchWords(shown: () => ShownSearch) {
   function verdict(): string {
     const { missed, answer } = search.value.exact
     if (missed.length > 1) return say('missedMany', { number: missed.length, wanted: answer.length })
-    return missed[0] === undefined ? say('missedNone') : say('missedOne', { name: name(missed[0]) })
+    return missed[0] === undefined
+      ? say(isPart() ? 'missedNoneInRegion' : 'missedNone')
+      : say('missedOne', { name: name(missed[0]) })
   }
 
   /** The headline of a step, and its line in the list. */
@@ -165,6 +169,8 @@ export function useWatchWords(shown: () => ShownSearch) {
     ...{ say, tell, why, phase, isColours, total, count, amount, query, name, nameOf, distance },
     about: (step: number, steps: number) =>
       say(shown().like ? 'about' : 'aboutYours', { amount: amount(search.value.count), step, steps }),
+    trueNearest: () => say(isPart() ? 'trueNearestInRegion' : 'trueNearest'),
+    isQuery: (id: string) => id === shown().like?.id,
     number: (value: number) => figure(value, digits.value),
     ring: (value: number) => figure(value, 7),
     colour: (id: string) => colourOf(byId.value.get(id)?.values),

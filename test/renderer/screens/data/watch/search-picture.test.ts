@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { distanceScale } from '../../../../../src-renderer/screens/data/watch/distance-scale'
 import { labelBoxOf, placeLabels } from '../../../../../src-renderer/screens/data/watch/label-places'
 import { layOutSearch, pixelsBetween } from '../../../../../src-renderer/screens/data/watch/search-layout'
 import { momentsOfSearch, phasesOfSearch } from '../../../../../src-renderer/screens/data/watch/search-moments'
@@ -33,11 +34,19 @@ describe('the picture of a search', () => {
     expect(rings.map(({ distance }) => distance / (rings[0]?.distance ?? 0))).toEqual([1, 4, 9])
   })
 
-  it('spreads the almost equal distances of many dimensions, and says that the centre is not 0', () => {
+  it('spreads the almost equal distances of many dimensions, and says that it is not to scale', () => {
     const { centre, dots, isCut } = layOutSearch(searches['1,024 dimensions'], 800, 500)
     const radii = Array.from(dots.values(), (dot) => pixelsBetween(dot, centre))
     expect(isCut).toBe(true)
     expect(Math.max(...radii) / Math.min(...radii)).toBeGreaterThan(2)
+  })
+
+  it('draws only a copy of the query at the centre, however crowded the distances are', () => {
+    const distances = [0.243, ...Array.from({ length: 20 }, (_, at) => 0.284 + at * 0.003)]
+    const drawn = distances.map((distance, at) => ({ id: String(at), distance, angle: 0, level: 0 }))
+    const { radiusOf } = distanceScale({ drawn, metric: 'cosine', dimension: 64, count: 5 }, 6)
+    expect(radiusOf(0)).toBe(0)
+    expect(radiusOf(0.243)).toBeGreaterThan(0.8)
   })
 
   it('leaves labels out rather than let them cover other texts', () => {

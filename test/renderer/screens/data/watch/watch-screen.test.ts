@@ -1,12 +1,16 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import type { App } from 'vue'
 import { COLOUR_INDEX } from '../../../../../src-main/shared/colour-vector'
 import type { RecordedSearch, WatchedSource } from '../../../../../src-main/shared/model/watched-search'
 import WatchScreen from '../../../../../src-renderer/screens/data/watch/WatchScreen.vue'
 import { findCommand } from '../../../../../src-renderer/services/commands/command-registry'
+import { useSessionStore } from '../../../../../src-renderer/services/session-store'
 import DropdownMenu from '../../../../../src-renderer/ui/DropdownMenu.vue'
-import { FakeApi } from '../../../support/fake-api'
+import { closedSession, FakeApi } from '../../../support/fake-api'
+import { FakeKeyspace } from '../../../support/fake-keyspace'
+import { segment } from '../../../support/key-views'
 import { table } from '../some-tables'
 import { colourSearch, randomSearch } from './some-searches'
 
@@ -38,7 +42,11 @@ afterEach(() => screen.unmount())
 
 async function open(address: string): Promise<void> {
   await api.router.push(address)
-  screen = mount(WatchScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  const install = (app: App) => {
+    api.plugin().install(app)
+    app.runWithContext(() => useSessionStore(api.pinia).receive(api.session))
+  }
+  screen = mount(WatchScreen, { global: { plugins: [{ install }] }, attachTo: document.body })
   await flushPromises()
 }
 
@@ -93,6 +101,43 @@ describe('Watch it search', () => {
     await open('/data/1/watch')
     expect(screen.text()).toContain('The index of a remote cluster cannot be watched')
     expect(screen.text()).not.toContain('Kill')
+  })
+
+  it('says that it compares with all of one region', async () => {
+    const regions = [100, 200].map((regionId) => ({ regionId, storeId: 20_002, inAnswer: 2 }))
+    answerWith(({ like }) => colourSearch(like.values), { kind: 'leader', regionId: 100, storeId: 20_002, regions })
+    await open('/data/1/watch?step=all')
+    expect(headline()).toBe('Comparing with all in this region finds nothing nearer')
+    expect(screen.text()).toContain('The nearest in this region')
+  })
+
+  it.each([
+    [[20_001, 20_002, 20_003], true],
+    [[20_001, 20_002], false],
+  ])('offers to kill one of the stores %j only if a majority remains', async (storeIds, isOffered) => {
+    new FakeKeyspace(api).segments = [{ ...segment(100), tableId: 1, storeIds, leaderStoreId: 20_002 }]
+    const capabilities = { control: true, pause: true, write: true, inspect: true }
+    api.session = { ...closedSession, phase: 'running', capabilities }
+    await open('/data/1/watch')
+    expect(screen.text().includes('which has this index')).toBe(isOffered)
+  })
+
+  it('does not run a suggestion that has moved under a double click', async () => {
+    await open('/data/1/watch')
+    await press('Compare with all 139')
+    const miss = screen.findAll('aside li button').find((each) => each.text().startsWith('See a search'))
+    miss?.element.dispatchEvent(new MouseEvent('click', { detail: 2 }))
+    await flushPromises()
+    expect([miss?.exists(), headline()]).toEqual([true, 'Comparing with all finds nothing nearer'])
+  })
+
+  it('draws and names the row that it searches for only once', async () => {
+    const search = randomSearch(8, { metric: 'inner-product', dimension: 3 })
+    const id = search.answer[0]?.id
+    answerWith(() => ({ ...search, like: { id } }))
+    await open('/data/2/watch?like=1&step=all')
+    expect(screen.findAll('svg text').filter((each) => each.text() === `#${String(id)}`)).toHaveLength(1)
+    expect(screen.findAll('svg .dot')).toHaveLength(7)
   })
 
   it('watches another region of the table from its first step', async () => {
