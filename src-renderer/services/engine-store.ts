@@ -79,7 +79,8 @@ export const useEngineStore = defineStore('engine', () => {
       const location = await client.inspection.locate.query({ nodeId, key })
       if (isLatest()) lookup.value = { nodeId, location, error: undefined }
     } catch (thrown) {
-      if (isLatest()) lookup.value = { nodeId, location: known, error: toApiError(thrown) }
+      const error = toApiError(thrown)
+      if (isLatest()) lookup.value = { nodeId, location: error.code === 'INVALID_ARGUMENT' ? undefined : known, error }
     }
   }
 

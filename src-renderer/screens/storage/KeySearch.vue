@@ -50,7 +50,7 @@ provideCommands([
       @input="emit('type', ($event.target as HTMLInputElement).value)"
       @keydown.esc="clearByKey"
     />
-    <span class="one-line small quiet" role="status">{{ note }}</span>
+    <span class="one-line small quiet" role="status" :title="note">{{ note }}</span>
     <IconButton v-if="text" :label="t('storage.clear')" :icon="X" :size="16" @click.stop="clear" />
   </div>
 </template>

@@ -6,10 +6,12 @@ import { RouterLink } from 'vue-router'
 import { bytesToHex } from '../../../src-main/shared/hex'
 import type { KeyLocation, KeyPlace } from '../../../src-main/inspection/engine'
 import { entityAddress } from '../../services/entity'
+import { useTablesStore } from '../../services/tables-store'
 import HexView from '../../ui/HexView.vue'
 import type { SearchStep } from './search-path'
 import { useSearchWords } from './search-words'
 import { numberOfFile } from './tree-layout'
+import { storedNumbersText } from './stored-numbers'
 import type { whyNoFiles } from './why-no-files'
 
 /** Explains each place that the store checked for the key. */
@@ -50,6 +52,11 @@ const address = computed(() =>
     ? entityAddress({ kind: 'key', hex: bytesToHex(location.key.bytes) })
     : undefined,
 )
+const tables = useTablesStore()
+const numbers = computed(() => {
+  const index = tables.tables.find(({ tableId }) => tableId === location?.key.tableId)?.vectorIndex
+  return index && place && storedNumbersText(index, place)
+})
 </script>
 
 <template>
@@ -89,6 +96,7 @@ const address = computed(() =>
       <HexView :bytes="place.storedKey.bytes" :parts="place.storedKey.parts" :label="t('storage.key')" />
       <template v-if="place.value">
         <h3>{{ t('storage.value') }}</h3>
+        <p v-if="numbers" class="mono small copyable">{{ numbers }}</p>
         <HexView :bytes="place.value" :label="t('storage.value')" />
       </template>
     </details>

@@ -14,6 +14,7 @@ import { useOverviewStore } from '../../services/overview-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useSessionStore } from '../../services/session-store'
 import { useTablesStore } from '../../services/tables-store'
+import { textWords } from '../../services/text-words'
 import ActionButton from '../../ui/ActionButton.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
@@ -50,6 +51,8 @@ const isDrawerOpen = ref(false)
 
 /** Reading an engine blocks its store for a few ms. */
 const REFRESH_MS = 2_000
+/** Other errors, such as a wrong key, are not the fault of the node. */
+const SILENCE: ReadonlySet<string> = new Set(['RPC_UNAVAILABLE', 'RPC_DEADLINE_EXCEEDED', 'CLIENT_TIMED_OUT'])
 
 const { stores, coordinators } = useEngineNodes()
 const canStart = computed(() => session.view?.capabilities.control === true)
@@ -115,7 +118,8 @@ const others = computed(() => {
 const { headline } = useSearchWords(name, place, steps, others)
 const note = computed(() => {
   if (search.isIncomplete.value) return t('storage.incomplete')
-  if (search.lookup.value?.error) return t('storage.noAnswer', { node: name.value })
+  const error = search.lookup.value?.error
+  if (error) return SILENCE.has(error.code) ? state.value : textWords(t, error.text ?? error.message)
   return location.value === undefined ? '' : headline.value
 })
 

@@ -267,6 +267,28 @@ describe('storage screen', () => {
     expect(screen.findAll('.block')).toHaveLength(2)
   })
 
+  it('says what is wrong with a key, instead of blaming the store', async () => {
+    const screen = await open('/storage')
+    await screen.get('[role=search] input').setValue('people/ada')
+    await flushPromises()
+    const wrong = { code: 'INVALID_ARGUMENT' as const, message: 'The key must be an id.', details: {} }
+    api.answers.set('inspection.locate', () => Promise.reject(apiError(wrong)))
+    await screen.get('[role=search] input').setValue('people/abc')
+    await flushPromises()
+    expect(screen.get('[role=search]').text()).toBe('The key must be an id.')
+    expect(screen.text()).not.toContain('Found in')
+  })
+
+  it('shows the numbers of a stored vector', async () => {
+    const tables = [{ tableId: 7, name: 'people', vectorIndex: { type: 'flat', metric: 'l2', dimension: 2 } }]
+    api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'dingo', tables }])
+    const value = Uint8Array.of(8, 2, 26, 8, ...new Uint8Array(Float32Array.of(0.1, -2).buffer))
+    const place = { ...somePlace('people/ada', ['000020.sst'], '000020.sst'), value, valueBytes: value.length }
+    const key = { ...place.storedKey, tableId: 7 }
+    api.answers.set('inspection.locate', () => ({ nodeId: 20001, key, storeIds: regionOn, places: [place] }))
+    expect((await open('/storage?key=72')).get('details').text()).toContain('0.1, -2')
+  })
+
   it('repeats the search after the store has compacted its files', async () => {
     const screen = await open(`/storage?key=${Buffer.from('people/ada').toString('hex')}`)
     expect(screen.get('aside h2').text()).toBe('Found in file 20')

@@ -1,0 +1,17 @@
+import type { KeyPlace } from '../../../src-main/inspection/engine'
+import type { VectorIndexDefinition } from '../../../src-main/shared/model/vector-index'
+import { isBinaryIndex } from '../../../src-main/shared/model/vector-index'
+
+const FLOAT_BYTES = 4
+const MOST_NUMBERS = 8
+
+/** The first numbers of a stored vector, rounded. They are the last field of its message. Undefined for other values. */
+export function storedNumbersText(index: VectorIndexDefinition, place: KeyPlace): string | undefined {
+  const { columnFamily, value, valueBytes = 0 } = place
+  const start = valueBytes - FLOAT_BYTES * index.dimension
+  if (columnFamily !== 'default' || isBinaryIndex(index) || value === undefined || start < 0) return undefined
+  const view = new DataView(value.buffer, value.byteOffset, value.byteLength)
+  const length = Math.min(MOST_NUMBERS, Math.floor((value.length - start) / FLOAT_BYTES))
+  const numbers = Array.from({ length }, (_, at) => view.getFloat32(start + FLOAT_BYTES * at, true))
+  return `[${numbers.map((each) => Number(each.toPrecision(4))).join(', ')}${length < index.dimension ? ', …' : ''}]`
+}
