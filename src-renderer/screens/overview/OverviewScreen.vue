@@ -72,9 +72,14 @@ const compared = computed(() => {
   if (last === undefined) return t(comparison.error ? 'overview.compared.failed' : 'overview.compared.running')
   if (last.onlyMap) return t('overview.compared.onlyMap')
   const age = heartbeatAge(Math.max(0, nowMs.value - last.takenAtMs))
-  return t(last.unread.length === 0 ? 'overview.compared.all' : 'overview.compared.partly', { age })
+  const first = t(last.unread.length === 0 ? 'overview.compared.all' : 'overview.compared.partly', { age })
+  return last.uncountedIndexes ? t('sentences', { first, second: t('overview.compared.uncounted') }) : first
 })
 const isCompared = computed(() => comparison.comparison?.onlyMap === false)
+const comparedLink = computed(() => {
+  if (!isCompared.value) return t('overview.compared.start')
+  return t(comparison.lacksCounts && !session.isSaved ? 'overview.compared.count' : 'overview.compared.show')
+})
 const iconOf = ({ about, tone }: ClusterProblem) =>
   about === 'stores' ? Server : tone === 'alarm' ? TriangleAlert : Grid3x3
 const facts = computed(() => {
@@ -163,7 +168,7 @@ function refresh(): void {
       <p class="compared">
         {{ compared }}
         <RouterLink v-if="!comparison.isRunning || isCompared" to="/regions?view=compare">{{
-          t(isCompared ? 'overview.compared.show' : 'overview.compared.start')
+          comparedLink
         }}</RouterLink>
       </p>
       <p class="compared">

@@ -99,6 +99,13 @@ const degradedText = computed(() => {
   const replicas = t('overview.replicas', { count: replicasLeft }, replicasLeft)
   return silent === undefined ? replicas : t('overview.map.missingOn', { replicas, store: silent })
 })
+/** Only the leader has an index, so its problems are no difference between replicas. */
+const differsText = computed(() => {
+  const kinds = [...comparison.kindsByRegion.values()].flatMap((each) => [...each])
+  const ofIndex = kinds.filter((kind) => kind.startsWith('index-')).length
+  if (ofIndex === 0) return t('overview.map.differs')
+  return t(ofIndex === kinds.length ? 'overview.map.indexProblem' : 'overview.map.differsOrIndex')
+})
 const legend = computed(() => {
   const all =
     regions.replicas === undefined
@@ -107,7 +114,7 @@ const legend = computed(() => {
   return [
     { state: 'healthy', text: all },
     ...(states.value.includes('degraded') ? [{ state: 'degraded', text: degradedText.value }] : []),
-    ...(states.value.includes('differs') ? [{ state: 'differs', text: t('overview.map.differs') }] : []),
+    ...(states.value.includes('differs') ? [{ state: 'differs', text: differsText.value }] : []),
     ...(states.value.includes('no-leader') ? [{ state: 'no-leader', text: t('overview.map.noLeader') }] : []),
   ]
 })

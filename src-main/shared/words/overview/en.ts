@@ -37,6 +37,8 @@ export const en = {
     running: 'Comparing the replicas …',
     all: 'All replicas were compared {age}.',
     partly: 'Replicas were compared {age}, but not all stores answered.',
+    uncounted: 'Some vector indexes were not checked for missing vectors.',
+    count: 'Check the vector indexes',
     onlyMap: 'The replicas were not compared automatically: the cluster is too large.',
     failed: 'The replicas could not be compared.',
     show: 'Show the comparison',
@@ -88,6 +90,8 @@ export const en = {
     fewer: 'fewer replicas',
     missingOn: '{replicas}, the missing one is on store {store}',
     noLeader: 'no leader',
+    indexProblem: 'index problem',
+    differsOrIndex: 'replicas differ, or index problem',
     differs: 'replicas differ',
     region: {
       healthy: 'Region {region} in {table}',

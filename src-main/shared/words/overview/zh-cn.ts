@@ -39,6 +39,8 @@ export const zhCN: Texts<typeof en> = {
     running: '正在对比副本……',
     all: '{age}对比过所有副本。',
     partly: '{age}对比过副本，但并非所有 Store 都有应答。',
+    uncounted: '部分向量索引尚未检查是否缺少向量。',
+    count: '检查向量索引',
     onlyMap: '集群较大，没有自动对比副本。',
     failed: '未能对比副本。',
     show: '查看对比结果',
@@ -90,6 +92,8 @@ export const zhCN: Texts<typeof en> = {
     fewer: '副本不足',
     missingOn: '{replicas}，缺少的副本在 Store {store} 上',
     noLeader: '没有 leader',
+    indexProblem: '索引有问题',
+    differsOrIndex: '副本不一致或索引有问题',
     differs: '副本不一致',
     region: {
       healthy: '{table} 的 Region {region}',

@@ -200,6 +200,18 @@ describe('screen Overview', () => {
     expect(page.get('.compared').text()).toContain('All replicas were compared')
   })
 
+  it('says that it has not looked for vectors that an index lacks', async () => {
+    const { page } = await open(healthy, undefined, () => ({ ...agreed, uncountedIndexes: 1 }))
+    expect(page.get('.compared').text()).toMatch(/vector indexes were not checked.*Check the vector indexes/s)
+  })
+
+  it('does not call a problem of an index a difference between replicas', async () => {
+    const differences = [{ kind: 'index-incomplete', severity: 'error', regionId: healthy.regionIds[0] }]
+    const { page } = await open(healthy, undefined, () => ({ ...agreed, differences }) as unknown as typeof agreed)
+    expect(page.get('figcaption').text()).toContain('index problem')
+    expect(page.get('figcaption').text()).not.toContain('replicas differ')
+  })
+
   it('names the rows that a transaction has locked for a long time', async () => {
     const row = { key: keyView(keyBytes(100, 'ada')), regionId: 100 } as LockedRow
     const oldLocks = [{ startTs: 5n, startedAtMs: 1, rows: [row] } as unknown as OldLockHolder]
