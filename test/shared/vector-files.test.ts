@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { VectorIndexDefinition } from '../../src-main/shared/model/vector-index'
 import type { VectorFileFormat } from '../../src-main/shared/row-files/read-vectors'
 import { readVectors } from '../../src-main/shared/row-files/read-vectors'
-import { parseVectorRow, vectorRowJson } from '../../src-main/shared/row-files/vector-json'
+import { parseTypedVector, parseVectorRow, vectorRowJson } from '../../src-main/shared/row-files/vector-json'
 
 const scalarSchema = [{ key: 'zip', type: 'STRING', isSpedUp: false }] as const
 const index: VectorIndexDefinition = { type: 'flat', metric: 'l2', dimension: 2, scalarSchema }
@@ -47,6 +47,11 @@ describe('a vector as JSON', () => {
   })
 })
 
+it.each(["'[1,2]'::vector", "'[1, 2]'::halfvec(2)", '{1,2}', 'ARRAY[1,2]::real[]', '"[1,2]"'])(
+  'a vector can be pasted from PostgreSQL as %s',
+  (words) => expect(parseTypedVector({ name: 't', index }, words)).toEqual(Float32Array.of(1, 2)),
+)
+
 describe('a file of vectors', () => {
   it('in JSON lines has rows or lists, and each wrong line is reported', async () => {
     expect(await read('json', '[1,2]\n\n{"id":9,"vector":[3,4],"n":1}\n[1]\n[1e39,0]\n[{"vector":[1,2]}]')).toEqual([
@@ -63,6 +68,14 @@ describe('a file of vectors', () => {
       row(7, '1,2', '"code":"007","n":1.5,"zip":"10115"'),
     ])
     await expect(read('csv', 'id,embedding\n')).rejects.toThrow('Name the column with the vectors "vector"')
+  })
+
+  it('in CSV has its vectors in the only column with lists', async () => {
+    expect(await read('csv', 'id,name,embedding\n7,Ada,"[1,2]"\n8,Bo,"{3,4}"')).toEqual([
+      row(7, '1,2', '"name":"Ada"'),
+      row(8, '3,4', '"name":"Bo"'),
+    ])
+    await expect(read('csv', 'a,b\n"[1,2]","[3,4]"')).rejects.toThrow('Name the column with the vectors "vector"')
   })
 
   const three = { ...index, dimension: 3 }

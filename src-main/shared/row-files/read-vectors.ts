@@ -85,18 +85,21 @@ const isNumbering = (fields: CsvRecord['fields']): boolean =>
 
 /** The first line names the columns, unless all lines are only numbers, as NumPy's `savetxt` writes them. */
 async function* csvVectors(file: AsyncIterable<Uint8Array>, index: VectorIndexDefinition): AsyncIterable<Unparsed> {
+  let names: CsvRecord['fields'] | undefined
   let header: CsvHeader | 'none' | undefined
   for await (const record of csvRecords(fileTexts(file))) {
     const { line, fields } = record
     if (fields.length === 1 && fields[0] === null) continue
-    if (header === undefined && (numbersIn(fields).some(Number.isNaN) || isNumbering(fields))) {
-      header = headerOf(fields)
+    if ((header ?? names) === undefined && (numbersIn(fields).some(Number.isNaN) || isNumbering(fields))) {
+      names = fields
       continue
     }
-    const columns = (header ??= 'none')
+    const columns = (header ??= names === undefined ? 'none' : headerOf(names, fields))
     if (columns === 'none') yield { line, parse: (id) => ({ id, values: vectorValuesOf(index, numbersIn(fields)) }) }
     else yield { line, parse: (id) => vectorOfRecord(index, columns, record, id) }
   }
+  // The names are checked even if no row follows.
+  if (header === undefined && names !== undefined) headerOf(names, [])
 }
 
 /** The positions of the columns. */
@@ -108,7 +111,8 @@ interface CsvHeader {
   readonly scalars: ReadonlyArray<readonly [name: string, at: number]>
 }
 
-function headerOf(fields: CsvRecord['fields']): CsvHeader {
+/** @param firstRow shows which column has the vectors, if no name does */
+function headerOf(fields: CsvRecord['fields'], firstRow: CsvRecord['fields']): CsvHeader {
   const others = new Map<string, number>()
   for (const [at, field] of fields.entries()) {
     const column = (field ?? '').replace(/^(?:id|vector)$/i, (name) => name.toLowerCase())
@@ -121,7 +125,10 @@ function headerOf(fields: CsvRecord['fields']): CsvHeader {
     others.delete(name)
     return at
   }
-  const [id, list] = [take('id'), take('vector')]
+  const id = take('id')
+  const lists = [...others].filter(([, at]) => /^\s*[[{]\s*(?:[-+.\d]|np\.)/.test(firstRow[at] ?? ''))
+  const onlyList = lists.length === 1 && !others.has('0') ? lists[0]?.[0] : undefined
+  const list = take('vector') ?? (onlyList === undefined ? undefined : take(onlyList))
   const numbered: number[] = []
   if (list === undefined) {
     for (let at = take('0'); at !== undefined; at = take(String(numbered.length))) numbered.push(at)

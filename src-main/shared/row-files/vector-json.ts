@@ -29,12 +29,12 @@ export function vectorValuesOf(index: VectorIndexDefinition, numbers: readonly n
 }
 
 /**
- * Reads a list such as `[0.5, 1]`, also as Python prints it: `[0.5 1.]` or `[np.float32(0.5), np.float32(1.0)]`.
+ * Reads a list such as `[0.5, 1]` or `{0.5,1}`, also as Python prints it: `[0.5 1.]` or `[np.float32(0.5), np.float32(1.0)]`.
  *
  * @throws SandboxError INVALID_ARGUMENT
  */
 export function parseVectorValues(index: VectorIndexDefinition, words: string): VectorRow['values'] {
-  const inner = /^\[(.*)\]$/s.exec(words.trim())?.[1] ?? ''
+  const inner = /^[[{](.*)[\]}]$/s.exec(words.trim())?.[1] ?? ''
   const items = inner
     .replaceAll(/np\.\w+\(([^()]*)\)/g, '$1')
     .trim()
@@ -45,13 +45,16 @@ export function parseVectorValues(index: VectorIndexDefinition, words: string): 
 }
 
 /**
- * Parses pasted numbers: with commas or spaces, with or without brackets, or as NumPy prints them.
+ * Parses pasted numbers: with commas or spaces, with or without brackets, as NumPy prints them, or as PostgreSQL
+ * takes them: `'[1,2]'::vector`.
  *
  * @throws SandboxError INVALID_ARGUMENT unless they fit the table
  */
 export function parseTypedVector(table: Parameters<typeof checkRowValues>[0], words: string): VectorRow['values'] {
-  const bare = words.replace(/\b(?:array|tensor|np\.\w+)\(|dtype=[\w.]+/gi, ' ').replaceAll('−', '-')
-  const parts = bare.split(/[\s,;，[\]()]+/).filter((part) => part !== '')
+  const bare = words
+    .replace(/\b(?:array|tensor|np\.\w+)[([]|dtype=[\w.]+|::[a-z]\w*(?:\(\d+\))?/gi, ' ')
+    .replaceAll('−', '-')
+  const parts = bare.split(/[\s,;，[\](){}'"]+/).filter((part) => part !== '')
   if (parts.includes('...')) throw invalid(text('vectorTables.shortened'))
   const wrong = parts.find((part) => !PRINTED_NUMBER.test(part))
   if (wrong !== undefined) throw invalid(text('vectorTables.notANumber', { word: shortWords(wrong) }))

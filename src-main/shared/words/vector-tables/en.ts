@@ -42,7 +42,7 @@ export const en = {
   notARow: '"{words}" is not a row of a vector table. Give a JSON object with "id" and "vector".',
   shortened: 'NumPy has left out numbers of this vector and written "..." instead. Save it as vector.tolist().',
   noVectorColumn:
-    'The first line must name the columns. Name the column with the vectors "vector", or those with their numbers 0, 1, 2 and so on.',
+    'The first line does not say where the vectors are. Name the column with the vectors "vector", or those with their numbers 0, 1, 2 and so on.',
   idExists: 'A vector with this id already exists.',
   notJsonLines: 'Each vector needs a line of its own. With pandas, use to_json(orient="records", lines=True).',
   notNpy: 'The file is not in the NumPy .npy format. Write it with numpy.save.',
