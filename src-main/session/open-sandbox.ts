@@ -30,6 +30,7 @@ import { ClusterHistory } from './cluster-history'
 import { ClusterMetricsRecorder } from './cluster-metrics-recorder'
 import { defaultEngine } from './default-engine'
 import { Session } from './session'
+import { hasOwnNodes } from './own-nodes'
 import { Connections } from './connections/connections'
 import { SavedConnections } from './connections/saved-connections'
 import { SavedClusters } from './saved-clusters'
@@ -298,7 +299,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     savedClusters,
     files: new FileOpener({ disk: env.disk, session, savedClusters, lab, workbench }),
     keyspace: new ClusterKeyspaceViews(reader, writer),
-    vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !session.view.capabilities.inspect),
+    vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !hasOwnNodes(session.view)),
     metrics,
     history: new ClusterHistory(clock, session),
     liveRegions: new LiveRegions({
