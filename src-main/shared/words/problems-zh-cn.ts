@@ -98,7 +98,7 @@ export const problemsZhCN = {
   'index-not-ready': {
     label: '索引未就绪',
     title: '{count} 个 Region 的向量索引未就绪',
-    effect: '在 leader 加载或构建好索引之前，搜索和写入都会失败。按 id 读取不受影响。',
+    effect: '在 leader 加载或构建好索引之前，搜索和写入都会失败。按 ID 读取不受影响。',
     advice: '请稍等：更换 leader 后，大索引需要几分钟。如果一直如此，请查看 Store {store} 的日志。',
   },
   'index-incomplete': {

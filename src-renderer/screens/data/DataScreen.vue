@@ -249,6 +249,7 @@ provideDataCommands({
       <div v-else-if="table !== undefined" class="main column">
         <TableHeading
           v-model="view"
+          :class="{ inset: hasVectors && !hasAside }"
           :name
           :about="hasVectors ? ofVectors.about.value : about"
           :is-estimate="counted?.isExact === false"
@@ -368,6 +369,13 @@ provideDataCommands({
 .main {
   min-width: 0;
   padding: 0 28px;
+}
+
+/* By the width of the right column, so that the switch stays in place when another view has none. */
+@media (min-width: 1240px) {
+  .inset {
+    margin-right: 344px;
+  }
 }
 
 .note,

@@ -16,7 +16,7 @@ export const zhCN: Texts<typeof en> = {
   addAfterwards: '请等待，之后再添加另一个副本。',
   removeReplica: '请再次更改副本来移除它。',
   checkFirst: '重试前请先确认。',
-  newTableId: '请用 CreateTableId 获取新的 id。',
+  newTableId: '请用 CreateTableId 获取新的 ID。',
   freeRange: '请选择未被占用的范围。',
   otherSchema: '请选择其他 Schema。',
   dropTables: '请先删除这些表。',
@@ -35,7 +35,7 @@ export const zhCN: Texts<typeof en> = {
   laterKey: '请选择更靠后的 key。',
   createAgain: '请解决此问题，然后删除该表或 Region，再重新创建。',
   deleteRows: '请改为删除它的行。',
-  completeKey: '请输入包含命名空间字节和分区 id 的完整 key。',
+  completeKey: '请输入包含命名空间字节和分区 ID 的完整 key。',
 
   checkNodes: '请查看各节点的状态。',
   startNode: '请重新启动它，或重启集群。',

@@ -11,7 +11,7 @@ export const zhCN: Texts<typeof en> = {
     back: '{node} 的时间比第 {before} 行早得多。一个文件只能包含一次运行，而且时钟在重启后不能归零。',
     nodes: '日志文件最多可以有 {most} 个节点，这里却有 {names}。',
     long: '日志文件最多可以有 {most} 个事件。请去掉心跳或末尾部分。',
-    id: '第 {before} 行的另一个请求用了相同的 id。请给每个请求一个不同的 id。',
+    id: '第 {before} 行的另一个请求用了相同的 ID。请给每个请求一个不同的 ID。',
     empty: '这个日志文件里没有事件。一个事件是这样的一行：{form}',
   },
   closed: '这个地址对应的文件已不再打开。',

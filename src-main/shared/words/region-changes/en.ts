@@ -21,6 +21,12 @@ export const change = {
     middle: 'In the middle: both get as many keys',
     key: 'At a key',
     first: 'First key of the second region',
+    ofIds: {
+      middle: 'In the middle: both get as many vectors',
+      key: 'At an id',
+      first: 'First id of the second region',
+      hint: 'A whole number, such as 1000.',
+    },
     tableHint: 'A key of the table, or the value of its first key column.',
     storeHint: 'A whole key of the store, namespace byte included.',
     confirm: 'Split',

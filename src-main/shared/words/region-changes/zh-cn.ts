@@ -24,6 +24,12 @@ export const change: Texts<typeof en> = {
     middle: '在中间：两边的 key 一样多',
     key: '在指定的 key',
     first: '第二个 Region 的第一个 key',
+    ofIds: {
+      middle: '在中间：两边的向量一样多',
+      key: '在指定的 ID',
+      first: '第二个 Region 的第一个 ID',
+      hint: '一个整数，例如 1000。',
+    },
     tableHint: '表中的 key，或第一个主键列的值。',
     storeHint: 'Store 中的完整 key，包括命名空间字节。',
     confirm: '分裂',

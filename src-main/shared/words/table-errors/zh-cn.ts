@@ -4,7 +4,7 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   noTable: '没有表 {table}。',
   tableExists: 'Schema {schema} 中已有表 {table}。',
-  tableIdInUse: '表 id {table} 正在使用或曾被使用。',
+  tableIdInUse: '表 ID {table} 正在使用或曾被使用。',
   noTableName: '表必须有名称。',
   noColumnName: '表 {table} 中有一列没有名称。',
   sameColumnNames: '表 {table} 中有两列同名。',

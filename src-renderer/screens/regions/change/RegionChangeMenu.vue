@@ -56,7 +56,12 @@ watch(
 
 <template>
   <DropdownMenu :label="t('regions.change.menu.label')" :items />
-  <SplitDialog v-model:open="isSplitOpen" :region-id :has-table="detail.row.tableId !== undefined" />
+  <SplitDialog
+    v-model:open="isSplitOpen"
+    :region-id
+    :has-table="detail.row.tableId !== undefined"
+    :has-ids="detail.row.index !== undefined"
+  />
   <ModalDialog
     v-model:open="isMergeOpen"
     :title="t('regions.change.merge.title', { source: regionId, target: targetId })"

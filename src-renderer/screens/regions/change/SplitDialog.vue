@@ -9,7 +9,7 @@ import { useUnsavedInput } from '../../../ui/unsaved-input'
 import ChangeButtons from './ChangeButtons.vue'
 import { useRegionChangeStore } from './region-change-store'
 
-const { regionId, hasTable } = defineProps<{ regionId: number; hasTable: boolean }>()
+const { regionId, hasTable } = defineProps<{ regionId: number; hasTable: boolean; hasIds?: boolean }>()
 const open = defineModel<boolean>('open', { required: true })
 
 const { t } = useI18n()
@@ -42,14 +42,23 @@ function split(isStepped = false): void {
       <fieldset>
         <legend class="unseen">{{ t('regions.change.split.where') }}</legend>
         <label v-for="each in ['middle', 'key'] as const" :key="each">
-          <input v-model="place" type="radio" name="place" :value="each" /> {{ t(`regions.change.split.${each}`) }}
+          <input v-model="place" type="radio" name="place" :value="each" />
+          {{ t(hasIds ? `regions.change.split.ofIds.${each}` : `regions.change.split.${each}`) }}
         </label>
       </fieldset>
       <BytesField
         v-if="place === 'key'"
         v-model="key"
-        :label="t('regions.change.split.first')"
-        :hint="t(hasTable ? 'regions.change.split.tableHint' : 'regions.change.split.storeHint')"
+        :label="t(hasIds ? 'regions.change.split.ofIds.first' : 'regions.change.split.first')"
+        :hint="
+          t(
+            hasIds
+              ? 'regions.change.split.ofIds.hint'
+              : hasTable
+                ? 'regions.change.split.tableHint'
+                : 'regions.change.split.storeHint',
+          )
+        "
         required
       />
     </form>

@@ -73,7 +73,7 @@ const silent = computed(() => detail.replicas.filter((each) => each.fields === u
             <th scope="row">{{ t('indexState.title') }}</th>
             <td>–</td>
             <td v-for="{ storeId, index } in detail.replicas" :key="storeId">
-              <IndexState v-if="index" :index />
+              <IndexState v-if="index" class="index" :index />
               <template v-else>–</template>
             </td>
           </tr>
@@ -130,6 +130,11 @@ th[scope='row'] {
 .mono {
   font-size: var(--text-small);
   user-select: text;
+}
+
+/* On one line, it would push the last replica out of sight. */
+td .index {
+  white-space: normal;
 }
 
 .role {
