@@ -5,7 +5,7 @@ import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import type { NearRow } from '../../../../src-main/shared/model/vector-row'
 import ColourSwatch from './ColourSwatch.vue'
 import type { ShownVectors } from './vector-text'
-import { firstNumbersText, otherScalars, scalarText, similarityText, vectorLabel } from './vector-text'
+import { firstNumbersText, otherScalars, scalarText, similarityText, vectorLabel, vectorNameOf } from './vector-text'
 
 /** The results of a search. Clicking one searches for similar rows. */
 const { rows } = defineProps<{ table: ShownVectors; rows: readonly NearRow[]; label: string }>()
@@ -13,6 +13,8 @@ const emit = defineEmits<{ choose: [id: bigint] }>()
 
 const { t, locale } = useI18n()
 const hasScalars = computed(() => rows.some((row) => Object.keys(otherScalars(row)).length > 0))
+/** Without names, the first column has the ids. */
+const hasNames = computed(() => rows.some((row) => vectorNameOf(row)))
 
 function about(row: NearRow): string {
   const cells = Object.entries(otherScalars(row)).map(([key, cell]) => `${key}: ${scalarText(cell)}`)
@@ -24,10 +26,10 @@ function about(row: NearRow): string {
   <table class="similar full-width" :aria-label="label">
     <thead class="small quiet">
       <tr>
-        <th scope="col" class="name">{{ t('vectorData.name') }}</th>
-        <th scope="col" class="id">{{ t('vectorData.id') }}</th>
+                <th scope="col" class="name">{{ t(hasNames ? 'vectorData.name' : 'vectorData.id') }}</th>
+        <th v-if="hasNames" scope="col" class="id">{{ t('vectorData.id') }}</th>
         <th scope="col" class="about">{{ t(hasScalars ? 'vectorData.scalars' : 'vectorData.vector') }}</th>
-        <th scope="col" class="distance">{{ t('vectorData.distance') }}</th>
+                <th scope="col" class="distance">{{ t('vectorData.distance') }}</th>
       </tr>
     </thead>
     <tbody>
@@ -43,7 +45,7 @@ function about(row: NearRow): string {
             <span class="one-line">{{ vectorLabel(row) }}</span>
           </button>
         </td>
-        <td class="mono quiet one-line copyable" :title="String(row.id)">{{ row.id }}</td>
+        <td v-if="hasNames" class="mono quiet one-line copyable" :title="String(row.id)">{{ row.id }}</td>
         <td class="about small quiet one-line copyable" :title="about(row)">{{ about(row) }}</td>
         <td class="distance numbers copyable">{{ similarityText(row.distance, locale) }}</td>
       </tr>
