@@ -126,7 +126,9 @@ describe('the recorded answers of DingoDB', () => {
     answers.set('VectorSearch', call('txn-flat-after-commit-search')?.answer)
     const { vectors, tableId } = await open('DOCS.FEATURE')
     const { rows } = await cluster.run(vectors.page(tableId, 2n, 9))
-    expect(rows).toEqual([{ id: 2n, values: Float32Array.of(2, 0), scalars: { tag: 'a' } }])
+    // The recorded call has asked for table_data.
+    const tableData = { tableKey: expect.any(Uint8Array), tableValue: expect.any(Uint8Array) }
+    expect(rows).toEqual([{ id: 2n, values: Float32Array.of(2, 0), scalars: { tag: 'a' }, tableData }])
     await expect(cluster.run(vectors.delete(tableId, 2n))).rejects.toThrow('SQL')
     expect((await command('search DOCS.FEATURE --like 1')).stdout).toMatch(/\n +2 +4 /)
   })

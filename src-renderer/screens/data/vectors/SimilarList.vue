@@ -26,10 +26,10 @@ function about(row: NearRow): string {
   <table class="similar full-width" :aria-label="label">
     <thead class="small quiet">
       <tr>
-                <th scope="col" class="name">{{ t(hasNames ? 'vectorData.name' : 'vectorData.id') }}</th>
+        <th scope="col" class="name">{{ t(hasNames ? 'vectorData.name' : 'vectorData.id') }}</th>
         <th v-if="hasNames" scope="col" class="id">{{ t('vectorData.id') }}</th>
         <th scope="col" class="about">{{ t(hasScalars ? 'vectorData.scalars' : 'vectorData.vector') }}</th>
-                <th scope="col" class="distance">{{ t('vectorData.distance') }}</th>
+        <th scope="col" class="distance">{{ t('vectorData.distance') }}</th>
       </tr>
     </thead>
     <tbody>
