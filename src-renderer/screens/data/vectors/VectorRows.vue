@@ -8,6 +8,8 @@ import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
 import { parseVectorId } from '../../../../src-main/shared/row-files/vector-json'
 import { runCommand } from '../../../services/commands/run-command'
 import ErrorCard from '../../../services/ErrorCard.vue'
+import { onWebsite } from '../../../services/commands/platform'
+import { useSessionStore } from '../../../services/session-store'
 import { useVectorRowsStore } from '../../../services/vector-rows-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import type { GridColumn, GridRange } from '../../../ui/data-grid'
@@ -33,6 +35,9 @@ const { t } = useI18n()
 const store = useVectorRowsStore()
 const words = useVectorWords()
 const { selectedId, select } = useVectorAddress()
+const session = useSessionStore()
+/** The command reaches neither a cluster in a tab nor, as it is, a remote one. */
+const canImport = computed(() => !onWebsite() && session.remote === undefined)
 const importCommand = computed(() => `dingo-sandbox table import ${table.name} vectors.csv`)
 const typedFrom = ref('')
 const from = computed(() => typedVectorId(typedFrom.value.trim()))
@@ -98,8 +103,10 @@ defineExpose({ read, lacksScalars: computed(() => store.lacksScalars) })
   >
     <div v-if="canWrite" class="import stack gap-2">
       <ActionButton primary @click="runCommand('data.add')">{{ t('data.addRow') }}</ActionButton>
-      <p class="small quiet">{{ t('vectorData.rows.importHint') }}</p>
-      <code class="small copyable">{{ importCommand }}</code>
+      <template v-if="canImport"
+        ><p class="small quiet">{{ t('vectorData.rows.importHint') }}</p>
+        <code class="small copyable">{{ importCommand }}</code></template
+      >
     </div>
   </EmptyState>
   <template v-else>

@@ -121,6 +121,12 @@ describe('the rows of a vector table', () => {
     expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, tableData, replaces: false }])
   })
 
+  it('can be imported, as an empty table says', async () => {
+    answer('vectors.page', { rows: [], next: undefined, lacksScalars: false })
+    await open('/data/1')
+    expect(screen.text()).toContain('dingo-sandbox table import colours vectors.csv')
+  })
+
   it('cannot be changed in a read-only cluster', async () => {
     await open('/data/1?id=1', false)
     expect(screen.text()).not.toContain('Add row')
