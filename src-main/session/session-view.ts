@@ -11,6 +11,7 @@ import type { NodeIsolation } from '../cluster/node/node-handle'
 import type { RawEngineName } from '../cluster/raw-engine-registry'
 import type { RawEngineSpec } from '../cluster/user-engine'
 import type { RemoteClusterView } from './connections/connection'
+import type { LoadPattern } from '../shared/write-load'
 
 export interface WorkspaceReference {
   /** Absolute, in the system's notation; undefined for an ephemeral cluster. */
@@ -45,6 +46,8 @@ export interface WriteLoadView {
   readonly tableId: number
   readonly tableName: string
   readonly rate: LoadRate
+  /** Undefined for the load that writes to the start of each region. */
+  readonly pattern?: LoadPattern | undefined
   /** Wall time. */
   readonly startedAtMs: number
   /** The number of writes that have succeeded since the load began. */

@@ -2,17 +2,21 @@ import { setMaxListeners } from 'node:events'
 import type { ClusterClient } from '../client/cluster-client'
 import type { TableKeys } from '../client/table-description'
 import type { Clock, Timer } from '../env'
-import { compareBytes, concatBytes, keyAfter, noBytes } from '../shared/bytes'
+import { compareBytes, noBytes } from '../shared/bytes'
 import { bytesToHex } from '../shared/hex'
-import type { KeyRange } from '../shared/model/key-range'
 import { SandboxError } from '../shared/sandbox-error'
 import { STEADY_PER_SECOND } from '../shared/write-load'
+import type { LoadPattern } from '../shared/write-load'
+import { LoadKeys } from './load-keys'
+import type { KeyOfWrite } from './load-keys'
 import type { Session } from './session'
 import type { LoadRate, WriteLoadView } from './session-view'
 
 /** In flight, or one for each region if there are more regions. */
 const WRITERS = 24
-const KEYS_PER_REGION = 20
+/** The even load beside a hot key or range. It stays light at the maximum rate, too. */
+const BACKGROUND_WRITERS = 8
+const BACKGROUND_PER_SECOND = 20
 const PAUSE_AFTER_ERROR_MS = 250
 const REPORT_INTERVAL_MS = 1_000
 const LOOK_FOR_SPLITS_MS = 1_000
@@ -41,14 +45,19 @@ export class WriteLoad {
     })
   }
 
-  /** Replaces the current load. @throws SandboxError CLIENT_NOT_FOUND, CLUSTER_NOT_RUNNING */
-  async start(tableId: number, rate: LoadRate): Promise<void> {
+  /**
+   * Replaces the current load.
+   *
+   * @param pattern without one, the load writes to the start of each region, and does not read
+   * @throws SandboxError CLIENT_NOT_FOUND, CLUSTER_NOT_RUNNING
+   */
+  async start(tableId: number, rate: LoadRate, pattern?: LoadPattern): Promise<void> {
     const keys = await this.#parts.tableKeys(tableId)
     const { client, clock } = this.#parts.openClient()
     this.stop()
-    const run = new LoadRun({ client, clock, keys, rate })
+    const run = new LoadRun({ client, clock, keys, rate, pattern })
     this.#run = run
-    const view = { tableId, tableName: keys.tableName, rate, startedAtMs: this.#parts.clock.wallTimeMs() }
+    const view = { tableId, tableName: keys.tableName, rate, pattern, startedAtMs: this.#parts.clock.wallTimeMs() }
     const show = () => {
       if (run.isTableGone) this.stop()
       else this.#parts.session.showWriteLoad({ ...view, ...run.counts })
@@ -78,6 +87,7 @@ interface LoadRunParts {
   readonly clock: Clock
   readonly keys: TableKeys
   readonly rate: LoadRate
+  readonly pattern: LoadPattern | undefined
 }
 
 /** Each region has its own writers, so that one without a leader does not hold up the others. */
@@ -85,8 +95,7 @@ class LoadRun {
   readonly #parts: LoadRunParts
   readonly #ending = new AbortController()
   readonly #writers = new Set<Promise<void>>()
-  /** The first key of each region that it has written to, by its hex. */
-  readonly #used = new Map<string, Uint8Array>()
+  readonly #keys: LoadKeys
   /** The current writers stop when this is replaced. */
   #starts: readonly Uint8Array[] = []
   #writes = 0
@@ -95,6 +104,7 @@ class LoadRun {
 
   constructor(parts: LoadRunParts) {
     this.#parts = parts
+    this.#keys = new LoadKeys(parts.keys)
     // One listener per writer is not a leak.
     setMaxListeners(0, this.#ending.signal)
     this.#spreadOver(startsOfPartitions(parts.keys))
@@ -110,7 +120,7 @@ class LoadRun {
     const { client } = this.#parts
     this.#ending.abort()
     await Promise.all(this.#writers)
-    await Promise.allSettled([...this.#used.values()].map((start) => client.kv.deleteRange(rangeOfLoad(start))))
+    await Promise.allSettled(this.#keys.usedRanges.map((range) => client.kv.deleteRange(range)))
     await client.close()
   }
 
@@ -133,25 +143,41 @@ class LoadRun {
     }
   }
 
-  /** Replaces the writers by new ones, spread over the regions that begin at the keys in `starts`. */
+  /** Replaces the writers by new ones, for the regions that begin at the keys in `starts`. */
   #spreadOver(starts: readonly Uint8Array[]): void {
+    const { pattern, rate } = this.#parts
+    const keys = this.#keys
     this.#starts = starts
-    for (const start of starts) this.#used.set(bytesToHex(start), start)
-    const perRegion = Math.max(1, Math.floor(WRITERS / starts.length))
-    const writers = perRegion * starts.length
-    const intervalMs = this.#parts.rate === 'maximum' ? 0 : (writers * 1_000) / STEADY_PER_SECOND
-    for (let writer = 0; writer < writers; writer++) {
-      const start = starts[writer % starts.length] ?? noBytes
-      const first = Math.floor(writer / starts.length)
-      const writing = this.#write(start, first, perRegion, intervalMs, (writer / writers) * intervalMs)
-      this.#writers.add(writing)
-      void writing.then(() => this.#writers.delete(writing))
+    const all = rate === 'maximum' ? Infinity : STEADY_PER_SECOND
+    if (pattern === undefined) {
+      const targets = starts.map((start) => keys.atStart(start))
+      this.#addWriters(targets, WRITERS, all)
+    } else if (pattern === 'even') this.#addWriters(keys.spread(starts), WRITERS, all)
+    else if (pattern === 'append') this.#addWriters([keys.hot(pattern)], WRITERS, all)
+    else {
+      this.#addWriters(keys.spread(starts), BACKGROUND_WRITERS, BACKGROUND_PER_SECOND)
+      this.#addWriters([keys.hot(pattern)], WRITERS - BACKGROUND_WRITERS, all - BACKGROUND_PER_SECOND)
+    }
+  }
+
+  /** Each target gets the same number of writers, and at least one. */
+  #addWriters(targets: readonly KeyOfWrite[], most: number, perSecond: number): void {
+    const perTarget = Math.max(1, Math.floor(most / targets.length))
+    const writers = perTarget * targets.length
+    const intervalMs = (writers * 1_000) / perSecond
+    for (let first = 0; first < perTarget; first++) {
+      for (const [index, keyOf] of targets.entries()) {
+        const writer = first * targets.length + index
+        const writing = this.#write(keyOf, first, perTarget, intervalMs, (writer / writers) * intervalMs)
+        this.#writers.add(writing)
+        void writing.then(() => this.#writers.delete(writing))
+      }
     }
   }
 
   /** The loop of one writer. Never rejects. */
-  async #write(start: Uint8Array, first: number, step: number, intervalMs: number, delayMs: number): Promise<void> {
-    const { client, clock } = this.#parts
+  async #write(keyOf: KeyOfWrite, first: number, step: number, intervalMs: number, delayMs: number): Promise<void> {
+    const { client, clock, pattern } = this.#parts
     const { signal } = this.#ending
     const starts = this.#starts
     let dueMs = clock.monotonicMs() + delayMs
@@ -161,10 +187,11 @@ class LoadRun {
       // Late writes are skipped, so that they do not pile up.
       dueMs = Math.max(dueMs + intervalMs, clock.monotonicMs())
       const value = new TextEncoder().encode(JSON.stringify({ write: this.#writes }))
-      const key = loadKey(start, 1 + (number % KEYS_PER_REGION))
+      const key = keyOf(number)
       try {
         await client.kv.put(key, value, { ttlMs: ROWS_EXPIRE_AFTER_MS })
         this.#writes += 1
+        if (pattern !== undefined) await client.kv.get(key)
       } catch (thrown) {
         this.#errors += 1
         this.isTableGone ||= SandboxError.is(thrown, 'CLIENT_NO_REGION')
@@ -173,14 +200,6 @@ class LoadRun {
     }
   }
 }
-
-const loadKey = (start: Uint8Array, number: number): Uint8Array =>
-  concatBytes(start, new TextEncoder().encode(`!load-${String(number).padStart(2, '0')}`))
-
-const rangeOfLoad = (start: Uint8Array): KeyRange => ({
-  start: loadKey(start, 1),
-  end: keyAfter(loadKey(start, KEYS_PER_REGION)),
-})
 
 /** A partition that was split has several regions. @throws the errors of the client */
 async function startsOfRegions(client: ClusterClient, keys: TableKeys): Promise<readonly Uint8Array[]> {

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { LoadRate, SessionView, WriteLoadView } from '../../src-main/session/session-view'
 import { WriteLoad } from '../../src-main/session/write-load'
+import type { LoadPattern } from '../../src-main/shared/write-load'
 import { SteppedCluster } from '../support/stepped-cluster'
 import { newBreakpoint } from '../tracing/tracing-harness'
 
@@ -33,7 +34,7 @@ beforeEach(async () => {
   })
 })
 
-const start = (rate: LoadRate) => cluster.run(load.start(tableId, rate))
+const start = (rate: LoadRate, pattern?: LoadPattern) => cluster.run(load.start(tableId, rate, pattern))
 const advance = (timeMs: number) => cluster.simulated.simulation.clock.advance(timeMs)
 const writesIn = async (timeMs: number) => {
   const before = shown?.writes ?? 0
@@ -82,6 +83,24 @@ describe('WriteLoad', () => {
     expect([...new Set(starts)]).toEqual(['', 'c', 'g', 'm', 't'])
     load.stop()
     await cluster.until(async () => (await userKeys()).length === 0)
+  })
+
+  it.each([
+    ['even', /^a!load-0.* z!load-0\d$/],
+    ['hot-range', /n!load-1.* q!load-1/],
+    ['hot-key', /d!load-01/],
+    ['append', /^zz!load-0000000001 zz!load-0000000002 /],
+  ] as const)('writes 100 rows per second with the pattern %s, and removes only those', async (pattern, written) => {
+    const { tables, kv } = cluster.client
+    const keys = tables.keys(await cluster.run(tables.get('people')))
+    const own = ['d', 'n!', 'nora', 'zzz']
+    for (const key of own) await cluster.run(kv.put(keys.encode(bytes(key)), bytes('mine')))
+    await start('steady', pattern)
+    await advance(1_000)
+    expect(shown).toMatchObject({ pattern, errors: 0, writes: expect.closeTo(100, -1.3) as number })
+    expect((await cluster.run(userKeys())).filter((key) => !own.includes(key)).join(' ')).toMatch(written)
+    load.stop()
+    await cluster.until(async () => (await userKeys()).join() === own.join())
   })
 
   it('writes as much as the cluster takes, with at most 24 writes in flight', async () => {

@@ -4,6 +4,7 @@ import { TOPOLOGY_LIMITS } from '../../cluster/cluster-topology'
 import { MAX_DISK_DELAY_MS, MAX_LINK_DELAY_MS } from '../../cluster/cluster-faults'
 import { loadRates } from '../../session/session-view'
 import { isWorkspaceName } from '../../shared/workspace-name'
+import { loadPatterns } from '../../shared/write-load'
 import type { ApiContext } from '../trpc'
 import { procedure, router } from '../trpc'
 import { id, lessonId } from './inputs'
@@ -102,12 +103,12 @@ export const nodesRouter = router({
 /** The topic `session` has the state of the load. */
 export const writeLoadRouter = router({
   /**
-   * Writes to 20 keys at the start of each region of the table, such as `g!load-01`, and replaces the current load. The
-   * load ends with the cluster, or when its table is dropped.
+   * Writes to 20 keys at the start of each region of the table, such as `g!load-01`, or to the keys of a pattern. It
+   * replaces the current load. The load ends with the cluster, or when its table is dropped.
    */
   start: procedure
-    .input(z.strictObject({ tableId: id, rate: z.enum(loadRates) }))
-    .mutation(({ ctx, input }) => ctx.writeLoad.start(input.tableId, input.rate)),
+    .input(z.strictObject({ tableId: id, rate: z.enum(loadRates), pattern: z.enum(loadPatterns).optional() }))
+    .mutation(({ ctx, input }) => ctx.writeLoad.start(input.tableId, input.rate, input.pattern)),
   /** Also removes the keys, in the background. */
   stop: procedure.mutation(({ ctx }) => ctx.writeLoad.stop()),
 })
