@@ -1,4 +1,5 @@
 import { en as requestBars } from './request-bars/en'
+import { en as requestTimes } from './request-times/en'
 import { en as raftLab } from './raft-lab/en'
 import { en as tracing } from './trace/en'
 import { en as live } from './live/en'
@@ -73,4 +74,5 @@ export const programTexts = {
   tracing,
   raftLab,
   requestBars,
+  requestTimes,
 }

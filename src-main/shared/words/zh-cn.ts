@@ -7,6 +7,7 @@ import { zhCN as raftLog } from './raft-log/zh-cn'
 import { zhCN as vectorLessons } from './vector-lessons/zh-cn'
 import { zhCN as labRequests } from './lab-requests/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
+import { zhCN as requestTimes } from './request-times/zh-cn'
 import { zhCN as story } from './story/zh-cn'
 import { zhCN as raftCourse } from './raft-course/zh-cn'
 import { zhCN as ownRaft } from './own-raft/zh-cn'
@@ -148,6 +149,7 @@ export const zhCN: Messages = {
   raftLab,
   raftLog,
   requestBars,
+  requestTimes,
   labRequests,
   vectorLessons,
   story,

@@ -1,0 +1,52 @@
+/** Where the time of a request went. */
+export const en = {
+  part: {
+    lookup: 'Finding the region',
+    timestamp: 'Getting timestamps',
+    retry: 'Retries and pauses',
+    queue: 'Queue of the store',
+    confirm: 'Confirming the leader',
+    read: 'Reading',
+    prepare: 'Preparing',
+    commit: 'Commit',
+    applyQueue: 'Waiting to apply',
+    apply: 'Applying',
+    store: 'Other work in the store',
+    unexplained: 'Store and network',
+    outside: 'Network and client',
+  },
+  longest: {
+    lookup: 'Finding the region took {time} of {total} ms: the client had to ask where the key is and who leads.',
+    timestamp: 'Getting timestamps took {time} of {total} ms: a transaction asks the leading coordinator for them.',
+    retry: 'Retries took {time} of {total} ms: a call failed or met another transaction, and the client tried again.',
+    queue: 'The request waited {time} of {total} ms in the queue of the store, before work on it began.',
+    confirm:
+      'Confirming the leader took {time} of {total} ms: before it reads, a store makes sure that it is up to date.',
+    read: 'Reading took {time} of {total} ms, inside the store.',
+    prepare:
+      'Preparing took {time} of {total} ms: the leader checks a write and waits for its turn before Raft gets it.',
+    commit: 'Commit took {time} of {total} ms: a majority of the stores had to save it.',
+    applyQueue: 'The write was committed, and then waited {time} of {total} ms for its turn to be applied.',
+    apply: 'Applying took {time} of {total} ms: the leader wrote the change to its storage engine.',
+    store: 'The store worked for {time} of {total} ms, and did not report on what.',
+    unexplained: 'Store and network took {time} of {total} ms together: the store reported no usable times.',
+    outside: 'Network and client took {time} of {total} ms: this time passed outside the work that the stores measure.',
+  },
+  commitFor: {
+    follower:
+      'Commit took {time} of {total} ms: a majority had to save it, and the answer of store {store} completed it.',
+    leader: 'Commit took {time} of {total} ms: the leader, store {store}, waited for its own disk.',
+  },
+  partlyFor: {
+    follower: '{time} ms of that ended with an answer of store {store}.',
+    leader: 'For {time} ms of that, the leader, store {store}, waited for its own disk.',
+  },
+  usualCauses: 'Slow disks or a slow network between them are the usual causes.',
+  usualCausesAt: 'A slow disk of store {store} or a slow network to it are the usual causes.',
+  paused: 'The debugger paused the cluster during this request, so its times say nothing about speed.',
+  noTime: 'The request took no measurable time.',
+  calls: '{calls} calls, one after the other.',
+  parallelCalls: '{calls} calls. Of those that ran at the same time, only the last to end counts.',
+  engineStep:
+    '{name}: {time} ms. RocksDB: {io} ms to read and seek; blocks not in the cache: {missedBlocks}; skipped versions: {skippedVersions}, keys: {skippedKeys}, deletions: {tombstones}.',
+} as const
