@@ -43,11 +43,12 @@ export class SharedPort {
     }
     let connection: ClosableConnection = { isIdle: true, isUnused: true, close: destroy, destroy }
     const decide = (): void => {
-      const first = socket.read(BAIDU_MAGIC.length) as Buffer | null
+      // All in one piece. Node 26 ends the process if a piece follows one that is not HTTP/2.
+      const first = socket.read(Math.max(BAIDU_MAGIC.length, socket.readableLength)) as Buffer | null
       if (first === null || socket.destroyed) return
       socket.off('readable', decide).unshift(first)
       this.#connections.delete(connection)
-      if (first.toString('latin1') === BAIDU_MAGIC) {
+      if (first.toString('latin1', 0, BAIDU_MAGIC.length) === BAIDU_MAGIC) {
         connection = new BaiduConnection(socket, this.#port)
         this.#connections.add(connection)
       } else if (first.length < BAIDU_MAGIC.length) destroy()
