@@ -28,8 +28,9 @@ it('writes bytes to files and pipes unchanged, and escapes them on a terminal', 
   expect(pipe.stderr.read()?.toString()).toBe('a\\u001bb\n')
   const terminal = outputs(true)
   terminal.stdout.write(value)
+  expect(terminal.stdout.read()?.toString()).toBe('a\\u001bb\n')
   terminal.stdout.write(Uint8Array.of(0, 0x9b))
-  expect(terminal.stdout.read()?.toString()).toBe('a\\u001bb\n\\x009b')
+  expect(terminal.stdout.read()?.toString()).toBe('\\x009b')
 })
 
 it('can remove a line of progress', () => {

@@ -19,7 +19,7 @@ const parametersOf = (text: string) =>
 
 /** Not translated (docs/add-a-screen.md). */
 const names =
-  /^(RocksDB|LevelDB|Memory|Region|Raft|Leader|Follower|Learner|Candidate|term|put|delete|Epoch|[Kk]ey|Value|Store|Coordinator|Schema|WAL|memtable|SST|ID|CSV|JSON|Hex|UTF-8|MVCC|TTL|Protobuf|DingoDB)$/
+  /^(RocksDB|LevelDB|Memory|Region|Raft|Leader|Follower|Learner|Candidate|term|put|delete|Epoch|[Kk]ey|Value|Store|Coordinator|Schema|WAL|memtable|SST|ID|CSV|JSON|Hex|UTF-8|MVCC|TTL|Protobuf|L2|HNSW|Flat|DingoDB)$/
 
 /** Whether a text has only names, numbers, units, parameters and symbols. */
 function isMadeOfNames(text: string): boolean {

@@ -16,7 +16,7 @@ export const zhCN: Texts<typeof en> = {
   waits: '搜索需要等待',
   lastStep: '这已是最后一步。',
   about: '查找与“{query}”相似的 {amount} · 第 {step} 步，共 {steps} 步',
-  aboutYours: '查找与{query}相似的 {amount} · 第 {step} 步，共 {steps} 步',
+  aboutYours: '查找与你的输入相似的 {amount} · 第 {step} 步，共 {steps} 步',
   levelPhase: '第 {level} 层：{amount}',
   levelsPhase: '第 {top} 到 {bottom} 层',
   flatPhase: '全部 {total} 个',
@@ -75,13 +75,13 @@ export const zhCN: Texts<typeof en> = {
     },
     upper: {
       title: '为什么不把 {total} 个都比一遍？',
-      text: '每个{thing}都与几个相似的{thing}相连，它们就是邻居。搜索沿着连接走向更近的那个。',
+      text: '每个{thing}都与几个相似的相连，它们就是邻居。搜索沿着连接走向更近的那个。',
       more: '上面几层的{things}少、连接长，就像高速公路，把搜索带到正确的区域。',
     },
     base: {
       title: '为什么还要四处看看？',
       text: '第 0 层有全部{things}。搜索保留见过的最近的 {kept} 个作为候选，最后返回其中最好的 {wanted} 个。候选的邻居很可能也很近，所以要比较它们。',
-      more: '其余{things}的连接它不再去走。在大表中，这省下了绝大部分工作。',
+      more: '其余的连接它不再去走。在大表中，这省下了绝大部分工作。',
     },
     answer: {
       title: '为什么停下了？',
