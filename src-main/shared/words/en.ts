@@ -10,6 +10,7 @@ import { en as workbench } from './workbench/en'
 import { en as newCluster } from './new-cluster/en'
 import { en as savedCluster } from './saved-cluster/en'
 import { en as vectorData } from './vector-data/en'
+import { en as heatAdvice } from './heat-advice/en'
 import { glossary } from './glossary/en'
 import { en as history } from './history/en'
 import { programTexts } from './program-texts'
@@ -86,4 +87,5 @@ export const en = {
   watchSearch,
   workbench,
   vectorLessons,
+  heatAdvice,
 }

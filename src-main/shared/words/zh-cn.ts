@@ -45,6 +45,7 @@ import { zhCN as vectorData } from './vector-data/zh-cn'
 import { zhCN as engines } from './engines/zh-cn'
 import { zhCN as error } from './errors/zh-cn'
 import type { Messages } from './messages'
+import { zhCN as heatAdvice } from './heat-advice/zh-cn'
 import { glossary } from './glossary/zh-cn'
 import { zhCN as indexState } from './index-state/zh-cn'
 import { zhCN as history } from './history/zh-cn'
@@ -152,6 +153,7 @@ export const zhCN: Messages = {
   requestTimes,
   labRequests,
   vectorLessons,
+  heatAdvice,
   story,
   raftCourse,
   ownRaft,

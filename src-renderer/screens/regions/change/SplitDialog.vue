@@ -4,12 +4,22 @@ import { useI18n } from 'vue-i18n'
 import { useApiClient } from '../../../services/api-client'
 import BytesField from '../../../ui/BytesField.vue'
 import ModalDialog from '../../../ui/ModalDialog.vue'
-import { NO_INPUT, typedOfInput } from '../../../ui/typed-bytes'
+import { inputOfBytes, NO_INPUT, typedOfInput } from '../../../ui/typed-bytes'
 import { useUnsavedInput } from '../../../ui/unsaved-input'
 import ChangeButtons from './ChangeButtons.vue'
 import { useRegionChangeStore } from './region-change-store'
 
-const { regionId, hasTable } = defineProps<{ regionId: number; hasTable: boolean; hasIds?: boolean }>()
+const {
+  regionId,
+  hasTable,
+  suggested = undefined,
+} = defineProps<{
+  regionId: number
+  hasTable: boolean
+  hasIds?: boolean
+  /** The key that is filled in when the dialog opens. */
+  suggested?: Uint8Array | undefined
+}>()
 const open = defineModel<boolean>('open', { required: true })
 
 const { t } = useI18n()
@@ -21,8 +31,8 @@ useUnsavedInput(() => key.value.text, open)
 
 watch(open, (isOpen) => {
   if (!isOpen) return
-  place.value = 'middle'
-  key.value = NO_INPUT
+  place.value = suggested === undefined ? 'middle' : 'key'
+  key.value = suggested === undefined ? NO_INPUT : inputOfBytes(suggested)
 })
 
 function split(isStepped = false): void {

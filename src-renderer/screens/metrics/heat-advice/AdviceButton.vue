@@ -1,0 +1,65 @@
+<script setup lang="ts">
+import { computed, nextTick, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { HeatAdvice } from '../../../../src-main/shared/heat-advice'
+import { hexToBytes } from '../../../../src-main/shared/hex'
+import { USER_KEY_AT } from '../../../../src-main/shared/store-key'
+import { useApiClient } from '../../../services/api-client'
+import { runAction } from '../../../services/commands/run-command'
+import ActionButton from '../../../ui/ActionButton.vue'
+import { useRegionChangeStore } from '../../regions/change/region-change-store'
+import ReplicaDialog from '../../regions/change/ReplicaDialog.vue'
+import SplitDialog from '../../regions/change/SplitDialog.vue'
+
+/** Opens the dialog of the advised change, filled in. */
+const { advice } = defineProps<{ advice: HeatAdvice | undefined }>()
+
+type Change = Extract<HeatAdvice, { region: unknown }>
+
+const { t } = useI18n()
+const client = useApiClient()
+const changes = useRegionChangeStore()
+const change = computed(() => (advice !== undefined && 'region' in advice ? advice : undefined))
+/** The map continues to change while the dialog is open, so the dialog keeps the advice of the click. */
+const chosen = shallowRef<{ readonly change: Change; readonly detail: RegionDetail }>()
+const isOpen = ref(false)
+
+/** The dialog takes a key of the table, or else a whole key. */
+const splitKey = computed(() => {
+  const middle = chosen.value?.change.region.middle
+  const row = chosen.value?.detail.row
+  const isWhole = row?.tableId === undefined || row.index !== undefined
+  return middle && hexToBytes(middle.key)?.subarray(isWhole ? 0 : USER_KEY_AT)
+})
+
+const open = (wanted: Change) =>
+  runAction(t('heatAdvice.notOpened'), async () => {
+    const detail = await client.inspection.regionDetail.query({ regionId: wanted.region.regionId })
+    chosen.value = { change: wanted, detail }
+    // The dialogs fill their fields when they open.
+    await nextTick()
+    isOpen.value = true
+  })
+</script>
+
+<template>
+  <ActionButton v-if="change" :disabled="changes.change?.isFinished === false" @click="open(change)">
+    {{ t(`heatAdvice.button.${change.kind === 'move-to-lead' ? 'move' : change.kind}`) }}
+  </ActionButton>
+  <SplitDialog
+    v-if="chosen?.change.kind === 'split'"
+    v-model:open="isOpen"
+    :region-id="chosen.detail.row.regionId"
+    :has-table="chosen.detail.row.tableId !== undefined"
+    :has-ids="chosen.detail.row.index !== undefined"
+    :suggested="splitKey"
+  />
+  <ReplicaDialog
+    v-else-if="chosen"
+    v-model:open="isOpen"
+    :detail="chosen.detail"
+    :action="chosen.change.kind === 'transfer' ? 'lead' : 'move'"
+    :suggested="{ from: chosen.change.from, to: chosen.change.to }"
+  />
+</template>

@@ -1,0 +1,87 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { adviceCommand, heatAdvice } from '../../../../src-main/shared/heat-advice'
+import type { AdviceLimits } from '../../../../src-main/shared/heat-advice'
+import { UNKNOWN_HEAT } from '../../../../src-main/shared/model/heat-map'
+import type { HeatMap } from '../../../../src-main/shared/model/heat-map'
+import { onWebsite } from '../../../services/commands/platform'
+import { useOverviewStore } from '../../../services/overview-store'
+import { useSessionStore } from '../../../services/session-store'
+import CopyButton from '../../../ui/CopyButton.vue'
+import ChangeProgress from '../../regions/change/ChangeProgress.vue'
+import { useRegionChangeStore } from '../../regions/change/region-change-store'
+import AdviceButton from './AdviceButton.vue'
+import { useHeatVerdictWords } from './use-verdict-words'
+
+/** The sentence above the heat map, with the change that helps and its cost. */
+const { map, isZoomed = false } = defineProps<{
+  map: HeatMap
+  /** Whether the map has only a part of the keys. */
+  isZoomed?: boolean
+}>()
+
+const { t } = useI18n()
+const session = useSessionStore()
+const overview = useOverviewStore()
+const changes = useRegionChangeStore()
+const words = useHeatVerdictWords()
+
+const limits: AdviceLimits = {
+  canServe(storeId, { storeIds: [first = 0] }) {
+    const store = overview.storesById.get(storeId)
+    return store?.answers === true && !store.isLeaving && store.type === overview.storesById.get(first)?.type
+  },
+  canChange: ({ regionId }) => overview.overview?.tiles.find((tile) => tile.regionId === regionId)?.hasRaft !== false,
+}
+const advice = computed(() =>
+  isZoomed || overview.overview === undefined ? undefined : heatAdvice(map.totals, map.measure, limits),
+)
+const command = computed(() => {
+  if (advice.value === undefined || onWebsite()) return undefined
+  const coordinators = overview.overview?.coordinators.map(({ serverAddress }) => serverAddress) ?? []
+  return adviceCommand(advice.value, coordinators, map.source === 'remote')
+})
+const isIncomplete = computed(() => map.cells.includes(UNKNOWN_HEAT))
+</script>
+
+<template>
+  <section class="verdict">
+    <h2 class="headline breaks">{{ words.finding(map) }}</h2>
+    <div class="advice flex wrap gap-2">
+      <p class="breaks">
+        {{ isZoomed ? t('heatAdvice.zoomed') : advice && words.advice(advice, map) }}
+        <span class="quiet">
+          {{ advice && words.cost(advice, map) }}
+          {{ isIncomplete ? t('heatAdvice.incomplete') : '' }}
+        </span>
+      </p>
+      <AdviceButton v-if="session.view?.capabilities.write" :advice />
+      <CopyButton
+        v-if="command"
+        :text="command"
+        :description="command"
+        :label="t('heatAdvice.copy')"
+        :done-label="t('action.copied')"
+      />
+    </div>
+    <ChangeProgress
+      v-if="changes.change && (!changes.change.isFinished || changes.change.hasFailed)"
+      :change="changes.change"
+      @dismiss="changes.dismiss"
+    />
+  </section>
+</template>
+
+<style scoped>
+/* Two lines also without advice, so that the map does not jump. */
+.advice {
+  align-items: flex-start;
+  min-height: 42px;
+  margin-top: var(--space-1);
+}
+
+p {
+  flex: 1 1 320px;
+}
+</style>

@@ -1,0 +1,78 @@
+import { useI18n } from 'vue-i18n'
+import type { HeatAdvice } from '../../../../src-main/shared/heat-advice'
+import { commonKeys, heatFinding } from '../../../../src-main/shared/heat-finding'
+import type { BusyRegion, HeatMap } from '../../../../src-main/shared/model/heat-map'
+import { useOverviewStore } from '../../../services/overview-store'
+import { formatBytes, formatCount, formatList } from '../../../ui/format'
+
+const MOST_NAMES = 3
+
+/** The sentences about a heat map: where the load goes, what helps, and what that costs. */
+export function useHeatVerdictWords() {
+  const { t, locale } = useI18n()
+  const { storeName } = useOverviewStore()
+  const percent = (share: number) => `${formatCount(share * 100, locale.value)}\u00a0%`
+  const nameOf = ({ tableName, regionId }: Pick<BusyRegion, 'tableName' | 'regionId'>) =>
+    tableName === '' ? t('heatAdvice.place.region', { region: regionId }) : tableName
+
+  function place(regions: readonly BusyRegion[]): string {
+    const names = [...new Set(regions.map(nameOf))]
+    const { from = '', to = '' } = (names.length === 1 ? commonKeys(regions) : undefined) ?? {}
+    const parameters = { table: names[0], from, to }
+    if (from !== '') return t(to === '' ? 'heatAdvice.place.from' : 'heatAdvice.place.between', parameters)
+    if (to !== '') return t('heatAdvice.place.before', parameters)
+    const more = names.length > MOST_NAMES ? [t('heatAdvice.place.more', { count: names.length - MOST_NAMES })] : []
+    return formatList([...names.slice(0, MOST_NAMES), ...more], locale.value)
+  }
+
+  function finding({ totals, measure }: HeatMap): string {
+    const found = heatFinding(totals)
+    const common = { what: t(`heatAdvice.what.${measure}`), all: formatCount(totals.regionCount, locale.value) }
+    if (!('share' in found)) return t(`heatAdvice.finding.${found.kind}`, common)
+    const share = percent(found.share)
+    if (found.kind === 'hot-key') {
+      const key = t('heatAdvice.place.key', { table: nameOf(found.key), key: found.key.label })
+      return t('heatAdvice.finding.hot-key', { ...common, share, place: key })
+    }
+    return t(found.regions.length === 0 ? 'heatAdvice.finding.unnamed' : `heatAdvice.finding.${found.kind}`, {
+      ...common,
+      share: found.kind === 'hot-regions' && share === percent(0.5) ? t('heatAdvice.half') : share,
+      count: formatCount(found.count, locale.value),
+      place: place(found.regions),
+    })
+  }
+
+  function advice(given: HeatAdvice, { measure }: HeatMap): string {
+    if (given.kind === 'hot-key' && measure === 'reads') return t('heatAdvice.advice.readKey')
+    if (!('region' in given)) return t(`heatAdvice.advice.${given.kind}`)
+    const { regionId: region, middle, leaderId = 0 } = given.region
+    if (given.kind === 'split') {
+      return t(middle ? 'heatAdvice.advice.split' : 'heatAdvice.advice.splitBlind', { region, key: middle?.label })
+    }
+    return t(`heatAdvice.advice.${given.kind}`, {
+      ...{ region, share: percent(given.share), what: t(`heatAdvice.what.${measure}`) },
+      ...{ from: storeName(given.from), to: storeName(given.to), leader: storeName(leaderId) },
+    })
+  }
+
+  function cost(given: HeatAdvice, { source }: HeatMap): string | undefined {
+    if (!('region' in given)) return undefined
+    const { middle, sizeBytes = 0 } = given.region
+    const both = (first: string, second: string) => t('sentences', { first, second })
+    if (given.kind === 'split') {
+      return middle ? t('heatAdvice.cost.split') : both(t('heatAdvice.cost.split'), t('heatAdvice.cost.middle'))
+    }
+    const undone = t('heatAdvice.cost.undone')
+    if (given.kind === 'transfer') {
+      return both(
+        t('heatAdvice.cost.transfer'),
+        source === 'remote' ? both(t('heatAdvice.cost.force'), undone) : undone,
+      )
+    }
+    // DingoDB reports 0 for the regions that it does not measure.
+    const size = formatBytes(sizeBytes, locale.value)
+    return both(sizeBytes > 0 ? t('heatAdvice.cost.move', { size }) : t('heatAdvice.cost.moveAll'), undone)
+  }
+
+  return { finding, advice, cost }
+}

@@ -1,0 +1,102 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import type { VueWrapper } from '@vue/test-utils'
+import { beforeEach, expect, it } from 'vitest'
+import type { HeatMap, HeatTotals } from '../../../../src-main/shared/model/heat-map'
+import HeatVerdict from '../../../../src-renderer/screens/metrics/heat-advice/HeatVerdict.vue'
+import LoadPatterns from '../../../../src-renderer/screens/metrics/heat-advice/LoadPatterns.vue'
+import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { peopleKeyHex, someHeatTotals } from '../../../support/some-heat-totals'
+import { someOverview, someSession, someTile } from '../../support/cluster-scene'
+import { FakeApi } from '../../support/fake-api'
+import { remoteSession } from '../../support/remote-session'
+import { someDetail, someFields } from '../regions/some-detail'
+
+const stores = [1, 2, 3]
+const hotRange = someHeatTotals([
+  [860, stores, { middle: { key: peopleKeyHex('ada'), label: 'ada' } }],
+  [140, [2, 3, 1]],
+])
+const halves = someHeatTotals(
+  [
+    [200, [2, 3, 1]],
+    [260, stores],
+    [260, stores],
+    [100, [3, 1, 2]],
+    [180, stores],
+  ],
+  { regionCount: 600 },
+)
+
+let api: FakeApi
+let shown: VueWrapper
+beforeEach(() => {
+  api = new FakeApi()
+  api.answers.set('inspection.regionDetail', () => someDetail({}, [someFields(), someFields(), someFields()]))
+  return () => shown.unmount()
+})
+
+async function show(totals: HeatTotals, { session = someSession(), isZoomed = false, ...more } = {}) {
+  const map = { source: 'own', measure: 'writes', cells: [], totals, ...more } as unknown as HeatMap
+  shown = mount(HeatVerdict, { props: { map, isZoomed }, global: { plugins: [api.plugin()] }, attachTo: document.body })
+  useSessionStore(api.pinia).receive(session)
+  useOverviewStore(api.pinia).receive(someOverview([someTile(80_001)]))
+  await flushPromises()
+  return shown.text()
+}
+
+async function click(label: string) {
+  const buttons = [...document.querySelectorAll('button')]
+  buttons.find(({ textContent }) => textContent.trim() === label)!.click()
+  await flushPromises()
+}
+
+it('says where half of the writes go, and opens the transfer that helps', async () => {
+  const text = await show(halves)
+  expect(text).toMatch(/52\s% of all writes go to 2 of 600 regions: people, keys from b to d\./)
+  expect(text).toMatch(
+    /S1 leads the regions that get 70\s% of the writes\. Let S3 lead region 80002\..*copies no data/s,
+  )
+  api.answers.set('nodes.makeLeader', () => undefined)
+  await click('Transfer …')
+  await click('Transfer')
+  expect(api.calls.find(({ procedure }) => procedure === 'nodes.makeLeader')?.input).toMatchObject({ nodeId: 20_003 })
+})
+
+it('opens the split at the key that halves the load, and keeps it while the map changes', async () => {
+  expect(await show(hotRange)).toMatch(/Split region 80001 at ada.*stay on the same stores/s)
+  await click('Split …')
+  await shown.setProps({ map: { source: 'own', measure: 'writes', cells: [], totals: halves } })
+  await click('Split')
+  expect(api.calls.find(({ procedure }) => procedure === 'regions.split')?.input).toEqual({
+    regionId: 80_001,
+    key: { hex: '616461' },
+  })
+})
+
+it('does not promise that a split helps a remote cluster, and offers no change while that is read-only', async () => {
+  const given = { session: remoteSession(), source: 'remote', measure: 'entries' }
+  const text = await show(someHeatTotals([[900, stores]], { regionCount: 600 }), given)
+  expect(text).toMatch(/of all log entries.*These figures do not show which it is.*region split --middle 80001/s)
+  expect(text).not.toContain('Split …')
+})
+
+it('gives no advice for a part of the keys', async () => {
+  expect(await show(hotRange, { isZoomed: true })).toContain('Show all keys to get advice')
+  expect(shown.find('button').exists()).toBe(false)
+})
+
+it('starts and stops a pattern of the write load', async () => {
+  api.answers.set('tables.tree', () => [{ tables: [{ tableId: 7, name: 'people' }] }])
+  for (const name of ['tables.jobs', 'writeLoad.start', 'writeLoad.stop']) api.answers.set(name, () => [])
+  shown = mount(LoadPatterns, { global: { plugins: [api.plugin()] } })
+  useSessionStore(api.pinia).receive(someSession())
+  await shown.get('[value=hot-key]').setValue()
+  await flushPromises()
+  const input = { tableId: 7, rate: 'steady', pattern: 'hot-key' }
+  expect(api.calls.at(-1)).toEqual({ procedure: 'writeLoad.start', input })
+  useSessionStore(api.pinia).receive({ ...someSession(), writeLoad: input as never })
+  await flushPromises()
+  await shown.get('[value=off]').setValue()
+  expect(api.calls.at(-1)?.procedure).toBe('writeLoad.stop')
+})
