@@ -18,6 +18,7 @@ import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { isRaw, readKeys, readPair, readRowArgument } from './row-arguments'
 import type { NamedCells } from './table-rows'
 import { rowJson, shortCell, shownRow } from './table-rows'
+import { requestTimer, runAndPrintTimes, showTimeOption } from './time-option'
 
 /** Loaded lazily, because most tables have no vectors. */
 const vectorRows = () => import('./vector-rows')
@@ -47,6 +48,7 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
       name: 'retry-unknown',
       help: 'write again if the answer is lost; this may overwrite a newer value of another client',
     },
+    showTimeOption,
     ...writingOptions,
   ],
   async run(options, world) {
@@ -55,18 +57,26 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
     const ttlMs = options.wholeNumber('ttl', 1, Number.MAX_SAFE_INTEGER)
     return withTable(world, options, 'writes', async (client, { tables }) => {
       const vectors = await vectorTableOption(tables, options, world.signal)
-      if (vectors !== undefined) return (await vectorRows()).putVector(row, client, vectors, options, world)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined) {
+        const { putVector } = await vectorRows()
+        return runAndPrintTimes(timer, (timed) => putVector(row, timed, vectors, options, world))
+      }
       const words = await keyWords(tables, options, world.signal)
       const { keys, value } = pairOf(words)
       const names = await tables.catalogue()
       checkNotOfSql(words.encode(keys[0] ?? noBytes), names)
-      const storeKey = await keyWithValue(client, names, keys.map(words.encode), { signal: world.signal })
-      await writePair(client, storeKey, value, { ttlMs, signal: world.signal })
+      const storeKey = await timer.run(async () => {
+        const chosen = await keyWithValue(timer.client, names, keys.map(words.encode), { signal: world.signal })
+        await writePair(timer.client, chosen, value, { ttlMs, signal: world.signal })
+        return chosen
+      })
       if (options.flag('json')) {
         await world.output.write(
           jsonLine({ key: bytesJson(words.decode(storeKey)), storeKey: bytesJson(storeKey), written: true }),
         )
       }
+      await timer.print()
       return exitStatus.ok
     })
   },
@@ -86,16 +96,23 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
       help: 'write the exact bytes of the value to this file; - for standard output',
     },
     scalarsOption,
+    showTimeOption,
     ...clusterOptions,
   ],
   async run(options, world) {
     const keysOf = await readKeys(options, world)
     return withTable(world, options, 'reads', async (client, { tables }) => {
       const vectors = await vectorTableToRead(tables, options.text('table'), 'printed', options, world)
-      if (vectors !== undefined) return (await vectorRows()).getVector(client, vectors, options, world)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined) {
+        const { getVector } = await vectorRows()
+        return runAndPrintTimes(timer, (timed) => getVector(timed, vectors, options, world))
+      }
       const words = await keyWords(tables, options, world.signal, findTable)
       const names = await tables.catalogue()
-      const { key, storeKey, value } = await readFirst(client, names, words, keysOf(words), world.signal)
+      const { key, storeKey, value } = await timer.run(() =>
+        readFirst(timer.client, names, words, keysOf(words), world.signal),
+      )
       const found = value !== undefined
       const row = found && words.table && !isRaw(options) ? shownRow(words.table, storeKey, value) : undefined
       const file = options.text('output')
@@ -114,6 +131,7 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
       } else if (!found) {
         world.output.note(`The key ${shownKey(options, key)} has no value.`)
       }
+      await timer.print()
       return found ? exitStatus.ok : exitStatus.notFound
     })
   },
@@ -156,20 +174,25 @@ async function readFirst(
 const deleteCommand: Command = {
   details: `Exits with 0 even if the key had no value; --json shows whether it had one.
 In a table with columns, KEY is the value of its key column, or one value for each. In a vector table, it is the id.`,
-  options: [...keyOptions, keyFileOption, hexOption, ...writingOptions],
+  options: [...keyOptions, keyFileOption, hexOption, showTimeOption, ...writingOptions],
   async run(options, world) {
     const keysOf = await readKeys(options, world)
     return withTable(world, options, 'writes', async (client, { tables }) => {
       const vectors = await vectorTableOption(tables, options, world.signal)
-      if (vectors !== undefined) return (await vectorRows()).deleteVector(client, vectors, options, world)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined) {
+        const { deleteVector } = await vectorRows()
+        return runAndPrintTimes(timer, (timed) => deleteVector(timed, vectors, options, world))
+      }
       const words = await keyWords(tables, options, world.signal)
       const names = await tables.catalogue()
       // eslint-disable-next-line no-useless-assignment -- the compiler does not know that there is always a key
       let key: Uint8Array = noBytes
       let existed = false
       for (key of keysOf(words)) {
-        checkNotOfSql(words.encode(key), names)
-        ;({ existed } = await deletePair(client, words.encode(key), { signal: world.signal }))
+        const storeKey = words.encode(key)
+        checkNotOfSql(storeKey, names)
+        ;({ existed } = await timer.run(() => deletePair(timer.client, storeKey, { signal: world.signal })))
         if (existed) break
       }
       if (options.flag('json')) {
@@ -177,6 +200,7 @@ In a table with columns, KEY is the value of its key column, or one value for ea
       } else if (!existed) {
         world.output.note(`The key ${shownKey(options, key)} had no value.`)
       }
+      await timer.print()
       return exitStatus.ok
     })
   },

@@ -20,6 +20,7 @@ import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { incomplete, readByRegion } from './pairs-by-region'
 import type { NamedCells } from './table-rows'
 import { expectColumns, keysFrom, rowJson, shortCell, shownRow, textOrderNote } from './table-rows'
+import { requestTimer, runAndPrintTimes, showTimeOption } from './time-option'
 import { listVectors } from './vector-rows'
 
 /** Sorts after every key, because stores accept none of this length. */
@@ -41,6 +42,7 @@ In a vector table, START and END are ids.`,
     { name: 'keys', help: 'print keys without values' },
     { name: 'count', help: 'print only the number of pairs' },
     scalarsOption,
+    showTimeOption,
     ...clusterOptions,
   ],
   async run(options, world) {
@@ -49,7 +51,9 @@ In a vector table, START and END are ids.`,
     return withTable(world, options, 'reads', async (client, { tables }) => {
       const scalars = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'
       const vectors = await vectorTableToRead(tables, options.text('table'), scalars, options, world)
-      if (vectors !== undefined) return listVectors(limit, client, vectors, options, world)
+      const timer = await requestTimer(client, options, world)
+      if (vectors !== undefined)
+        return runAndPrintTimes(timer, (timed) => listVectors(limit, timed, vectors, options, world))
       const words = await keyWords(tables, options, signal, findTable)
       // With --hex, rows are pairs as well.
       const table = options.flag('hex') ? undefined : words.table
@@ -87,12 +91,15 @@ In a vector table, START and END are ids.`,
           output.progress(`Reading region ${String(regionId)}`)
         }
         const ranges = scanRanges(options, words, output)
-        failures = await readByRegion(client, names, ranges, { limit, keysOnly, signal, onRegion }, print)
+        failures = await timer.run(() =>
+          readByRegion(timer.client, names, ranges, { limit, keysOnly, signal, onRegion }, print),
+        )
       } finally {
         // Also what was read before an error.
         await flush()
       }
       if (options.flag('count')) await output.write(options.flag('json') ? jsonLine({ count }) : `${String(count)}\n`)
+      await timer.print()
       if (failures.length > 0) throw incomplete(failures)
       return exitStatus.ok
     })

@@ -19,6 +19,7 @@ import type { ParsedOptions } from './options'
 import { clusterOptions, refused } from './options'
 import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { textTable } from './shapes'
+import { requestTimer, showTimeOption } from './time-option'
 
 export const searchCommand: Command = {
   details: `Prints the nearest first. A smaller distance is always nearer: l2 is the square of the distance, inner-product and cosine are
@@ -38,6 +39,7 @@ export const searchCommand: Command = {
     { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it missed' },
     { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' },
     scalarsOption,
+    showTimeOption,
     ...clusterOptions,
   ],
   async run(options, world) {
@@ -48,7 +50,7 @@ export const searchCommand: Command = {
     const likeId = like === undefined ? undefined : parseVectorId(like)
     const words = list === '-' ? new TextDecoder().decode(await world.readStandardInput()) : (list ?? '')
     const explains = options.flag('explain')
-    const clash = ['exact', 'where'].find((option) => options.flag(option))
+    const clash = ['exact', 'where', 'time'].find((option) => options.flag(option))
     if (explains && clash !== undefined) throw refused(`--explain cannot be combined with --${clash}`)
     const limit = options.wholeNumber('limit', 1, explains ? WATCH_LIMITS.count : MOST_NEAREST - 1) ?? 10
     const efSearch = options.wholeNumber('ef', 1, 1_024)
@@ -74,13 +76,16 @@ export const searchCommand: Command = {
         await output.write(options.flag('json') ? jsonLine(watched) : `${explainedSearchText(watched)}\n`)
         return exitStatus.ok
       }
-      const found = await client.vectors.search(table, values, {
-        ...{ signal, efSearch, isRequested: true, withoutValues: true },
-        count: limit,
-        except: likeId,
-        isExact: options.flag('exact'),
-        where: readFilter(table, options),
-      })
+      const timer = await requestTimer(client, options, world)
+      const found = await timer.run(() =>
+        timer.client.vectors.search(table, values, {
+          ...{ signal, efSearch, isRequested: true, withoutValues: true },
+          count: limit,
+          except: likeId,
+          isExact: options.flag('exact'),
+          where: readFilter(table, options),
+        }),
+      )
       const rows = found.map(
         ({ id, distance, scalars }) =>
           [String(id), JSON.stringify(shortFloat(distance)), scalarCellsJson(scalars)] as const,
@@ -90,6 +95,7 @@ export const searchCommand: Command = {
         await output.write(`{"results":[${results.join()}]}\n`)
       } else if (rows.length === 0) output.note('No vector was found.')
       else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows)}\n`)
+      await timer.print()
       return exitStatus.ok
     })
   },

@@ -13,6 +13,8 @@ import { errorLine, exitStatus } from './command'
 import { withTable } from './connection'
 import type { ParsedOptions } from './options'
 import { refused, writingOptions } from './options'
+import type { RequestTimer } from './time-option'
+import { requestTimer, showTimeOption } from './time-option'
 
 const forms = [
   'begin',
@@ -42,11 +44,12 @@ const help = `Reads lines from FILE, or from standard input:
 To see how transactions affect each other, give them names: "a: begin", "b: begin", "a: put x 1", "b: get x".
 A line that fails does not end the command; its exit status is then 1. The transaction that the line belongs to cannot be
 committed any more: commit rolls it back. So does the end of the lines.
+--time shows the times of each transaction when it ends, without the time between its lines.
 The table must be for transactions: dingo-sandbox table create accounts --namespace x`
 
 export const txnCommand: Command = {
   details: help,
-  options: [...keyOptions, hexOption, ...writingOptions],
+  options: [...keyOptions, hexOption, showTimeOption, ...writingOptions],
   async run(options, world) {
     const [file] = options.words.length > 0 ? options.expectWords('FILE') : []
     const lines = file === undefined ? world.readLines() : linesOf(await world.readFile(file))
@@ -67,6 +70,7 @@ export const txnCommand: Command = {
           try {
             const answer = await session.run(line)
             if (answer !== undefined) await world.output.write(`${answer}\n`)
+            await session.printTimes(line)
           } catch (thrown) {
             if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
             const [name] = partsOf(line)
@@ -97,6 +101,8 @@ class TransactionSession {
   readonly #options: ParsedOptions
   readonly #world: CommandWorld
   readonly #open = new Map<string, Transaction>()
+  /** From `begin` until the times are printed. */
+  readonly #timers = new Map<string, RequestTimer>()
   /** Names of transactions with a line that failed. To commit the other lines could lose half of a transfer. */
   readonly #failed = new Set<string>()
   readonly #finishing: Array<Promise<void>> = []
@@ -118,12 +124,25 @@ class TransactionSession {
   async run(line: string): Promise<string | undefined> {
     const [name, text] = partsOf(line)
     try {
-      const answer = await this.#perform(name, parseStatement(forms, {}, text))
+      const statement = parseStatement(forms, {}, text)
+      const timer =
+        (this.#open.has(name) ? this.#timers.get(name) : undefined) ??
+        (await requestTimer(this.#client, this.#options, this.#world))
+      this.#timers.set(name, timer)
+      const answer = await timer.run(() => this.#perform(name, statement, timer.client))
       return answer === undefined || name === '' ? answer : `${name}: ${answer}`
     } catch (thrown) {
       this.#failed.add(name)
       throw thrown
     }
+  }
+
+  /** Call it after a line has succeeded. Prints the times of its transaction if that has ended. */
+  async printTimes(line: string): Promise<void> {
+    const [name] = partsOf(line)
+    if (this.#open.has(name)) return
+    await this.#timers.get(name)?.print()
+    this.#timers.delete(name)
   }
 
   /** Rolls back what is open and says so, and waits until locks are removed. @returns how many were open */
@@ -138,12 +157,16 @@ class TransactionSession {
     return open
   }
 
-  async #perform(name: string, { form, values }: TransactionStatement): Promise<string | undefined> {
+  async #perform(
+    name: string,
+    { form, values }: TransactionStatement,
+    client: ClusterClient,
+  ): Promise<string | undefined> {
     const [first = '', second = ''] = values
     if (form === 'begin' || form === 'begin pessimistic') {
       if (this.#open.has(name)) throw refused('The transaction has begun already', 'Write commit or rollback first')
       const isPessimistic = form === 'begin pessimistic'
-      this.#open.set(name, await this.#client.transactions.begin({ isPessimistic, signal: this.#world.signal }))
+      this.#open.set(name, await client.transactions.begin({ isPessimistic, signal: this.#world.signal }))
       this.#failed.delete(name)
       return undefined
     }

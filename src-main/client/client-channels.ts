@@ -11,6 +11,7 @@ import { NodeService } from '../rpc/generated/dingodb/node_pb'
 import { needsNodeRole } from '../rpc/reading-methods'
 import { guardRequest } from '../rpc/request-guard'
 import type { CallOptions, RpcChannel, RpcChannels } from '../rpc/rpc-channel'
+import type { OperationOptions } from './deadline'
 
 /**
  * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Closing it ends the
@@ -42,10 +43,13 @@ export class ClientChannels implements RpcChannels {
     if (this.#isClosed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
     return {
       address,
-      unary: (method, request, options) =>
-        this.isReadOnly || this.#isGuarded || canEndNodes(method.parent)
-          ? this.#callGuarded(address, method, request, options)
-          : this.#call(address, method, request, options),
+      unary: (method, request, options?: CallOptions & Pick<OperationOptions, 'stopwatch'>) => {
+        const send = () =>
+          this.isReadOnly || this.#isGuarded || canEndNodes(method.parent)
+            ? this.#callGuarded(address, method, request, options)
+            : this.#call(address, method, request, options)
+        return options?.stopwatch === undefined ? send() : options.stopwatch.call(method.name, send)
+      },
     }
   }
 

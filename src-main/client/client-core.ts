@@ -13,6 +13,7 @@ import { Deadline, lastError } from './deadline'
 import { RegionCaller } from './region-caller'
 import type { RegionRoute } from './region-route'
 import { RegionRouter } from './region-router'
+import type { Stopwatch } from './stopwatch'
 import { throttled } from './throttled-channels'
 import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
 import { compareBytes } from '../shared/bytes'
@@ -28,6 +29,15 @@ export interface MapOptions extends OperationOptions, Pick<CallOptions, 'onLeftO
   readonly onSlice?: CallOptions['onSlice']
 }
 
+interface ClientCoreOptions {
+  readonly clock: Clock
+  readonly random: Random
+  readonly channels: RpcChannels
+  readonly coordinators: CoordinatorChannel
+  readonly timeoutMs: number | undefined
+  readonly retryUnknown: boolean
+}
+
 export class ClientCore {
   readonly clock: Clock
   readonly random: Random
@@ -36,35 +46,43 @@ export class ClientCore {
   readonly caller: RegionCaller
   /** For reads that must not burden a cluster of others. */
   readonly throttledCaller: RegionCaller
-  /** Version 1 as soon as a store has refused version 2. */
-  scanVersion: 1 | 2 = 2
+  /** Scans use version 1 as soon as a store has refused version 2. */
+  readonly learned: { scanVersion: 1 | 2 }
   /** Refusals of InspectionService, by address and method: DingoDB's own nodes will never know it. */
-  readonly unknownInspections = new Map<string, SandboxError>()
+  readonly unknownInspections: Map<string, SandboxError>
+  readonly #options: ClientCoreOptions
+  readonly #stopwatch: Stopwatch | undefined
   readonly #router: RegionRouter
   readonly #timeoutMs: number
   readonly #mapTimeoutMs: number
-  #closed = false
+  readonly #state: { isClosed: boolean }
 
-  constructor(options: {
-    readonly clock: Clock
-    readonly random: Random
-    readonly channels: RpcChannels
-    readonly coordinators: CoordinatorChannel
-    readonly timeoutMs: number | undefined
-    readonly retryUnknown: boolean
-  }) {
+  /** @param timing see {@link timed} */
+  constructor(options: ClientCoreOptions, timing?: { readonly core: ClientCore; readonly stopwatch: Stopwatch }) {
+    this.#options = options
     this.clock = options.clock
     this.random = options.random
     this.channels = options.channels
     this.coordinators = options.coordinators
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#mapTimeoutMs = options.timeoutMs ?? MAP_TIMEOUT_MS
-    this.#router = new RegionRouter(options.coordinators)
+    this.#stopwatch = timing?.stopwatch
+    const core = timing?.core
+    this.learned = core?.learned ?? { scanVersion: 2 }
+    this.unknownInspections = core?.unknownInspections ?? new Map<string, SandboxError>()
+    this.#state = core === undefined ? { isClosed: false } : core.#state
+    this.#router = core === undefined ? new RegionRouter(options.coordinators) : core.#router
     const shared = { ...options, router: this.#router, leaders: new LeaderSearch(options.clock) }
-    this.caller = new RegionCaller({ ...shared, isWatched: true })
+    this.caller = core?.caller ?? new RegionCaller({ ...shared, isWatched: true })
     // Its calls wait in a queue, which says nothing about the leader.
-    const channels = throttled(options.channels, options.clock)
-    this.throttledCaller = new RegionCaller({ ...shared, channels, isWatched: false })
+    this.throttledCaller =
+      core?.throttledCaller ??
+      new RegionCaller({ ...shared, channels: throttled(options.channels, options.clock), isWatched: false })
+  }
+
+  /** Shares all that this one knows, so it makes the same calls. Its operations report to the stopwatch. */
+  timed(stopwatch: Stopwatch): ClientCore {
+    return new ClientCore(this.#options, { core: this, stopwatch })
   }
 
   /**
@@ -73,13 +91,14 @@ export class ClientCore {
    * @throws SandboxError CLIENT_CLOSED; CLIENT_TOO_LARGE if the budget is used up; INVALID_ARGUMENT for an invalid `timeoutMs`
    */
   deadline(options: OperationOptions, defaultTimeoutMs = this.#timeoutMs): Deadline {
-    if (this.#closed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
+    if (this.#state.isClosed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
     options.budget?.check()
     const timeoutMs = options.timeoutMs ?? defaultTimeoutMs
     if (!(timeoutMs >= 0)) {
       throw new SandboxError('INVALID_ARGUMENT', `Invalid timeout: ${String(timeoutMs)}. Use 0 ms or more.`)
     }
-    return new Deadline(this.clock, timeoutMs, options)
+    const stopwatch = this.#stopwatch
+    return new Deadline(this.clock, timeoutMs, stopwatch === undefined ? options : { stopwatch, ...options })
   }
 
   /** Waits while a split or merge moves the key. */
@@ -105,7 +124,9 @@ export class ClientCore {
     request: PlainFields<MessageShape<Input>>,
     deadline: Deadline,
   ): Promise<MessageShape<Output>> {
-    return this.coordinators.call(method, messageOf(method.input, request), deadline.callOptions())
+    return deadline.timed(method.name === 'TsoService' ? 'timestamp' : 'lookup', () =>
+      this.coordinators.call(method, messageOf(method.input, request), deadline.callOptions()),
+    )
   }
 
   /** Like {@link ask}, for answers with all regions of the cluster or of a store. */
@@ -175,7 +196,7 @@ export class ClientCore {
   }
 
   close(): void {
-    this.#closed = true
+    this.#state.isClosed = true
   }
 
   async #waitForRoute<Result>(

@@ -9,6 +9,7 @@ import { KvClient } from './kv-client'
 import { ClientChannels } from './client-channels'
 import { RegionClient } from './region-client'
 import { SchedulingClient } from './scheduling-client'
+import type { Stopwatch } from './stopwatch'
 import { StoreClient } from './store-client'
 import { TableClient } from './table-client'
 import { TransactionClient } from './transactions/transaction-client'
@@ -58,13 +59,22 @@ export class ClusterClient {
   readonly #channels: ClientChannels
   readonly #options: ClusterClientOptions
 
-  constructor(options: ClusterClientOptions) {
+  /** @param timing see {@link timed} */
+  constructor(
+    options: ClusterClientOptions,
+    timing?: { readonly client: ClusterClient; readonly stopwatch: Stopwatch },
+  ) {
     this.#options = options
-    const { clock, random, readOnly = false, retryUnknown = false, timeoutMs } = options
-    const channels = new ClientChannels(options.channels, options.addressMap ?? new AddressMap(), readOnly)
-    this.#channels = channels
-    const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
-    this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
+    if (timing === undefined) {
+      const { clock, random, readOnly = false, retryUnknown = false, timeoutMs } = options
+      const channels = new ClientChannels(options.channels, options.addressMap ?? new AddressMap(), readOnly)
+      this.#channels = channels
+      const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
+      this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
+    } else {
+      this.#channels = timing.client.#channels
+      this.#core = timing.client.#core.timed(timing.stopwatch)
+    }
     this.kv = new KvClient(this.#core)
     this.transactionalReads = new TransactionalReads(this.#core)
     this.transactions = new TransactionClient(this.#core, this.transactionalReads)
@@ -109,6 +119,11 @@ export class ClusterClient {
   observed(wrap: (channels: RpcChannels) => RpcChannels): ClusterClient {
     const channels = wrap({ to: (address) => this.#channels.to(address), close: () => Promise.resolve() })
     return new ClusterClient({ ...this.#options, channels, addressMap: undefined, readOnly: true })
+  }
+
+  /** The same client, with the same caches and calls, which reports their times. Use it within `stopwatch.run`, and do not close it. */
+  timed(stopwatch: Stopwatch): ClusterClient {
+    return new ClusterClient(this.#options, { client: this, stopwatch })
   }
 
   /** Call it when another cluster uses the same addresses. */

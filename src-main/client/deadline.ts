@@ -4,6 +4,7 @@ import type { Text } from '../shared/words/text'
 import { text } from '../shared/words/text'
 import type { Clock, Timer } from '../env'
 import type { CallObserver } from './call-observer'
+import type { Stopwatch } from './stopwatch'
 
 export interface OperationOptions {
   /** Includes retries. Default: the client's. */
@@ -17,6 +18,8 @@ export interface OperationOptions {
   readonly isRequested?: boolean | undefined
   /** For all answers together, also those of other operations: CLIENT_TOO_LARGE. Only for reads. */
   readonly budget?: Budget | undefined
+  /** Default: that of `ClusterClient.timed`. Set it to undefined for calls that the user does not wait for. */
+  readonly stopwatch?: Stopwatch | undefined
 }
 
 /** The time limit of one operation, shared by all its calls. */
@@ -25,6 +28,7 @@ export class Deadline {
   readonly signal: AbortSignal | undefined
   readonly traceId: string | undefined
   readonly observer: CallObserver | undefined
+  readonly stopwatch: Stopwatch | undefined
   readonly #isRequested: boolean | undefined
   readonly #budget: Budget | undefined
   readonly #clock: Clock
@@ -37,6 +41,7 @@ export class Deadline {
     this.signal = signal
     this.traceId = traceId
     this.observer = observer
+    this.stopwatch = options.stopwatch
     this.#isRequested = isRequested
     this.#budget = options.budget
     this.#endsAtMs = clock.monotonicMs() + timeoutMs
@@ -48,9 +53,14 @@ export class Deadline {
 
   /** Options for one call, which ends at the deadline or after `atMostMs`. */
   callOptions(atMostMs = Infinity): Required<OperationOptions> {
-    const { signal, traceId, observer } = this
+    const { signal, traceId, observer, stopwatch } = this
     const timeoutMs = Math.max(1, Math.min(atMostMs, this.remainingMs))
-    return { timeoutMs, signal, traceId, observer, isRequested: this.#isRequested, budget: this.#budget }
+    return { timeoutMs, signal, traceId, observer, stopwatch, isRequested: this.#isRequested, budget: this.#budget }
+  }
+
+  /** Runs a step, whose time belongs to one part of the request's times. */
+  timed<Result>(part: Parameters<Stopwatch['wait']>[0], step: () => Promise<Result>): Promise<Result> {
+    return this.stopwatch === undefined ? step() : this.stopwatch.wait(part, step)
   }
 
   after(delayMs: number, callback: () => void): Timer {
@@ -67,7 +77,7 @@ export class Deadline {
   async pause(delayMs: number, lastFailure: unknown, what: Text): Promise<void> {
     const remainingMs = this.remainingMs
     if (delayMs >= remainingMs) throw this.timedOut(lastFailure, what)
-    await this.#clock.sleep(delayMs, this.signal)
+    await this.timed('retry', () => this.#clock.sleep(delayMs, this.signal))
   }
 
   timedOut(lastFailure: unknown, what: Text): SandboxError {

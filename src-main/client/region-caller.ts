@@ -135,7 +135,9 @@ export class RegionCaller {
   /** Puts the leader into the cache, if one is found within a second. */
   async #findLeader(route: RegionRoute, attempt: Attempts): Promise<void> {
     const { remainingMs, signal } = attempt.deadline
-    const { leader, failure, isHopeless } = await this.#leaders.find(this.#groupOf(route), remainingMs, signal)
+    const { leader, failure, isHopeless } = await attempt.deadline.timed('lookup', () =>
+      this.#leaders.find(this.#groupOf(route), remainingMs, signal),
+    )
     if (leader !== undefined) {
       this.#router.cache.setLeader(route, leader)
       return

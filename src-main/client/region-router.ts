@@ -89,7 +89,7 @@ export class RegionRouter {
     request: ScanRequest,
     deadline: Deadline,
   ): Promise<{ readonly refused: readonly RegionRoute[]; readonly regionIds: readonly number[] }> {
-    const routes = await this.#scan(request, deadline.callOptions())
+    const routes = await deadline.timed('lookup', () => this.#scan(request, deadline.callOptions()))
     const refused = routes.filter((route) => !this.cache.put(route))
     return { refused, regionIds: routes.map(({ id }) => id) }
   }

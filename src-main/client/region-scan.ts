@@ -113,7 +113,7 @@ export interface RegionCursor {
 /** Stores return no more pairs than this in one page. */
 const MAX_PAGE_SIZE = 1_000
 /** Callers need not wait for it: stores close unused scans. */
-const RELEASE_OPTIONS = { timeoutMs: 1_000 }
+const releaseOptions = ({ stopwatch }: Deadline) => ({ timeoutMs: 1_000, stopwatch })
 
 /** Uses version 2 of the scan protocol if the store supports it. */
 export async function openRegionCursor(
@@ -122,12 +122,12 @@ export async function openRegionCursor(
   options: ScanOptions,
   deadline: Deadline,
 ): Promise<RegionCursor> {
-  if (core.scanVersion === 1) return openVersion1(core, range, options, deadline)
+  if (core.learned.scanVersion === 1) return openVersion1(core, range, options, deadline)
   try {
     return await openVersion2(core, range, options, deadline)
   } catch (thrown) {
     if (errnoOf(thrown) !== Errno.ENOT_SUPPORT) throw thrown
-    core.scanVersion = 1
+    core.learned.scanVersion = 1
     return openVersion1(core, range, options, deadline)
   }
 }
@@ -177,7 +177,7 @@ async function openVersion2(
     async release() {
       if (!open) return
       open = false
-      checked(await channel.unary(service.kvScanReleaseV2, { context, scanId }, RELEASE_OPTIONS))
+      checked(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions(deadline)))
     },
   }
 }
@@ -225,7 +225,7 @@ async function openVersion1(
     async release() {
       if (released) return
       released = true
-      checked(await channel.unary(service.kvScanRelease, { context, scanId }, RELEASE_OPTIONS))
+      checked(await channel.unary(service.kvScanRelease, { context, scanId }, releaseOptions(deadline)))
     },
   }
 }

@@ -1,5 +1,6 @@
 import type { Epoch } from '../shared/model/epoch'
 import type { RequestTrace } from '../tracing/trace-probe'
+import type { WriteMoments } from './write-data'
 
 /**
  * How a read proves that it is up to date, strongest first:
@@ -11,6 +12,14 @@ import type { RequestTrace } from '../tracing/trace-probe'
 export type ReadMode = 'read-index' | 'lease' | 'leader' | 'local'
 export const readModes: readonly ReadMode[] = ['read-index', 'lease', 'leader', 'local']
 
+/** Where a request spent its time in the engine. */
+export interface EngineTimes {
+  /** Of its last log entry. Undefined for reads, and for an engine without a log. */
+  write: WriteMoments | undefined
+  /** How long it waited for the proof that the replica is up to date. */
+  confirmMs: number
+}
+
 export interface EngineContext {
   readonly regionId: number
   /** Checked again when the command is applied. */
@@ -21,4 +30,6 @@ export interface EngineContext {
   readonly signal?: { readonly aborted: boolean } | undefined
   /** Undefined if not traced. */
   readonly trace?: RequestTrace | undefined
+  /** The engine fills it in. */
+  readonly times?: EngineTimes | undefined
 }

@@ -1,3 +1,4 @@
+import type { CommitMoment } from '../raft/node/recent-commits'
 import type { KeyValue } from '../shared/bytes'
 import type { KeyRange } from '../shared/model/key-range'
 import type { EncodedVector } from './vectors/vector-records'
@@ -105,6 +106,8 @@ export interface WriteResult {
 /** Monotonic times of the steps of a write. */
 export interface WriteMoments {
   readonly proposedMs: number
+  /** Undefined if unknown. */
+  readonly commit?: CommitMoment | undefined
   /** When its batch began to be applied. */
   readonly applyBeganMs: number
   readonly storeWriteMs: number

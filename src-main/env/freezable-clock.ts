@@ -35,6 +35,11 @@ export class FreezableClock implements Clock, Freezer {
     return this.#frozenAtMs !== undefined
   }
 
+  /** For how long it has stood still so far. */
+  get frozenMs(): number {
+    return this.#frozenMs + (this.#frozenAtMs === undefined ? 0 : this.#clock.monotonicMs() - this.#frozenAtMs)
+  }
+
   freeze(): void {
     if (this.isFrozen) return
     this.#frozenAtMs = this.#clock.monotonicMs()

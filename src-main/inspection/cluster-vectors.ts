@@ -15,6 +15,7 @@ import type { VectorListOptions } from '../client/vectors/vector-reads'
 import { areScalarsSafe } from '../client/vectors/vector-reads'
 import { managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
+import { timeRequest } from './time-request'
 import type { SearchSubject, SimilarVectors, VectorPage, WaitingForRegion } from './vector-answers'
 import { SearchWatching } from './watch-searches'
 
@@ -68,11 +69,14 @@ export class ClusterVectors {
   /** @param from the lowest id */
   async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
     const table = await this.table(tableId)
-    const rows = await firstVectors(this.#reader.client(), table, { start: from, limit: limit + 1 })
+    const { result: rows, times } = await this.#timedRead((client) =>
+      firstVectors(client, table, { start: from, limit: limit + 1 }),
+    )
     return {
       rows: rows.slice(0, limit).map(shortened),
       next: rows[limit]?.id,
       lacksScalars: table.withoutScalars === true,
+      times,
     }
   }
 
@@ -92,8 +96,10 @@ export class ClusterVectors {
     try {
       const { like, values } = await this.#resolve(table, subject, options)
       const lacksScalars = table.withoutScalars === true
-      const found = await this.#reader.client().vectors.search(table, values, { ...options, count, except: like?.id })
-      return { values, like, rows: found.map(shortened), lacksScalars }
+      const { result: found, times } = await this.#timedRead(({ vectors }) =>
+        vectors.search(table, values, { ...options, count, except: like?.id }),
+      )
+      return { values, like, rows: found.map(shortened), lacksScalars, times }
     } catch (thrown) {
       const waitsFor = obstacleOf(thrown)
       if (waitsFor === undefined) throw thrown
@@ -149,6 +155,11 @@ export class ClusterVectors {
     const row = await this.#wholeRow(table, id)
     if (row !== undefined) await this.#changing(this.#writer().vectors.delete(table, [id]))
     return row
+  }
+
+  /** Only the writer's clock shows whether the debugger has paused the cluster. */
+  #timedRead<Result>(read: (client: ClusterClient) => Promise<Result>) {
+    return timeRequest(this.#reader.client(), read, this.#writer().clock)
   }
 
   async #listed(tableId: number) {

@@ -1,6 +1,7 @@
 import type { KeyValue } from '../shared/bytes'
 import { keyAfter } from '../shared/bytes'
 import { hexToBytes } from '../shared/hex'
+import type { RequestTimes } from '../shared/request-times'
 import { SandboxError } from '../shared/sandbox-error'
 import { parseVectorId } from '../shared/row-files/vector-json'
 import type { RowFileFormat } from '../shared/row-files/file-table'
@@ -30,6 +31,7 @@ import { keyViewOf } from './key-view'
 import type { RowTable, RowView } from './row-view'
 import { rowTable, rowView } from './row-view'
 import { keyWithValue, readValue } from './scan-pairs'
+import { timeRequest } from './time-request'
 import { deletePair, replacePair, restoreRow, writePair } from './write-pair'
 import type { KeyLine, KeyLineChoice } from './key-line'
 import { keyLine } from './key-line'
@@ -58,6 +60,8 @@ export interface ValueView {
   /** Undefined without a value, and for a pair without columns. */
   readonly row: RowView | undefined
   readonly table: RowTable | undefined
+  /** Of reading the value. */
+  readonly times: RequestTimes
 }
 
 /** The outcome of undoing a deletion. */
@@ -65,6 +69,7 @@ export interface RestoreView {
   /** Nothing is restored if the key was `rewritten` since, or the old value has `expired`. */
   readonly result: 'restored' | 'rewritten' | 'expired'
   readonly tookMs: number
+  readonly times: RequestTimes
 }
 
 /** The prefixes that select keys of a table in the store. */
@@ -129,8 +134,8 @@ export class ClusterKeyspaceViews {
     const client = this.#client()
     const names = await this.#reader.catalogue()
     const startedAtMs = this.#reader.clock.monotonicMs()
-    const page = await readPairs(client, names, request)
-    return { ...page, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
+    const { result: page, times } = await timeRequest(client, (timed) => readPairs(timed, names, request))
+    return { ...page, times, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
   }
 
   /** A whole value of any size; undefined if there is none. */
@@ -138,8 +143,8 @@ export class ClusterKeyspaceViews {
     const client = this.#client()
     const key = await keyOfInput(input, this.#reader)
     const names = await this.#reader.catalogue()
-    const [value, [region]] = await Promise.all([
-      readValue(client, names, key),
+    const [{ result: value, times }, [region]] = await Promise.all([
+      timeRequest(client, (timed) => readValue(timed, names, key)),
       client.regions.scan({ start: key, end: keyAfter(key) }),
     ])
     const view = keyViewOf(key, names)
@@ -150,6 +155,7 @@ export class ClusterKeyspaceViews {
       regionId: region?.id,
       row: value && rowView(table, key, value),
       table: table && rowTable(table),
+      times,
     }
   }
 
@@ -211,8 +217,10 @@ export class ClusterKeyspaceViews {
 
   /** @param timeToLiveMs undefined: never expires */
   async put(input: KeyInput, value: Uint8Array, timeToLiveMs: number | undefined) {
-    const { tookMs } = await this.#write(input, (client, key) => writePair(client, key, value, { ttlMs: timeToLiveMs }))
-    return { tookMs }
+    const { tookMs, times } = await this.#write(input, (client, key) =>
+      writePair(client, key, value, { ttlMs: timeToLiveMs }),
+    )
+    return { tookMs, times }
   }
 
   /** When the key expires: wall time in ms; null: never; undefined if the cluster does not report it. */
@@ -223,8 +231,8 @@ export class ClusterKeyspaceViews {
 
   /** @returns the timestamp that identifies the deletion for {@link restore} */
   async delete(input: KeyInput) {
-    const { result, tookMs } = await this.#write(input, (client, key) => deletePair(client, key))
-    return { timestamp: result.timestamp, tookMs }
+    const { result, tookMs, times } = await this.#write(input, (client, key) => deletePair(client, key))
+    return { timestamp: result.timestamp, tookMs, times }
   }
 
   /**
@@ -259,7 +267,7 @@ export class ClusterKeyspaceViews {
   /** Writes the value if the present one is `expected`; undefined: if there is none. */
   async compareAndSet(input: KeyInput, expected: Uint8Array | undefined, value: Uint8Array, expiry: WantedExpiry = {}) {
     const { timeToLiveMs, expiresAtMs } = expiry
-    const { result, tookMs } = await this.#write(input, async (client, key) => {
+    const { result, tookMs, times } = await this.#write(input, async (client, key) => {
       const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
       const atMs = expiresAtMs ?? (keepsExpiry ? await expiryOf(client, key) : undefined)
       return replacePair(client, key, expected, value, {
@@ -267,7 +275,7 @@ export class ClusterKeyspaceViews {
         expiresAtMs: atMs ?? undefined,
       })
     })
-    return { isSet: result, tookMs }
+    return { isSet: result, tookMs, times }
   }
 
   async #view(key: Uint8Array): Promise<KeyView> {
@@ -285,8 +293,8 @@ export class ClusterKeyspaceViews {
     // A read-only client refuses every change.
     if (this.#reader.isRemote && !client.isReadOnly) checkNotOfSql(key, await this.#reader.catalogue())
     const startedAtMs = this.#reader.clock.monotonicMs()
-    const result = await write(client, key)
-    return { result, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
+    const { result, times } = await timeRequest(client, (timed) => write(timed, key))
+    return { result, times, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
   }
 }
 

@@ -1,4 +1,5 @@
 import type { NearRow, VectorRow } from '../shared/model/vector-row'
+import type { RequestTimes } from '../shared/request-times'
 
 /** The query of a search: a row of the table, by id or name, or a vector. */
 export type SearchSubject = { readonly id: bigint } | { readonly name: string } | { readonly values: readonly number[] }
@@ -10,6 +11,7 @@ export interface VectorPage {
   readonly next: bigint | undefined
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
   readonly lacksScalars: boolean
+  readonly times?: RequestTimes
 }
 
 /** The result of a search. */
@@ -23,6 +25,8 @@ export interface SimilarVectors {
   readonly rows: readonly NearRow[]
   /** See {@link VectorPage}. */
   readonly lacksScalars: boolean
+  /** Of the search, without reading the row that was searched for. */
+  readonly times?: RequestTimes
 }
 
 /** A region cannot answer yet, but a later call may succeed. */

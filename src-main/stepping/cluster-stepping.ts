@@ -1,9 +1,12 @@
 import { create } from '@bufbuild/protobuf'
 import type { VectorRow } from '../shared/model/vector-row'
+import type { RequestTimes } from '../shared/request-times'
 import type { OperationName } from '../shared/stages'
 import { textOfBytes } from '../shared/visible-text'
 import type { ClusterClientOptions, VectorTable } from '../client/cluster-client'
 import { ClusterClient } from '../client/cluster-client'
+import type { RegionRoute } from '../client/region-route'
+import { Stopwatch } from '../client/stopwatch'
 import { keyOfVector } from '../client/vectors/vector-table'
 import type { Clock, Random } from '../env'
 import { FreezableClock } from '../env/freezable-clock'
@@ -160,19 +163,24 @@ export class ClusterStepping {
   async #send(composed: ComposedOperation, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
     let regionId: number | undefined
     let key = textOfBytes(composed.firstKey)
+    const ended: { times?: RequestTimes } = {}
     const reportRoute = () => {
-      onRouted({ regionId, key })
+      onRouted({ regionId, key, ...ended })
     }
     reportRoute()
     void this.#nameOf(composed.firstKey).then((name) => {
       key = name ?? key
       reportRoute()
     })
-    await runComposed(this.client, composed, trace, (route) => {
+    const onRoute = (route: RegionRoute) => {
       regionId = route.id
       this.#places.learn(route)
       reportRoute()
-    })
+    }
+    const stopwatch = new Stopwatch(this.client.clock)
+    await runComposed(this.client, composed, trace, onRoute, stopwatch)
+    ended.times = stopwatch.times
+    reportRoute()
   }
 
   async #nameOf(key: Uint8Array): Promise<string | undefined> {

@@ -7,6 +7,7 @@ import type { RequestTrace } from '../tracing/trace-probe'
 import { stage } from '../tracing/stage'
 import { bytesDatum, jsonDatum } from '../tracing/stage-data'
 import { epochText } from '../shared/model/epoch'
+import { Stopwatch } from '../client/stopwatch'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { Text } from '../shared/words/text'
@@ -25,6 +26,7 @@ export async function runComposed(
   operation: ComposedOperation,
   trace: RequestTrace,
   onRouted: (route: RegionRoute) => void,
+  stopwatch = new Stopwatch(client.clock),
 ): Promise<void> {
   let tellAnswer = (): void => undefined
   const answered = new Promise<void>((resolve) => (tellAnswer = resolve))
@@ -46,7 +48,7 @@ export async function runComposed(
       await stage(trace, routed.stage, describe, () => undefined)
     },
   }
-  const [outcome] = await Promise.allSettled([operation.run(client, observer)])
+  const [outcome] = await Promise.allSettled([stopwatch.run(() => operation.run(client.timed(stopwatch), observer))])
   const { answer } = operation
   const describe = () => ({
     before:

@@ -1,3 +1,4 @@
+import type { RequestTimes } from '../shared/request-times'
 import type { StepReplicas } from '../shared/request-steps'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from './breakpoint'
@@ -35,6 +36,8 @@ export interface TraceSummary {
   readonly state: 'running' | 'held' | 'done' | 'failed' | 'unknown'
   readonly error: SerializedSandboxError | undefined
   readonly stageCount: number
+  /** Only of a request that was composed here, once it has succeeded. */
+  readonly times?: RequestTimes | undefined
 }
 
 /** In which the clocks of the nodes were stopped, in wall time. `toMs` is undefined while they are. */

@@ -16,6 +16,8 @@ import { bytes, FakeCluster } from '../client/support/fake-cluster'
 await Promise.all([
   ...commands.map((command) => command.load()),
   import('../../src-main/inspection/saved-cluster/open-saved-cluster'),
+  import('../../src-main/client/stopwatch'),
+  import('../../src-main/cli/time-lines'),
 ])
 
 /** The result of a command. */

@@ -137,3 +137,11 @@ describe('when the user interrupts it', () => {
     expect((await cluster.run(running)).stderr).toMatch(/^Finishing the commit\./)
   })
 })
+
+it('shows the times of each transaction when it ends', async () => {
+  line.files.set('script', Buffer.from('a: begin\nb: begin\na: put Anna 90\nb: get Ben\na: commit\nb: rollback\n'))
+  const { stdout, stderr } = await cluster.run(line.run('txn', 'script', '--table', 'accounts', '--time'))
+  expect(stdout).toBe('b: (no row)\na: committed\nb: rolled back\n')
+  expect(stderr.match(/^\[/gm)).toHaveLength(2)
+  expect(stderr.match(/^ # Commit/gm)).toHaveLength(1)
+})

@@ -84,7 +84,7 @@ export class TransactionClient {
         if (!SandboxError.is(thrown, 'CLIENT_CONFLICT')) throw thrown
         const pauseMs = retryPauseMs(attempts, this.#core.random)
         if (pauseMs >= deadline.remainingMs) throw thrown
-        await this.#core.clock.sleep(pauseMs, deadline.signal)
+        await deadline.timed('retry', () => this.#core.clock.sleep(pauseMs, deadline.signal))
       }
     }
   }

@@ -253,7 +253,7 @@ export class TransactionCommit {
     const finish = async (...region: Parameters<typeof call>) => {
       await call(...region)
     }
-    const options = { timeoutMs: FINISH_WITHIN_MS, observer }
+    const options = { timeoutMs: FINISH_WITHIN_MS, observer, stopwatch: undefined }
     await forEachRegion(this.#core, writes, keyOf, options, finish, MOST_KEYS_OF_CALL).catch(() => undefined)
   }
 }

@@ -361,7 +361,7 @@ export class Transaction {
     const beat = { primaryLock, startTs: this.startTs, adviseLockTtl: this.lockTtl }
     const { txnHeartBeat } = StoreService.method
     try {
-      const deadline = this.#core.deadline({ timeoutMs })
+      const deadline = this.#core.deadline({ timeoutMs, stopwatch: undefined })
       await callRegion(this.#core, txnHeartBeat, primaryLock, (context) => ({ context, ...beat }), deadline)
     } catch (thrown) {
       // Otherwise the transaction finds out at its commit.

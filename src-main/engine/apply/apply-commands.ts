@@ -36,7 +36,7 @@ export type ApplyResult =
       /** Undefined if not measured. */
       readonly moments?: Readonly<ApplyMoments> | undefined
     }
-  | { readonly kind: 'answered'; readonly answer: TransactionAnswer }
+  | { readonly kind: 'answered'; readonly answer: TransactionAnswer; readonly moments?: Readonly<ApplyMoments> }
   /** Refused on every replica, without a change. */
   | { readonly kind: 'refused'; readonly error: SandboxError }
   /** A leader's first entry, or a membership change. */
@@ -80,7 +80,8 @@ export async function applyCommands(
       return { kind: 'refused', error }
     }
     if (command.transaction !== undefined) {
-      return applyTransaction(command.transaction, keys, changes, region, terms?.[position])
+      const outcome = applyTransaction(command.transaction, keys, changes, region, terms?.[position])
+      return outcome.kind === 'answered' && moments !== undefined ? { ...outcome, moments } : outcome
     }
     const result = applyCommand(command, changes, region, moments)
     if (result.kind === 'applied' && result.ts > maxAppliedTs) maxAppliedTs = result.ts

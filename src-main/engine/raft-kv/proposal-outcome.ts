@@ -2,28 +2,42 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import { assert } from '../../shared/assert'
 import type { Applied, ProposalResult, Refused } from '../../raft/node/outcome'
+import type { RaftNode } from '../../raft/node/raft-node'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ApplyResult } from '../apply/apply-commands'
 import { notLeader, replicaEnded, shortageOf } from '../engine-errors'
 import type { TransactionAnswer } from '../transactions/decide-transaction'
-import type { WriteResult } from '../write-data'
+import type { WriteMoments, WriteResult } from '../write-data'
 import { markCovered } from '../../shared/coverage-points'
 
 /**
+ * Undefined unless the command was applied and measured.
+ *
  * @param proposedMs monotonic time of the proposal in ms
- * @throws SandboxError DINGODB_ERROR, see `Engine.write`
  */
+export function writeMomentsOf(
+  outcome: ProposalResult<ApplyResult>,
+  proposedMs: number,
+  node: Pick<RaftNode<ApplyResult>, 'commitOf'>,
+): WriteMoments | undefined {
+  const moments = outcome.kind === 'applied' && 'moments' in outcome.result ? outcome.result.moments : undefined
+  if (outcome.kind !== 'applied' || moments === undefined) return undefined
+  const { applyBeganMs, storeWriteMs, appliedMs } = moments
+  return { proposedMs, commit: node.commitOf(outcome.index), applyBeganMs, storeWriteMs, appliedMs }
+}
+
+/** @throws SandboxError DINGODB_ERROR, see `Engine.write` */
 export function toWriteResult(
   regionId: number,
   outcome: ProposalResult<ApplyResult>,
-  proposedMs: number,
   failure: SandboxError | undefined,
+  moments?: WriteMoments,
 ): WriteResult {
   const { result, index, term } = appliedOf(regionId, outcome, failure)
   if (result.kind !== 'applied') return { ts: 0n, keyStates: [], entry: { index, term } }
-  const { ts, keyStates, moments } = result
-  return { ts, keyStates, entry: { index, term }, moments: moments && { proposedMs, ...moments } }
+  const { ts, keyStates } = result
+  return { ts, keyStates, entry: { index, term }, moments }
 }
 
 /** @throws SandboxError DINGODB_ERROR, see `Engine.transact` */

@@ -154,8 +154,10 @@ export class RaftKvEngine implements Engine {
 
   async newReader(context: EngineContext): Promise<EngineReader> {
     const closedAt = context.readMode === 'local' ? this.#closed.safePointOf(context.regionId) : undefined
-    const bounds = closedAt === undefined ? (await this.#readable(context)).machine : { safePoint: closedAt }
     const { clock } = this.#options.env
+    const askedMs = clock.monotonicMs()
+    const bounds = closedAt === undefined ? (await this.#readable(context)).machine : { safePoint: closedAt }
+    if (context.times !== undefined) context.times.confirmMs += clock.monotonicMs() - askedMs
     return new MvccReader(
       this.#store,
       () => clock.wallTimeMs(),

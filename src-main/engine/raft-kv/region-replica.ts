@@ -184,7 +184,6 @@ export class RegionReplica {
   async changeRegion({ epoch, trace }: EngineContext, change: RegionChange): Promise<void> {
     await this.#alone(async () => {
       const command = encodeRegionChange(this.regionId, epoch, change)
-      const proposedMs = this.#clock.monotonicMs()
       const describe = () => ({
         before: [bytesDatum('command', 'dingodb.pb.raft.RaftCmdRequest', command)],
         cause: text('causes.raft.propose'),
@@ -192,7 +191,7 @@ export class RegionReplica {
       const outcome = await stageOfEntry(trace, this.regionId, 'raftNode.propose', describe, (appended) =>
         this.node.propose(command, appended),
       )
-      toWriteResult(this.regionId, outcome, proposedMs, this.failure)
+      toWriteResult(this.regionId, outcome, this.failure)
     })
   }
 
@@ -205,13 +204,14 @@ export class RegionReplica {
     return term
   }
 
-  async #proposeTransaction({ trace, signal }: EngineContext, command: Uint8Array): Promise<TransactionAnswer> {
+  async #proposeTransaction({ trace, signal, times }: EngineContext, command: Uint8Array): Promise<TransactionAnswer> {
     const begin = () => {
       if (signal?.aborted === true) throw givenUp(this.regionId)
     }
-    return this.writes.proposeAndAnswer(trace, command, begin, (outcome) =>
-      toTransactionAnswer(this.regionId, outcome, this.failure),
-    )
+    return this.writes.proposeAndAnswer(trace, command, begin, (outcome, moments) => {
+      if (times !== undefined) times.write = moments
+      return toTransactionAnswer(this.regionId, outcome, this.failure)
+    })
   }
 
   #findNode(): RaftNode<ApplyResult> {

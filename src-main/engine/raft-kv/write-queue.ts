@@ -14,8 +14,8 @@ import type { EngineContext } from '../engine-context'
 import { givenUp, notLeader } from '../engine-errors'
 import { text } from '../../shared/words/text'
 import type { TimestampProvider } from '../engine'
-import type { WriteDatum, WriteResult } from '../write-data'
-import { proposalError, toWriteResult } from './proposal-outcome'
+import type { WriteDatum, WriteMoments, WriteResult } from '../write-data'
+import { proposalError, toWriteResult, writeMomentsOf } from './proposal-outcome'
 import type { RegionLeadership } from './region-leadership'
 import type { RegionStateMachine } from './region-state-machine'
 import { markCovered } from '../../shared/coverage-points'
@@ -24,7 +24,7 @@ export interface WriteQueueOptions {
   readonly regionId: number
   readonly clock: Pick<Clock, 'monotonicMs'>
   /** @throws SandboxError DINGODB_ERROR if it has ended */
-  readonly findNode: () => Pick<RaftNode<ApplyResult>, 'propose'>
+  readonly findNode: () => Pick<RaftNode<ApplyResult>, 'propose' | 'commitOf'>
   readonly leadership: RegionLeadership
   readonly timestamps: Pick<TimestampProvider, 'next'>
   readonly machine: Pick<RegionStateMachine, 'maxAppliedTs'>
@@ -67,10 +67,9 @@ export class WriteQueue {
   }
 
   async write(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
-    const { regionId, clock, leadership, failure } = this.#options
+    const { regionId, leadership, failure } = this.#options
     const { epoch, trace, signal } = context
     let turn: Turn | undefined
-    let proposedMs = 0
     try {
       const command = await stage(
         trace,
@@ -98,10 +97,9 @@ export class WriteQueue {
           if (!leadership.isReady || leadership.term !== turn?.term) {
             throw this.#refusal?.() ?? notLeader(regionId, leadership.leader)
           }
-          proposedMs = clock.monotonicMs()
           turn.end()
         },
-        (outcome) => toWriteResult(regionId, outcome, proposedMs, failure()),
+        (outcome, moments) => toWriteResult(regionId, outcome, failure(), moments),
       )
     } finally {
       turn?.end()
@@ -117,9 +115,10 @@ export class WriteQueue {
     trace: RequestTrace | undefined,
     command: Uint8Array,
     begin: () => void,
-    answer: (outcome: ProposalResult<ApplyResult>) => Answer,
+    answer: (outcome: ProposalResult<ApplyResult>, moments: WriteMoments | undefined) => Answer,
   ): Promise<Answer> {
-    const { regionId, findNode } = this.#options
+    const { regionId, clock, findNode } = this.#options
+    let proposedMs = 0
     const node = await stage(
       trace,
       'raftManager.route',
@@ -133,17 +132,19 @@ export class WriteQueue {
       () => ({ before: [commandDatum(command)], cause: text('causes.raft.propose') }),
       (appended) => {
         begin()
+        proposedMs = clock.monotonicMs()
         return node.propose(command, appended)
       },
     ).catch((thrown: unknown) => {
       throw proposalError(regionId, thrown)
     })
-    if (outcome.kind !== 'applied') return answer(outcome)
+    if (outcome.kind !== 'applied') return answer(outcome, undefined)
+    const moments = writeMomentsOf(outcome, proposedMs, node)
     return stage(
       trace,
       'closure.run',
       () => ({ before: [], cause: text('causes.closure.run') }),
-      () => answer(outcome),
+      () => answer(outcome, moments),
     )
   }
 

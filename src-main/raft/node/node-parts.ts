@@ -9,6 +9,7 @@ import { DataLossGuard } from './node-recovery'
 import { Outbox } from './outbox'
 import type { NodeContext } from './raft-node-options'
 import { createCore } from './raft-node-options'
+import { RecentCommits } from './recent-commits'
 import type { SnapshotStore } from './snapshot/snapshot-store'
 import type { AppliedState } from './state-machine'
 
@@ -23,6 +24,7 @@ export interface NodeParts<Result> {
   readonly catchUpReader: CatchUpReader
   readonly dataLoss: DataLossGuard
   readonly time: MemberTime<Result>
+  readonly commits: RecentCommits
 }
 
 /**
@@ -45,5 +47,6 @@ export function createNodeParts<Result>(
   const snapshots: GroupSnapshots = new GroupSnapshots(context, { core, applyQueue, outbox }, store)
   const dataLoss = new DataLossGuard(context.log, context.lostBeforeTerm)
   const time = new MemberTime(context, { core, requests, outbox, applyQueue, snapshots, dataLoss })
-  return { core, requests, outbox, logWriter, applyQueue, snapshots, catchUpReader, dataLoss, time }
+  const commits = new RecentCommits(context.env.clock)
+  return { commits, core, requests, outbox, logWriter, applyQueue, snapshots, catchUpReader, dataLoss, time }
 }

@@ -67,13 +67,16 @@ export class RaftLoop<Result> {
 
   /** Reports finished work to the core, and sends the votes and acknowledgements that waited for the disk. */
   #advance(responses: readonly Message[]): void {
-    const { core, time, snapshots } = this.#parts
+    const { core, time, snapshots, commits } = this.#parts
     time.wake()
     const appliedBefore = core.appliedIndex
     for (const response of responses) {
       if (response.to !== core.id) this.#sendToMember(response)
       else if (response.type === 'MsgSnapStatus') core.reportSnapshot(response.from, !response.reject)
-      else core.step(response)
+      else {
+        core.step(response)
+        commits.stepped(response, core)
+      }
     }
     if (core.appliedIndex === appliedBefore) return
     this.#context.log.releaseUpTo(core.appliedIndex)

@@ -22,6 +22,7 @@ import type { ProposalResult, ReadResult, Refused, TransferResult } from './outc
 import { toNodeError, nodeStopped, notLeading } from './outcome'
 import { refusalOfProposal } from './proposals'
 import { RaftLoop } from './raft-loop'
+import type { CommitMoment } from './recent-commits'
 import type { NodeContext, RaftNodeOptions } from './raft-node-options'
 import { resolveSettings } from './raft-node-options'
 import type { Lifecycle, RaftNodeStatus } from './raft-node-status'
@@ -180,6 +181,11 @@ export class RaftNode<Result> {
     }
   }
 
+  /** When and through whom this leader committed a recent entry; undefined if that is unknown. */
+  commitOf(index: number): CommitMoment | undefined {
+    return this.#parts.commits.of(index)
+  }
+
   #step(from: NodeId, message: Message): void {
     const { inbox, observer, onChange } = this.#context
     const { core, time, dataLoss, snapshots } = this.#parts
@@ -190,6 +196,7 @@ export class RaftNode<Result> {
       // A leader may use its lease for another member's read.
       if (message.type === 'MsgReadIndex') time.updateLeaseTime()
       const refusal = core.step(message)
+      this.#parts.commits.stepped(message, core)
       if (message.type === 'MsgHeartbeat' && message.from === core.leader) this.#heartbeats++
       if (refusal !== undefined) observer?.refused?.(from, { kind: 'raft', regionId: this.regionId, message }, refusal)
       if (message.type === 'MsgSnap') {

@@ -94,7 +94,7 @@ export async function timedWrite(
   call.writeStartedMs = clock.monotonicMs()
   call.serviceTrace?.validated(call.region)
   const result = await storage.writeToRegion(call, datum)
-  call.writeMoments = result.moments
+  call.times.write = result.moments
   return result
 }
 

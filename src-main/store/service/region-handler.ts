@@ -1,8 +1,7 @@
 import type { DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
-import type { WriteMoments } from '../../engine/write-data'
+import type { EngineTimes } from '../../engine/engine-context'
 import type { Clock } from '../../env/clock'
 import type { CallContext, UnaryHandler } from '../../rpc/call'
-import type { ResponseInfoSchema } from '../../rpc/generated/dingodb/common_pb'
 import { dingoError } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { isTransactional } from '../../engine/transactions/transaction-records'
@@ -28,6 +27,7 @@ import type { ReadThrottle, RequestKind, RequestsInFlight } from './requests-in-
 import type { ScanSessions } from './scan-sessions'
 import type { ServiceTrace } from './service-trace'
 import { beginRequestTrace } from './service-trace'
+import { timeInfoOf } from './time-info'
 import type { TransactionStreams } from './transaction-streams'
 import { text } from '../../shared/words/text'
 
@@ -51,17 +51,17 @@ export interface StoreServiceContext {
   readonly settings: ServiceSettings
 }
 
-const NOT_WRITTEN = -1
+/** Wall time continues while the debugger stops the node's clock. A smaller difference may be rounding. */
+const SHORTEST_PAUSE_MS = 20
 
 /** A request whose region was found. Its epoch is the one that was checked, so a split refuses what follows. */
 export interface RegionRequestContext extends StorageContext {
   readonly signal: Pick<CallContext, 'aborted' | 'signal' | 'expiresAtMs' | 'isCppSdk'>
   /** Undefined if not traced. */
   readonly serviceTrace: ServiceTrace | undefined
-  /** Monotonic; {@link NOT_WRITTEN} for reads. */
-  writeStartedMs: number
-  /** Undefined for an engine without a log. */
-  writeMoments?: WriteMoments | undefined
+  /** Monotonic; undefined for reads. */
+  writeStartedMs: number | undefined
+  readonly times: EngineTimes
 }
 
 /** IndexService has the methods of transactions, too, with the same messages. */
@@ -101,8 +101,10 @@ export function regionHandler<Name extends RegionMethodName>(
   return async function handle(request: Request<Name>, signal: CallContext): Promise<Response<Name>> {
     const isTraced = probe.isOn || signal.traceId !== undefined
     const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, signal) : undefined
+    const arrivedMs = clock.monotonicMs()
+    const wallLeadMs = probe.isStepping ? clock.wallTimeMs() - arrivedMs : undefined
     if (kind === 'read') await reads.turn()
-    const startedMs = clock.monotonicMs()
+    const startedMs = kind === 'read' ? clock.monotonicMs() : arrivedMs
     let region: Replica | undefined
     try {
       if (serviceTrace !== undefined) await serviceTrace.validate()
@@ -130,12 +132,16 @@ export function regionHandler<Name extends RegionMethodName>(
           signal,
           trace: serviceTrace?.trace,
           serviceTrace,
-          writeStartedMs: NOT_WRITTEN,
+          writeStartedMs: undefined,
+          times: { write: undefined, confirmMs: 0 },
         }
         const response = await answer(request, call)
         lockWaits.answered(request, response)
-        const responseInfo = { timeInfo: timeInfoOf(call, startedMs, clock.monotonicMs()) }
-        Object.assign(response, { responseInfo })
+        const endedMs = clock.monotonicMs()
+        const wasFrozen = wallLeadMs !== undefined && clock.wallTimeMs() - endedMs - wallLeadMs > SHORTEST_PAUSE_MS
+        const wasPaused = wasFrozen || (serviceTrace?.heldMs ?? 0) > 0
+        const moments = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs, wasPaused }
+        Object.assign(response, { responseInfo: { timeInfo: timeInfoOf(moments, call.times) } })
         if (serviceTrace !== undefined) await serviceTrace.respond(region, response, clock.monotonicMs() - startedMs)
         return response
       } finally {
@@ -181,32 +187,3 @@ function checkKind({ id, range, vectorIndex }: Replica, method: RegionMethodName
     : text('storeErrors.noTransactions', { region: id })
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused, { details: { regionId: id, method } })
 }
-
-/**
- * `raft_queue_wait_time` stays 0: it is part of `raft_commit_time` here. Without a log, everything is store write
- * time.
- */
-function timeInfoOf(
-  { writeStartedMs, writeMoments: moments }: RegionRequestContext,
-  startedMs: number,
-  endedMs: number,
-): MessageInitShape<typeof ResponseInfoSchema>['timeInfo'] {
-  const totalRpcTimeNs = nanoseconds(endedMs - startedMs)
-  if (writeStartedMs === NOT_WRITTEN) return { totalRpcTimeNs }
-  if (moments === undefined) {
-    return {
-      totalRpcTimeNs,
-      prepairCommitTimeNs: nanoseconds(writeStartedMs - startedMs),
-      storeWriteTimeNs: nanoseconds(endedMs - writeStartedMs),
-    }
-  }
-  return {
-    totalRpcTimeNs,
-    prepairCommitTimeNs: nanoseconds(moments.proposedMs - startedMs),
-    raftCommitTimeNs: nanoseconds(moments.applyBeganMs - moments.proposedMs),
-    raftApplyTimeNs: nanoseconds(moments.appliedMs - moments.applyBeganMs),
-    storeWriteTimeNs: nanoseconds(moments.appliedMs - moments.storeWriteMs),
-  }
-}
-
-const nanoseconds = (ms: number): bigint => BigInt(Math.round(ms * 1e6))

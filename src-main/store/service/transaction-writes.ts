@@ -65,6 +65,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     request: RequestOf<Kind>,
   ): Promise<TransactionAnswers[Kind]> {
     call.serviceTrace?.validated(call.region)
+    call.writeStartedMs = context.clock.monotonicMs()
     const answer = storage.transact(call, request)
     const index = vectorIndexes.find(call.regionId)
     // Clients must not commit faster than the index follows.

@@ -1,3 +1,4 @@
+import type { RequestTimes } from '../../shared/request-times'
 import { inOrder, criticalPath } from '../../shared/trace-order'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -20,7 +21,12 @@ import { stagesAhead, stopsFor } from './next-stages'
 import type { Trace, TraceLimits } from './trace-store'
 import { askedLeader, summaryOf, TraceStore } from './trace-store'
 
-export type OnRouted = (routed: { readonly regionId: number | undefined; readonly key: string }) => void
+export type OnRouted = (routed: {
+  readonly regionId: number | undefined
+  readonly key: string
+  /** Once the request has succeeded. */
+  readonly times?: RequestTimes | undefined
+}) => void
 
 export interface TraceControllerOptions {
   /** Continues while the nodes' clocks are paused. */
@@ -237,7 +243,8 @@ export class TraceController implements TracingControl {
       this.#stops = remainingStops(this.#stops, traceId)
       this.#publisher.changed()
     }
-    const routed: OnRouted = ({ regionId, key }) => {
+    const routed: OnRouted = ({ regionId, key, times }) => {
+      trace.times = times
       trace.regionId = regionId
       trace.key = key
       this.#publisher.changed()

@@ -1,3 +1,4 @@
+import type { RequestTimes } from '../../shared/request-times'
 import { stageId } from '../../shared/trace-order'
 import type { SerializedSandboxError } from '../../shared/sandbox-error'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -33,6 +34,7 @@ export interface Trace {
   /** By id, in order of arrival. */
   readonly stages: Map<string, StageEvent>
   bytes: number
+  times?: RequestTimes | undefined
   /** Undefined for requests composed here: their client reports the end. */
   readonly endWatch: TraceEndWatch | undefined
 }
@@ -180,6 +182,7 @@ export function summaryOf(trace: Trace, isHeld: boolean): TraceSummary {
     state: isHeld ? 'held' : endedAtMs === undefined ? 'running' : error === undefined ? 'done' : stateOf(error),
     error,
     stageCount: stages.size,
+    ...(trace.times && { times: trace.times }),
   }
 }
 

@@ -33,6 +33,7 @@ beforeEach(() => {
     failure: () => undefined,
     leaderWaitMs: 1_000,
     findNode: () => ({
+      commitOf: () => undefined,
       propose: () => {
         proposed += 1
         const result = { kind: 'applied', ts: BigInt(proposed), keyStates: [] } as const

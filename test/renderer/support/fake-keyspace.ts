@@ -15,6 +15,9 @@ import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import type { FakeApi } from './fake-api'
 import { apiError } from './fake-api'
 import { keyBytes, keyView } from './key-views'
+import { timesOfParts } from './some-times'
+
+const oneMs = timesOfParts({ outside: 1 })
 
 type Answer<Method extends 'page' | 'delete' | 'restore' | 'compareAndSet'> = Awaited<
   ReturnType<ClusterKeyspaceViews[Method]>
@@ -76,13 +79,13 @@ export class FakeKeyspace {
         const old = this.#pairs.get(hex)
         this.#pairs.delete(hex)
         this.#deleted.push(old)
-        return { timestamp: BigInt(this.#deleted.length - 1), tookMs: 1 } satisfies Answer<'delete'>
+        return { timestamp: BigInt(this.#deleted.length - 1), tookMs: 1, times: oneMs } satisfies Answer<'delete'>
       },
       'keyspace.restore': ({ key, deletedAt }: { key: KeyInput; deletedAt: bigint }) => {
         const old = this.#deleted[Number(deletedAt)]
         const isRewritten = this.at(bytesOf(key)) !== undefined
         if (old !== undefined && !isRewritten) this.add(old)
-        return { result: isRewritten ? 'rewritten' : 'restored', tookMs: 1 } satisfies Answer<'restore'>
+        return { result: isRewritten ? 'rewritten' : 'restored', tookMs: 1, times: oneMs } satisfies Answer<'restore'>
       },
       'keyspace.compareAndSet': (input: { key: KeyInput; expected?: Uint8Array; value: Uint8Array }) => {
         const present = this.at(bytesOf(input.key))
@@ -91,7 +94,7 @@ export class FakeKeyspace {
             ? present === input.expected
             : compareBytes(wholeOf(present), input.expected) === 0
         if (isSet) this.set(bytesOf(input.key), input.value)
-        return { isSet, tookMs: 1 } satisfies Answer<'compareAndSet'>
+        return { isSet, tookMs: 1, times: oneMs } satisfies Answer<'compareAndSet'>
       },
     }
     for (const [name, answer] of Object.entries(answers)) door.answers.set(name, answer)
@@ -163,6 +166,7 @@ export class FakeKeyspace {
       tables: [...this.tables.values()],
       nextKey: found[limit]?.key.bytes,
       tookMs: 1,
+      times: oneMs,
     }
   }
 }

@@ -1,0 +1,57 @@
+import type { RequestTimes, TimePartId } from '../shared/request-times'
+import { engineStepText, msFigure, timeCallsNote, timeParts, timeSentence } from '../shared/request-times'
+import { english } from '../shared/words/text'
+
+const COLUMNS = 80
+const BAR_COLUMNS = 62
+
+/** Each part always has the same one, so that bars can be compared without colour. */
+const fills: Readonly<Record<TimePartId, string>> = {
+  lookup: '>',
+  timestamp: 't',
+  retry: 'x',
+  queue: '~',
+  confirm: '^',
+  read: '=',
+  prepare: '+',
+  commit: '#',
+  applyQueue: '-',
+  apply: 'o',
+  store: '*',
+  unexplained: '?',
+  outside: '.',
+}
+
+/** The bar, its parts and the sentence, in at most 80 columns. */
+export function timeLines(times: RequestTimes): readonly string[] {
+  const parts = timeParts(times)
+  let bar = ''
+  let passed = 0
+  for (const { id, share } of parts) {
+    passed += share
+    bar = bar.padEnd(Math.round(passed * BAR_COLUMNS), fills[id])
+  }
+  const legend = parts.map(({ id, name, ms, share }) => {
+    const percent = share < 0.005 ? '<1' : String(Math.round(share * 100))
+    return ` ${fills[id]} ${english(name).padEnd(24)}${msFigure(ms).padStart(9)} ms${percent.padStart(5)} %`
+  })
+  const said = [timeSentence(times), timeCallsNote(times) ?? [], ...times.engineSteps.map(engineStepText)]
+  return [
+    `[${bar.padEnd(BAR_COLUMNS)}] ${msFigure(times.totalMs)} ms`,
+    ...legend,
+    ...said.flatMap((sentences) => wrapped(english(sentences))),
+  ]
+}
+
+/** For `--json`. */
+export const timesJson = (times: RequestTimes) => ({ ...times, sentence: english(timeSentence(times)) })
+
+function wrapped(words: string): readonly string[] {
+  const lines: string[] = []
+  for (const word of words === '' ? [] : words.split(' ')) {
+    const last = lines.at(-1)
+    if (last !== undefined && last.length + word.length < COLUMNS) lines[lines.length - 1] = `${last} ${word}`
+    else lines.push(word)
+  }
+  return lines
+}

@@ -1,0 +1,53 @@
+import type { ClusterClient } from '../client/cluster-client'
+import type { CommandWorld } from './command'
+import { jsonLine } from './command'
+import type { Option, ParsedOptions } from './options'
+
+export const showTimeOption: Option = {
+  name: 'time',
+  help: 'show where the time of the request went, on standard error; with --json, as one more line',
+}
+
+/** Times a request if the command has `--time`. */
+export interface RequestTimer {
+  /** Make the request with this client, within {@link run}. */
+  readonly client: ClusterClient
+  run<Result>(request: () => Promise<Result>): Promise<Result>
+  /** Shows the times of all that has run. */
+  print(): Promise<void>
+}
+
+/** Without `--time`, the timer does nothing, and no code for it is loaded. */
+export async function requestTimer(
+  client: ClusterClient,
+  options: ParsedOptions,
+  { output }: CommandWorld,
+): Promise<RequestTimer> {
+  if (!options.flag('time')) return { client, run: (request) => request(), print: () => Promise.resolve() }
+  const [{ Stopwatch }, { timesJson, timeLines }] = await Promise.all([
+    import('../client/stopwatch'),
+    import('./time-lines'),
+  ])
+  const stopwatch = new Stopwatch(client.clock)
+  return {
+    client: client.timed(stopwatch),
+    run: (request) => stopwatch.run(request),
+    async print() {
+      const { times } = stopwatch
+      // With "--output -", standard output has only the bytes of the value.
+      if (options.flag('json') && options.text('output') !== '-')
+        await output.write(jsonLine({ times: timesJson(times) }))
+      else for (const line of timeLines(times)) output.note(line)
+    },
+  }
+}
+
+/** For a request that prints its own result. */
+export async function runAndPrintTimes<Result>(
+  timer: RequestTimer,
+  request: (client: ClusterClient) => Promise<Result>,
+): Promise<Result> {
+  const result = await timer.run(() => request(timer.client))
+  await timer.print()
+  return result
+}
