@@ -9,11 +9,13 @@
 //   --delay MS         of each answer (default: 0)
 //   --defects          one store is silent, one region has no leader, and replicas disagree with the coordinators
 //   --vectors          three index nodes, and a region whose index has lost a vector
+//   --load SECONDS     the logs of some regions grow, and the stores report them at this interval (DingoDB: 18)
 //   --trouble NAME     one of troubles.ts, such as disk-nearly-full
 //   --after SECONDS    when the trouble begins (default: 0)
 import { parseArgs } from 'node:util'
 import { FakeDingoDB } from './fake-dingodb'
 import { VECTOR_REGION_ID } from './fake-indexes'
+import { skewedLoad } from './fake-load'
 import type { Release } from './releases'
 import { releases } from './releases'
 import type { Trouble } from './troubles'
@@ -30,6 +32,7 @@ export async function main(args: readonly string[]): Promise<number> {
       regions: { type: 'string', default: '0' },
       announce: { type: 'string' },
       delay: { type: 'string', default: '0' },
+      load: { type: 'string' },
       trouble: { type: 'string' },
       after: { type: 'string', default: '0' },
       vectors: { type: 'boolean', default: false },
@@ -48,6 +51,7 @@ export async function main(args: readonly string[]): Promise<number> {
   }
   const cluster = await openCluster(release, values, trouble === undefined || needsLocks(trouble))
   if (trouble !== undefined) setTimeout(() => void troubles[trouble](cluster), Number(values.after) * 1_000).unref()
+  if (values.load !== undefined) cluster.load = skewedLoad(cluster.nowMs(), Number(values.load) * 1_000)
   for (const node of cluster.nodes) node.delayMs = Number(values.delay)
   const index = cluster.regions.get(VECTOR_REGION_ID)?.index
   if (index !== undefined) index.stored += 1

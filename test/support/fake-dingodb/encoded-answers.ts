@@ -10,12 +10,13 @@ const RESPONSE_INFO = 1
  * cluster are ignored.
  */
 export class EncodedAnswers {
-  readonly #parts = new Map<string, Uint8Array>()
+  readonly #parts = new Map<string, { readonly version: number; readonly encoded: Uint8Array }>()
 
   /**
    * An answer with one field.
    *
    * @param name of the part, in the whole cluster
+   * @param version the part is encoded again when this changes
    */
   answer<Answer extends DescMessage, Part extends DescMessage>(
     answer: Answer,
@@ -23,11 +24,13 @@ export class EncodedAnswers {
     part: Part,
     name: string,
     read: () => MessageInitShape<Part>,
+    version = 0,
   ): MessageShape<Answer> {
-    let encoded = this.#parts.get(name)
+    const known = this.#parts.get(name)
+    let encoded = known?.version === version ? known.encoded : undefined
     if (encoded === undefined) {
       encoded = new BinaryWriter().bytes(toBinary(part, create(part, read()))).finish()
-      this.#parts.set(name, encoded)
+      this.#parts.set(name, { version, encoded })
     }
     const message = create(answer)
     const wireType = WireType.LengthDelimited

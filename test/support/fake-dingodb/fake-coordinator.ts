@@ -199,8 +199,13 @@ export class FakeCoordinator extends FakeNode {
         if (cluster.encoded !== undefined && store !== undefined && stores.length === 1) {
           const field = GetStoreMetricsResponseSchema.field.storeMetrics.number
           const name = `metrics ${String(store.id)}`
-          return cluster.encoded.answer(GetStoreMetricsResponseSchema, field, StoreMetricsSchema, name, () =>
-            store.reports(),
+          return cluster.encoded.answer(
+            GetStoreMetricsResponseSchema,
+            field,
+            StoreMetricsSchema,
+            name,
+            () => store.reports(),
+            store.reportedAtMs,
           )
         }
         return { storeMetrics: stores.map((store) => store.reports()) }

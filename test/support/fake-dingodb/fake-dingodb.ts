@@ -24,6 +24,7 @@ import type { FakeNode } from './fake-node'
 import { WebAndGrpcPort } from './web-and-grpc-port'
 import { epochOf, FakeStore } from './fake-store'
 import { openRecordedData } from './recorded-data'
+import type { FakeLoad } from './fake-load'
 import type { FakeRegion, RegionPlace } from './regions'
 import { generatedRegions, recordedRegions } from './regions'
 import type { Release } from './releases'
@@ -83,6 +84,8 @@ export class FakeDingoDB {
   readonly garbageCollection: { isStopped: boolean; safePoint?: bigint } = { isStopped: false }
   /** Wall time since which timestamps have not advanced. */
   timestampsStalledAtMs: number | undefined
+  /** Default: the logs do not grow. */
+  load: FakeLoad | undefined
   /** Only in large clusters. */
   readonly encoded: EncodedAnswers | undefined
   /** Wall time of the cluster. */

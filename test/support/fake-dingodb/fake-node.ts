@@ -141,19 +141,20 @@ export function raftStatusOf(
   leader: FakeNode | undefined,
   members: readonly FakeNode[],
   failing: readonly FakeNode[] = [],
+  { index = APPLIED_INDEX, sentMs = 1 } = {},
 ) {
   const followers = leader === node ? members.filter((member) => member !== node) : []
-  const follower = { valid: true, nextIndex: APPLIED_INDEX + 1n, lastRpcSendTimestamp: 1n }
+  const follower = { valid: true, nextIndex: index + 1n, lastRpcSendTimestamp: BigInt(sentMs) }
   return {
     raftState: leader === node ? RaftNodeState.STATE_LEADER : RaftNodeState.STATE_FOLLOWER,
     peerId: peerId(node),
     leaderPeerId: leader === undefined ? '0.0.0.0:0:0:0' : peerId(leader),
     term: TERM,
-    committedIndex: APPLIED_INDEX,
-    knownAppliedIndex: APPLIED_INDEX,
+    committedIndex: index,
+    knownAppliedIndex: index,
     firstIndex: 1n,
-    lastIndex: APPLIED_INDEX,
-    diskIndex: APPLIED_INDEX,
+    lastIndex: index,
+    diskIndex: index,
     stableFollowers: Object.fromEntries(
       followers.map((member) => [
         peerId(member),

@@ -9,9 +9,10 @@ import type { Context } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { wireRangeOf } from '../../../src-main/rpc/messages/region'
 import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { rangeContains, rangeCovers } from '../../../src-main/shared/model/key-range'
+import { entriesOf, reportTimeOf } from './fake-load'
 import type { FakeDingoDB } from './fake-dingodb'
 import { indexCounts, indexReportOf, readyIndexesOf } from './fake-indexes'
-import { FakeNode, raftStatusOf } from './fake-node'
+import { APPLIED_INDEX, FakeNode, raftStatusOf } from './fake-node'
 import { rawReads } from './raw-reads'
 import type { FakeRegion } from './regions'
 import { versionInfoOf } from './releases'
@@ -223,12 +224,22 @@ export class FakeStore extends FakeNode {
     }
   }
 
-  #raftStatusOf({ leaderStoreId, storeIds }: FakeRegion) {
+  /** Wall time of its last report; 0 without a load, because then all reports are the same. */
+  get reportedAtMs(): number {
+    const { load, nowMs } = this.#cluster
+    return load === undefined ? 0 : reportTimeOf(load, this.id, this.stoppedAtMs ?? nowMs())
+  }
+
+  #raftStatusOf(region: FakeRegion) {
+    const { leaderStoreId, storeIds } = region
+    const [{ load }, sentMs] = [this.#cluster, this.reportedAtMs]
     const leader = leaderStoreId === 0 ? undefined : this.#cluster.store(leaderStoreId)
     return raftStatusOf(
       this,
       leader,
       storeIds.map((id) => this.#cluster.store(id)),
+      [],
+      load && { index: APPLIED_INDEX + entriesOf(load, region, sentMs), sentMs },
     )
   }
 }
