@@ -278,8 +278,8 @@ export class NodeInspection {
     return (await this.#call(InspectionService.method.getLockWaits, {}, options)).waits
   }
 
-  metrics(options: OperationOptions = {}): Promise<GetMetricsResponse> {
-    return this.#call(InspectionService.method.getMetrics, {}, options)
+  metrics(options: OperationOptions & { readonly takesKeyLoads?: boolean } = {}): Promise<GetMetricsResponse> {
+    return this.#call(InspectionService.method.getMetrics, { takesKeyLoads: options.takesKeyLoads }, options)
   }
 
   async #call<Input extends DescMessage, Output extends DescMessage>(

@@ -23,6 +23,10 @@ export interface StoreReport {
   readonly own: Plain<StoreOwnMetrics> | undefined
   /** By id: all regions of which it has a replica. */
   readonly regions: ReadonlyMap<number, RegionReport>
+  /** In ms of the store's own clock: its last call to a follower. Reports have no time of their own. */
+  readonly madeAtMs?: number | undefined
+  /** Of the committed indexes of all its replicas. */
+  readonly committedSum?: number
 }
 
 export interface RegionReport {
@@ -49,6 +53,7 @@ export class ReportReducer {
   readonly #leaderOf: ReadonlyMap<number, number | undefined>
   readonly #storeIdOf: StoreIdOfPeer
   readonly #regions = new WeakMap<StoreMetrics, Map<number, RegionReport>>()
+  readonly #progress = new WeakMap<StoreMetrics, { madeAtMs?: number; committedSum: number }>()
   /** Five replicas of each region, and the followers that leaders report. */
   readonly #kept = new Budget('reports', { entries: 10 * MOST_REGIONS })
   /** By epoch. Only the epoch is kept of followers, so they can share their reports. */
@@ -76,7 +81,14 @@ export class ReportReducer {
     const storeId = Number(message.id)
     const regions = this.#regions.get(message) ?? new Map<number, RegionReport>()
     this.#regions.set(message, regions)
+    const progress = this.#progress.get(message) ?? { committedSum: 0 }
+    this.#progress.set(message, progress)
     for (const metrics of Object.values(message.regionMetricsMap)) {
+      progress.committedSum += Number(metrics.braftStatus?.committedIndex ?? 0)
+      for (const follower of Object.values(metrics.braftStatus?.stableFollowers ?? {})) {
+        const sentMs = Number(follower.lastRpcSendTimestamp)
+        if (sentMs > (progress.madeAtMs ?? 0)) progress.madeAtMs = sentMs
+      }
       const regionId = Number(metrics.id)
       this.#kept.take(0)
       const report = this.#followerReport(metrics)
@@ -84,7 +96,7 @@ export class ReportReducer {
       regions.set(regionId, isLeader ? { epoch: report.epoch, ofLeader: this.#leaderFigures(metrics) } : report)
     }
     message.regionMetricsMap = {}
-    return { storeId, own: message.storeOwnMetrics && plainFigures(message.storeOwnMetrics), regions }
+    return { storeId, own: message.storeOwnMetrics && plainFigures(message.storeOwnMetrics), regions, ...progress }
   }
 
   #followerReport({ regionDefinition }: RegionMetrics): RegionReport {

@@ -1,6 +1,8 @@
 import type { Session } from './session'
 import { Emitter } from '../shared/emitter'
 import type { MetricsSample } from '../inspection/metrics'
+import type { RecordedColumn } from '../inspection/heat-map/heat-history'
+import { StoreCounts } from '../inspection/heat-map/store-counts'
 import type { Clock, Timer } from '../env'
 import type { GetMetricsResponse } from '../rpc/generated/sandbox/inspection_pb'
 import type { HostFigures } from '../cluster/host-figures'
@@ -25,6 +27,7 @@ export interface RecorderParts {
 interface Run {
   readonly meter: EventLoopDelayMeter
   readonly samples: MetricsSamples
+  readonly heat: StoreCounts
   /** The stores had nothing to do since the previous sample. */
   isQuiet: boolean
   /** Undefined while a sample is being taken. */
@@ -37,6 +40,7 @@ export class ClusterMetricsRecorder {
   readonly #sampled = new Emitter<MetricsSample>()
   readonly onSample = this.#sampled.event
   readonly #stopSession: () => void
+  readonly #heats = new WeakMap<object, StoreCounts>()
   #watchers = 0
   /** Stays after the cluster has closed. */
   #samples: MetricsSamples | undefined
@@ -54,6 +58,11 @@ export class ClusterMetricsRecorder {
   history(): readonly MetricsSample[] {
     // A remote cluster may be shown in front of the open one.
     return this.#parts.session.view.remote === undefined ? (this.#samples?.all ?? []) : []
+  }
+
+  /** The columns of the heat map, oldest first. Undefined unless the shown cluster is an own one that runs. */
+  heatColumns(): readonly RecordedColumn[] | undefined {
+    return this.#run?.heat.history.columns
   }
 
   /** Takes four samples per second, as during a write load. @returns ends this */
@@ -87,7 +96,12 @@ export class ClusterMetricsRecorder {
     meter.start()
     const samples = new MetricsSamples(this.#reading(meter, new Map()))
     this.#samples = samples
-    this.#run = { meter, samples, isQuiet: false, timer: undefined }
+    const { clock, session } = this.#parts
+    const { client } = session.running()
+    // The cluster may only have been hidden behind a remote one.
+    const heat = this.#heats.get(client) ?? new StoreCounts(clock.wallTimeMs())
+    this.#heats.set(client, heat)
+    this.#run = { meter, samples, heat, isQuiet: false, timer: undefined }
     this.#scheduleNext(this.#run, 0)
   }
 
@@ -114,7 +128,7 @@ export class ClusterMetricsRecorder {
 
   /** Reads the counters of all stores and adds a sample. Never rejects. */
   async #takeSample(run: Run): Promise<void> {
-    const counters = await this.#readCounters()
+    const counters = await this.#readCounters(run)
     if (this.#run !== run) return
     const sample = run.samples.add(this.#reading(run.meter, counters))
     run.isQuiet = sample.stores.every(
@@ -134,16 +148,20 @@ export class ClusterMetricsRecorder {
     }
   }
 
-  /** By store id; without stores that do not answer. */
-  async #readCounters(): Promise<Map<number, GetMetricsResponse>> {
-    const { session } = this.#parts
+  /** By store id; without stores that do not answer. Adds a column to the heat map when one is due. */
+  async #readCounters({ heat }: Run): Promise<Map<number, GetMetricsResponse>> {
+    const { session, clock } = this.#parts
+    const askedMs = clock.wallTimeMs()
+    const takesKeyLoads = heat.isDue(askedMs)
     const stores = session.view.nodes.filter(({ role, state }) => role === 'store' && state === 'running')
     const answers = await Promise.allSettled(
       stores.map(async ({ nodeId, serverAddress }): Promise<[number, GetMetricsResponse]> => {
         const { inspection } = session.running().client
-        return [nodeId, await inspection.node(serverAddress).metrics({ timeoutMs: TIMEOUT_MS })]
+        return [nodeId, await inspection.node(serverAddress).metrics({ timeoutMs: TIMEOUT_MS, takesKeyLoads })]
       }),
     )
-    return new Map(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])))
+    const counters = new Map(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])))
+    if (takesKeyLoads) heat.add(new Map(stores.map(({ nodeId }) => [nodeId, counters.get(nodeId)?.keyLoads])), askedMs)
+    return counters
   }
 }

@@ -27,6 +27,7 @@ import { createRawEngineRegistry } from '../cluster/raw-engine-registry'
 import { distantNodes } from '../rpc/rpc-transport'
 import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
 import { ClusterHistory } from './cluster-history'
+import { ClusterHeat } from './cluster-heat'
 import { ClusterMetricsRecorder } from './cluster-metrics-recorder'
 import { defaultEngine } from './default-engine'
 import { Session } from './session'
@@ -87,6 +88,7 @@ export interface Sandbox {
   readonly keyspace: ClusterKeyspaceViews
   readonly vectors: ClusterVectors
   readonly metrics: ClusterMetricsRecorder
+  readonly heat: ClusterHeat
   readonly history: ClusterHistory
   readonly liveRegions: LiveRegions
   /** Pauses leader balancing, except in a remote cluster. @returns a function that ends the pause */
@@ -301,6 +303,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     keyspace: new ClusterKeyspaceViews(reader, writer),
     vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !hasOwnNodes(session.view)),
     metrics,
+    heat: new ClusterHeat({ reader, metrics, lastHour }),
     history: new ClusterHistory(clock, session),
     liveRegions: new LiveRegions({
       clock,

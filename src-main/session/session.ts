@@ -1,5 +1,6 @@
 import { Emitter } from '../shared/emitter'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
+import { withScreenReads } from '../rpc/screen-reads'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { ClusterClient } from '../client/cluster-client'
@@ -274,7 +275,7 @@ export class Session {
       if (cluster.ending !== undefined) return
       const { clock, random, createChannels } = this.#parts
       const { coordinators } = host.addresses()
-      cluster.client = new ClusterClient({ clock, random, channels: createChannels(), coordinators })
+      cluster.client = new ClusterClient({ clock, random, channels: withScreenReads(createChannels()), coordinators })
       cluster.readyMs = readyMs
       cluster.phase = 'running'
       this.#publishView()

@@ -4,6 +4,7 @@ import type { RequestTimes } from '../shared/request-times'
 import type { OperationName } from '../shared/stages'
 import { textOfBytes } from '../shared/visible-text'
 import type { ClusterClientOptions, VectorTable } from '../client/cluster-client'
+import { withScreenReads } from '../rpc/screen-reads'
 import { ClusterClient } from '../client/cluster-client'
 import type { RegionRoute } from '../client/region-route'
 import { Stopwatch } from '../client/stopwatch'
@@ -64,7 +65,8 @@ export class ClusterStepping {
     this.nodeClock = new FreezableClock(clock)
     this.#openClient = (its) =>
       new ClusterClient({ ...its, coordinators, channels: withClock(createChannels(), its.clock), random })
-    this.client = this.#openClient({ clock: clientClock })
+    const channels = withScreenReads(withClock(createChannels(), clientClock))
+    this.client = new ClusterClient({ clock: clientClock, coordinators, channels, random })
     this.#describeKey = options.describeKey
     const nodeAt = (address: string) => nodes.nodes().find(({ serverAddress }) => serverAddress === address)?.nodeId
     this.#places = new RegionLocations(this.client, clock, nodeAt)

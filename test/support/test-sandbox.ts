@@ -56,6 +56,7 @@ export async function openTestSandbox(entries: readonly RawEngineEntry[] = memor
     vectors: absentPart(),
     keyspace: absentPart(),
     metrics: absentPart<ClusterMetricsRecorder>({ watch: () => () => undefined }),
+    heat: absentPart(),
     history: absentPart(),
     liveRegions: absentPart(),
     keepLeaders: () => () => undefined,

@@ -1,4 +1,7 @@
 import { z } from 'zod'
+import { HOUR_MS } from '../../shared/last-hour'
+import { heatMeasures, MOST_HEAT_COLUMNS, MOST_HEAT_ROWS } from '../../shared/model/heat-map'
+import { LONGEST_KEY } from '../../shared/model/key-range'
 import { regionConcerns, regionGroupings, regionSortFields } from '../../shared/region-choices'
 import { readSummary } from '../../inspection/cluster-summary'
 import { readComparison } from '../../inspection/comparison-view'
@@ -29,6 +32,24 @@ const rowsQuery = z.strictObject({
   offset: z.int().min(0),
   limit: z.int().min(1).max(1000),
 })
+
+const hexKey = z
+  .string()
+  .max(2 * (LONGEST_KEY + 1))
+  .regex(/^[0-9a-f]*$/)
+const heatKeys = z.strictObject({ start: hexKey, end: hexKey }).refine(({ start, end }) => start < end)
+const wallTime = z.number().min(0).max(Number.MAX_SAFE_INTEGER)
+const heatWindow = z.strictObject({
+  measure: z.enum(heatMeasures),
+  spanMs: z.number().min(1).max(HOUR_MS),
+  untilMs: wallTime.optional(),
+  keys: heatKeys.optional(),
+  rows: z.int().min(1).max(MOST_HEAT_ROWS),
+  columns: z.int().min(1).max(MOST_HEAT_COLUMNS),
+})
+const heatSpot = z
+  .strictObject({ keys: heatKeys, fromMs: wallTime, toMs: wallTime })
+  .refine(({ fromMs, toMs }) => fromMs < toMs)
 
 const replica = { regionId: id, storeId: id }
 const node = { nodeId: id }
@@ -118,4 +139,8 @@ export const inspectionRouter = router({
    * `metrics` and `fastMetrics` send later ones.
    */
   metrics: procedure.query(({ ctx }) => ctx.metrics.history()),
+  /** The load on the keys over time, reduced to the window. No topic sends later ones: ask again. */
+  heatMap: procedure.input(heatWindow).query(({ ctx, input }) => ctx.heat.map(input)),
+  /** The figures of a cell of the heat map. */
+  heatSpot: procedure.input(heatSpot).query(({ ctx, input }) => ctx.heat.spot(input)),
 })

@@ -1,11 +1,14 @@
 import type { Clock } from '../../env'
 import { inSlices } from '../../env/in-slices'
+import { compareBytes } from '../../shared/bytes'
+import { bytesToHex } from '../../shared/hex'
 import { isEmptyRange, rangeCovers } from '../../shared/model/key-range'
 import type { MappedRegion } from '../../shared/model/mapped-region'
 import { storeIdsOf } from '../../shared/model/region'
 import type { ChangeKind, HourFinding } from '../../shared/last-hour'
 import { changeKinds, HOUR_MS } from '../../shared/last-hour'
 import type { Catalogue } from '../catalogue'
+import type { PlacedChange } from '../heat-map/log-growth'
 import type { StoreView } from '../overview'
 import type { FactsOfMaps, RegionFacts } from '../region-facts'
 
@@ -24,6 +27,13 @@ export class ChangeFinder {
   #peakMemoryBytes = new Map<number, number | undefined>()
   /** By region: the store that got a replica last. A move adds a replica, and removes another one later. */
   readonly #added = new Map<number, { readonly storeId: number; readonly atMs: number }>()
+
+  readonly #placed: PlacedChange[] = []
+
+  /** The splits, merges, moves and new leaders that were found since the last call, each with its key. */
+  takePlaced(): readonly PlacedChange[] {
+    return this.#placed.splice(0)
+  }
 
   /** Finds nothing in the first maps. */
   async next(
@@ -80,18 +90,30 @@ export class ChangeFinder {
     const [was, is] = [old.entry.range, now.entry.range]
     // A split has only prepared the region, or a merge has emptied it.
     if (isEmptyRange(was) || isEmptyRange(is)) return
-    if (!rangeCovers(is, was)) add('split', now.tableName)
-    if (!rangeCovers(was, is)) add('merged', now.tableName)
+    const place = (kind: PlacedChange['kind'], key: Uint8Array, toStoreId?: number) =>
+      this.#placed.push({ kind, atMs, key: bytesToHex(key), regionId: now.entry.id, toStoreId, decision: undefined })
+    if (!rangeCovers(is, was)) {
+      add('split', now.tableName)
+      place('split', compareBytes(is.start, was.start) > 0 ? is.start : is.end)
+    }
+    if (!rangeCovers(was, is)) {
+      add('merged', now.tableName)
+      place('merge', compareBytes(is.start, was.start) < 0 ? was.start : was.end)
+    }
     const oldLeaderId = old.status.lastLeaderId
     const leaderId = now.status.lastLeaderId
     // New leading coordinators know no leaders at first.
-    if (oldLeaderId !== undefined && leaderId !== undefined && oldLeaderId !== leaderId) add('led', leaderId)
+    if (oldLeaderId !== undefined && leaderId !== undefined && oldLeaderId !== leaderId) {
+      add('led', leaderId)
+      place('transfer', is.start, leaderId)
+    }
     const oldStoreIds = storeIdsOf(old.entry)
     const added = now.storeIds.filter((storeId) => !oldStoreIds.includes(storeId))
     for (const removed of oldStoreIds.filter((storeId) => !now.storeIds.includes(storeId))) {
       const target = added.pop() ?? this.#added.get(now.entry.id)?.storeId ?? removed
       this.#added.delete(now.entry.id)
       add(target === removed ? 'replica-removed' : 'moved', target)
+      if (target !== removed) place('move', is.start, target)
     }
     for (const storeId of added) {
       this.#added.set(now.entry.id, { storeId, atMs })

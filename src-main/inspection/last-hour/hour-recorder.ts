@@ -2,6 +2,7 @@ import type { ClusterClient } from '../../client/cluster-client'
 import { Emitter } from '../../shared/emitter'
 import type { LastHour } from '../../shared/last-hour'
 import type { ClusterReader } from '../cluster-reader'
+import { LogGrowth } from '../heat-map/log-growth'
 import type { ClusterOverview } from '../overview'
 import type { FactsOfMaps } from '../region-facts'
 import type { RemoteOverview } from '../remote-overview'
@@ -26,6 +27,7 @@ interface Recording {
   readonly log: HourLog<Promise<PastCluster>>
   readonly changes: ChangeFinder
   readonly stores: SilentStores
+  readonly growth: LogGrowth
   /** How many are in flight. */
   reads: number
   /** Wall time at which the next read is overdue. */
@@ -51,6 +53,11 @@ export class HourRecorder {
   view(): LastHour | undefined {
     const client = this.#reader.client()
     return this.#saved.get(client) ?? this.#recordings.get(client)?.log.view
+  }
+
+  /** For the heat map. Undefined if there is no recording of the open cluster. @throws SandboxError CLUSTER_NOT_RUNNING */
+  logGrowth(): LogGrowth | undefined {
+    return this.#recordings.get(this.#reader.client())?.growth
   }
 
   /** Undefined if it is no longer kept. @throws SandboxError CLUSTER_NOT_RUNNING */
@@ -113,6 +120,7 @@ export class HourRecorder {
       // Cached maps prove nothing new. Their own time would put effects before the failures of nodes that cause them.
       if (mapsMs !== lastMapsMs) log.noteFailures('regions', failuresOfRegions(overview), overview.takenAtMs, past)
       log.noteChanges(await changes.next(known, overview.stores, clock), lastMapsMs ?? mapsMs, overview.takenAtMs)
+      await recording.growth.next(known, changes.takePlaced(), clock)
     }
     if (this.#isCurrent(recording)) this.#hours.fire(log.view)
   }
@@ -152,7 +160,7 @@ export class HourRecorder {
     const { nowMs } = this.#reader
     const recording = this.#recordings.get(client) ?? {
       ...{ log: new HourLog(nowMs), changes: new ChangeFinder(), stores: new SilentStores() },
-      ...{ reads: 0, dueMs: nowMs + LONGEST_PAUSE_MS, mapsMs: undefined },
+      ...{ growth: new LogGrowth(), reads: 0, dueMs: nowMs + LONGEST_PAUSE_MS, mapsMs: undefined },
     }
     this.#recordings.set(client, recording)
     return recording

@@ -8,6 +8,8 @@ export type HeatMeasure = (typeof heatMeasures)[number]
 export const UNKNOWN_HEAT = -1
 export const MOST_HEAT_ROWS = 400
 export const MOST_HEAT_COLUMNS = 400
+/** In bytes. Stores cut longer keys in their sample. */
+export const LONGEST_SAMPLED_KEY = 96
 
 /** The keys from `start` (included) to `end` (excluded), as stores have them, in lower-case hex. So they compare as strings. */
 export interface HeatKeys {

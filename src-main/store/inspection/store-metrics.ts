@@ -1,3 +1,5 @@
+import { KeyLoad } from './key-load'
+
 /** Buckets per power of two. */
 const STEPS = 8
 /** Up to 2^27 µs (about two minutes). Longer durations use the last bucket. */
@@ -39,6 +41,8 @@ export interface MethodMetrics {
 }
 
 export class StoreMetrics {
+  /** For the heat map. */
+  readonly keyLoads = { write: new KeyLoad(), read: new KeyLoad() }
   readonly #methods = new Map<string, MethodMetrics>()
 
   /** Always returns the same object for a name. */

@@ -29,6 +29,7 @@ import type { ServiceTrace } from './service-trace'
 import { beginRequestTrace } from './service-trace'
 import { timeInfoOf } from './time-info'
 import type { TransactionStreams } from './transaction-streams'
+import { usedKeysCounter } from './used-keys'
 import { text } from '../../shared/words/text'
 
 /** The parts of a store that its services use. */
@@ -96,6 +97,7 @@ export function regionHandler<Name extends RegionMethodName>(
 ): UnaryHandler<StoreMethods[Name]> {
   const { regions, server, clock, requests, reads, settings, probe, lockWaits } = context
   const metrics = context.metrics.method(name)
+  const countKeys = usedKeysCounter(name, context.metrics.keyLoads[kind])
   const method = { ...IndexService.method, ...StoreService.method }[name]
 
   return async function handle(request: Request<Name>, signal: CallContext): Promise<Response<Name>> {
@@ -122,6 +124,7 @@ export function regionHandler<Name extends RegionMethodName>(
         if (serviceTrace !== undefined) await serviceTrace.respond(region, response, 0)
         return response
       }
+      const { range } = region
       requests.enter(region.id, kind, settings.maxPendingRequests)
       try {
         const call: RegionRequestContext = {
@@ -137,6 +140,7 @@ export function regionHandler<Name extends RegionMethodName>(
         }
         const response = await answer(request, call)
         lockWaits.answered(request, response)
+        countKeys(range, request, response)
         const endedMs = clock.monotonicMs()
         const wasFrozen = wallLeadMs !== undefined && clock.wallTimeMs() - endedMs - wallLeadMs > SHORTEST_PAUSE_MS
         const wasPaused = wasFrozen || (serviceTrace?.heldMs ?? 0) > 0

@@ -78,7 +78,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
       return { waits: waits.flatMap((wait) => wait ?? []) }
     },
 
-    getMetrics: () => metrics.read(),
+    getMetrics: ({ takesKeyLoads }) => metrics.read(takesKeyLoads),
   }
 }
 

@@ -7,6 +7,7 @@ import type {
   MethodCountersSchema,
   RaftLogsSchema,
 } from '../../../rpc/generated/sandbox/inspection_pb'
+import type { KeyLoad } from '../../../store/inspection/key-load'
 import type { MethodMetrics, StoreMetrics } from '../../../store/inspection/store-metrics'
 import type { EventLoopDelay } from '../node-status'
 
@@ -38,19 +39,21 @@ interface LedGroup {
   readonly committedIndex: number
 }
 
-/** Counters only grow, so that several readers do not disturb each other. */
+/** Counters other than those of keys only grow, so that several readers do not disturb each other. */
 export class NodeMetrics {
   readonly #options: NodeMetricsOptions
   #led = new Map<number, LedGroup>()
   #committedEntries = 0
+  #loadsTakenMs: number
   #engine: { readonly atMs: number; readonly figures: Promise<EngineFigures> } | undefined
 
   constructor(options: NodeMetricsOptions) {
     this.#options = options
+    this.#loadsTakenMs = options.clock.monotonicMs()
   }
 
   /** @throws SandboxError ENGINE_* */
-  async read(): Promise<MessageInitShape<typeof GetMetricsResponseSchema>> {
+  async read(takesKeyLoads = false): Promise<MessageInitShape<typeof GetMetricsResponseSchema>> {
     const { clock, calls, eventLoopDelay, heapUsedBytes } = this.#options
     const engine = await this.#engineFigures()
     const delay = eventLoopDelay()
@@ -62,7 +65,16 @@ export class NodeMetrics {
       eventLoopDelayMaxMs: delay.maxMs,
       heapUsedBytes: heapUsedBytes(),
       readAtMs: clock.monotonicMs(),
+      ...(takesKeyLoads && calls !== undefined && { keyLoads: this.#takeKeyLoads(calls) }),
     }
+  }
+
+  #takeKeyLoads({ keyLoads }: StoreMetrics) {
+    const sinceMs = this.#loadsTakenMs
+    this.#loadsTakenMs = this.#options.clock.monotonicMs()
+    const take = (load: KeyLoad) =>
+      load.take().map(({ range, count, keys }) => ({ startKey: range.start, endKey: range.end, count, keys }))
+    return { spanMs: this.#loadsTakenMs - sinceMs, writes: take(keyLoads.write), reads: take(keyLoads.read) }
   }
 
   #raftFigures() {

@@ -1,0 +1,18 @@
+import { create } from '@bufbuild/protobuf'
+import { RequestInfoSchema } from './generated/dingodb/common_pb'
+import type { RpcChannels } from './rpc-channel'
+import { wrapChannels } from './rpc-channel'
+
+/** The request id of reads that only fill a screen of this program. Our stores leave them out of the heat map. */
+export const SCREEN_READ_ID = -58n
+
+const READS = /^(?:(?:Kv|Txn)(?:Get|BatchGet|Scan)|Vector(?:BatchQuery|ScanQuery))/
+
+/** Gives all reads of keys the {@link SCREEN_READ_ID}, except traced ones, which the user has asked for. */
+export function withScreenReads(channels: RpcChannels): RpcChannels {
+  const requestInfo = create(RequestInfoSchema, { requestId: SCREEN_READ_ID })
+  return wrapChannels(channels, (channel) => (method, request, options) => {
+    const isForScreen = options?.traceId === undefined && READS.test(method.name)
+    return channel.unary(method, isForScreen ? { ...request, requestInfo } : request, options)
+  })
+}

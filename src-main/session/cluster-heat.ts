@@ -1,0 +1,111 @@
+import type { ClusterClient } from '../client/cluster-client'
+import type { ClusterReader } from '../inspection/cluster-reader'
+import { MAX_REGIONS_IN_ONE_ANSWER } from '../inspection/cluster-reader'
+import type { HeatRecording, HeatView } from '../inspection/heat-map/heat-view'
+import type { HourRecorder } from '../inspection/last-hour/hour-recorder'
+import { readRegionFacts } from '../inspection/region-facts'
+import { plainOf } from '../rpc/messages/plain'
+import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '../shared/model/heat-map'
+import type { ClusterMetricsRecorder } from './cluster-metrics-recorder'
+
+const OWN_INTERVAL_MS = 1_000
+/** DingoDB's stores report their regions with every third heartbeat. */
+const REMOTE_INTERVAL_MS = 20_000
+const LARGE_INTERVAL_MS = 300_000
+/** Schedulers decide every five seconds. */
+const DECISIONS_TTL_MS = 2_000
+
+export interface ClusterHeatParts {
+  readonly reader: ClusterReader
+  readonly metrics: Pick<ClusterMetricsRecorder, 'heatColumns'>
+  readonly lastHour: Pick<HourRecorder, 'logGrowth'>
+}
+
+interface KnownDecisions {
+  readonly atMs: number
+  readonly decisions: HeatRecording['decisions']
+}
+
+/**
+ * The heat map of the open cluster. A remote cluster gets no call for it.
+ *
+ * Both methods throw CLUSTER_NOT_RUNNING without a cluster, and the client's errors if its regions were never read.
+ */
+export class ClusterHeat {
+  readonly #parts: ClusterHeatParts
+  readonly #decisions = new WeakMap<ClusterClient, KnownDecisions>()
+  readonly #views = new WeakMap<ClusterClient, HeatView>()
+
+  constructor(parts: ClusterHeatParts) {
+    this.#parts = parts
+  }
+
+  async map(window: HeatWindow): Promise<HeatMap> {
+    const recording = await this.#recording()
+    if (recording === undefined) return this.#emptyMap(window)
+    if (recording.source === 'own') this.#refreshDecisions()
+    return (await this.#view()).map(recording, window)
+  }
+
+  /** Undefined if there is no map. */
+  async spot(query: HeatSpotQuery): Promise<HeatSpot | undefined> {
+    const recording = await this.#recording()
+    return recording && (await this.#view()).spot(recording, query)
+  }
+
+  async #view(): Promise<HeatView> {
+    const { reader } = this.#parts
+    const client = reader.client()
+    const loaded = await import('../inspection/heat-map/heat-view')
+    const view = this.#views.get(client) ?? new loaded.HeatView(reader.clock)
+    this.#views.set(client, view)
+    return view
+  }
+
+  async #recording(): Promise<HeatRecording | undefined> {
+    const { reader, metrics, lastHour } = this.#parts
+    const client = reader.client()
+    const columns = metrics.heatColumns()
+    if (columns !== undefined) {
+      const known = await readRegionFacts(reader)
+      const decisions = this.#decisions.get(client)?.decisions ?? []
+      const measures = ['writes', 'reads'] as const
+      return { source: 'own', measures, columns, known, usualIntervalMs: OWN_INTERVAL_MS, changes: [], decisions }
+    }
+    const growth = lastHour.logGrowth()
+    if (growth?.known === undefined) return undefined
+    const { known, changes, history } = growth
+    const usualIntervalMs = known.facts.length > MAX_REGIONS_IN_ONE_ANSWER ? LARGE_INTERVAL_MS : REMOTE_INTERVAL_MS
+    const measures = ['entries'] as const
+    return { source: 'remote', measures, columns: history.columns, known, usualIntervalMs, changes, decisions: [] }
+  }
+
+  /** In the background: the map matters most when the coordinators do not answer. */
+  #refreshDecisions(): void {
+    const { reader } = this.#parts
+    const [client, atMs] = [reader.client(), reader.clock.monotonicMs()]
+    const last = this.#decisions.get(client)
+    if (last !== undefined && atMs - last.atMs < DECISIONS_TTL_MS) return
+    this.#decisions.set(client, { atMs, decisions: last?.decisions ?? [] })
+    client.scheduling
+      .read({ timeoutMs: DECISIONS_TTL_MS })
+      .then(({ decisions }) => this.#decisions.set(client, { atMs, decisions: decisions.map((each) => plainOf(each)) }))
+      // The next map tries again.
+      .catch(() => undefined)
+  }
+
+  /** Also for a remote cluster before its first overview. */
+  #emptyMap({ measure, spanMs }: HeatWindow): HeatMap {
+    const { isRemote, isSaved, nowMs } = this.#parts.reader
+    const isComing = isRemote && !isSaved
+    return {
+      source: isComing ? 'remote' : 'none',
+      measure: isComing ? 'entries' : measure,
+      measures: isComing ? ['entries'] : [],
+      ...{ fromMs: nowMs - spanMs, untilMs: nowMs, ageMs: undefined, intervalMs: REMOTE_INTERVAL_MS },
+      ...{ rows: [], groups: [], columns: [], cells: [], most: 0, marks: [] },
+      totals: { count: 0, regionCount: 0, activeRegionCount: 0, regionsWithHalf: 0, regions: [], keys: [], stores: [] },
+      around: { wider: undefined, above: undefined, below: undefined },
+    }
+  }
+}

@@ -1,0 +1,67 @@
+import { copyBytes } from '../../shared/bytes'
+import { LONGEST_SAMPLED_KEY } from '../../shared/model/heat-map'
+import type { KeyRange } from '../../shared/model/key-range'
+
+const MOST_KEYS_OF_REGION = 128
+/** After that, each further region gets one key. */
+const MOST_KEYS = 2_048
+/** If nobody takes the counts, ranges that were split or dropped would pile up. */
+const MOST_RANGES = 50_000
+
+/** The keys of a region that were used since the counts were last taken. */
+export interface RangeLoad {
+  readonly range: KeyRange
+  count: number
+  /** A sample, in which each use has the same chance. */
+  readonly keys: Uint8Array[]
+}
+
+/** Counts the uses of keys in each region. It draws no random numbers and sets no timers, so simulated runs do not change. */
+export class KeyLoad {
+  /** A split or merge gives a region another range, and so another entry. */
+  #loads = new Map<KeyRange, RangeLoad>()
+  #keyCount = 0
+  #uses = 0
+
+  /** @param key undefined if the request concerns no single key */
+  add(range: KeyRange, key: Uint8Array | undefined): void {
+    const load = this.#loads.get(range) ?? this.#begin(range)
+    load.count += 1
+    if (key === undefined) return
+    const { keys } = load
+    if (keys.length === 0 || (keys.length < MOST_KEYS_OF_REGION && this.#keyCount < MOST_KEYS)) {
+      this.#keyCount += 1
+      keys.push(sampled(key))
+      return
+    }
+    // Reservoir sampling. Taking every nth key would miss keys that clients use in turn.
+    this.#uses = (this.#uses + 1) | 0
+    const place = scrambled(this.#uses) % load.count
+    if (place < keys.length) keys[place] = sampled(key)
+  }
+
+  /** Returns the regions that had requests, and begins again. */
+  take(): readonly RangeLoad[] {
+    const loads = [...this.#loads.values()]
+    this.#loads = new Map()
+    this.#keyCount = 0
+    return loads
+  }
+
+  #begin(range: KeyRange): RangeLoad {
+    if (this.#loads.size >= MOST_RANGES) this.take()
+    const load = { range, count: 0, keys: [] }
+    this.#loads.set(range, load)
+    return load
+  }
+}
+
+/** A copy, because the key would keep its whole request in memory. */
+const sampled = (key: Uint8Array): Uint8Array =>
+  copyBytes(key.length > LONGEST_SAMPLED_KEY ? key.subarray(0, LONGEST_SAMPLED_KEY) : key)
+
+function scrambled(number: number): number {
+  const once = Math.imul(number ^ (number >>> 16), 0x85eb_ca6b)
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2_ae35)
+  return (twice ^ (twice >>> 16)) >>> 1
+}
