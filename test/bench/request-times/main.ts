@@ -1,5 +1,6 @@
 // Usage: npm run bench:request-times
 // Compares the times of traced puts with their traces, on a cluster with RocksDB and gRPC, with and without slow disks.
+import { resolve } from 'node:path'
 import { timeLines } from '../../../src-main/cli/time-lines'
 import type { ClusterStepping } from '../../../src-main/stepping/cluster-stepping'
 import { RealCluster, until } from '../../cluster/real-cluster'
@@ -9,7 +10,9 @@ const PUTS = 40
 
 /** Prints the medians of each figure, and of its difference from the trace. */
 export async function main(): Promise<void> {
-  const cluster = new RealCluster({ topology: { coordinators: 1, stores: 3 } })
+  // The benchmark runs from a bundle, which does not know the project's folder.
+  const entries = { worker: resolve('out/main/node-worker.cjs'), process: resolve('out/main/node-process.cjs') }
+  const cluster = new RealCluster({ entries, topology: { coordinators: 1, stores: 3 } })
   try {
     await cluster.start()
     const regionId = await cluster.createRegion()
