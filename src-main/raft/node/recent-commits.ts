@@ -1,4 +1,4 @@
-import type { Clock } from '../../env/clock'
+import type { Clock } from '../../env'
 import type { Message } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
 import type { RawNode } from '../core/raw-node'

@@ -24,7 +24,7 @@ export const en = {
       'Confirming the leader took {time} of {total} ms: before it reads, a store makes sure that it is up to date.',
     read: 'Reading took {time} of {total} ms, inside the store.',
     prepare:
-      'Preparing took {time} of {total} ms: the leader checks a write and waits for its turn before Raft gets it.',
+      'Preparing took {time} of {total} ms: the leader checks a write, and waits for its turn and for a timestamp.',
     commit: 'Commit took {time} of {total} ms: a majority of the stores had to save it.',
     applyQueue: 'The write was committed, and then waited {time} of {total} ms for its turn to be applied.',
     apply: 'Applying took {time} of {total} ms: the leader wrote the change to its storage engine.',

@@ -24,7 +24,7 @@ export const zhCN: Texts<typeof en> = {
     queue: '请求在 Store 的队列中等了 {time} ms（共 {total} ms），之后才开始处理。',
     confirm: '确认 leader 用了 {time} ms（共 {total} ms）：Store 在读取前要确认自己的数据是最新的。',
     read: 'Store 内部的读取用了 {time} ms（共 {total} ms）。',
-    prepare: '准备用了 {time} ms（共 {total} ms）：leader 先检查写入并排队，再把它交给 Raft。',
+    prepare: '准备用了 {time} ms（共 {total} ms）：leader 要检查写入、排队并等待时间戳。',
     commit: '提交用了 {time} ms（共 {total} ms）：多数 Store 必须先保存它。',
     applyQueue: '写入提交后，等了 {time} ms（共 {total} ms）才轮到应用。',
     apply: '应用用了 {time} ms（共 {total} ms）：leader 把变更写入了存储引擎。',
