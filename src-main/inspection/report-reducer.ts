@@ -85,7 +85,9 @@ export class ReportReducer {
     this.#progress.set(message, progress)
     for (const metrics of Object.values(message.regionMetricsMap)) {
       progress.committedSum += Number(metrics.braftStatus?.committedIndex ?? 0)
-      for (const follower of Object.values(metrics.braftStatus?.stableFollowers ?? {})) {
+      // The leaders of our own stores call no followers while they are idle.
+      const followers = metrics.sandbox === undefined ? metrics.braftStatus?.stableFollowers : undefined
+      for (const follower of Object.values(followers ?? {})) {
         const sentMs = Number(follower.lastRpcSendTimestamp)
         if (sentMs > (progress.madeAtMs ?? 0)) progress.madeAtMs = sentMs
       }

@@ -14,6 +14,7 @@ const REMOTE_INTERVAL_MS = 20_000
 const LARGE_INTERVAL_MS = 300_000
 /** Schedulers decide every five seconds. */
 const DECISIONS_TTL_MS = 2_000
+const OUTDATED_MS = 10_000
 
 export interface ClusterHeatParts {
   readonly reader: ClusterReader
@@ -43,8 +44,8 @@ export class ClusterHeat {
   async map(window: HeatWindow): Promise<HeatMap> {
     const recording = await this.#recording()
     if (recording === undefined) return this.#emptyMap(window)
-    if (recording.source === 'own') this.#refreshDecisions()
-    return (await this.#view()).map(recording, window)
+    const decisions = recording.source === 'own' ? await this.#readDecisions() : []
+    return (await this.#view()).map({ ...recording, decisions }, window)
   }
 
   /** Undefined if there is no map. */
@@ -64,13 +65,11 @@ export class ClusterHeat {
 
   async #recording(): Promise<HeatRecording | undefined> {
     const { reader, metrics, lastHour } = this.#parts
-    const client = reader.client()
     const columns = metrics.heatColumns()
     if (columns !== undefined) {
       const known = await readRegionFacts(reader)
-      const decisions = this.#decisions.get(client)?.decisions ?? []
       const measures = ['writes', 'reads'] as const
-      return { source: 'own', measures, columns, known, usualIntervalMs: OWN_INTERVAL_MS, changes: [], decisions }
+      return { source: 'own', measures, columns, known, usualIntervalMs: OWN_INTERVAL_MS, changes: [], decisions: [] }
     }
     const growth = lastHour.logGrowth()
     if (growth?.known === undefined) return undefined
@@ -80,18 +79,20 @@ export class ClusterHeat {
     return { source: 'remote', measures, columns: history.columns, known, usualIntervalMs, changes, decisions: [] }
   }
 
-  /** In the background: the map matters most when the coordinators do not answer. */
-  #refreshDecisions(): void {
+  /** A page that keeps asking gets the last ones at once, so that its map moves on while the coordinators do not answer. */
+  async #readDecisions(): Promise<HeatRecording['decisions']> {
     const { reader } = this.#parts
     const [client, atMs] = [reader.client(), reader.clock.monotonicMs()]
     const last = this.#decisions.get(client)
-    if (last !== undefined && atMs - last.atMs < DECISIONS_TTL_MS) return
+    if (last !== undefined && atMs - last.atMs < DECISIONS_TTL_MS) return last.decisions
     this.#decisions.set(client, { atMs, decisions: last?.decisions ?? [] })
-    client.scheduling
+    const reading = client.scheduling
       .read({ timeoutMs: DECISIONS_TTL_MS })
       .then(({ decisions }) => this.#decisions.set(client, { atMs, decisions: decisions.map((each) => plainOf(each)) }))
       // The next map tries again.
       .catch(() => undefined)
+    if (last === undefined || atMs - last.atMs > OUTDATED_MS) await reading
+    return this.#decisions.get(client)?.decisions ?? []
   }
 
   /** Also for a remote cluster before its first overview. */

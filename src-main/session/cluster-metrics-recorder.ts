@@ -99,7 +99,7 @@ export class ClusterMetricsRecorder {
     const { clock, session } = this.#parts
     const { client } = session.running()
     // The cluster may only have been hidden behind a remote one.
-    const heat = this.#heats.get(client) ?? new StoreCounts(clock.wallTimeMs())
+    const heat = this.#heats.get(client) ?? new StoreCounts(clock.wallTimeMs(), clock)
     this.#heats.set(client, heat)
     this.#run = { meter, samples, heat, isQuiet: false, timer: undefined }
     this.#scheduleNext(this.#run, 0)
@@ -161,7 +161,8 @@ export class ClusterMetricsRecorder {
       }),
     )
     const counters = new Map(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])))
-    if (takesKeyLoads) heat.add(new Map(stores.map(({ nodeId }) => [nodeId, counters.get(nodeId)?.keyLoads])), askedMs)
+    const loads = new Map(stores.map(({ nodeId }) => [nodeId, counters.get(nodeId)?.keyLoads]))
+    if (takesKeyLoads) await heat.add(loads, askedMs)
     return counters
   }
 }

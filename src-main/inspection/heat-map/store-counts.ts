@@ -1,3 +1,6 @@
+import type { Clock } from '../../env'
+import { endOfTurn } from '../../env/end-of-turn'
+import { inSlices } from '../../env/in-slices'
 import type { KeyLoads, RegionLoad } from '../../rpc/generated/sandbox/inspection_pb'
 import { bytesToHex } from '../../shared/hex'
 import type { HeatKeys } from '../../shared/model/heat-map'
@@ -6,15 +9,19 @@ import { HeatHistory, LoadSum } from './heat-history'
 /** Samples of the metrics come every 250 ms at most, and not exactly on time. */
 const LEAST_COLUMN_MS = 900
 const MOST_KNOWN_RANGES = 50_000
+/** With more, sorting the sample and merging old columns get turns of their own. */
+const FEW_REGIONS = 1_000
 
 /** Turns the counts that our own stores hand over into columns. All times are wall times in ms. */
 export class StoreCounts {
   readonly history = new HeatHistory()
   readonly #ranges = new Map<string, HeatKeys>()
+  readonly #clock: Pick<Clock, 'atEndOfTurn'>
   #untilMs: number
   #answered: ReadonlySet<number> = new Set()
 
-  constructor(sinceMs: number) {
+  constructor(sinceMs: number, clock: Pick<Clock, 'atEndOfTurn'>) {
+    this.#clock = clock
     this.#untilMs = sinceMs
   }
 
@@ -24,12 +31,14 @@ export class StoreCounts {
   }
 
   /** @param answers by the id of each store that was asked; undefined if it did not answer */
-  add(answers: ReadonlyMap<number, KeyLoads | undefined>, nowMs: number): void {
+  async add(answers: ReadonlyMap<number, KeyLoads | undefined>, nowMs: number): Promise<void> {
     if (nowMs <= this.#untilMs) {
       this.history.columns = this.history.columns.filter(({ toMs }) => toMs < nowMs)
       this.#untilMs = this.history.columns.at(-1)?.toMs ?? nowMs - LEAST_COLUMN_MS
     }
     const fromMs = this.#untilMs
+    this.#untilMs = nowMs
+    let regions = 0
     const [writes, reads] = [new LoadSum(), new LoadSum()]
     const answered = new Set<number>()
     for (const [storeId, loads] of answers) {
@@ -38,15 +47,17 @@ export class StoreCounts {
       // After a silence, the counts also cover earlier columns.
       const isLate = !this.#answered.has(storeId) && this.history.columns.length > 0
       const share = isLate ? Math.min(1, (nowMs - fromMs) / loads.spanMs) : 1
-      for (const load of loads.writes) this.#addLoad(writes, load, share)
-      for (const load of loads.reads) this.#addLoad(reads, load, share)
+      regions += loads.writes.length + loads.reads.length
+      await inSlices(loads.writes, this.#clock, (load) => this.#addLoad(writes, load, share))
+      await inSlices(loads.reads, this.#clock, (load) => this.#addLoad(reads, load, share))
     }
     // A store that has just ended took its last counts with it. After that, it serves nothing.
     const silentStoreIds = [...new Set([...answers.keys(), ...this.#answered])].filter((id) => !answered.has(id))
+    if (regions > FEW_REGIONS) await endOfTurn(this.#clock)
     const loads = { writes: writes.load, reads: reads.load }
+    if (regions > FEW_REGIONS) await endOfTurn(this.#clock)
     this.history.add({ fromMs, toMs: nowMs, loads, silentStoreIds, unknown: [] })
     this.#answered = answered
-    this.#untilMs = nowMs
   }
 
   #addLoad(sum: LoadSum, { startKey, endKey, count, keys }: RegionLoad, share: number): void {
