@@ -2,6 +2,7 @@ import type { VectorRow } from '../shared/model/vector-row'
 import { nameKeyOf } from '../shared/model/vector-row'
 import type { WatchedSearch } from '../shared/model/watched-search'
 import { vectorValuesOf } from '../shared/row-files/vector-json'
+import type { RequestTimes } from '../shared/request-times'
 import { SandboxError } from '../shared/sandbox-error'
 import { isBinaryIndex } from '../shared/model/vector-index'
 import { text } from '../shared/words/text'
@@ -16,7 +17,7 @@ import { areScalarsSafe } from '../client/vectors/vector-reads'
 import { managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import { timeRequest } from './time-request'
-import type { SearchSubject, SimilarVectors, VectorPage, WaitingForRegion } from './vector-answers'
+import type { SearchSubject, SimilarVectors, TimedVectorRow, VectorPage, WaitingForRegion } from './vector-answers'
 import { SearchWatching } from './watch-searches'
 
 /** Lists get at most this many numbers of each vector. */
@@ -80,9 +81,11 @@ export class ClusterVectors {
     }
   }
 
-  /** With all its numbers; undefined if there is none. */
-  async row(tableId: number, id: bigint): Promise<VectorRow | undefined> {
-    return this.#row(await this.table(tableId), id, {})
+  /** With all its numbers. */
+  async row(tableId: number, id: bigint): Promise<TimedVectorRow> {
+    const table = await this.table(tableId)
+    const { result: row, times } = await this.#timedRead((client) => this.#row(table, id, {}, client))
+    return { row, times }
   }
 
   /**
@@ -126,9 +129,9 @@ export class ClusterVectors {
   }
 
   /** @throws as {@link checkPut} */
-  async put(...wanted: Parameters<ClusterVectors['checkPut']>): Promise<void> {
+  async put(...wanted: Parameters<ClusterVectors['checkPut']>): Promise<{ readonly times: RequestTimes }> {
     const { table, row } = await this.checkPut(...wanted)
-    await this.#changing(this.#writer().vectors.put(table, [row]))
+    return { times: await this.#change(({ vectors }) => vectors.put(table, [row])) }
   }
 
   /**
@@ -150,11 +153,10 @@ export class ClusterVectors {
   }
 
   /** @returns the deleted row, for undo. @throws SandboxError INVALID_ARGUMENT for an index of the SQL layer */
-  async delete(tableId: number, id: bigint): Promise<VectorRow | undefined> {
+  async delete(tableId: number, id: bigint): Promise<TimedVectorRow> {
     const table = await this.#toChange(tableId)
     const row = await this.#wholeRow(table, id)
-    if (row !== undefined) await this.#changing(this.#writer().vectors.delete(table, [id]))
-    return row
+    return { row, times: row && (await this.#change(({ vectors }) => vectors.delete(table, [id]))) }
   }
 
   /** Only the writer's clock shows whether the debugger has paused the cluster. */
@@ -178,8 +180,9 @@ export class ClusterVectors {
   }
 
   /** A copy for watching is outdated afterwards, also one that began during the write. */
-  #changing(write: Promise<unknown>): Promise<unknown> {
-    return write.finally(() => this.#watching.forget())
+  async #change(write: (client: ClusterClient) => Promise<unknown>): Promise<RequestTimes> {
+    const { times } = await timeRequest(this.#writer(), write).finally(() => this.#watching.forget())
+    return times
   }
 
   /** With its `table_data`, unless reading that could crash a node. */
@@ -188,8 +191,8 @@ export class ClusterVectors {
   }
 
   /** A scan also finds it in a table that is partitioned by hash. */
-  async #row(table: VectorTable, id: bigint, options: VectorListOptions): Promise<VectorRow | undefined> {
-    return (await firstVectors(this.#reader.client(), table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
+  async #row(table: VectorTable, id: bigint, options: VectorListOptions, client = this.#reader.client()) {
+    return (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
   }
 
   async #resolve(table: VectorTable, subject: SearchSubject, options: OperationOptions) {

@@ -14,6 +14,14 @@ export interface VectorPage {
   readonly times?: RequestTimes
 }
 
+/** A row that was read or deleted. */
+export interface TimedVectorRow {
+  /** Undefined if the table had none with this id. */
+  readonly row: VectorRow | undefined
+  /** Undefined if there was nothing to delete. */
+  readonly times: RequestTimes | undefined
+}
+
 /** The result of a search. */
 export interface SimilarVectors {
   readonly waitsFor?: undefined

@@ -87,8 +87,8 @@ export const msFigure = (ms: number): string => (ms > 0 && ms < 0.005 ? '<0.01' 
 /** A shorter commit is normal for a disk, and needs no advice. */
 const SLOW_COMMIT_MS = 20
 
-/** Explains the longest part, and says only what the figures prove. */
-export function timeSentence(times: RequestTimes): Sentences {
+/** Explains the longest part, and says only what the figures prove. @param nameStore such as `S2`; otherwise by its id */
+export function timeSentence(times: RequestTimes, nameStore?: (storeId: number) => string): Sentences {
   if (times.wasPaused) return text('requestTimes.paused')
   const longest = longestTimePart(times)
   if (longest === undefined) return text('requestTimes.noTime')
@@ -98,7 +98,7 @@ export function timeSentence(times: RequestTimes): Sentences {
   const commit = text('requestTimes.longest.commit', figures)
   const [wait] = times.commitWaits
   if (wait === undefined) return isSlow ? [commit, text('requestTimes.usualCauses')] : commit
-  const store = wait.storeId
+  const store = nameStore?.(wait.storeId) ?? text('requestTimes.storeWithId', { id: wait.storeId })
   const waitedFor = wait.isLeader ? 'leader' : 'follower'
   if (msFigure(wait.ms) !== figures.time) {
     return [commit, text(`requestTimes.partlyFor.${waitedFor}`, { store, time: msFigure(wait.ms) })]

@@ -64,12 +64,14 @@ export function useExampleTable(): () => Promise<number> {
 /**
  * Writes an example row, paused at its first stage. It never replaces a row of the user: if `ada` has another value, it
  * writes `ada-2`, and so on. Both functions throw API errors.
+ *
+ * @param step false to write it without a pause
  */
-export function useFirstRow() {
+export function useFirstRow(step: 'each' | false = 'each') {
   const client = useApiClient()
   const session = useSessionStore()
   const tables = useTablesStore()
-  const stepping = useStepRequests()
+  const stepping = useStepRequests(step)
   const exampleTable = useExampleTable()
 
   const isOther = (value: Uint8Array | undefined) => value !== undefined && new TextDecoder().decode(value) !== VALUE

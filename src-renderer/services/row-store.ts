@@ -2,11 +2,13 @@ import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
 import { bytesToHex } from '../../src-main/shared/hex'
 import { compareBytes, keyAfter } from '../../src-main/shared/bytes'
+import type { RequestTimes } from '../../src-main/shared/request-times'
 import type { KeyPlace } from '../../src-main/inspection/engine'
 import type { KeyInput, RestoreView, WantedExpiry } from '../../src-main/inspection/keyspace'
 import type { KeyView } from '../../src-main/inspection/key-view'
 import type { RowView } from '../../src-main/inspection/row-view'
 import { useApiClient } from './api-client'
+import { useDataTimesStore } from './data-times-store'
 import { LatestRequest } from './latest-request'
 import { useRowsStore } from './rows-store'
 import { useSessionStore } from './session-store'
@@ -48,6 +50,7 @@ export const useRowStore = defineStore('row', () => {
   const client = useApiClient()
   const session = useSessionStore()
   const rows = useRowsStore()
+  const timed = useDataTimesStore()
   const shown = shallowRef<ShownRow>()
   /** Where each store keeps the row, by store id; undefined if it does not answer. */
   const places = shallowRef<ReadonlyMap<number, KeyPlace | undefined>>(new Map())
@@ -72,11 +75,15 @@ export const useRowStore = defineStore('row', () => {
       shown.value = listed && { ...listed, expiresAtMs: undefined }
       places.value = new Map()
     }
-    await latestRequest.load(read(key), (row) => (shown.value = row))
+    await latestRequest.load(read(key), ({ times, ...row }) => {
+      shown.value = row
+      timed.note('read', times, bytesToHex(key))
+    })
+    if (error.value !== undefined) timed.forgetRead()
   }
 
   /** Reads a row, and updates it in the list too. */
-  async function read(key: Uint8Array): Promise<ShownRow> {
+  async function read(key: Uint8Array): Promise<ShownRow & { readonly times: RequestTimes }> {
     const range = { from: key, rangeStart: key, rangeEnd: keyAfter(key) }
     const [page, expiresAtMs] = await Promise.all([
       client.keyspace.page.query({ ...range, limit: 1 }),
@@ -91,6 +98,7 @@ export const useRowStore = defineStore('row', () => {
       ...{ key: view, value: row?.value, valueBytes: row?.valueBytes ?? 0, row: row?.row },
       expiresAtMs: row && expiresAtMs,
       isLocked: row?.isLocked,
+      times: page.times,
     }
   }
 
@@ -143,7 +151,8 @@ export const useRowStore = defineStore('row', () => {
     const selectedBefore = shownHex()
     const view = await client.keyspace.resolve.query({ key: input })
     const key = rawKey(view.bytes)
-    const { isSet } = await client.keyspace.compareAndSet.mutate({ key, ...wanted })
+    const { isSet, times } = await client.keyspace.compareAndSet.mutate({ key, ...wanted })
+    if (isSet) timed.note('write', times, bytesToHex(view.bytes))
     const present = isSet ? undefined : await readPresent(key)
     await showChanged(view.bytes, selectedBefore)
     return { key: view, present }
@@ -157,11 +166,14 @@ export const useRowStore = defineStore('row', () => {
 
   /** @returns undoes the deletion, unless the row was written since or has expired */
   async function remove(key: Uint8Array): Promise<() => Promise<RestoreView['result']>> {
-    const { timestamp } = await client.keyspace.delete.mutate({ key: rawKey(key) })
+    const { timestamp, times } = await client.keyspace.delete.mutate({ key: rawKey(key) })
+    timed.note('delete', times, bytesToHex(key))
     rows.remove(key)
     if (isShown(key)) clear()
     return async () => {
-      const { result } = await client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
+      const restored = await client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
+      const { result } = restored
+      if (result === 'restored') timed.note('write', restored.times, bytesToHex(key))
       // The change itself has succeeded.
       await (isShown(key) ? show(key) : read(key).catch(() => undefined))
       return result
@@ -171,6 +183,7 @@ export const useRowStore = defineStore('row', () => {
   function clear(): void {
     latestRequest.forget()
     latestPlaces.forget()
+    timed.forgetRead()
     shown.value = undefined
     error.value = undefined
     isLoading.value = false

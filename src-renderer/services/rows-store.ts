@@ -5,10 +5,12 @@ import { lowerBound } from '../../src-main/shared/collections'
 import { rangeContains } from '../../src-main/shared/model/key-range'
 import type { KeyBounds } from '../../src-main/shared/model/key-range'
 import { compareBytes, noBytes } from '../../src-main/shared/bytes'
+import type { RequestTimes } from '../../src-main/shared/request-times'
 import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
 import type { PairView } from '../../src-main/inspection/pair-page'
 import type { RowTable } from '../../src-main/inspection/row-view'
 import { toApiError, useApiClient } from './api-client'
+import { useDataTimesStore } from './data-times-store'
 import { useKeyLineStore } from './key-line-store'
 import { LatestRequest } from './latest-request'
 import { useOverviewStore } from './overview-store'
@@ -42,6 +44,7 @@ export const useRowsStore = defineStore('rows', () => {
   const session = useSessionStore()
   const line = useKeyLineStore()
   const overview = useOverviewStore()
+  const timed = useDataTimesStore()
   /** In key order. */
   const regions = shallowRef<readonly RegionRows[]>([])
   /** Those with columns of which rows were read, by id. */
@@ -82,16 +85,26 @@ export const useRowsStore = defineStore('rows', () => {
     isLoading.value = true
     let found: readonly RegionRows[]
     let changesBefore: number
+    const scans: RequestTimes[] = []
     do {
       changesBefore = changes
-      found = await readRows(before(), place, most)
+      found = await readRows(before(), place, most, scans)
     } while (isLatest() && changesBefore !== changes)
     if (!isLatest()) return
     regions.value = found
+    // Regions that are not adjacent need a scan each. The slowest one explains most of the wait.
+    const [slowest] = scans.sort((one, other) => other.totalMs - one.totalMs)
+    if (slowest !== undefined) timed.note('list', slowest)
     isLoading.value = false
   }
 
-  async function readRows(before: readonly RegionRows[], place: number, most: number): Promise<readonly RegionRows[]> {
+  /** @param scans gets the times of each scan */
+  async function readRows(
+    before: readonly RegionRows[],
+    place: number,
+    most: number,
+    scans: RequestTimes[],
+  ): Promise<readonly RegionRows[]> {
     const found = [...before]
     let missing = most
     let at = place
@@ -116,6 +129,7 @@ export const useRowsStore = defineStore('rows', () => {
           limit: Math.min(missing, MOST_PER_REQUEST),
         })
         addTables(page.tables)
+        scans.push(page.times)
         missing -= page.pairs.length
         at = addPage(found, at, last, page)
         regionsLeft -= regionCount
@@ -187,6 +201,7 @@ export const useRowsStore = defineStore('rows', () => {
 
   function clear(): void {
     latestRequest.forget()
+    timed.clear()
     regions.value = []
     isLoading.value = false
   }

@@ -5,8 +5,12 @@ import { useApiClient } from './api-client'
 import { useHostNowMs } from './host-age'
 import { useSteppingActions } from './tracing-control'
 
-/** Requests that pause at each stage. They return the trace id at once, and throw API errors. */
-export function useStepRequests() {
+/**
+ * Traced requests. They return the trace id at once, and throw API errors.
+ *
+ * @param step `each`: they pause at each stage; false: they run at full speed
+ */
+export function useStepRequests(step: 'each' | false = 'each') {
   const { keyspace } = useApiClient()
   const actions = useSteppingActions()
   const nowMs = useHostNowMs()
@@ -14,7 +18,7 @@ export function useStepRequests() {
   async function put(input: KeyInput, value: Uint8Array): Promise<string> {
     const { bytes: key } = await keyspace.resolve.query({ key: input })
     const { operation, json } = putRequest({ key, value })
-    return actions.run(operation, json, 'each')
+    return actions.run(operation, json, step)
   }
 
   /**
@@ -36,17 +40,17 @@ export function useStepRequests() {
     const atMs = expiresAtMs ?? (keepsExpiry ? await keyspace.expiry.query({ key: input }) : null) ?? undefined
     const leftMs = atMs === undefined ? undefined : Math.max(1, Math.round(atMs - nowMs.value))
     const request = replaceRequest({ key: key.bytes, value, expected, timeToLiveMs: timeToLiveMs ?? leftMs })
-    return actions.run(request.operation, request.json, 'each', atMs)
+    return actions.run(request.operation, request.json, step, atMs)
   }
 
   function get(key: Uint8Array): Promise<string> {
     const { operation, json } = getRequest(key)
-    return actions.run(operation, json, 'each')
+    return actions.run(operation, json, step)
   }
 
   function remove(key: Uint8Array): Promise<string> {
     const { operation, json } = deleteRequest(key)
-    return actions.run(operation, json, 'each')
+    return actions.run(operation, json, step)
   }
 
   return { put, replace, get, remove }

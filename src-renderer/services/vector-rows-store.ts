@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { ref, shallowRef, watch } from 'vue'
 import type { VectorRow } from '../../src-main/shared/model/vector-row'
 import { useApiClient } from './api-client'
+import { useDataTimesStore } from './data-times-store'
 import { LatestRequest } from './latest-request'
 import { useSessionStore } from './session-store'
 
@@ -18,6 +19,7 @@ function rowInput({ id, values, scalars = {}, tableData }: VectorRow) {
 export const useVectorRowsStore = defineStore('vectorRows', () => {
   const { vectors } = useApiClient()
   const session = useSessionStore()
+  const timed = useDataTimesStore()
   const listRequest = new LatestRequest()
   const rowRequest = new LatestRequest()
   /** By id, each with only its first numbers. Undefined until the first page arrives. */
@@ -41,6 +43,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
       next.value = page.next
       wholeTableId.value = listed?.from === undefined && page.next === undefined ? tableId : undefined
       lacksScalars.value = page.lacksScalars
+      timed.note('list', page.times)
     })
   }
 
@@ -58,8 +61,13 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   async function select(tableId: number, id: bigint | undefined): Promise<void> {
     rowRequest.forget()
     if (selected.value?.id !== id) selected.value = undefined
-    if (id === undefined) return
-    await rowRequest.load(vectors.row.query({ tableId, id }), (row) => (selected.value = { id, row }))
+    if (id !== undefined) {
+      await rowRequest.load(vectors.row.query({ tableId, id }), ({ row, times }) => {
+        selected.value = { id, row }
+        timed.note('read', times, String(id))
+      })
+    }
+    if (id === undefined || rowRequest.error.value !== undefined) timed.forgetRead()
   }
 
   /** Shows a change without reading all pages again. */
@@ -73,7 +81,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /** @throws API errors; CLIENT_KEY_EXISTS without `replaces` */
   async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
-    await vectors.put.mutate({ tableId, ...rowInput(row), replaces })
+    const { times } = await vectors.put.mutate({ tableId, ...rowInput(row), replaces })
+    timed.note('write', times, String(row.id))
     changed(tableId, row.id, row)
   }
 
@@ -85,7 +94,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /** @returns the deleted row. @throws API errors */
   async function remove(tableId: number, id: bigint): Promise<VectorRow | undefined> {
-    const row = await vectors.delete.mutate({ tableId, id })
+    const { row, times } = await vectors.delete.mutate({ tableId, id })
+    if (row !== undefined) timed.note('delete', times, String(id))
     changed(tableId, id, undefined)
     return row
   }
@@ -93,6 +103,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   function clear(): void {
     listRequest.forget()
     rowRequest.forget()
+    timed.clear()
     listed = wholeTableId.value = rows.value = next.value = selected.value = form.value = undefined
     lacksScalars.value = hasWatchedWrite.value = false
   }

@@ -61,9 +61,9 @@ describe('a vector table', () => {
     await cluster.run(cluster.client.vectors.put(table, [{ id: 900n, values: Float32Array.of(1, 2, 3), tableData }]))
     const row = { id: 900n, values: [4, 5, 6] }
     await cluster.run(vectors.put(colours, row, true))
-    const deleted = await cluster.run(vectors.delete(colours, 900n))
+    const { row: deleted } = await cluster.run(vectors.delete(colours, 900n))
     await cluster.run(vectors.put(colours, { ...deleted, ...row }, false))
-    expect(await cluster.run(vectors.delete(colours, 900n))).toMatchObject({
+    expect((await cluster.run(vectors.delete(colours, 900n))).row).toMatchObject({
       values: Float32Array.of(4, 5, 6),
       tableData,
     })
@@ -76,9 +76,10 @@ describe('a vector table', () => {
     await expect(cluster.run(vectors.put(tableId, row, false))).rejects.toMatchObject({ code: 'CLIENT_KEY_EXISTS' })
     await cluster.run(vectors.put(tableId, { ...row, scalars: { name: 'Ada' } }, true))
     expect((await cluster.run(vectors.page(tableId, undefined, 5))).rows[0]?.values).toHaveLength(8)
-    const deleted = await cluster.run(vectors.delete(tableId, 7n))
+    const { row: deleted, times } = await cluster.run(vectors.delete(tableId, 7n))
+    expect(times?.parts.commit).toBeGreaterThan(0)
     expect(deleted).toEqual({ id: 7n, values: Float32Array.from(row.values), scalars: { name: 'Ada' } })
-    expect(await cluster.run(vectors.row(tableId, 7n))).toBeUndefined()
+    expect(await cluster.run(vectors.row(tableId, 7n))).toMatchObject({ row: undefined, times: { calls: 1 } })
 
     expect((await cluster.run(tables.detail(tableId))).partitions).toMatchObject([{ state: 'REGION_NORMAL' }])
     await cluster.run(tables.drop(tableId))

@@ -12,6 +12,7 @@ import { en as savedCluster } from './saved-cluster/en'
 import { en as vectorData } from './vector-data/en'
 import { en as heatAdvice } from './heat-advice/en'
 import { glossary } from './glossary/en'
+import { en as timeBar } from './time-bar/en'
 import { en as history } from './history/en'
 import { programTexts } from './program-texts'
 import { en as shell } from './shell/en'
@@ -78,6 +79,7 @@ export const en = {
   newCluster,
   cluster,
   savedCluster,
+  timeBar,
   vectorData,
   regions,
   history,

@@ -26,6 +26,7 @@ import { zhCN as watchSearch } from './watch-search/zh-cn'
 import { zhCN as raftBench } from './raft-bench/zh-cn'
 import { zhCN as workbench } from './workbench/zh-cn'
 import { zhCN as newCluster } from './new-cluster/zh-cn'
+import { zhCN as timeBar } from './time-bar/zh-cn'
 import { zhCN as savedCluster } from './saved-cluster/zh-cn'
 import { logEntryWords } from './log-entries'
 import { zhCN as causes } from './causes/zh-cn'
@@ -132,6 +133,7 @@ export const zhCN: Messages = {
   newCluster,
   cluster,
   savedCluster,
+  timeBar,
   data,
   newTable,
   vectorData,

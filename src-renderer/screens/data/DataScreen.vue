@@ -25,6 +25,7 @@ import LoadingNote from '../../ui/LoadingNote.vue'
 import { mayDiscardVisible } from '../../ui/unsaved-input'
 import { useDataAddress } from './data-address'
 import type { DataView } from './data-address'
+import DataTimes from './DataTimes.vue'
 import NewTable from './new-table/NewTable.vue'
 import IncompleteTables from './IncompleteTables.vue'
 import { boundsOf, isOfSql, isTransactionalKeyView } from './key-ranges'
@@ -343,6 +344,7 @@ provideDataCommands({
           @close="close"
         />
         <p v-else-if="!isEmpty" class="hint">{{ t('data.selectHint') }}</p>
+        <DataTimes v-if="!isAdding" />
       </div>
     </template>
   </ScreenFrame>

@@ -30,6 +30,7 @@ import LessonAside from './LessonAside.vue'
 import LessonRanges from './LessonRanges.vue'
 import LiveHeader from './LiveHeader.vue'
 import LiveStage from './LiveStage.vue'
+import LiveTimes from './LiveTimes.vue'
 import LiveTools from './LiveTools.vue'
 import MomentBar from './MomentBar.vue'
 import OwnRequestDialog from './own-request/OwnRequestDialog.vue'
@@ -42,6 +43,7 @@ import { useLiveRegion } from './use-live-region'
 import { useRowActions } from './use-row-actions'
 import { useShownRequest } from './use-shown-request'
 import { useStageView } from './use-stage-view'
+import { useTimedRequests } from './use-timed-requests'
 import { useTransaction } from './use-transaction'
 import { useVote } from './use-vote'
 import { votePhaseOf, votePhases } from './vote-phases'
@@ -161,6 +163,7 @@ const idleWords = computed(() => {
 })
 
 const rows = useRowActions(region, () => shown.value)
+const timed = useTimedRequests(rows, shown, hasVectors)
 const afterwards = computed<readonly MenuItem[]>(() => {
   const { operation, regionId } = shown.value?.summary ?? {}
   const item = (id: string, label: string, run: () => unknown): MenuItem => ({ id, label, run: () => void run() })
@@ -288,8 +291,14 @@ provideCommands([
         v-else-if="shown && !headline.isElection.value && !isAfterRequest(live.shown)"
         :request="shown"
         :suggestions="[...(hasResult ? afterwards : []), ...view.suggestions.value]"
-      />
-      <IdleAside v-else v-bind="idleWords" :suggestions="[...requests, ...view.suggestions.value]">
+      >
+        <LiveTimes v-if="hasResult && shown.summary.times" :times="shown.summary.times" :again="timed.again.value" />
+      </RequestAside>
+      <IdleAside
+        v-else
+        v-bind="idleWords"
+        :suggestions="[...timed.suggestions.value, ...requests, ...view.suggestions.value]"
+      >
         <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
       </IdleAside>
     </template>

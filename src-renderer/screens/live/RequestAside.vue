@@ -12,7 +12,7 @@ import { useStageDetail } from '../debugger/variables/use-stage-detail'
 import { useLiveWords } from './live-words'
 import SuggestionList from './SuggestionList.vue'
 
-/** Explains the step of the shown moment. */
+/** Explains the step of the shown moment. The slot is for the times of the request. */
 const { request, suggestions } = defineProps<{ request: RequestMoment; suggestions: readonly MenuItem[] }>()
 
 const { t, locale } = useI18n()
@@ -54,6 +54,7 @@ const engineNodes = computed(() => [
     <template v-if="tab === 'why'">
       <h2>{{ t(`live.why.${kind}.title`) }}</h2>
       <p>{{ t(`live.why.${kind}.text`) }}</p>
+      <slot />
       <SuggestionList v-if="suggestions.length > 0" :suggestions="suggestions" />
       <template v-if="facts.length > 0">
         <h2>{{ t('live.inTheCode') }}</h2>

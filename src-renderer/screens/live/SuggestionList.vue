@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChevronRight, Eye, Pencil, Power, Rows3, TextCursorInput, Unplug, X } from '@lucide/vue'
+import { ChevronRight, Eye, Pencil, Power, Rows3, TextCursorInput, Timer, Unplug, X } from '@lucide/vue'
 import type { Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { MenuItem } from '../../ui/menu-item'
@@ -14,6 +14,7 @@ const icons: Readonly<Partial<Record<string, Component>>> = {
     write: Pencil,
     own: TextCursorInput,
     read: Eye,
+    time: Timer,
     data: Rows3,
     history: Rows3,
   },

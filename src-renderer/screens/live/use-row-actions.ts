@@ -26,6 +26,7 @@ export function useRowActions(region: Pick<LiveRegion, 'tile'>, shown: () => Req
   const tables = useTablesStore()
   const own = useOwnRequestAddress()
   const firstRow = useFirstRow()
+  const atFullSpeed = { firstRow: useFirstRow(false), requests: useStepRequests(false) }
 
   let isWriting = false
 
@@ -45,27 +46,34 @@ export function useRowActions(region: Pick<LiveRegion, 'tile'>, shown: () => Req
     return bytes ?? (await keyspace.resolve.query({ key })).bytes
   }
 
-  async function writeToRegion(): Promise<void> {
+  async function writeToRegion(writer: typeof firstRow): Promise<void> {
     const tile = region.tile.value
-    const trace = await (tile === undefined ? firstRow.toExample() : firstRow.toRegion(tile))
+    const trace = await (tile === undefined ? writer.toExample() : writer.toRegion(tile))
     // No example row fits every region.
     await (trace === undefined ? own.open() : show(trace))
   }
 
+  async function write(writer: typeof firstRow): Promise<void> {
+    // A second request would stay paused behind the first one.
+    if (isWriting) return
+    isWriting = true
+    await runAction(t('learn.write'), () => writeToRegion(writer))
+    isWriting = false
+  }
+
+  const read = (requests: typeof stepping) =>
+    runAction(t('live.readIt'), async () => {
+      await show(await requests.get(await shownKeyBytes()))
+    })
+
   return {
     show,
     enterOwn: () => own.open(),
-    write: async () => {
-      // A second request would stay paused behind the first one.
-      if (isWriting) return
-      isWriting = true
-      await runAction(t('learn.write'), writeToRegion)
-      isWriting = false
-    },
-    readShown: () =>
-      runAction(t('live.readIt'), async () => {
-        await show(await stepping.get(await shownKeyBytes()))
-      }),
+    write: () => write(firstRow),
+    readShown: () => read(stepping),
+    /** Without pauses, so that their times mean something. */
+    timeWrite: () => write(atFullSpeed.firstRow),
+    timeRead: () => read(atFullSpeed.requests),
     openShown: () =>
       runAction(t('live.openInData'), async () => {
         await router.push(entityAddress({ kind: 'key', hex: bytesToHex(await shownKeyBytes()) }))

@@ -94,7 +94,7 @@ export class FakeKeyspace {
             ? present === input.expected
             : compareBytes(wholeOf(present), input.expected) === 0
         if (isSet) this.set(bytesOf(input.key), input.value)
-        return { isSet, tookMs: 1, times: oneMs } satisfies Answer<'compareAndSet'>
+        return { isSet, tookMs: 1, times: timesOfParts({ commit: 1 }) } satisfies Answer<'compareAndSet'>
       },
     }
     for (const [name, answer] of Object.entries(answers)) door.answers.set(name, answer)

@@ -33,16 +33,16 @@ export const en = {
     outside: 'Network and client took {time} of {total} ms: this time passed outside the work that the stores measure.',
   },
   commitFor: {
-    follower:
-      'Commit took {time} of {total} ms: a majority had to save it, and the answer of store {store} completed it.',
-    leader: 'Commit took {time} of {total} ms: the leader, store {store}, waited for its own disk.',
+    follower: 'Commit took {time} of {total} ms: a majority had to save it, and the answer of {store} completed it.',
+    leader: 'Commit took {time} of {total} ms: the leader, {store}, waited for its own disk.',
   },
   partlyFor: {
-    follower: '{time} ms of that ended with an answer of store {store}.',
-    leader: 'For {time} ms of that, the leader, store {store}, waited for its own disk.',
+    follower: '{time} ms of that ended with an answer of {store}.',
+    leader: 'For {time} ms of that, the leader, {store}, waited for its own disk.',
   },
+  storeWithId: 'store {id}',
   usualCauses: 'Slow disks or a slow network between them are the usual causes.',
-  usualCausesAt: 'A slow disk of store {store} or a slow network to it are the usual causes.',
+  usualCausesAt: 'A slow disk of {store} or a slow network to it are the usual causes.',
   paused: 'The debugger paused the cluster during this request, so its times say nothing about speed.',
   noTime: 'The request took no measurable time.',
   calls: '{calls} calls, one after the other.',

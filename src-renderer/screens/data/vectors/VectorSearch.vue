@@ -5,6 +5,7 @@ import { useRoute, useRouter } from 'vue-router'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { indexAnswers } from '../../../../src-main/shared/index-summary'
 import ErrorCard from '../../../services/ErrorCard.vue'
+import TimeBar from '../../../services/TimeBar.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
 import LoadingNote from '../../../ui/LoadingNote.vue'
@@ -103,6 +104,7 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
         <p v-if="lacksDirection" class="alarm" role="alert">{{ t('vectorData.search.noDirection') }}</p>
         <SimilarList :table :rows="found.rows" :label="heading" @choose="address.findSimilar" />
         <p class="small quiet">{{ notes }}</p>
+        <TimeBar v-if="found.times" class="times" heading="h3" :times="found.times" />
       </section>
       <LoadingNote v-else-if="isLoading" :text="t('vectorData.search.running')" />
       <p v-else class="quiet">{{ t('vectorData.search.hint') }}</p>
@@ -139,6 +141,10 @@ section {
 
 h3 {
   font-size: var(--text-large);
+}
+
+.times {
+  padding-top: var(--space-4);
 }
 
 .waiting {

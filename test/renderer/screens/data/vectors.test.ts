@@ -10,6 +10,7 @@ import { useSessionStore } from '../../../../src-renderer/services/session-store
 import { closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { segment } from '../../support/key-views'
+import { timesOfParts } from '../../support/some-times'
 import { detail, table } from './some-tables'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
@@ -17,7 +18,13 @@ const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width
 const vectorIndex = { ...COLOUR_INDEX, hnsw: { ...COLOUR_INDEX.hnsw, maxElements: 1000 } }
 const colours: TableNode = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
 const rows = colourRows().slice(0, 3)
-const found = { values: rows[0]?.values, like: rows[0], rows: [{ ...rows[1], distance: 1210.4 }], lacksScalars: false }
+const found = {
+  values: rows[0]?.values,
+  like: rows[0],
+  rows: [{ ...rows[1], distance: 1210.4 }],
+  lacksScalars: false,
+  times: timesOfParts({ read: 2 }),
+}
 
 let api: FakeApi
 let screen: VueWrapper
@@ -44,9 +51,9 @@ beforeEach(() => {
   answer('tables.detail', { ...detail(1), table: colours })
   answer('keyspace.prefixes', { prefixes: [] })
   answer('vectors.page', { rows, next: undefined, lacksScalars: false })
-  answer('vectors.row', rows[0])
+  answer('vectors.row', { row: rows[0] })
   answer('vectors.search', found)
-  answer('vectors.put', undefined)
+  answer('vectors.put', {})
 })
 
 afterEach(() => {
@@ -88,6 +95,7 @@ describe('the rows of a vector table', () => {
     expect(query()).toMatchObject({ view: 'search', like: '1' })
     expect(asked['vectors.search']).toEqual([{ tableId: 1, like: { id: 1n }, count: 5 }])
     expect(screen.get('.similar tbody').text()).toMatch(/antiquewhite.*1,210/)
+    expect(screen.get('.time-bar').text()).toContain('Reading took 2.00 of 2.00 ms')
   })
 
   it('are added with the next id, after their numbers have been corrected', async () => {
@@ -115,7 +123,7 @@ describe('the rows of a vector table', () => {
 
   it('are restored after a deletion', async () => {
     const tableData = { tableKey: Uint8Array.of(1), tableValue: Uint8Array.of(2) }
-    answer('vectors.delete', { ...rows[0], tableData })
+    answer('vectors.delete', { row: { ...rows[0], tableData } })
     await open('/data/1?id=1')
     expect([await runCommand('data.delete'), await runCommand('data.undo')]).toEqual([true, true])
     expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, tableData, replaces: false }])

@@ -1,0 +1,39 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useDataTimesStore } from '../../services/data-times-store'
+import { useSessionStore } from '../../services/session-store'
+import TimeBar from '../../services/TimeBar.vue'
+import SegmentedControl from '../../ui/SegmentedControl.vue'
+
+/** The end of the right column: where the time of the screen's latest requests went. */
+const { t } = useI18n()
+const store = useDataTimesStore()
+const session = useSessionStore()
+const options = computed(() => store.requests.map(({ kind }) => ({ value: kind, label: t(`timeBar.request.${kind}`) })))
+</script>
+
+<template>
+  <!-- A file has no stores that take time. -->
+  <TimeBar v-if="store.shown && !session.neverChanges" class="data-times" :times="store.shown.times">
+    <SegmentedControl
+      v-if="options.length > 1"
+      class="which"
+      :model-value="store.shown.kind"
+      :label="t('timeBar.which')"
+      :options
+      @update:model-value="store.chosen = $event"
+    />
+    <p v-else class="small quiet">{{ options[0]?.label }}</p>
+  </TimeBar>
+</template>
+
+<style scoped>
+.data-times {
+  padding-top: 26px;
+}
+
+.which {
+  justify-self: start;
+}
+</style>

@@ -1,0 +1,40 @@
+<script setup lang="ts">
+import { Timer } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RequestTimes } from '../../../src-main/shared/request-times'
+import { useLiveStore } from '../../services/live-store'
+import TimeBar from '../../services/TimeBar.vue'
+import ActionButton from '../../ui/ActionButton.vue'
+import type { MenuItem } from '../../ui/menu-item'
+
+/** Where the time of the shown request went. One that was paused has no bar, so `again` sends one at full speed. */
+const { times } = defineProps<{ times: RequestTimes; again: MenuItem | undefined }>()
+
+const { t } = useI18n()
+const live = useLiveStore()
+
+/** Users who slow down one follower expect a slow write. */
+const skippedSlowness = computed(() => {
+  const { replicas, slowDisks = [], delayedLinks = [] } = live.shown ?? {}
+  const { commit } = times.parts
+  if (replicas === undefined || commit === undefined || times.wasPaused) return false
+  const leads = (id: number) => replicas.get(id)?.role === 'leader'
+  const slow = [
+    ...slowDisks.filter(({ nodeId }) => replicas.has(nodeId) && !leads(nodeId)),
+    ...delayedLinks.filter(({ from, to }) => replicas.has(from) && replicas.has(to) && (leads(from) || leads(to))),
+  ]
+  return slow.length > 0 && slow.every(({ delayMs }) => commit < delayMs)
+})
+</script>
+
+<template>
+  <div class="stack gap-2">
+    <TimeBar :times />
+    <p v-if="skippedSlowness">{{ t('timeBar.notNeeded') }}</p>
+    <p v-if="!live.isNow && !times.wasPaused" class="small quiet">{{ t('timeBar.realTime') }}</p>
+    <ActionButton v-if="again" @click="again.run()"
+      ><Timer :size="15" aria-hidden="true" />{{ again.label }}</ActionButton
+    >
+  </div>
+</template>

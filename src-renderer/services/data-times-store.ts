@@ -1,0 +1,47 @@
+import { defineStore } from 'pinia'
+import { computed, ref, shallowRef, watch } from 'vue'
+import type { RequestTimes } from '../../src-main/shared/request-times'
+import { useSessionStore } from './session-store'
+
+/** A request that the Data screen has made. */
+export interface TimedRequest {
+  readonly kind: 'write' | 'delete' | 'read' | 'list'
+  readonly times: RequestTimes
+  /** Identifies its row; undefined for the list. */
+  readonly row: string | undefined
+}
+type Kind = TimedRequest['kind']
+
+const order: readonly Kind[] = ['write', 'delete', 'read', 'list']
+const isChange = (kind: Kind) => kind === 'write' || kind === 'delete'
+
+/** The times of the last change, read and scan of the open table. They come with the answers, and cost no call. */
+export const useDataTimesStore = defineStore('dataTimes', () => {
+  const session = useSessionStore()
+  const requests = shallowRef<readonly TimedRequest[]>([])
+  const chosen = ref<Kind>()
+  const shown = computed(() => requests.value.find(({ kind }) => kind === chosen.value) ?? requests.value.at(-1))
+
+  /** Keeps a request, and shows it unless the page has made it by itself. @param times undefined if nothing was measured */
+  function note(kind: Kind, times: RequestTimes | undefined, row?: string): void {
+    const before = shown.value
+    const others = requests.value.filter((each) => each.kind !== kind && !(isChange(kind) && isChange(each.kind)))
+    const all = times === undefined ? others : [...others, { kind, times, row }]
+    requests.value = all.sort((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind))
+    // The page reads a row again after it has changed it, and the list also while a row is open.
+    const followsChange = kind === 'read' && before !== undefined && isChange(before.kind) && before.row === row
+    const isBehindRow = kind === 'list' && others.some((each) => each.kind === 'read')
+    if (times !== undefined && !followsChange && !isBehindRow) chosen.value = kind
+  }
+
+  /** For a row that is no longer shown. */
+  const forgetRead = () => note('read', undefined)
+
+  function clear(): void {
+    requests.value = []
+    chosen.value = undefined
+  }
+
+  watch(() => session.generation, clear, { flush: 'sync' })
+  return { requests, chosen, shown, note, forgetRead, clear }
+})

@@ -1,0 +1,84 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import type { VueWrapper } from '@vue/test-utils'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import type { SessionView } from '../../../../src-main/session/session-view'
+import { bytesToHex } from '../../../../src-main/shared/hex'
+import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
+import { runCommand } from '../../../../src-renderer/services/commands/run-command'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { FakeApi } from '../../support/fake-api'
+import { FakeKeyspace } from '../../support/fake-keyspace'
+import { keyBytes, segment } from '../../support/key-views'
+import { remoteSession } from '../../support/remote-session'
+import { detail, table } from './some-tables'
+
+const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
+
+let api: FakeApi
+let screen: VueWrapper
+
+beforeEach(() => {
+  happyWindow.happyDOM.setViewport({ width: 1440 })
+  api = new FakeApi()
+  const keyspace = new FakeKeyspace(api)
+  keyspace.segments = [segment(100), segment(200)]
+  for (const name of ['ada', 'ben']) keyspace.set(keyBytes(100, name), new TextEncoder().encode('blue'))
+  api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [table(1), table(2)] }])
+  api.answers.set('tables.detail', ({ tableId }: { tableId: number }) => detail(tableId))
+})
+afterEach(() => screen.unmount())
+
+async function open(session: SessionView = remoteSession({ isReadOnly: false })): Promise<void> {
+  await api.router.push('/data/1')
+  screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  useSessionStore(api.pinia).receive(session)
+  await flushPromises()
+}
+async function settled(work: Promise<unknown>): Promise<void> {
+  await work
+  await flushPromises()
+}
+const select = (name: string) => settled(api.router.push(`/data/1?key=${bytesToHex(keyBytes(100, name))}`))
+const bar = () => screen.get('aside .time-bar')
+const choices = () => screen.findAll('aside .time-bar label').map((label) => label.text())
+const chosen = () => bar().get('.chosen').text()
+
+describe('the times in the right column of Data', () => {
+  it('follow what the user did last, and the earlier requests cost no call', async () => {
+    await open()
+    expect(bar().text()).toContain('List scan')
+    await select('ada')
+    expect(chosen()).toBe('Row read')
+
+    await settled(runCommand('data.edit'))
+    await screen.get('aside form textarea').setValue('green')
+    await settled(screen.get('aside form').trigger('submit'))
+    expect(chosen()).toBe('Last write')
+    expect(bar().text()).toContain('Commit took')
+
+    const { length } = api.calls
+    await settled(bar().get('input[value=read]').setValue(true))
+    expect(bar().text()).not.toContain('Commit')
+    expect(api.calls).toHaveLength(length)
+
+    await select('ben')
+    expect(choices()).toEqual(['Last write', 'Row read', 'List scan'])
+    await settled(runCommand('data.delete'))
+    expect(choices()).toEqual(['Last delete', 'List scan'])
+    expect(chosen()).toBe('Last delete')
+  })
+
+  it('are not those of the table before', async () => {
+    await open()
+    await select('ada')
+    await settled(runCommand('data.delete'))
+    await settled(api.router.push('/data/2'))
+    expect(screen.text()).not.toContain('Last delete')
+  })
+
+  it('are absent for a saved cluster', async () => {
+    await open(remoteSession({ savedAtMs: 1 }))
+    await select('ada')
+    expect(screen.find('.time-bar').exists()).toBe(false)
+  })
+})
