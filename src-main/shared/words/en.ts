@@ -3,6 +3,7 @@ import { en as storage } from './storage/en'
 import { en as learn } from './learn/en'
 import { en as vectorLessons } from './vector-lessons/en'
 import { en as connect } from './connect/en'
+import { en as busyKeys } from './busy-keys/en'
 import { en as metrics } from './metrics/en'
 import { en as regions } from './regions/en'
 import { en as watchSearch } from './watch-search/en'
@@ -86,6 +87,7 @@ export const en = {
   glossary,
   storage,
   metrics,
+  busyKeys,
   watchSearch,
   workbench,
   vectorLessons,

@@ -18,6 +18,7 @@ import { zhCN as conditions } from './conditions/zh-cn'
 import { zhCN as overview } from './overview/zh-cn'
 import { zhCN as data } from './data/zh-cn'
 import { zhCN as newTable } from './new-table/zh-cn'
+import { zhCN as busyKeys } from './busy-keys/zh-cn'
 import { zhCN as metrics } from './metrics/zh-cn'
 import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as vectorRequests } from './vector-requests/zh-cn'
@@ -143,6 +144,7 @@ export const zhCN: Messages = {
   glossary,
   storage,
   metrics,
+  busyKeys,
   tracing,
   violations,
   watchSearch,

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, watch } from 'vue'
+import { computed, defineAsyncComponent, onBeforeUnmount, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { storeNumber } from '../../../src-main/shared/node-number'
@@ -24,6 +24,8 @@ import RemoteRequests from './RemoteRequests.vue'
 import ReportedFigures from './ReportedFigures.vue'
 import { WINDOW_MINUTES } from './sample-window'
 
+const BusyKeys = defineAsyncComponent(() => import('./heat/BusyKeys.vue'))
+
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -36,13 +38,26 @@ watch(isInView, (inView) => (metrics.isDrawn = inView), { immediate: true })
 onBeforeUnmount(() => (metrics.isDrawn = false))
 void metrics.load()
 
-const minutes = computed(() => WINDOW_MINUTES.find((each) => String(each) === route.query['window']) ?? 1)
+const showsKeys = computed(() => route.query['view'] === 'keys')
+// A column of a large remote cluster is five minutes wide.
+const usualMinutes = computed(() => (showsKeys.value && session.remote ? 60 : 1))
+const minutes = computed(
+  () => WINDOW_MINUTES.find((each) => String(each) === route.query['window']) ?? usualMinutes.value,
+)
 const windowWord = computed({
   get: () => String(minutes.value),
-  set: (word) => void router.replace({ query: { ...route.query, window: word } }),
+  set: (word) => void router.replace({ query: { ...route.query, window: word, span: undefined, until: undefined } }),
 })
 const windows = computed(() =>
   WINDOW_MINUTES.map((each) => ({ value: String(each), label: t(`metrics.window.${each}`) })),
+)
+const view = computed({
+  get: () => (showsKeys.value ? 'keys' : 'cost'),
+  set: (next) =>
+    void router.push({ query: { window: route.query['window'], view: next === 'keys' ? next : undefined } }),
+})
+const views = computed(() =>
+  (['cost', 'keys'] as const).map((value) => ({ value, label: t(`busyKeys.views.${value}`) })),
 )
 const showsAll = computed(() => route.query['view'] === 'all')
 const { samples } = provideMetricsWindow(() => minutes.value)
@@ -65,14 +80,18 @@ provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand')
 
 <template>
   <ScreenFrame :title="t('screen.metrics')">
-    <template v-if="!session.remote || session.remote.readsRequests" #commands>
+    <template v-if="!session.isSaved" #about>
+      <SegmentedControl v-model="view" :label="t('busyKeys.views.label')" :options="views" />
+    </template>
+    <template v-if="showsKeys || !session.remote || session.remote.readsRequests" #commands>
       <ActionButton v-if="showsAll && !session.remote" quiet @click="exportCsv">{{ t('metrics.export') }}</ActionButton>
-      <ActionButton v-if="!session.remote" quiet @click="toggleAll">{{
+      <ActionButton v-if="!session.remote && !showsKeys" quiet @click="toggleAll">{{
         t(showsAll ? 'metrics.summary' : 'metrics.all')
       }}</ActionButton>
       <SegmentedControl v-model="windowWord" :label="t('metrics.window.label')" :options="windows" />
     </template>
-    <template v-if="session.remote">
+    <BusyKeys v-if="showsKeys" :minutes />
+    <template v-else-if="session.remote">
       <RemoteRequests v-if="session.remote.readsRequests !== undefined && !session.view?.capabilities.inspect" />
       <ReportedFigures />
     </template>

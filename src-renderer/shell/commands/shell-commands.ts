@@ -83,6 +83,13 @@ function provideScreenCommands(t: Translate): void {
     }
     provideCommands([command], () => isScreenFor(screen, session.view))
   }
+  const heatMap: PageCommand = {
+    id: 'view.heatMap',
+    title: () => t('busyKeys.command'),
+    group: 'view',
+    run: () => void router.push('/metrics?view=keys'),
+  }
+  provideCommands([heatMap], () => !session.isSaved && session.remote?.lab === undefined)
   const locks: PageCommand = {
     id: 'view.locks',
     title: () => t('command.locks'),

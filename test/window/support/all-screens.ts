@@ -52,6 +52,7 @@ export const screens: readonly ShownScreen[] = [
   },
   { name: 'metrics', address: '/metrics', ready: 'canvas, .empty-state' },
   { name: 'metrics-all', address: '/metrics?view=all', ready: 'canvas' },
+  { name: 'metrics-keys', address: '/metrics?view=keys', ready: '.busy-keys canvas' },
   { name: 'workbench', address: '/workbench', ready: 'h2' },
   { name: 'workbench-raft', address: '/workbench/raft', ready: 'section.choose a' },
   { name: 'lab', address: '/lab', ready: '[role=slider]' },

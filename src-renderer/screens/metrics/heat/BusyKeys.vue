@@ -1,0 +1,184 @@
+<script setup lang="ts">
+import { ChevronDown, ChevronLeft, ChevronRight, ChevronUp, ZoomIn, ZoomOut } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { UNKNOWN_HEAT } from '../../../../src-main/shared/model/heat-map'
+import ErrorCard from '../../../services/ErrorCard.vue'
+import { useHostNowMs } from '../../../services/host-age'
+import { useSessionStore } from '../../../services/session-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
+import { formatAge } from '../../../ui/format'
+import IconButton from '../../../ui/IconButton.vue'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import SegmentedControl from '../../../ui/SegmentedControl.vue'
+import TableTwin from '../../../ui/TableTwin.vue'
+import HeatVerdict from '../heat-advice/HeatVerdict.vue'
+import LoadPatterns from '../heat-advice/LoadPatterns.vue'
+import { HeatLayout } from './heat-layout'
+import { HeatMoves } from './heat-moves'
+import HeatAside from './HeatAside.vue'
+import HeatLegend from './HeatLegend.vue'
+import HeatPicture from './HeatPicture.vue'
+import HeatTable from './HeatTable.vue'
+import { useHeatMap } from './use-heat-map'
+
+/** The heat map of Metrics: "Which keys are busy?" */
+const { minutes } = defineProps<{ minutes: number }>()
+
+/** Fewer make no key busy, such as the rows of the example table. */
+const LEAST_WRITES = 30
+
+const { t, locale } = useI18n()
+const session = useSessionStore()
+const nowMs = useHostNowMs()
+const { map, top, error, load, measure, zoom, isZoomed, selected, spot, spotError, zoomTo, select } = useHeatMap(
+  () => minutes * 60_000,
+)
+
+const layout = computed(() => map.value && new HeatLayout(map.value))
+const moves = computed(() => {
+  if (layout.value === undefined) return undefined
+  const { untilMs, ageMs = 0 } = layout.value.map
+  return new HeatMoves(layout.value, zoom.value, zoom.value.untilMs === undefined ? untilMs : nowMs.value - ageMs)
+})
+const measures = computed(() =>
+  (['writes', 'reads'] as const).map((value) => ({ value, label: t(`busyKeys.measure.${value}`) })),
+)
+const buttons = computed(() => {
+  if (layout.value === undefined || moves.value === undefined) return []
+  const row = (selected.value && layout.value.rowsOf(selected.value.keys)?.[0]) ?? layout.value.busiestRow()
+  return [
+    { id: 'closer', icon: ZoomIn, next: moves.value.closer(layout.value.middle(row)) },
+    { id: 'wider', icon: ZoomOut, next: moves.value.wider() },
+    { id: 'above', icon: ChevronUp, next: moves.value.toKeys('above') },
+    { id: 'below', icon: ChevronDown, next: moves.value.toKeys('below') },
+    { id: 'earlier', icon: ChevronLeft, next: moves.value.inTime(-0.5) },
+    { id: 'later', icon: ChevronRight, next: moves.value.inTime(0.5) },
+  ] as const
+})
+/** Why there is nothing to see. */
+const emptiness = computed(() => {
+  if (map.value === undefined || isZoomed.value || map.value.marks.length > 0) return undefined
+  const { measure: shown, totals, most, columns } = map.value
+  if (shown === 'writes') return totals.count < LEAST_WRITES && !session.view?.writeLoad ? shown : undefined
+  if (shown === 'entries' && columns.length === 0) return 'waiting'
+  // Only the map can say which figures are unknown.
+  return most > 0 || map.value.cells.includes(UNKNOWN_HEAT) ? undefined : shown
+})
+const age = (ms: number) => formatAge(ms, locale.value)
+</script>
+
+<template>
+  <ErrorCard v-if="!map && error" :error :retry="load" />
+  <LoadingNote v-else-if="!map || !layout || !moves" :text="t('busyKeys.loading')" />
+  <EmptyState v-else-if="map.source === 'none'" :title="t('busyKeys.noMap.title')" :text="t('busyKeys.noMap.text')" />
+  <div v-else class="busy-keys stack gap-4">
+    <header class="top">
+      <div class="row wrap spread gap-2">
+        <p class="quiet">{{ t('busyKeys.question') }}</p>
+        <LoadPatterns />
+      </div>
+      <HeatVerdict :map :is-zoomed="zoom.keys !== undefined" />
+    </header>
+    <div class="map shrinkable">
+      <TableTwin :label="t('busyKeys.title')">
+        <template #title>
+          <div class="tools row wrap grow gap-2">
+            <SegmentedControl
+              v-if="map.source === 'own'"
+              v-model="measure"
+              :label="t('busyKeys.measure.label')"
+              :options="measures"
+            />
+            <span class="row">
+              <IconButton
+                v-for="{ id, icon, next } in buttons"
+                :key="id"
+                :label="t(`busyKeys.move.${id}`)"
+                :icon
+                :size="16"
+                :aria-disabled="!next"
+                @click="next && zoomTo(next)"
+              />
+            </span>
+            <ActionButton v-if="isZoomed" @click="zoomTo({})">{{ t('busyKeys.everything') }}</ActionButton>
+          </div>
+        </template>
+        <template #picture>
+          <HeatPicture :layout :moves :top :zoom :selected @zoom="zoomTo" @select="select">
+            <EmptyState
+              v-if="emptiness"
+              class="invitation"
+              :title="t(`busyKeys.empty.${emptiness}.title`)"
+              :text="t(`busyKeys.empty.${emptiness}.text`, { interval: age(map.intervalMs) })"
+            >
+              <LoadPatterns v-if="emptiness === 'writes'" class="loads" />
+            </EmptyState>
+          </HeatPicture>
+          <HeatLegend :map :top />
+        </template>
+        <template #table><HeatTable :layout @select="select" /></template>
+      </TableTwin>
+      <p class="note small quiet">
+        <template v-if="map.source === 'remote'">
+          {{ t('busyKeys.remote', { interval: age(map.intervalMs) }) }}
+          {{ map.ageMs === undefined ? '' : t('busyKeys.age', { age: age(map.ageMs) }) }}
+        </template>
+        {{ map.rows.some(({ regionCount }) => regionCount > 1) ? t('busyKeys.sharedRows') : '' }}
+      </p>
+      <ErrorCard v-if="error" :error :retry="load" />
+      <ErrorCard v-else-if="spotError" :error="spotError" />
+    </div>
+    <HeatAside :layout :selected :spot="spotError ? undefined : spot" @select="select" />
+  </div>
+</template>
+
+<style scoped>
+.busy-keys {
+  grid-template-columns: minmax(0, 1fr) 264px;
+  column-gap: var(--space-6);
+}
+
+.top {
+  grid-column: 1 / -1;
+}
+
+.top > div {
+  margin-bottom: var(--space-1);
+}
+
+.top > div,
+.tools {
+  min-height: 32px;
+}
+
+.icon-button {
+  width: 28px;
+  height: 28px;
+}
+
+[aria-disabled='true'] {
+  opacity: 0.35;
+}
+
+.invitation {
+  position: absolute;
+  inset: 0;
+  background: var(--color-canvas);
+}
+
+.loads {
+  justify-content: center;
+}
+
+.note {
+  margin-top: var(--space-2);
+}
+
+@media (max-width: 1099px) {
+  .busy-keys {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
+</style>

@@ -1,0 +1,164 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { HeatMark, HeatSpot, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import { entityAddress } from '../../../services/entity'
+import { useRegionKeysText } from '../../../services/region-keys-text'
+import ActionButton from '../../../ui/ActionButton.vue'
+import { formatShare, formatTime } from '../../../ui/format'
+import IconButton from '../../../ui/IconButton.vue'
+import type { HeatLayout } from './heat-layout'
+import { spotOfCell } from './heat-view'
+import HeatMarkSign from './HeatMarkSign.vue'
+import { useHeatWords } from './use-heat-words'
+
+/** The figures of the selected spot, or how to read the map; and the changes of regions. */
+const { layout, selected, spot } = defineProps<{
+  layout: HeatLayout
+  selected: HeatSpotQuery | undefined
+  spot: HeatSpot | undefined
+}>()
+defineEmits<{ select: [HeatSpotQuery | undefined] }>()
+
+const SHAPES = ['range', 'key', 'append', 'even'] as const
+
+const { t, locale } = useI18n()
+const router = useRouter()
+const words = useHeatWords()
+const keysText = useRegionKeysText()
+const time = (atMs: number) => formatTime(atMs, locale.value)
+const open = (regionId: number) => router.push(entityAddress({ kind: 'region', regionId }))
+const spotOf = ({ row, atMs }: HeatMark) => spotOfCell(layout.map, row, layout.columnAt(atMs))
+
+const keys = computed(() => {
+  const [first, last] = (selected && layout.rowsOf(selected.keys)) ?? []
+  if (first !== undefined && first === last && layout.map.rows[first]?.isHotKey)
+    return words.keysOfRow(layout.map, first)
+  return keysText({ from: spot?.startLabel ?? '', to: spot?.endLabel ?? '' }, 'sentence')
+})
+const marks = computed(() => [...layout.map.marks].reverse())
+</script>
+
+<template>
+  <div class="side column gap-4 shrinkable">
+    <div aria-live="polite">
+      <section v-if="selected && spot" class="spot canvas stack gap-2">
+        <header class="flex spread gap-2">
+          <div class="breaks">
+            <h3>{{ spot.tableName || t('busyKeys.noTable') }}</h3>
+            <p>{{ keys }}</p>
+            <p class="quiet small numbers">
+              {{ t('metrics.range', { from: time(selected.fromMs), to: time(selected.toMs) }) }}
+            </p>
+          </div>
+          <IconButton :label="t('busyKeys.deselect')" :icon="X" @click="$emit('select', undefined)" />
+        </header>
+        <p v-for="{ measure, perSecond, share } in spot.figures" :key="measure" class="stack numbers">
+          <strong>{{ words.rate(measure, spot.isIncomplete && perSecond === 0 ? -1 : perSecond) }}</strong>
+          <span v-if="share > 0" class="quiet small">{{
+            t('busyKeys.share', { share: formatShare(share, locale) })
+          }}</span>
+        </p>
+        <p v-if="spot.isEstimate" class="quiet small">{{ t('busyKeys.estimate') }}</p>
+        <p v-if="spot.isIncomplete" class="quiet small">{{ t('busyKeys.incomplete') }}</p>
+        <p v-if="spot.regionCount > 1" class="quiet small">
+          {{ t('busyKeys.sumOf', { count: words.figure(spot.regionCount) }) }}
+        </p>
+        <p v-if="spot.regionId === undefined" class="quiet small">{{ t('busyKeys.gone') }}</p>
+        <p v-else>
+          <ActionButton @click="open(spot.regionId)">{{ t('busyKeys.open', { region: spot.regionId }) }}</ActionButton>
+        </p>
+      </section>
+    </div>
+    <section v-if="!selected || !spot" class="stack gap-2">
+      <h3>{{ t('busyKeys.howToRead') }}</h3>
+      <p class="quiet">{{ t('busyKeys.reading') }}</p>
+      <p v-for="shape in layout.map.source === 'own' ? SHAPES : []" :key="shape" class="row gap-3 small">
+        <i class="rigid" :class="shape" />{{ t(`busyKeys.shape.${shape}`) }}
+      </p>
+    </section>
+    <p class="quiet small mouse">{{ t('busyKeys.mouse') }}</p>
+    <p class="quiet small touch">{{ t('busyKeys.touch') }}</p>
+    <section class="stack gap-2">
+      <h3>{{ t('busyKeys.changes') }}</h3>
+      <p v-if="marks.length === 0" class="quiet small">{{ t('busyKeys.noChanges') }}</p>
+      <ul v-else class="changes scroll">
+        <li v-for="mark in marks" :key="`${mark.kind} ${mark.atMs} ${mark.regionId}`">
+          <button type="button" class="flex gap-2 small full-width" @click="$emit('select', spotOf(mark))">
+            <HeatMarkSign :kind="mark.kind" />
+            <span class="breaks"><span class="quiet numbers">{{ time(mark.atMs) }}</span> {{ words.mark(mark) }}</span>
+          </button>
+        </li>
+      </ul>
+    </section>
+  </div>
+</template>
+
+<style scoped>
+.side > div:empty {
+  margin-bottom: calc(-1 * var(--space-4));
+}
+
+.spot {
+  padding: 14px 16px;
+}
+
+strong {
+  font-size: var(--text-large);
+}
+
+i {
+  --none: var(--color-heat-none);
+
+  width: 40px;
+  height: 26px;
+  box-shadow: 0 0 0 1px var(--color-line);
+}
+
+.range {
+  background: linear-gradient(var(--none) 35%, var(--color-heat-5) 0 68%, var(--none) 0);
+}
+
+.key {
+  background: linear-gradient(var(--none) 12px, var(--color-heat-6) 0 14px, var(--none) 0);
+}
+
+.append {
+  background: linear-gradient(to top right, var(--none) 43%, var(--color-heat-5) 45% 55%, var(--none) 57%);
+}
+
+.even {
+  background: var(--color-heat-3);
+}
+
+.changes {
+  max-height: 260px;
+}
+
+li button {
+  padding: var(--space-1);
+  border-radius: var(--radius);
+  outline-offset: -2px;
+  text-align: left;
+}
+
+li button:hover {
+  background: var(--color-hover);
+}
+
+.touch {
+  display: none;
+}
+
+@media (pointer: coarse) {
+  .touch {
+    display: block;
+  }
+
+  .mouse {
+    display: none;
+  }
+}
+</style>

@@ -1,0 +1,24 @@
+<script setup lang="ts">
+import { ArrowRight, Crown, Merge, Scissors } from '@lucide/vue'
+import type { HeatMark } from '../../../../src-main/shared/model/heat-map'
+
+/** The sign of a split, merge, move or transfer. */
+defineProps<{ kind: HeatMark['kind'] }>()
+const icons = { split: Scissors, merge: Merge, move: ArrowRight, transfer: Crown }
+</script>
+
+<template>
+  <span class="sign inline-row rigid" aria-hidden="true"><component :is="icons[kind]" :size="12" /></span>
+</template>
+
+<style scoped>
+.sign {
+  justify-content: center;
+  width: 20px;
+  height: 20px;
+  border: 1px solid var(--color-line-strong);
+  border-radius: 50%;
+  background: var(--color-raised);
+  color: var(--color-text);
+}
+</style>

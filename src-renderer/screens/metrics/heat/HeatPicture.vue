@@ -1,0 +1,276 @@
+<script setup lang="ts">
+import { useDevicePixelRatio, useElementSize, useMutationObserver } from '@vueuse/core'
+import { computed, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { HeatMark, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import { formatTime } from '../../../ui/format'
+import type { HeatBox, HeatLayout } from './heat-layout'
+import { neighbourSpot } from './heat-moves'
+import type { HeatMoves } from './heat-moves'
+import { drawHeat } from './heat-scale'
+import { spotOfCell } from './heat-view'
+import type { HeatZoom } from './heat-view'
+import HeatMarkSign from './HeatMarkSign.vue'
+import { useHeatGestures } from './use-heat-gestures'
+import type { HeatPoint } from './use-heat-gestures'
+import { useHeatWords } from './use-heat-words'
+
+/** The cells with their axes and marks. The slot covers the cells. */
+const { layout, moves, top, zoom, selected } = defineProps<{
+  layout: HeatLayout
+  moves: HeatMoves
+  /** The figure of the strongest colour. */
+  top: number
+  zoom: HeatZoom
+  selected: HeatSpotQuery | undefined
+}>()
+const emit = defineEmits<{ zoom: [HeatZoom]; select: [HeatSpotQuery | undefined] }>()
+
+const MARK_PX = 12
+const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
+  ArrowLeft: [-1, 0],
+  ArrowRight: [1, 0],
+  ArrowUp: [0, -1],
+  ArrowDown: [0, 1],
+}
+
+const { t, locale } = useI18n()
+const words = useHeatWords()
+const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
+const { width, height } = useElementSize(canvas)
+const { pixelRatio } = useDevicePixelRatio()
+const zoomTo = (next: HeatZoom | undefined) => next && emit('zoom', next)
+const { hovered, dragged, listeners } = useHeatGestures({
+  moves: () => moves,
+  zoom: zoomTo,
+  pick: (point) => emit('select', pointedAt(point).spot),
+})
+
+const draw = () => canvas.value && drawHeat(canvas.value, layout, top)
+watch([() => layout, () => top, width, height, pixelRatio], draw, { flush: 'post' })
+useMutationObserver(document.documentElement, draw, { attributeFilter: ['data-theme'] })
+
+const percent = (part: number) => `${part * 100}%`
+const place = (x: number, y: number) => ({ left: percent(x), top: percent(y) })
+const frame = (box: HeatBox) => ({
+  ...place(box.left, box.top),
+  width: percent(box.right - box.left),
+  height: percent(box.bottom - box.top),
+})
+const markY = ({ kind, row }: HeatMark) => (kind === 'split' || kind === 'merge' ? layout.y(row) : layout.middle(row))
+const time = (atMs: number) => formatTime(atMs, locale.value)
+
+const borders = computed(() => layout.borders())
+const selectedBox = computed(() => selected && layout.boxOf(selected))
+const hotKeys = computed(() => {
+  const rows = layout.map.rows.flatMap(({ isHotKey }, row) => (isHotKey ? row : []))
+  return rows.filter((row, at) => at === 0 || (layout.y(row) - layout.y(rows[at - 1] ?? 0)) * height.value > 24)
+})
+const tip = computed(() => {
+  const point = hovered.value
+  if (point === undefined || dragged.value !== undefined) return undefined
+  const pointed = pointedAt(point)
+  const translate = `${point.x > 0.6 ? 'calc(-100% - 12px)' : '12px'} ${point.y > 0.7 ? 'calc(-100% - 12px)' : '12px'}`
+  return pointed.spot && { ...pointed, atMs: pointed.spot.toMs, style: { ...place(point.x, point.y), translate } }
+})
+
+/** A mark near the point wins over the cell under it. */
+function pointedAt({ x, y }: HeatPoint) {
+  const mark = layout.map.marks.find(
+    (each) => Math.hypot((layout.x(each.atMs) - x) * width.value, (markY(each) - y) * height.value) <= MARK_PX,
+  )
+  const [row, column] = [mark?.row ?? layout.rowAt(y), layout.columnAt(mark?.atMs ?? layout.timeAt(x))]
+  return { mark, row, value: layout.value(row, column), spot: spotOfCell(layout.map, row, column) }
+}
+
+function onArrow([right, down]: readonly [number, number], movesMap: boolean): void {
+  const next = movesMap ? undefined : neighbourSpot(layout, selected, [right, down])
+  if (next !== undefined) emit('select', next)
+  else zoomTo(right === 0 ? moves.toKeys(down < 0 ? 'above' : 'below') : moves.inTime(right / 2))
+}
+
+function onKey(event: KeyboardEvent): void {
+  if (event.ctrlKey || event.metaKey || event.altKey) return
+  const arrow = ARROWS[event.key]
+  const box = selectedBox.value
+  if (arrow !== undefined) onArrow(arrow, event.shiftKey)
+  else if (event.key === '+' || event.key === '=') {
+    zoomTo(moves.closer(box ? (box.top + box.bottom) / 2 : layout.middle(layout.busiestRow())))
+  } else if (event.key === '-') zoomTo(moves.wider())
+  else if (event.key === '0' || event.key === 'Home') zoomTo({})
+  else if (event.key === 'Escape' && selected !== undefined) emit('select', undefined)
+  else return
+  event.preventDefault()
+}
+</script>
+
+<template>
+  <div class="picture stack small">
+    <div class="keys relative" aria-hidden="true">
+      <span
+        v-for="{ id, row, group, y } in layout.labels(height || 400)"
+        :key="id"
+        class="one-line"
+        :class="group === undefined ? 'key quiet' : 'heavy'"
+        :style="{ top: percent(y) }"
+      >
+        {{ group === undefined ? layout.map.rows[row]?.label : words.table(layout.map.groups[group]) }}
+      </span>
+    </div>
+    <div class="relative">
+      <div
+        class="cells"
+        :class="{ zoomed: zoom.keys }"
+        role="application"
+        tabindex="0"
+        :aria-label="t('busyKeys.picture')"
+        v-on="listeners"
+        @keydown="onKey"
+      >
+        <canvas ref="canvas" :width="Math.round(width * pixelRatio)" :height="Math.round(height * pixelRatio)" />
+        <div aria-hidden="true">
+          <i v-for="row in borders.regions" :key="row" class="region" :style="place(0, layout.y(row))" />
+          <i v-for="row in borders.tables" :key="-row" class="table" :style="place(0, layout.y(row))" />
+          <span
+            v-for="row in hotKeys"
+            :key="row"
+            class="hot one-line medium"
+            :style="{ top: percent(layout.middle(row)) }"
+          >
+            ↑ {{ words.keysOfRow(layout.map, row) }}
+          </span>
+          <HeatMarkSign
+            v-for="(mark, at) in layout.map.marks"
+            :key="at"
+            class="mark"
+            :kind="mark.kind"
+            :style="place(layout.x(mark.atMs), markY(mark))"
+          />
+          <span v-if="selectedBox" class="selected" :style="frame(selectedBox)" />
+          <span v-if="dragged" class="dragged" :style="frame(dragged)" />
+          <div v-if="tip" class="tip breaks" :style="tip.style">
+            <strong>{{ tip.mark ? words.mark(tip.mark) : words.rate(layout.map.measure, tip.value) }}</strong>
+            <p>{{ words.tableOfRow(layout.map, tip.row) }} · {{ words.keysOfRow(layout.map, tip.row) }}</p>
+            <p class="quiet numbers">{{ time(tip.mark?.atMs ?? tip.atMs) }}</p>
+          </div>
+        </div>
+      </div>
+      <slot />
+    </div>
+    <span class="corner quiet one-line" aria-hidden="true">{{ t('busyKeys.axes') }}</span>
+    <div class="times relative quiet numbers" aria-hidden="true">
+      <span v-for="atMs in layout.ticks(width)" :key="atMs" class="tick" :style="{ left: percent(layout.x(atMs)) }">
+        {{ time(atMs) }}
+      </span>
+      <span class="end medium">
+        {{ zoom.untilMs === undefined && layout.map.source === 'own' ? t('busyKeys.now') : time(layout.map.untilMs) }}
+      </span>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.picture {
+  grid-template: clamp(300px, min(100vh - 340px, 110vw), 900px) 24px / clamp(84px, 16%, 180px) minmax(0, 1fr);
+  margin-top: var(--space-3);
+}
+
+.keys span,
+.times span,
+.cells,
+.cells div > :not(strong, p) {
+  position: absolute;
+}
+
+.keys span {
+  right: 0;
+  left: 0;
+  padding-right: var(--space-2);
+  line-height: 16px;
+}
+
+.key {
+  background: linear-gradient(var(--color-line-strong) 0 0) top right / 5px 1px no-repeat;
+  text-align: right;
+}
+
+.cells {
+  inset: 0;
+  background: var(--heat-unknown);
+  box-shadow: 0 0 0 1px var(--color-line);
+  cursor: crosshair;
+  touch-action: pan-y;
+  user-select: none;
+}
+
+.zoomed {
+  touch-action: none;
+}
+
+canvas {
+  display: block;
+  width: 100%;
+  height: 100%;
+}
+
+i {
+  right: 0;
+  border-top: 1px solid var(--color-line-strong);
+}
+
+.region {
+  border-top-style: dashed;
+  opacity: 0.6;
+}
+
+.hot {
+  left: var(--space-2);
+  max-width: 60%;
+  padding: 0 var(--space-2);
+  border-radius: 10px;
+  background: var(--color-raised);
+  box-shadow: 0 0 0 1px var(--color-line-strong);
+  translate: 0 6px;
+}
+
+.mark {
+  translate: -50% -50%;
+}
+
+.selected {
+  box-shadow:
+    0 0 0 1px var(--color-surface),
+    0 0 0 3px var(--color-accent),
+    0 0 0 4px var(--color-surface);
+}
+
+.dragged {
+  border: 1px solid var(--color-accent);
+  background: color-mix(in srgb, var(--color-accent) 20%, transparent);
+}
+
+.tip {
+  z-index: 1;
+  width: max-content;
+  max-width: min(300px, 55%);
+  padding: var(--space-2) var(--space-3);
+  border-radius: var(--radius-large);
+  background: var(--color-raised);
+  box-shadow: var(--shadow-raised);
+  pointer-events: none;
+}
+
+.corner,
+.times {
+  padding-top: var(--space-1);
+}
+
+.tick {
+  translate: -50%;
+}
+
+.end {
+  right: 0;
+  color: var(--color-text);
+}
+</style>

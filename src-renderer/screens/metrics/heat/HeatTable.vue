@@ -1,0 +1,104 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import { formatTime } from '../../../ui/format'
+import type { HeatLayout } from './heat-layout'
+import { spotOfCell } from './heat-view'
+import { useHeatWords } from './use-heat-words'
+
+/** The rows of the map, for screen readers and for copying. A row's button selects its busiest moment. */
+const { layout } = defineProps<{ layout: HeatLayout }>()
+defineEmits<{ select: [HeatSpotQuery | undefined] }>()
+
+const HEADS = ['table', 'keys', 'region', 'latest', 'average', 'most', 'mostAt'] as const
+
+const { t, locale } = useI18n()
+const words = useHeatWords()
+const figure = (value: number) => (value >= 0 ? words.figure(value) : t('busyKeys.unknown'))
+
+const rows = computed(() => {
+  const { map } = layout
+  return map.rows.map(({ start, regionId, regionCount }, row) => {
+    const values = map.columns.map((_column, column) => layout.value(row, column))
+    let [sum, knownMs] = [0, 0]
+    for (const [column, { fromMs, toMs }] of map.columns.entries()) {
+      if (layout.value(row, column) < 0) continue
+      sum += layout.value(row, column) * (toMs - fromMs)
+      knownMs += toMs - fromMs
+    }
+    const most = Math.max(-1, ...values)
+    const spot = spotOfCell(map, row, values.lastIndexOf(most))
+    return {
+      start,
+      spot,
+      table: words.tableOfRow(map, row),
+      keys: words.keysOfRow(map, row),
+      rest: [
+        words.regions(regionId, regionCount),
+        ...[values.at(-1) ?? -1, sum / knownMs, most].map(figure),
+        spot && most > 0 ? formatTime(spot.toMs, locale.value) : '–',
+      ],
+    }
+  })
+})
+</script>
+
+<template>
+  <div class="rows scroll">
+    <table class="full-width numbers copyable">
+      <caption class="quiet small">
+        {{ t(`busyKeys.unit.${layout.map.measure}`) }}
+      </caption>
+      <thead>
+        <tr>
+          <th v-for="head in HEADS" :key="head" class="quiet small" scope="col">{{ t(`busyKeys.head.${head}`) }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="{ start, spot, table, keys, rest } in rows" :key="start">
+          <td class="one-line">{{ table }}</td>
+          <th scope="row">
+            <button type="button" class="one-line full-width" @click="$emit('select', spot)">{{ keys }}</button>
+          </th>
+          <td v-for="(text, at) in rest" :key="at">{{ text }}</td>
+        </tr>
+      </tbody>
+    </table>
+  </div>
+</template>
+
+<style scoped>
+.rows {
+  height: clamp(324px, 100vh - 346px, 924px);
+}
+
+table {
+  min-width: 680px;
+  table-layout: fixed;
+}
+
+tr {
+  height: var(--row);
+  border-bottom: 1px solid var(--color-line);
+}
+
+thead :nth-child(2) {
+  width: 28%;
+}
+
+tr > :nth-child(n + 4) {
+  text-align: right;
+}
+
+caption,
+button {
+  text-align: left;
+}
+
+button {
+  display: block;
+  height: 24px;
+  color: var(--color-accent);
+}
+</style>

@@ -1,0 +1,142 @@
+import type { HeatKeys, HeatMap, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+
+/** A young map is stretched over the whole width, but not from less than this. */
+const LEAST_SHOWN_MS = 20_000
+const LABEL_PX = 18
+const TICK_PX = 110
+const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800]
+/** More lines than this would hide the cells. */
+const MOST_LINES = 40
+
+/** A rectangle in parts of the map's width and height, from 0 to 1. */
+export interface HeatBox {
+  readonly left: number
+  readonly right: number
+  readonly top: number
+  readonly bottom: number
+}
+
+/** A text left of the map. */
+export interface HeatLabel {
+  readonly id: string
+  readonly row: number
+  readonly y: number
+  /** The position in `groups` if it names a table; otherwise it is the first key of its row. */
+  readonly group?: number
+}
+
+/** Where the rows and columns of a map are. All positions go from 0 to 1. */
+export class HeatLayout {
+  readonly map: HeatMap
+  readonly fromMs: number
+  readonly spanMs: number
+  readonly #tops: readonly number[]
+
+  constructor(map: HeatMap) {
+    this.map = map
+    const recordedFromMs = Math.min(map.columns[0]?.fromMs ?? 0, map.untilMs - LEAST_SHOWN_MS)
+    this.fromMs = Math.max(map.fromMs, recordedFromMs)
+    this.spanMs = Math.max(1, map.untilMs - this.fromMs)
+    const tops = [0]
+    let total = 0
+    for (const { height } of map.rows) tops.push((total += height))
+    this.#tops = tops.map((top) => top / Math.max(1, total))
+  }
+
+  /** The upper edge of a row; 1 after the last. */
+  y(row: number): number {
+    return this.#tops[row] ?? 1
+  }
+
+  middle(row: number): number {
+    return (this.y(row) + this.y(row + 1)) / 2
+  }
+
+  x(atMs: number): number {
+    return Math.min(1, Math.max(0, (atMs - this.fromMs) / this.spanMs))
+  }
+
+  timeAt(x: number): number {
+    return this.fromMs + x * this.spanMs
+  }
+
+  /** The nearest row. */
+  rowAt(y: number): number {
+    const row = this.map.rows.findIndex((_row, at) => y < this.y(at + 1))
+    return row === -1 ? this.map.rows.length - 1 : row
+  }
+
+  /** The nearest column. */
+  columnAt(atMs: number): number {
+    const column = this.map.columns.findIndex(({ toMs }) => atMs < toMs)
+    return column === -1 ? this.map.columns.length - 1 : column
+  }
+
+  /** Per second; negative if unknown. */
+  value(row: number, column: number): number {
+    return this.map.cells[row * this.map.columns.length + column] ?? -1
+  }
+
+  /** The first and last row that have some of the keys. */
+  rowsOf({ start, end }: HeatKeys): readonly [number, number] | undefined {
+    const rows = this.map.rows.flatMap((row, at) => (row.start < end && start < row.end ? at : []))
+    const [first, last] = [rows[0], rows.at(-1)]
+    return first === undefined || last === undefined ? undefined : [first, last]
+  }
+
+  /** Undefined if the spot is outside the map. */
+  boxOf({ keys, fromMs, toMs }: HeatSpotQuery): HeatBox | undefined {
+    const rows = this.rowsOf(keys)
+    const [left, right] = [this.x(fromMs), this.x(toMs)]
+    return rows && left < right ? { left, right, top: this.y(rows[0]), bottom: this.y(rows[1] + 1) } : undefined
+  }
+
+  /** The row of the largest cell in a column, or in all. */
+  busiestRow(column?: number): number {
+    const { rows, columns, cells, most } = this.map
+    if (column === undefined) return Math.max(0, Math.floor(cells.indexOf(most) / Math.max(1, columns.length)))
+    const values = rows.map((_row, row) => this.value(row, column))
+    return Math.max(0, values.indexOf(Math.max(...values)))
+  }
+
+  /** The rows with which a table or a region begins, unless there are too many. */
+  borders(): { readonly tables: readonly number[]; readonly regions: readonly number[] } {
+    const { rows, groups } = this.map
+    const tables = groups.slice(1).map(({ firstRow }) => firstRow)
+    const regions = rows.flatMap(({ regionId }, at) => (at > 0 && regionId !== rows[at - 1]?.regionId ? at : []))
+    return { tables: tables.length > MOST_LINES ? [] : tables, regions: regions.length > MOST_LINES ? [] : regions }
+  }
+
+  /** As many as fit: the busiest table, large tables, small ones, the starts of regions, and then other keys. */
+  labels(heightPx: number): readonly HeatLabel[] {
+    const { rows, groups } = this.map
+    const chosen: HeatLabel[] = []
+    const add = (label: HeatLabel, roomPx: number) => {
+      const y = Math.min(label.y, 1 - LABEL_PX / heightPx)
+      if (chosen.every((other) => Math.abs(other.y - y) * heightPx >= roomPx)) chosen.push({ ...label, y })
+    }
+    const addKey = (row: number, roomPx: number) => {
+      if (rows[row]?.label) add({ id: `key ${rows[row].start}`, row, y: this.y(row) }, roomPx)
+    }
+    const busiest = this.busiestRow()
+    const tables = groups.map(({ firstRow: row, rowCount }, group) => {
+      const isBusiest = busiest >= row && busiest < row + rowCount
+      return { row, group, rank: isBusiest ? 2 : this.y(row + rowCount) - this.y(row) }
+    })
+    for (const { row, group } of tables.sort((one, other) => other.rank - one.rank)) {
+      add({ id: `table ${rows[row]?.start ?? ''}`, row, group, y: this.y(row) }, LABEL_PX)
+    }
+    for (const row of this.borders().regions) addKey(row, LABEL_PX)
+    for (const row of rows.keys()) addKey(row, 2 * LABEL_PX)
+    return chosen.sort((one, other) => one.y - other.y)
+  }
+
+  /** Round wall times whose labels fit under the map. */
+  ticks(widthPx: number): readonly number[] {
+    const seconds = TICK_SECONDS.find((each) => ((each * 1000) / this.spanMs) * widthPx >= TICK_PX) ?? 1800
+    const stepMs = seconds * 1000
+    const first = Math.ceil(this.fromMs / stepMs)
+    const times = Array.from({ length: Math.ceil(this.spanMs / stepMs) }, (_none, at) => (first + at) * stepMs)
+    return times.filter((atMs) => this.x(atMs) * widthPx > 28 && (1 - this.x(atMs)) * widthPx > 72)
+  }
+}

@@ -1,0 +1,79 @@
+import type { HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { HeatBox, HeatLayout } from './heat-layout'
+import { keysOfRows, spotOfCell, untilOrLive } from './heat-view'
+import type { HeatZoom } from './heat-view'
+
+/** Each move returns the next zoom, or undefined if it leads nowhere. */
+export class HeatMoves {
+  readonly #layout: HeatLayout
+  readonly #zoom: HeatZoom
+  readonly #newestMs: number
+
+  /** @param newestMs the wall time of the newest column */
+  constructor(layout: HeatLayout, zoom: HeatZoom, newestMs: number) {
+    this.#layout = layout
+    this.#zoom = zoom
+    this.#newestMs = newestMs
+  }
+
+  /** Shows half of the keys. Those at `y` stay where they are. */
+  closer(y: number): HeatZoom | undefined {
+    const layout = this.#layout
+    const count = layout.map.rows.length
+    if (count < 2) return undefined
+    let [first, last] = [layout.rowAt(y / 2), layout.rowAt(y / 2 + 0.499)]
+    if (last - first === count - 1) first = last = layout.rowAt(y)
+    return { ...this.#zoom, keys: keysOfRows(layout.map, first, last) }
+  }
+
+  /** Shows more keys, and after all keys the whole period. */
+  wider(): HeatZoom | undefined {
+    const { keys, spanMs, untilMs } = this.#zoom
+    if (keys !== undefined) return { ...this.#zoom, keys: this.#layout.map.around.wider }
+    return spanMs === undefined && untilMs === undefined ? undefined : {}
+  }
+
+  /** Moves by half of the shown keys. */
+  toKeys(side: 'above' | 'below'): HeatZoom | undefined {
+    const keys = this.#layout.map.around[side]
+    return keys && { ...this.#zoom, keys }
+  }
+
+  /** @param part of the shown time; negative moves into the past */
+  inTime(part: number): HeatZoom | undefined {
+    const { map, spanMs } = this.#layout
+    const hasEarlier = (map.columns[0]?.fromMs ?? Infinity) <= map.fromMs + map.intervalMs
+    if (part < 0 ? !hasEarlier : this.#zoom.untilMs === undefined) return undefined
+    return { ...this.#zoom, untilMs: untilOrLive(map.untilMs + part * spanMs, this.#newestMs) }
+  }
+
+  /** Multiplies the shown time. The moment at `x` stays where it is. */
+  stretch(factor: number, x: number): HeatZoom {
+    const spanMs = this.#layout.spanMs * factor
+    const untilMs = untilOrLive(this.#layout.timeAt(x) + (1 - x) * spanMs, this.#newestMs)
+    return { ...this.#zoom, spanMs, untilMs }
+  }
+
+  /** Shows a rectangle. One that reaches the right edge stays live. */
+  into({ left, right, top, bottom }: HeatBox): HeatZoom {
+    const layout = this.#layout
+    return {
+      keys: keysOfRows(layout.map, layout.rowAt(top), layout.rowAt(bottom)),
+      spanMs: (right - left) * layout.spanMs,
+      untilMs: right > 0.97 ? this.#zoom.untilMs : layout.timeAt(right),
+    }
+  }
+}
+
+/** The cell next to a spot, or without one the busiest of the newest column. Undefined beyond the edges. */
+export function neighbourSpot(
+  layout: HeatLayout,
+  spot: HeatSpotQuery | undefined,
+  [right, down]: readonly [number, number],
+): HeatSpotQuery | undefined {
+  const rows = spot && layout.rowsOf(spot.keys)
+  const newest = layout.map.columns.length - 1
+  if (spot === undefined || rows === undefined) return spotOfCell(layout.map, layout.busiestRow(newest), newest)
+  const column = layout.columnAt((spot.fromMs + spot.toMs) / 2)
+  return spotOfCell(layout.map, rows[down > 0 ? 1 : 0] + down, column + right)
+}

@@ -1,0 +1,66 @@
+import type { HeatMap } from '../../../../src-main/shared/model/heat-map'
+import type { HeatLayout } from './heat-layout'
+
+/** The tokens `--color-heat-1` and so on. Their lightness changes evenly, so the order needs no hue. */
+const STOPS = 6
+/** The strongest colour needs this many times the average, so that an even load looks calm. */
+const TIMES_AVERAGE = 4
+
+/**
+ * The figure of the strongest colour: 1, 2 or 4 times a power of ten.
+ *
+ * @param before stays if it is near enough, so that the colours of a live map do not flicker
+ */
+export function heatScaleTop({ cells, most, rows, columns }: HeatMap, before?: number): number {
+  const sums = columns.map((_column, column) =>
+    rows.reduce((sum, _row, row) => sum + Math.max(0, cells[row * columns.length + column] ?? 0), 0),
+  )
+  const loaded = sums.filter((sum) => sum > 0).sort((one, other) => one - other)
+  const average = (loaded[Math.floor(loaded.length / 2)] ?? 0) / Math.max(1, rows.length)
+  const wanted = Math.max(most, average * Math.min(TIMES_AVERAGE, rows.length))
+  if (wanted <= 0) return 1
+  if (before !== undefined && wanted <= before * 1.25 && wanted > before / 2.25) return before
+  const power = 10 ** Math.floor(Math.log10(wanted))
+  return ([1, 2, 4].find((step) => step * power * 1.25 >= wanted) ?? 10) * power
+}
+
+/** The part of the top that gets the middle colour. Less than half, so that light loads differ beside heavy ones. */
+export const HEAT_MIDDLE = 0.4
+
+/** The place of a value on the scale, from 0 to 1. */
+const heatLevel = (value: number, top: number): number => Math.min(1, value / top) ** (-1 / Math.log2(HEAT_MIDDLE))
+
+/** Draws the cells in the colours of the theme. Unknown ones stay transparent, so that the hatching behind them shows. */
+export function drawHeat(canvas: HTMLCanvasElement, layout: HeatLayout, top: number): void {
+  const context = canvas.getContext('2d')
+  if (context === null) return
+  const style = getComputedStyle(document.documentElement)
+  const token = (name: string) => style.getPropertyValue(`--color-${name}`).trim()
+  const stops = Array.from({ length: STOPS }, (_none, stop) => token(`heat-${stop + 1}`))
+  const zero = token('heat-none')
+  const colours = Array.from({ length: 101 }, (_none, level) => mix(stops, level / 100))
+  const { width, height } = canvas
+  const edge = (row: number) => Math.round(layout.y(row) * height)
+  context.clearRect(0, 0, width, height)
+  for (const [column, { fromMs, toMs }] of layout.map.columns.entries()) {
+    const left = Math.round(layout.x(fromMs) * width)
+    const right = Math.round(layout.x(toMs) * width)
+    for (const row of layout.map.rows.keys()) {
+      const value = layout.value(row, column)
+      if (value < 0) continue
+      context.fillStyle = value === 0 ? zero : (colours[Math.round(heatLevel(value, top) * 100)] ?? zero)
+      context.fillRect(left, edge(row), right - left, edge(row + 1) - edge(row))
+    }
+  }
+}
+
+/** @param stops as `#rrggbb` */
+function mix(stops: readonly string[], level: number): string {
+  const place = level * (stops.length - 1)
+  const below = Math.min(stops.length - 2, Math.floor(place))
+  const channel = (stop: number, at: number) => Number.parseInt(stops[stop]?.slice(at, at + 2) ?? '', 16)
+  const mixed = [1, 3, 5].map(
+    (at) => channel(below, at) * (below + 1 - place) + channel(below + 1, at) * (place - below),
+  )
+  return `rgb(${mixed.map(Math.round).join(' ')})`
+}

@@ -1,0 +1,68 @@
+import type { LocationQuery } from 'vue-router'
+import type { HeatKeys, HeatMap, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+
+const LEAST_SPAN_MS = 10_000
+const MOST_SPAN_MS = 3_600_000
+
+/** The part of the map that the user has zoomed or moved to. Without any field, it is all keys in the latest period. */
+export interface HeatZoom {
+  readonly keys?: HeatKeys | undefined
+  readonly spanMs?: number | undefined
+  /** Wall time. Undefined follows the newest column. */
+  readonly untilMs?: number | undefined
+}
+
+/** The fields of the address. */
+export type HeatField = 'measure' | 'keys' | 'span' | 'until' | 'spot'
+
+const KEY = '((?:[0-9a-f]{2})*)'
+const TIME = '(\\d{1,15})'
+const match = (word: unknown, ...parts: readonly string[]) =>
+  typeof word === 'string' ? new RegExp(`^${parts.join('-')}$`).exec(word)?.slice(1) : undefined
+const limitSpan = (spanMs: number) => Math.round(Math.min(MOST_SPAN_MS, Math.max(LEAST_SPAN_MS, spanMs)))
+
+/** Ignores invalid fields. */
+export function heatZoomOf(query: LocationQuery): HeatZoom {
+  const [start = '', end = ''] = match(query['keys'], KEY, KEY) ?? []
+  const [span] = match(query['span'], TIME) ?? []
+  const [until] = match(query['until'], TIME) ?? []
+  return {
+    keys: start < end ? { start, end } : undefined,
+    spanMs: span === undefined ? undefined : limitSpan(Number(span)),
+    untilMs: until === undefined ? undefined : Number(until),
+  }
+}
+
+/** The inverse of {@link heatZoomOf}. */
+export const heatZoomFields = ({ keys, spanMs, untilMs }: HeatZoom) => ({
+  keys: keys && `${keys.start}-${keys.end}`,
+  span: spanMs === undefined ? undefined : limitSpan(spanMs),
+  until: untilMs === undefined ? undefined : Math.round(untilMs),
+})
+
+/** The selected spot; undefined if the word is invalid. */
+export function parseSpotWord(word: unknown): HeatSpotQuery | undefined {
+  const [start = '', end = '', from, to] = match(word, KEY, KEY, TIME, TIME) ?? []
+  const [fromMs, toMs] = [Number(from), Number(to)]
+  return start < end && fromMs < toMs ? { keys: { start, end }, fromMs, toMs } : undefined
+}
+
+/** For the address. */
+export const spotWord = ({ keys, fromMs, toMs }: HeatSpotQuery): string =>
+  [keys.start, keys.end, Math.round(fromMs), Math.round(toMs)].join('-')
+
+/** The keys of the rows from `first` to `last`, both included. */
+export function keysOfRows({ rows }: HeatMap, first: number, last: number): HeatKeys | undefined {
+  const [top, bottom] = [rows[first], rows[last]]
+  return top && bottom && { start: top.start, end: bottom.end }
+}
+
+/** Undefined if the map has no such cell. */
+export function spotOfCell(map: HeatMap, row: number, column: number): HeatSpotQuery | undefined {
+  const [keys, time] = [keysOfRows(map, row, row), map.columns[column]]
+  return keys && time && { keys, fromMs: time.fromMs, toMs: time.toMs }
+}
+
+/** Follows the newest column again when `untilMs` reaches it. */
+export const untilOrLive = (untilMs: number, newestMs: number): number | undefined =>
+  untilMs >= newestMs - 500 ? undefined : untilMs

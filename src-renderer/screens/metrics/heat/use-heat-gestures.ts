@@ -1,0 +1,119 @@
+import { computed, shallowRef } from 'vue'
+import type { HeatBox } from './heat-layout'
+import type { HeatMoves } from './heat-moves'
+import type { HeatZoom } from './heat-view'
+
+/** A shorter way is a click. */
+const DRAG_PX = 8
+/** Touchpads send many small steps. */
+const WHEEL_STEP = 90
+const PINCH_FACTOR = 1.3
+
+/** A place in the map, from 0 to 1, and in the window. */
+export interface HeatPoint {
+  readonly x: number
+  readonly y: number
+  readonly xPx: number
+  readonly yPx: number
+}
+
+interface GestureParts {
+  readonly moves: () => HeatMoves
+  readonly zoom: (next: HeatZoom | undefined) => void
+  readonly pick: (point: HeatPoint) => void
+}
+
+function pointOf({ currentTarget, clientX, clientY }: MouseEvent): HeatPoint {
+  const { left, top, width, height } = (currentTarget as Element).getBoundingClientRect()
+  const within = (part: number) => Math.min(1, Math.max(0, part))
+  return { x: within((clientX - left) / width), y: within((clientY - top) / height), xPx: clientX, yPx: clientY }
+}
+const distance = (one: HeatPoint, other: HeatPoint) => Math.hypot(one.xPx - other.xPx, one.yPx - other.yPx)
+
+/** The wheel zooms only in a map that has the focus, or with Ctrl, so that it still scrolls the page. */
+function wheelListener({ moves, zoom }: GestureParts) {
+  let turned = 0
+  return (event: WheelEvent): void => {
+    if (!event.ctrlKey && !event.metaKey && document.activeElement !== event.currentTarget) return
+    const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY)
+    const delta = (isSideways ? event.deltaX : event.deltaY) * (event.deltaMode === 0 ? 1 : 40)
+    const { x, y } = pointOf(event)
+    let next: HeatZoom | undefined
+    if (event.shiftKey) next = moves().stretch(delta < 0 ? 0.5 : 2, x)
+    else if (isSideways) next = moves().inTime(Math.sign(delta) / 4)
+    else next = delta < 0 ? moves().closer(y) : moves().wider()
+    // With Ctrl, the browser would zoom the page.
+    if (next !== undefined || event.ctrlKey) event.preventDefault()
+    turned = (turned * delta > 0 ? turned : 0) + delta * (event.ctrlKey ? 3 : 1)
+    if (Math.abs(turned) < WHEEL_STEP) return
+    turned = 0
+    zoom(next)
+  }
+}
+
+/** The mouse drags a rectangle to zoom into. One finger moves the map, and two zoom. */
+export function useHeatGestures(parts: GestureParts) {
+  const { moves, zoom, pick } = parts
+  const hovered = shallowRef<HeatPoint>()
+  const dragStart = shallowRef<HeatPoint>()
+  const pointers = new Map<number, { readonly start: HeatPoint; now: HeatPoint }>()
+  let hasPinched = false
+
+  const dragged = computed<HeatBox | undefined>(() => {
+    const [from, to] = [dragStart.value, hovered.value]
+    if (from === undefined || to === undefined || distance(from, to) < DRAG_PX) return undefined
+    const [left, right] = [Math.min(from.x, to.x), Math.max(from.x, to.x)]
+    return { left, right, top: Math.min(from.y, to.y), bottom: Math.max(from.y, to.y) }
+  })
+
+  function pinch(): void {
+    const [one, other] = pointers.values()
+    if (one === undefined || other === undefined) return
+    hasPinched = true
+    const factor = distance(one.now, other.now) / distance(one.start, other.start)
+    if (factor < PINCH_FACTOR && factor > 1 / PINCH_FACTOR) return
+    for (const [id, { now }] of pointers) pointers.set(id, { start: now, now })
+    zoom(factor > 1 ? moves().closer((one.now.y + other.now.y) / 2) : moves().wider())
+  }
+
+  function swipe(from: HeatPoint, to: HeatPoint): void {
+    const isSideways = Math.abs(to.xPx - from.xPx) > Math.abs(to.yPx - from.yPx)
+    zoom(isSideways ? moves().inTime(from.x - to.x) : moves().toKeys(to.y > from.y ? 'above' : 'below'))
+  }
+
+  function forget({ pointerId }: PointerEvent): void {
+    pointers.delete(pointerId)
+    dragStart.value = undefined
+    hasPinched &&= pointers.size > 0
+  }
+
+  const listeners = {
+    wheel: wheelListener(parts),
+    pointerdown(event: PointerEvent): void {
+      if (event.button !== 0) return
+      const start = pointOf(event)
+      pointers.set(event.pointerId, { start, now: start })
+      if (event.pointerType !== 'touch') dragStart.value = hovered.value = start
+      ;(event.currentTarget as Element).setPointerCapture(event.pointerId)
+    },
+    pointermove(event: PointerEvent): void {
+      const now = pointOf(event)
+      const pointer = pointers.get(event.pointerId)
+      if (pointer !== undefined) pointer.now = now
+      if (event.pointerType === 'touch') pinch()
+      else hovered.value = now
+    },
+    pointerup(event: PointerEvent): void {
+      const [start, end] = [pointers.get(event.pointerId)?.start, pointOf(event)]
+      if (start !== undefined && !hasPinched) {
+        if (dragged.value !== undefined) zoom(moves().into(dragged.value))
+        else if (distance(start, end) < DRAG_PX) pick(end)
+        else swipe(start, end)
+      }
+      forget(event)
+    },
+    pointercancel: forget,
+    pointerleave: () => (hovered.value = undefined),
+  }
+  return { hovered, dragged, listeners }
+}

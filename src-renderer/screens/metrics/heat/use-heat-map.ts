@@ -1,0 +1,81 @@
+import { useIntervalFn } from '@vueuse/core'
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useRoute } from 'vue-router'
+import type { HeatMap, HeatSpot, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import { useApiClient } from '../../../services/api-client'
+import { useQueryChange } from '../../../services/change-query'
+import { LatestRequest } from '../../../services/latest-request'
+import { useSessionStore } from '../../../services/session-store'
+import { useInView } from '../../../ui/in-view'
+import { heatScaleTop } from './heat-scale'
+import { heatZoomFields, heatZoomOf, parseSpotWord, spotWord } from './heat-view'
+import type { HeatField, HeatZoom } from './heat-view'
+
+/** The same for all sizes of the window, so that a link shows the same rows everywhere. */
+const ROWS = 120
+const COLUMNS = 120
+
+/** Reads the map and the spot that the address asks for, and keeps the map current while it is visible. */
+export function useHeatMap(periodMs: () => number) {
+  const route = useRoute()
+  const client = useApiClient()
+  const session = useSessionStore()
+  const isInView = useInView()
+  const change = useQueryChange<HeatField>('metrics')
+  const [mapRequest, spotRequest] = [new LatestRequest(), new LatestRequest()]
+  const map = shallowRef<HeatMap>()
+  const spot = shallowRef<HeatSpot>()
+  const top = ref(1)
+
+  const zoom = computed(() => heatZoomOf(route.query))
+  const selected = computed(() => parseSpotWord(route.query['spot']))
+  const measure = computed({
+    get: () => (route.query['measure'] === 'reads' ? ('reads' as const) : ('writes' as const)),
+    set: (next) => void change({ measure: next === 'reads' ? next : undefined }, 'replace'),
+  })
+  const asked = computed(() => {
+    const { keys, spanMs = periodMs(), untilMs } = zoom.value
+    return { measure: measure.value, keys, spanMs, untilMs, rows: ROWS, columns: COLUMNS }
+  })
+
+  const load = () =>
+    mapRequest.load(client.inspection.heatMap.query(asked.value), (answer) => {
+      top.value = heatScaleTop(answer, map.value && top.value)
+      map.value = answer
+    })
+  watch([() => JSON.stringify(asked.value), isInView], () => void (isInView.value && load()), { immediate: true })
+  useIntervalFn(
+    () => void (isInView.value && !mapRequest.isLoading.value && zoom.value.untilMs === undefined && load()),
+    () => (session.remote === undefined ? 1_000 : 3_000),
+  )
+
+  watch(
+    () => route.query['spot'],
+    () => {
+      if (selected.value !== undefined) {
+        void spotRequest.load(client.inspection.heatSpot.query(selected.value), (answer) => (spot.value = answer))
+        return
+      }
+      spotRequest.forget()
+      spot.value = undefined
+    },
+    { immediate: true },
+  )
+
+  const isZoomed = computed(() => Object.values(zoom.value).some((field) => field !== undefined))
+  return {
+    map,
+    top,
+    error: mapRequest.error,
+    load,
+    measure,
+    zoom,
+    isZoomed,
+    selected,
+    spot,
+    spotError: spotRequest.error,
+    /** Only the first step adds to the history, so that "Back" returns to everything. */
+    zoomTo: (next: HeatZoom) => void change(heatZoomFields(next), isZoomed.value ? 'replace' : 'push'),
+    select: (next: HeatSpotQuery | undefined) => void change({ spot: next && spotWord(next) }, 'replace'),
+  }
+}

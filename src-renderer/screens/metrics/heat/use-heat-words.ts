@@ -1,0 +1,47 @@
+import { useI18n } from 'vue-i18n'
+import type { HeatGroup, HeatMap, HeatMark, HeatMeasure } from '../../../../src-main/shared/model/heat-map'
+import { decisionSentence } from '../../../../src-main/shared/words/decisions'
+import { useOverviewStore } from '../../../services/overview-store'
+import { useRegionKeysText } from '../../../services/region-keys-text'
+import { formatCount, formatFigure } from '../../../ui/format'
+
+/** Names the parts of a heat map. */
+export function useHeatWords() {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  const keysText = useRegionKeysText()
+  const figure = (value: number) => (Number.isInteger(value) ? formatCount : formatFigure)(value, locale.value)
+  const groupOf = ({ groups }: HeatMap, row: number) =>
+    groups.find(({ firstRow, rowCount }) => row >= firstRow && row < firstRow + rowCount)
+  const table = (group: HeatGroup | undefined) => {
+    const name = group === undefined || group.tableName === '' ? t('busyKeys.noTable') : group.tableName
+    return group !== undefined && group.tableCount > 1 ? `${name} +${figure(group.tableCount - 1)}` : name
+  }
+
+  return {
+    figure,
+    table,
+    tableOfRow: (map: HeatMap, row: number) => table(groupOf(map, row)),
+    /** `12 writes per second`. @param value negative if unknown */
+    rate: (measure: HeatMeasure, value: number) =>
+      value < 0 ? t('busyKeys.unknown') : t(`busyKeys.rate.${measure}`, { figure: figure(value) }, value === 1 ? 1 : 2),
+    /** `m to p`. */
+    keysOfRow(map: HeatMap, row: number): string {
+      const { label: from = '', isHotKey = false } = map.rows[row] ?? {}
+      if (isHotKey) return t('busyKeys.oneKey', { key: from })
+      const to = groupOf(map, row) === groupOf(map, row + 1) ? (map.rows[row + 1]?.label ?? '') : ''
+      return keysText({ from, to }, 'short')
+    },
+    regions: (regionId: number, count: number) =>
+      count > 1 ? t('busyKeys.regions', { count: figure(count) }) : `R${regionId}`,
+    /** With the reason, if the cluster reports it. */
+    mark({ kind, regionId, toStoreId, decision, count }: HeatMark): string {
+      const store = toStoreId === undefined ? t('busyKeys.otherStore') : overview.storeName(toStoreId)
+      const sentence =
+        decision === undefined
+          ? t(`busyKeys.change.${kind}`, { region: regionId, store })
+          : decisionSentence(decision, locale.value.startsWith('zh') ? 'zhCN' : 'en', overview.storeName)
+      return count > 1 ? t('busyKeys.andMore', { sentence, count: figure(count - 1) }) : sentence
+    },
+  }
+}

@@ -1,0 +1,176 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import type { HeatMap, HeatSpot } from '../../../../src-main/shared/model/heat-map'
+import BusyKeys from '../../../../src-renderer/screens/metrics/heat/BusyKeys.vue'
+import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat/heat-layout'
+import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat/heat-scale'
+import { FakeApi } from '../../support/fake-api'
+
+const hex = (number: number) => number.toString(16).padStart(4, '0')
+const rowsOf = (count: number) =>
+  Array.from({ length: count }, (_none, row) => ({
+    ...{ start: hex(row), end: hex(row + 1), label: row === 0 ? '' : `k${row}` },
+    ...{ height: 1, isHotKey: false, regionId: 80_001 + row, regionCount: 1 },
+  }))
+const someMap = (changes: Partial<HeatMap> = {}): HeatMap => ({
+  ...{ source: 'own', measure: 'writes', measures: ['writes', 'reads'] },
+  ...{ fromMs: 40_000, untilMs: 100_000, ageMs: 0, intervalMs: 30_000 },
+  rows: rowsOf(4),
+  groups: [{ tableName: 'people', tableCount: 1, firstRow: 0, rowCount: 4 }],
+  columns: [
+    { fromMs: 40_000, toMs: 70_000 },
+    { fromMs: 70_000, toMs: 100_000 },
+  ],
+  cells: [0, 0, -1, -1, 20, 80, 1, 1],
+  most: 80,
+  marks: [],
+  totals: { count: 0, regionCount: 4, activeRegionCount: 2, regionsWithHalf: 1, regions: [], keys: [], stores: [] },
+  around: { wider: undefined, above: undefined, below: undefined },
+  ...changes,
+})
+const spot: HeatSpot = {
+  figures: [{ measure: 'writes', count: 2400, perSecond: 80, share: 0.9, busiest: undefined }],
+  ...{ isEstimate: false, isIncomplete: false, regionId: 80_003, regionCount: 1 },
+  ...{ tableName: 'people', startLabel: 'k2', endLabel: 'k3' },
+}
+
+let door: FakeApi
+beforeEach(() => {
+  door = new FakeApi()
+})
+
+async function open(map = someMap(), query = '') {
+  door.answers.set('inspection.heatMap', () => map).set('inspection.heatSpot', () => spot)
+  await door.router.push(`/metrics?view=keys${query}`)
+  const global = { plugins: [door.plugin()] }
+  const screen = mount(BusyKeys, { props: { minutes: 1 }, global, attachTo: document.body })
+  await flushPromises()
+  const cells = screen.get<HTMLElement>('[role=application]')
+  vi.spyOn(cells.element, 'getBoundingClientRect').mockReturnValue(new DOMRect(0, 0, 100, 100))
+  const send = async (type: string, fields: object) => {
+    const event = Object.assign(new Event(type, { cancelable: true }), fields)
+    cells.element.dispatchEvent(event)
+    await flushPromises()
+    return event
+  }
+  Object.assign(cells.element, { setPointerCapture: () => undefined })
+  const point = (type: string, clientX: number, clientY: number, more: object = {}) =>
+    send(`pointer${type}`, { clientX, clientY, button: 0, pointerId: 1, pointerType: 'mouse', ...more })
+  const click = async (words: string) => {
+    await screen
+      .findAll('button')
+      .find((each) => each.text() === words)
+      ?.trigger('click')
+    await flushPromises()
+  }
+  return { screen, cells, send, point, click }
+}
+const asked = (procedure: string) => door.calls.findLast((call) => call.procedure === procedure)?.input
+
+describe('heat map', () => {
+  it('shows the figures of a clicked spot, and opens its region', async () => {
+    const { screen, point, click } = await open()
+    await point('down', 80, 60)
+    await point('up', 80, 60)
+    expect(asked('inspection.heatSpot')).toEqual({
+      keys: { start: '0002', end: '0003' },
+      fromMs: 70_000,
+      toMs: 100_000,
+    })
+    expect(screen.get('.spot').text()).toContain('80 writes per second')
+    await click('Open region 80003 as it is now')
+    expect(door.router.currentRoute.value.path).toBe('/regions/80003')
+  })
+
+  it('selects the busiest spot with the first arrow key, and zooms in on it with +', async () => {
+    const { send, click } = await open()
+    await send('keydown', { key: 'ArrowDown' })
+    await send('keydown', { key: '+' })
+    expect(asked('inspection.heatMap')).toMatchObject({ keys: { start: '0001', end: '0004' } })
+    await click('Show everything')
+    expect(asked('inspection.heatMap')).toMatchObject({ keys: undefined, spanMs: 60_000 })
+  })
+
+  it('leaves the wheel to the page unless the map has the focus and can zoom', async () => {
+    const { cells, send } = await open()
+    const turn = (deltaY: number) => send('wheel', { deltaX: 0, deltaY, deltaMode: 0, clientX: 0, clientY: 0 })
+    expect((await turn(-100)).defaultPrevented).toBe(false)
+    cells.element.focus()
+    expect((await turn(100)).defaultPrevented).toBe(false)
+    expect((await turn(-100)).defaultPrevented).toBe(true)
+    expect(door.router.currentRoute.value.query['keys']).toBe('0000-0002')
+  })
+
+  it('zooms into a dragged rectangle', async () => {
+    const { point } = await open()
+    await point('down', 0, 30)
+    await point('move', 50, 70)
+    await point('up', 50, 70)
+    expect(asked('inspection.heatMap')).toMatchObject({
+      keys: { start: '0001', end: '0003' },
+      spanMs: 30_000,
+      untilMs: 70_000,
+    })
+  })
+
+  it('zooms with two fingers, and selects nothing when they lift', async () => {
+    const { point } = await open()
+    const finger = (pointerId: number) => ({ pointerId, pointerType: 'touch' })
+    await point('down', 50, 10, finger(1))
+    await point('down', 50, 20, finger(2))
+    await point('move', 50, 40, finger(2))
+    await point('up', 50, 40, finger(2))
+    await point('up', 50, 10, finger(1))
+    expect(door.router.currentRoute.value.query).toEqual({ view: 'keys', keys: '0000-0003' })
+  })
+
+  it('reads the view from the address, and ignores invalid parts', async () => {
+    await open(someMap(), '&measure=reads&keys=zz-01&span=99999999&until=x&spot=1')
+    expect(asked('inspection.heatMap')).toMatchObject({
+      measure: 'reads',
+      keys: undefined,
+      spanMs: 3_600_000,
+      untilMs: undefined,
+    })
+    expect(asked('inspection.heatSpot')).toBeUndefined()
+  })
+
+  it('has a table in which unknown differs from zero', async () => {
+    const { screen } = await open()
+    await screen.get('input[value=table]').setValue()
+    const rows = screen.findAll('tbody tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))
+    expect(rows.slice(0, 3).map((row) => row.slice(1, 6))).toEqual([
+      ['before k1', 'R80001', '0', '0', '0'],
+      ['k1 to k2', 'R80002', 'Unknown', 'Unknown', 'Unknown'],
+      ['k2 to k3', 'R80003', '80', '50', '80'],
+    ])
+  })
+
+  it('explains log entries and lists changes on a remote cluster', async () => {
+    const marks = [
+      { kind: 'split', atMs: 70_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
+    ] as const
+    const { screen } = await open(someMap({ source: 'remote', measure: 'entries', ageMs: 120_000, marks }))
+    expect(screen.get('.note').text()).toMatch(/a batch of writes is one entry.*every 30 sec.*2 min old/s)
+    expect(screen.find('input[value=reads]').exists()).toBe(false)
+    expect(screen.get('.changes').text()).toContain('Region 80003 was split.')
+  })
+
+  it('offers the loads while the cluster is idle', async () => {
+    const { screen } = await open(someMap({ cells: Array.from({ length: 8 }, () => 0), most: 0 }))
+    expect(screen.get('.empty-state').text()).toContain('Hot key')
+  })
+
+  it('names the busiest of many tables, and lets no labels overlap', () => {
+    const groups = rowsOf(120).map((_row, firstRow) => ({ tableName: 't', tableCount: 1, firstRow, rowCount: 1 }))
+    const cells = Array.from({ length: 240 }, (_none, cell) => (cell === 2 * 77 ? 80 : 0))
+    const labels = new HeatLayout(someMap({ rows: rowsOf(120), groups, cells })).labels(400)
+    expect(labels.map(({ group }) => group)).toContain(77)
+    expect(Math.min(...labels.slice(1).map(({ y }, at) => (y - (labels[at]?.y ?? 0)) * 400))).toBeGreaterThan(17)
+  })
+
+  it('keeps the scale while the load wavers, and changes it when the load does', () => {
+    const withMost = (most: number) => someMap({ cells: [0, 0, 0, 0, 1, most, 0, 0], most })
+    expect([45, 110, 300, 10].map((most) => heatScaleTop(withMost(most), 100))).toEqual([100, 100, 400, 10])
+  })
+})
