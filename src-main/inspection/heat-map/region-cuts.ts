@@ -5,14 +5,14 @@ import type { KeySample } from './heat-history'
 import { firstPassing } from './key-axis'
 
 /** With more, a cell of a light load has so few requests that an even load looks speckled. */
-const MOST_ROWS = 12
+const MOST_ROWS = 8
 const MOST_HOT_KEYS = 3
 /** A hot key has this share of its region's load, and this many times that of a usual key. */
 const HOT_SHARE = 0.2
 const HOT_TIMES_USUAL = 5
 const LEAST_HOT_COUNT = 10
 /** Rows stay as they are until one has this many times its share of the keys. */
-const MOST_CROWDING = 2.5
+const MOST_CROWDING = 1.8
 const MOST_REMEMBERED = 2_000
 
 /** Where a row within a region begins. */
