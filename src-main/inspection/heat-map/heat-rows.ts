@@ -1,8 +1,8 @@
 import type { HeatGroup, HeatKeys, HeatMap, HeatRow } from '../../shared/model/heat-map'
-import type { TableNames } from '../key-view'
+import type { Catalogue } from '../catalogue'
 import type { KeySample } from './heat-history'
 import type { AxisPart } from './key-axis'
-import { keyLabel, keysWithin, overlapping, tableNameOfPart } from './key-axis'
+import { edgeLabel, keysWithin, overlapping, tableNameOfPart } from './key-axis'
 import type { RegionCut } from './region-cuts'
 import { heightsOfCuts } from './region-cuts'
 
@@ -27,7 +27,7 @@ export function sampleWithin({ keys, weights }: KeySample, range: HeatKeys): Key
 }
 
 /** Gives all regions the same height, whatever their load, so that the rows stay where they are. */
-export function layOutRows(regions: readonly AxisPart[], most: number, cut: CutRegion, names: TableNames): RowLayout {
+export function layOutRows(regions: readonly AxisPart[], most: number, cut: CutRegion, names: Catalogue): RowLayout {
   const rows: HeatRow[] = []
   const parts: AxisPart[] = []
   const rowOfPart: number[] = []
@@ -37,7 +37,8 @@ export function layOutRows(regions: readonly AxisPart[], most: number, cut: CutR
       parts.push(member)
       rowOfPart.push(rows.length)
     }
-    const [label, isHotKey] = [keyLabel(within?.shown ?? start, names), within?.kind === 'hot-key']
+    const label = edgeLabel({ start: within?.shown ?? start, end, region }, 'start', names)
+    const isHotKey = within?.kind === 'hot-key'
     rows.push({ start, end, height, label, isHotKey, regionId: region.entry.id, regionCount: members.length })
   }
   if (regions.length > most) for (const members of bundles(regions, most)) add(members, 1)

@@ -6,7 +6,7 @@ import { listedTableIdOf } from '../region-map'
 import type { KeySample } from './heat-history'
 import { sampleWithin } from './heat-rows'
 import type { AxisPart } from './key-axis'
-import { firstPassing, keyLabel, tableNameOfPart } from './key-axis'
+import { edgeLabel, firstPassing, keyLabel, tableNameOfPart } from './key-axis'
 
 const MOST_BUSY_REGIONS = 20
 const MOST_BUSY_KEYS = 5
@@ -62,8 +62,8 @@ function busyRegion(part: AxisPart, count: number, load: WindowLoad, { names }: 
     regionId: region.entry.id,
     tableId: listedTableIdOf(region.entry) || undefined,
     tableName: tableNameOfPart(part),
-    startLabel: keyLabel(start, names),
-    endLabel: keyLabel(end, names),
+    startLabel: edgeLabel(part, 'start', names),
+    endLabel: edgeLabel(part, 'end', names),
     leaderId: region.leaderStoreId,
     storeIds: region.storeIds,
     sizeBytes: region.figures?.sizeBytes,

@@ -13,7 +13,7 @@ import type { RowLayout } from './heat-rows'
 import { keysAround, layOutRows, sampleWithin } from './heat-rows'
 import { heatTotals } from './heat-totals'
 import type { AxisPart } from './key-axis'
-import { keyLabel, partsWithin, regionAxis, tableNameOfPart } from './key-axis'
+import { edgeLabel, partsWithin, regionAxis, tableNameOfPart } from './key-axis'
 import type { PlacedChange } from './log-growth'
 import { RegionCuts } from './region-cuts'
 import { LoadSpreader, shareOfColumn } from './spread-load'
@@ -108,8 +108,8 @@ export class HeatView {
       regionId: figures.find(({ busiest }) => busiest)?.busiest?.regionId ?? parts[0]?.region.entry.id,
       regionCount: parts.length,
       tableName: tableNameOfPart(parts[0]),
-      startLabel: keyLabel(keys.start, known.maps.names),
-      endLabel: keyLabel(keys.end, known.maps.names),
+      startLabel: edgeLabel(parts[0], 'start', known.maps.names),
+      endLabel: edgeLabel(parts.at(-1), 'end', known.maps.names),
     }
   }
 

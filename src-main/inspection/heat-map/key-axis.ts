@@ -4,10 +4,12 @@ import { bytesToHex, hexToBytes } from '../../shared/hex'
 import type { HeatKeys } from '../../shared/model/heat-map'
 import { isEmptyRange } from '../../shared/model/key-range'
 import { noBytes } from '../../shared/bytes'
+import type { Catalogue } from '../catalogue'
 import type { TableNames } from '../key-view'
 import { keyViewOf } from '../key-view'
 import type { FactsOfMaps, RegionFacts } from '../region-facts'
 import { factsInKeyOrder } from '../region-facts'
+import { regionKeys } from '../region-keys'
 
 /** A region as it is now, or a part of it. */
 export interface AxisPart extends HeatKeys {
@@ -72,6 +74,16 @@ export function partsWithin(axis: readonly AxisPart[], keys: HeatKeys | undefine
 export function keyLabel(key: string, names: TableNames): string {
   const { parts } = keyViewOf(hexToBytes(key) ?? noBytes, names)
   return parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? ''
+}
+
+/** The label of a part's first key or its end. Keys in stores lack the boundaries between partitions, so these come from the table. */
+export function edgeLabel(part: AxisPart | undefined, edge: 'start' | 'end', names: Catalogue): string {
+  if (part === undefined) return ''
+  const { entry } = part.region
+  const label = keyLabel(part[edge], names)
+  if (label !== '' || entry.vectorIndex !== undefined) return label
+  const keys = regionKeys(entry, names.table(entry.tableId))
+  return keys !== undefined && 'from' in keys ? keys[edge === 'start' ? 'from' : 'to'] : ''
 }
 
 export const tableNameOfPart = (part: AxisPart | undefined): string => part?.region.ownTableName ?? ''

@@ -40,7 +40,10 @@ export class HeatWorld {
       ownTableName: `table-${String(Math.floor(at / 1_000))}`,
       storeIds: [HEAT_STORE_ID],
     }))
-    this.#known = { facts, maps: { names: NO_TABLES, stores: [] } } as unknown as FactsOfMaps
+    this.#known = {
+      facts,
+      maps: { names: { ...NO_TABLES, table: () => undefined }, stores: [] },
+    } as unknown as FactsOfMaps
   }
 
   write(region: number, key: Uint8Array): void {
