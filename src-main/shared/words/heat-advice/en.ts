@@ -15,7 +15,7 @@ export const en = {
   place: {
     key: '{table}, key {key}',
     between: '{table}, keys from {from} to {to}',
-    from: '{table}, keys from {from} on',
+    from: '{table}, keys from {from} to the end',
     before: '{table}, keys before {to}',
     region: 'region {region}',
     more: '{count} more',
