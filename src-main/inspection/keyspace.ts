@@ -12,7 +12,6 @@ import { encodeRow } from '../shared/rows/encode-row'
 import { equalRowKeys, possibleKeyStarts } from '../shared/rows/possible-keys'
 import type { CodecVersion, RowFormat } from '../shared/rows/row-columns'
 import { isTransactionalKey } from '../shared/store-key'
-import { isDate } from '../shared/timestamp'
 import { text } from '../shared/words/text'
 import type { ClusterClient } from '../client/cluster-client'
 import type { TableKeys } from '../client/table-description'
@@ -32,7 +31,7 @@ import type { RowTable, RowView } from './row-view'
 import { rowTable, rowView } from './row-view'
 import { keyWithValue, readValue } from './scan-pairs'
 import { timeRequest } from './time-request'
-import { deletePair, replacePair, restoreRow, writePair } from './write-pair'
+import { deletePair, readKeyExpiry, replacePair, restoreRow, writePair } from './write-pair'
 import type { KeyLine, KeyLineChoice } from './key-line'
 import { keyLine } from './key-line'
 import type { PairPageRequest } from './pair-page'
@@ -226,7 +225,7 @@ export class ClusterKeyspaceViews {
   /** When the key expires: wall time in ms; null: never; undefined if the cluster does not report it. */
   async expiry(input: KeyInput): Promise<number | null | undefined> {
     const client = this.#client()
-    return expiryOf(client, await keyOfInput(input, this.#reader))
+    return readKeyExpiry(client, await keyOfInput(input, this.#reader))
   }
 
   /** @returns the timestamp that identifies the deletion for {@link restore} */
@@ -267,14 +266,14 @@ export class ClusterKeyspaceViews {
   /** Writes the value if the present one is `expected`; undefined: if there is none. */
   async compareAndSet(input: KeyInput, expected: Uint8Array | undefined, value: Uint8Array, expiry: WantedExpiry = {}) {
     const { timeToLiveMs, expiresAtMs } = expiry
-    const { result, tookMs, times } = await this.#write(input, async (client, key) => {
-      const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
-      const atMs = expiresAtMs ?? (keepsExpiry ? await expiryOf(client, key) : undefined)
-      return replacePair(client, key, expected, value, {
-        ttlMs: timeToLiveMs ?? undefined,
-        expiresAtMs: atMs ?? undefined,
-      })
-    })
+    const { client, key } = await this.#toWrite(input)
+    const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
+    // It is no part of the write, and stores report no times for it.
+    const atMs = expiresAtMs ?? (keepsExpiry ? await readKeyExpiry(client, key) : undefined)
+    const options = { ttlMs: timeToLiveMs ?? undefined, expiresAtMs: atMs ?? undefined }
+    const { result, tookMs, times } = await this.#timed(client, (timed) =>
+      replacePair(timed, key, expected, value, options),
+    )
     return { isSet: result, tookMs, times }
   }
 
@@ -288,12 +287,21 @@ export class ClusterKeyspaceViews {
    * @throws SandboxError INVALID_ARGUMENT for a key of the SQL layer
    */
   async #write<Result>(input: KeyInput, write: (client: ClusterClient, key: Uint8Array) => Promise<Result>) {
+    const { client, key } = await this.#toWrite(input)
+    return this.#timed(client, (timed) => write(timed, key))
+  }
+
+  async #toWrite(input: KeyInput) {
     const client = this.#client()
     const key = await keyOfInput(input, this.#reader)
     // A read-only client refuses every change.
     if (this.#reader.isRemote && !client.isReadOnly) checkNotOfSql(key, await this.#reader.catalogue())
+    return { client, key }
+  }
+
+  async #timed<Result>(client: ClusterClient, write: (timed: ClusterClient) => Promise<Result>) {
     const startedAtMs = this.#reader.clock.monotonicMs()
-    const { result, times } = await timeRequest(client, (timed) => write(timed, key))
+    const { result, times } = await timeRequest(client, write)
     return { result, times, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
   }
 }
@@ -304,18 +312,6 @@ export interface WantedExpiry {
   readonly timeToLiveMs?: number | null | undefined
   /** An alternative to the time to live: the wall time at which the key expires. */
   readonly expiresAtMs?: number | undefined
-}
-
-/** See {@link ClusterKeyspaceViews.expiry}. */
-async function expiryOf(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
-  if (isTransactionalKey(key)) return null
-  try {
-    const [newest] = await client.kv.versions(key, 1)
-    return newest && (isDate(newest.expiresAtMs ?? Infinity) ? newest.expiresAtMs : null)
-  } catch {
-    // Some stores do not support this. Reading and writing the value report other problems.
-    return undefined
-  }
 }
 
 /** See {@link ClusterKeyspaceViews.prefixes}. */

@@ -4,6 +4,7 @@ import { Op } from '../rpc/generated/dingodb/store_pb'
 import { compareBytes } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
+import { isDate } from '../shared/timestamp'
 import { text } from '../shared/words/text'
 
 /**
@@ -106,4 +107,16 @@ export function restoreRow(
     await transaction.put(key, long ?? old.shortValue)
     return 'restored'
   })
+}
+
+/** When the key expires: wall time in ms; null: never; undefined if the cluster does not report it. */
+export async function readKeyExpiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
+  if (isTransactionalKey(key)) return null
+  try {
+    const [newest] = await client.kv.versions(key, 1)
+    return newest && (isDate(newest.expiresAtMs ?? Infinity) ? newest.expiresAtMs : null)
+  } catch {
+    // Some stores do not support this. Reading and writing the value report other problems.
+    return undefined
+  }
 }
