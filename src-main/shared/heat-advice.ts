@@ -7,6 +7,8 @@ import { isOfSqlCatalogue } from './store-key'
 const BUSY_FACTOR = 1.5
 /** A region with this share of its store's load would only make another store as busy. */
 const DOMINANT_SHARE = 0.7
+/** Changes that gain nearly as much as the best go by their ids. Otherwise the advice would differ from second to second. */
+const AS_GOOD_WITHIN = 0.1
 
 /** A region's leadership or replica goes to another store. */
 interface Handover {
@@ -84,14 +86,25 @@ function usefulHandovers(
   stores: readonly StoreHeat[],
   limits: AdviceLimits,
 ): Handover[] {
-  return regions
+  const useful = regions
     .filter((region) => limits.canChange(region))
     .flatMap((region) =>
       stores
         .filter(({ storeId, count }) => count + 1.5 * region.count <= from.count && limits.canServe(storeId, region))
         .map((to) => ({ region, to, peak: Math.max(from.count - region.count, to.count + region.count) })),
     )
-    .sort((one, other) => one.peak - other.peak || one.to.count - other.to.count)
+  const best = Math.min(...useful.map(({ peak }) => peak))
+  const rank = ({ peak }: { peak: number }) => Math.max(peak, best + (from.count - best) * AS_GOOD_WITHIN)
+  const least = Math.min(...useful.map(({ to }) => to.count))
+  const busyness = ({ count }: StoreHeat) => Math.max(count, least + (from.count * AS_GOOD_WITHIN) / 2)
+  return useful
+    .sort(
+      (one, other) =>
+        rank(one) - rank(other) ||
+        one.region.regionId - other.region.regionId ||
+        busyness(one.to) - busyness(other.to) ||
+        one.to.storeId - other.to.storeId,
+    )
     .map(({ region, to }) => ({ region, from: from.storeId, to: to.storeId }))
 }
 

@@ -113,6 +113,16 @@ describe('heatAdvice', () => {
     expect(adviceFor(halves, 'writes', { canChange: () => false })).toBeUndefined()
   })
 
+  it('names the same region while two halves take turns at being the busier one', () => {
+    const swapped = someHeatTotals([
+      [440, S1],
+      [430, S1],
+      [90, S2],
+      [40, S3],
+    ])
+    for (const totals of [halves, swapped]) expect(adviceFor(totals)).toMatchObject({ region: { regionId: 80_001 } })
+  })
+
   it('moves a follower if busy regions share their stores while others idle', () => {
     const shared = someHeatTotals(
       [

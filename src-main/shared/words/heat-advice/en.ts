@@ -28,7 +28,7 @@ export const en = {
     readKey: 'No split helps, because a key is always in one region. Let the application cache the value.',
     append:
       'A split only moves the hot spot, because the next keys are in one region again. Use a table with more partitions by hash, or begin each key with a hash. Scans in key order then cost more.',
-    balanced: 'No store leads much more of this load than the others.',
+    balanced: 'The leaders are spread well enough: no store leads more than 1.5 times the average load.',
     'one-store': 'Only one store can serve these regions. Add a store to spread the load.',
     split: 'Split region {region} at {key}, which divides its load about in half.',
     splitBlind:

@@ -29,7 +29,7 @@ export const zhCN: Texts<typeof en> = {
     readKey: '分裂没有用，因为一个 key 总是只在一个 Region 中。请让应用缓存这个值。',
     append:
       '分裂只会转移热点，因为后续的 key 仍然落在同一个 Region。请使用哈希分区更多的表，或让每个 key 以哈希值开头。这样按 key 顺序扫描的代价会更高。',
-    balanced: '没有哪个 Store 作为 leader 承担的负载明显多于其他 Store。',
+    balanced: 'leader 的分布已经足够分散：没有哪个 Store 作为 leader 承担的负载超过平均值的 1.5 倍。',
     'one-store': '只有一个 Store 能承载这些 Region。请添加 Store 来分散负载。',
     split: '在 {key} 处分裂 Region {region}，可以把它的负载大致分成两半。',
     splitBlind:
