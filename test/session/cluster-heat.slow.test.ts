@@ -3,14 +3,17 @@ import { ClusterReader } from '../../src-main/inspection/cluster-reader'
 import { ClusterHeat } from '../../src-main/session/cluster-heat'
 import type { RecorderParts } from '../../src-main/session/cluster-metrics-recorder'
 import { ClusterMetricsRecorder } from '../../src-main/session/cluster-metrics-recorder'
-import type { HeatMeasure } from '../../src-main/shared/model/heat-map'
+import { heatFinding } from '../../src-main/shared/heat-finding'
+import { HOUR_MS } from '../../src-main/shared/last-hour'
+import type { HeatMap, HeatMeasure } from '../../src-main/shared/model/heat-map'
 import { SteppedCluster } from '../support/stepped-cluster'
+import { upTo } from '../support/turns'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 
 /** A simulated cluster with a table of three regions. */
-async function recorded() {
-  const cluster = await SteppedCluster.start()
+async function recorded(stores = 3) {
+  const cluster = await SteppedCluster.start({ coordinators: 1, stores })
   const { client, host } = cluster
   const { clock } = cluster.env
   await cluster.run(client.tables.create({ name: 'people', partitions: { boundaries: [bytes('g'), bytes('m')] } }))
@@ -31,8 +34,8 @@ async function recorded() {
   const advance = (timeMs: number) => cluster.simulated.simulation.clock.advance(timeMs)
   // Simulated time would not wait for it.
   await import('../../src-main/inspection/heat-map/heat-view')
-  const map = (measure: HeatMeasure = 'writes') =>
-    cluster.run(heat.map({ measure, spanMs: 60_000, rows: 90, columns: 60 }))
+  const map = (measure: HeatMeasure = 'writes', spanMs = 60_000) =>
+    cluster.run(heat.map({ measure, spanMs, rows: 90, columns: 60 }))
   return { cluster, keys, advance, map }
 }
 
@@ -49,7 +52,99 @@ describe('the heat map of an own cluster', () => {
     }
   })
 
-  it('marks an automatic split with its reason, and keeps earlier writes at their keys', async () => {
+  it('counts the keys of transactions, scans and vectors', async () => {
+    const { cluster, keys, advance, map } = await recorded()
+    const { kv, tables, transactions, vectors } = cluster.client
+    const accounts = tables.keys(await cluster.run(tables.create({ name: 'accounts', namespace: 'x' })))
+    const points = await cluster.run(vectors.create({ name: 'points', dimension: 1 }))
+    const [ann, ben] = [accounts.encode(bytes('ann')), accounts.encode(bytes('ben'))]
+    const use = async () => {
+      for (const name of ['a', 'b', 'c']) await kv.put(keys.encode(bytes(name)), bytes('1'))
+      for await (const pair of kv.scan({ start: keys.encode(bytes('a')), end: keys.encode(bytes('c')) })) void pair
+      await transactions.run(
+        async (each) => {
+          await each.get(ann)
+          await each.put(ann, bytes('1'))
+          await each.put(ben, bytes('1'))
+        },
+        { isPessimistic: true },
+      )
+      await vectors.put(
+        points,
+        [1n, 2n, 3n].map((id) => ({ id, values: Float32Array.of(1), scalars: {} })),
+      )
+      await vectors.delete(points, [3n])
+      await vectors.get(points, [1n])
+      for await (const row of vectors.scan(points)) void row
+    }
+    await cluster.run(use())
+    await advance(2_000)
+    const ofTables = ({ totals }: HeatMap) =>
+      Object.fromEntries(totals.regions.map((each) => [each.tableName, each.count]))
+    expect(ofTables(await map('writes'))).toEqual({ people: 3, accounts: 2, points: 4 })
+    expect(ofTables(await map('reads'))).toEqual({ people: 2, accounts: 1, points: 3 })
+    expect((await map()).totals.keys.map(({ label }) => label)).toContain('3')
+  })
+
+  it('does not take searches for reads of the only vector that was read by its id', async () => {
+    const { cluster, advance, map } = await recorded()
+    const { vectors } = cluster.client
+    const points = await cluster.run(vectors.create({ name: 'points', dimension: 1 }))
+    const values = Float32Array.of(1)
+    await cluster.run(vectors.put(points, [{ id: 7n, values, scalars: {} }]))
+    await cluster.run(Promise.all([vectors.get(points, [7n]), ...upTo(110).map(() => vectors.search(points, values))]))
+    await advance(2_000)
+    const { totals, rows, cells, columns, most } = await map('reads')
+    expect(totals).toMatchObject({ count: 111, keys: [{ count: 1 }] })
+    expect(heatFinding(totals).kind).toBe('hot-regions')
+    const bright = rows.filter((_, row) =>
+      cells.slice(row * columns.length, (row + 1) * columns.length).some((cell) => cell > most / 2),
+    )
+    expect(bright).toEqual(rows.filter(({ regionId }) => regionId === totals.regions[0]?.regionId))
+  })
+
+  it('keeps counting after a new leader and a restart, and forgets a dropped table', async () => {
+    const { cluster, keys, advance, map } = await recorded()
+    const { kv, regions, tables } = cluster.client
+    const put = async () => {
+      await cluster.run(kv.put(keys.encode(bytes('ada')), bytes('1')))
+      await advance(3_000)
+      return (await map()).totals
+    }
+    const { regionId, leaderId, storeIds } = (await put()).regions[0]!
+    const next = storeIds.find((storeId) => storeId !== leaderId)!
+    await cluster.run(regions.transferLeadership(regionId, next))
+    expect(await put()).toMatchObject({ count: 2, regions: [{ leaderId: next }] })
+    await cluster.run(cluster.host.restartNode(next))
+    await advance(3_000)
+    expect(await put()).toMatchObject({ count: 3, keys: [{ label: 'ada', count: 3 }] })
+    await cluster.run(tables.drop(await cluster.run(tables.get('people'))))
+    await advance(3_000)
+    expect(await map()).toMatchObject({ rows: [], cells: [], marks: [], totals: { count: 0, keys: [] } })
+  })
+
+  it.each([
+    ['move', 4, 'replicas'],
+    ['transfer', 3, 'leaders'],
+  ] as const)('marks an automatic %s in the row of its region', async (kind, stores, left) => {
+    const { cluster, advance, map } = await recorded(stores)
+    const { scheduling } = cluster.client
+    const loads = async () => (await scheduling.read()).stores
+    const leaving = Number((await cluster.run(loads())).find(({ leaders }) => leaders > 0)?.storeId)
+    await cluster.run(scheduling.setLeaving(leaving, true))
+    await cluster.until(async () =>
+      (await loads()).some((store) => Number(store.storeId) === leaving && store[left] === 0),
+    )
+    await advance(3_000)
+    const { marks, rows } = await map('writes', HOUR_MS)
+    expect(marks.map((mark) => mark.kind)).toContain(kind)
+    for (const { row, regionId, decision, toStoreId } of marks) {
+      expect(rows[row]?.regionId).toBe(regionId)
+      expect(decision).toMatchObject({ scheduler: 'drain', fromStoreId: leaving, toStoreId })
+    }
+  })
+
+  it('marks an automatic split and merge with their reasons, and keeps earlier writes at their keys', async () => {
     const { cluster, keys, advance, map } = await recorded()
     const { kv, scheduling } = cluster.client
     const pairs = Array.from({ length: 100 }, (_, at) => ({
@@ -64,5 +159,12 @@ describe('the heat map of an own cluster', () => {
     expect(marks).toMatchObject([{ kind: 'split', count: 1, decision: { reason: 'too-large' } }])
     expect(`people/${rows[marks[0]!.row]?.label}`).toBe(marks[0]?.decision?.splitKey)
     expect(totals).toMatchObject({ count: 100, regionCount: 4, activeRegionCount: 2 })
+
+    await cluster.run(Promise.all(pairs.slice(1, -1).map(({ key }) => kv.delete(key))))
+    await cluster.run(scheduling.configure({ region_enable_auto_merge: 'on', split_merge_interval: '1' }))
+    await cluster.until(async () => (await cluster.client.inspection.regionCount()) === 3)
+    await advance(3_000)
+    const [split, merge] = (await map('writes', HOUR_MS)).marks
+    expect(merge).toMatchObject({ kind: 'merge', row: split?.row, decision: { scheduler: 'merge' } })
   })
 })

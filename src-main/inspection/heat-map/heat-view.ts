@@ -124,11 +124,11 @@ export class HeatView {
     const counts = new Float64Array(parts.length)
     let all = 0
     for (const column of columns) {
-      const [whole, share] = [column.loads[measure], shareOfColumn(column, ...times)]
-      if (whole === undefined) continue
-      const load = share === 1 ? whole : { ...whole, counts: whole.counts.map((count) => count * share) }
-      spreader.spread(load, counts)
-      all += load.counts.reduce((sum, count) => sum + count, 0)
+      const [load, share] = [column.loads[measure], shareOfColumn(column, ...times)]
+      if (load === undefined) continue
+      await spreader.prepare(load, this.#clock)
+      spreader.spread(load, share, counts)
+      all += share * load.counts.reduce((sum, count) => sum + count, 0)
       await this.#worked(load.ranges.length + load.keys.length)
     }
     return { counts, all }

@@ -1,3 +1,5 @@
+import type { Clock } from '../../env'
+import { inSlices } from '../../env/in-slices'
 import type { HeatKeys } from '../../shared/model/heat-map'
 import type { ColumnLoad, RecordedColumn } from './heat-history'
 import type { AxisPart } from './key-axis'
@@ -21,15 +23,19 @@ export class LoadSpreader {
     this.#parts = parts
   }
 
-  /** Adds to `counts`, which has a number for each part. */
-  spread(load: ColumnLoad | undefined, counts: Float64Array): void {
-    if (load === undefined) return
+  /** Finds the parts of many new ranges in slices. Otherwise {@link spread} does it, in one turn. */
+  async prepare({ ranges }: ColumnLoad, clock: Pick<Clock, 'atEndOfTurn'>): Promise<void> {
+    if (ranges.length > this.#places.size) await inSlices(ranges, clock, (range) => this.#placeOf(range))
+  }
+
+  /** Adds a share of the load to `counts`, which has a number for each part. */
+  spread(load: ColumnLoad, share: number, counts: Float64Array): void {
     for (let at = 0; at < load.ranges.length; at++) {
       const range = load.ranges[at] as HeatKeys
       const count = load.counts[at] as number
       const place = this.#placeOf(range)
-      if (place.isExact) counts[place.first] = (counts[place.first] as number) + count
-      else if (place.first < place.end) this.#divide(load, range, count, place, counts)
+      if (place.isExact) counts[place.first] = (counts[place.first] as number) + count * share
+      else if (place.first < place.end) this.#divide(load, at, share, counts)
     }
   }
 
@@ -57,20 +63,24 @@ export class LoadSpreader {
     return place
   }
 
-  /** By the sample, or else evenly. */
-  #divide(load: ColumnLoad, range: HeatKeys, count: number, { first, end }: Place, counts: Float64Array): void {
+  /** Divides the count of the load's range at `position`: by the sample, or else evenly. */
+  #divide(load: ColumnLoad, position: number, share: number, counts: Float64Array): void {
     this.isEstimate = true
+    const [range, count] = [load.ranges[position] as HeatKeys, load.counts[position] as number]
     const [from, to] = keysWithin(load.keys, range)
-    if (from === to) {
-      for (let at = first; at < end; at++) counts[at] = (counts[at] as number) + count / (end - first)
-      return
-    }
     const weights = load.weights.slice(from, to)
     const total = weights.reduce((sum, weight) => sum + weight, 0)
+    // A thinned sample is only a little short. Otherwise, most requests had no key.
+    const sampled = total < count / 2 ? total : count
+    if (sampled < count) {
+      const { first, end } = this.#placeOf(range)
+      const each = (share * (count - sampled)) / (end - first)
+      for (let at = first; at < end; at++) counts[at] = (counts[at] as number) + each
+    }
     for (const [index, key] of load.keys.slice(from, to).entries()) {
       const at = firstPassing(this.#parts, (part) => part.end > key)
       if ((this.#parts[at]?.start ?? 'z') > key) continue
-      counts[at] = (counts[at] as number) + (count * (weights[index] as number)) / total
+      counts[at] = (counts[at] as number) + (share * sampled * (weights[index] as number)) / total
     }
   }
 }

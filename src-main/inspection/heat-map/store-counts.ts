@@ -70,6 +70,6 @@ export class StoreCounts {
       this.#ranges.set(name, range)
     }
     sum.addRange(range, count * share)
-    for (const key of keys) sum.addKey(bytesToHex(key), (count * share) / keys.length)
+    for (const key of keys) if (key.length > 0) sum.addKey(bytesToHex(key), (count * share) / keys.length)
   }
 }

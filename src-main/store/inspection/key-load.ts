@@ -1,4 +1,4 @@
-import { copyBytes } from '../../shared/bytes'
+import { copyBytes, noBytes } from '../../shared/bytes'
 import { LONGEST_SAMPLED_KEY } from '../../shared/model/heat-map'
 import type { KeyRange } from '../../shared/model/key-range'
 
@@ -12,7 +12,7 @@ const MOST_RANGES = 50_000
 export interface RangeLoad {
   readonly range: KeyRange
   count: number
-  /** A sample, in which each use has the same chance. */
+  /** A sample, in which each use has the same chance. A use without a key is empty, so that it does not count for the other keys. */
   readonly keys: Uint8Array[]
 }
 
@@ -24,10 +24,9 @@ export class KeyLoad {
   #uses = 0
 
   /** @param key undefined if the request concerns no single key */
-  add(range: KeyRange, key: Uint8Array | undefined): void {
+  add(range: KeyRange, key: Uint8Array = noBytes): void {
     const load = this.#loads.get(range) ?? this.#begin(range)
     load.count += 1
-    if (key === undefined) return
     const { keys } = load
     if (keys.length === 0 || (keys.length < MOST_KEYS_OF_REGION && this.#keyCount < MOST_KEYS)) {
       this.#keyCount += 1
