@@ -1,4 +1,5 @@
 import type { ClusterClient } from '../client/cluster-client'
+import { SandboxError } from '../shared/sandbox-error'
 import type { CommandWorld } from './command'
 import { jsonLine } from './command'
 import type { Option, ParsedOptions } from './options'
@@ -12,6 +13,7 @@ export const showTimeOption: Option = {
 export interface RequestTimer {
   /** Make the request with this client, within {@link run}. */
   readonly client: ClusterClient
+  /** If the request fails after it has called the cluster, this shows the times. */
   run<Result>(request: () => Promise<Result>): Promise<Result>
   /** Shows the times of all that has run. */
   print(): Promise<void>
@@ -29,17 +31,23 @@ export async function requestTimer(
     import('./time-lines'),
   ])
   const stopwatch = new Stopwatch(client.clock)
-  return {
-    client: client.timed(stopwatch),
-    run: (request) => stopwatch.run(request),
-    async print() {
-      const { times } = stopwatch
-      // With "--output -", standard output has only the bytes of the value.
-      if (options.flag('json') && options.text('output') !== '-')
-        await output.write(jsonLine({ times: timesJson(times) }))
-      else for (const line of timeLines(times)) output.note(line)
-    },
+  const print = async () => {
+    const { times } = stopwatch
+    // With "--output -", standard output has only the bytes of the value.
+    if (options.flag('json') && options.text('output') !== '-')
+      await output.write(jsonLine({ times: timesJson(times) }))
+    else for (const line of timeLines(times)) output.note(line)
   }
+  const run: RequestTimer['run'] = async (request) => {
+    const { calls } = stopwatch
+    try {
+      return await stopwatch.run(request)
+    } catch (thrown) {
+      if (stopwatch.calls > calls && !SandboxError.is(thrown, 'CANCELLED')) await print()
+      throw thrown
+    }
+  }
+  return { client: client.timed(stopwatch), run, print }
 }
 
 /** For a request that prints its own result. */

@@ -22,6 +22,7 @@ const SHORTEST_MS = 1e-5
 export class Stopwatch {
   readonly #clock: StopwatchClock
   readonly #spans: Span[] = []
+  #calls = 0
   #totalMs = 0
   #wasPaused = false
 
@@ -52,6 +53,7 @@ export class Stopwatch {
       const ms = endMs - startMs
       const { errcode = Errno.OK } = (response as FallibleResponse | undefined)?.error ?? {}
       const times = response && errcode === Errno.OK ? callTimesOf(method, response, ms) : { parts: { retry: ms } }
+      this.#calls += 1
       this.#spans.push({ startMs, endMs, isCall: true, ...times })
     }
   }
@@ -63,8 +65,14 @@ export class Stopwatch {
       return await begin()
     } finally {
       const endMs = this.#clock.monotonicMs()
+      if (part !== 'retry') this.#calls += 1
       this.#spans.push({ startMs, endMs, isCall: part !== 'retry', parts: { [part]: endMs - startMs } })
     }
+  }
+
+  /** How many have ended so far. */
+  get calls(): number {
+    return this.#calls
   }
 
   /** Of all that {@link run} has waited for. */
@@ -80,12 +88,13 @@ export class Stopwatch {
     }
     // Between its calls, the client itself works.
     sums.set('outside', (sums.get('outside') ?? 0) + restMs)
-    const calls = this.#spans.filter(({ isCall }) => isCall).length
+    const { calls } = this
     return {
       totalMs: this.#totalMs,
       parts: Object.fromEntries([...sums].filter(([, ms]) => ms >= SHORTEST_MS)),
       calls,
       parallelCalls: calls - path.filter(({ isCall }) => isCall).length,
+      longestCommitMs: path.reduce((most, { parts }) => Math.max(most, parts.commit ?? 0), 0),
       commitWaits: commitWaitsOf(path),
       engineSteps: engineStepsIn(path),
       wasPaused: this.#wasPaused || this.#spans.some(({ wasPaused }) => wasPaused === true),

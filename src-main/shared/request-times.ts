@@ -52,6 +52,8 @@ export interface RequestTimes {
   readonly calls: number
   /** Those of the calls that ran beside a slower one. Their time is in no part. */
   readonly parallelCalls: number
+  /** The longest of the commits that `parts.commit` adds up. Default: all of it. */
+  readonly longestCommitMs?: number | undefined
   /** Longest first. Only our own stores report them. */
   readonly commitWaits: readonly CommitWait[]
   readonly engineSteps: readonly EngineStep[]
@@ -94,7 +96,7 @@ export function timeSentence(times: RequestTimes, nameStore?: (storeId: number) 
   if (longest === undefined) return text('requestTimes.noTime')
   const figures = { time: msFigure(longest.ms), total: msFigure(times.totalMs) }
   if (longest.id !== 'commit') return text(`requestTimes.longest.${longest.id}`, figures)
-  const isSlow = longest.ms / Math.max(1, times.commitWaits.length) >= SLOW_COMMIT_MS
+  const isSlow = (times.longestCommitMs ?? longest.ms) >= SLOW_COMMIT_MS
   const commit = text('requestTimes.longest.commit', figures)
   const [wait] = times.commitWaits
   if (wait === undefined) return isSlow ? [commit, text('requestTimes.usualCauses')] : commit

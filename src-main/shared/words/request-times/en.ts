@@ -18,7 +18,7 @@ export const en = {
   longest: {
     lookup: 'Finding the region took {time} of {total} ms: the client had to ask where the key is and who leads.',
     timestamp: 'Getting timestamps took {time} of {total} ms: a transaction asks the leading coordinator for them.',
-    retry: 'Retries took {time} of {total} ms: a call failed or met another transaction, and the client tried again.',
+    retry: 'Retries took {time} of {total} ms: calls that failed or met another transaction, and pauses after them.',
     queue: 'The request waited {time} of {total} ms in the queue of the store, before work on it began.',
     confirm:
       'Confirming the leader took {time} of {total} ms: before it reads, a store makes sure that it is up to date.',

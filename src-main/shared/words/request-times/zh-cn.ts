@@ -20,7 +20,7 @@ export const zhCN: Texts<typeof en> = {
   longest: {
     lookup: '查找 Region 用了 {time} ms（共 {total} ms）：客户端需要询问键在哪里、谁是 leader。',
     timestamp: '获取时间戳用了 {time} ms（共 {total} ms）：事务要向 Coordinator 的 leader 申请时间戳。',
-    retry: '重试用了 {time} ms（共 {total} ms）：调用失败或遇到了其他事务，客户端又试了一次。',
+    retry: '重试用了 {time} ms（共 {total} ms）：这些时间花在失败或遇到其他事务的调用，以及之后的等待上。',
     queue: '请求在 Store 的队列中等了 {time} ms（共 {total} ms），之后才开始处理。',
     confirm: '确认 leader 用了 {time} ms（共 {total} ms）：Store 在读取前要确认自己的数据是最新的。',
     read: 'Store 内部的读取用了 {time} ms（共 {total} ms）。',
