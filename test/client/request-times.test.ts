@@ -58,7 +58,7 @@ describe.each(['disk', 'link'] as const)('a slow %s', (what) => {
     expect(times.parts.commit).toBeGreaterThanOrEqual(40)
     expect(sentenceOf(times)).toMatch(
       new RegExp(
-        `^Commit took .* the answer of store ${String(other)} completed it. A slow disk of store ${String(other)} `,
+        `^Commit took .* store ${String(other)} completed that majority. The usual cause is a slow disk on store ${String(other)} `,
       ),
     )
   })

@@ -39,12 +39,12 @@ const write = {
 it('shows a write of DingoDB without counting the store write twice, and names no store', async () => {
   expect(timeLines(await timesOf('KvPut', write))).toEqual([
     '[~#########################################################oo..] 41.0 ms',
-    ' ~ Queue of the store           0.50 ms    1 %',
+    ' ~ Store queue                  0.50 ms    1 %',
     ' # Commit                       38.0 ms   93 %',
     ' o Applying                     1.50 ms    4 %',
     ' . Network and client           1.00 ms    2 %',
-    'Commit took 38.0 of 41.0 ms: a majority of the stores had to save it. Slow disks',
-    'or a slow network between them are the usual causes.',
+    'Commit took 38.0 of 41.0 ms: a majority of the stores had to save it. The usual',
+    'causes are slow disks or a slow network between the stores.',
   ])
 })
 

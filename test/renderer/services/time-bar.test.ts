@@ -20,7 +20,7 @@ describe('the bar of the time of a request', () => {
     const bar = show(timesOfParts({ queue: 0.04, commit: 38, outside: 1.96 }))
     const lines = bar.findAll('ol li').map((line) => [line.get('.grow').text(), line.get('.numbers').text()])
     expect(lines).toEqual([
-      ['Queue of the store', '0.04 ms'],
+      ['Store queue', '0.04 ms'],
       ['Commit', '38.0 ms'],
       ['Network and client', '1.96 ms'],
     ])

@@ -5,7 +5,7 @@ export const en = {
     'too-little': 'There are too few {what} in this period to say where they go.',
     even: 'The {what} are spread evenly over {all} regions.',
     'hot-key': 'About {share} of all {what} go to one key: {place}.',
-    append: '{share} of all {what} go to ever larger keys, as in an append-only table: {place}.',
+    append: '{share} of all {what} go to ever-increasing keys, as in an append-only table: {place}.',
     'hot-regions': '{share} of all {what} go to {count} of {all} regions: {place}.',
     uneven: 'The busiest of {all} regions gets {share} of all {what}: {place}.',
     single: 'All {what} go to the only region: {place}.',
@@ -21,19 +21,20 @@ export const en = {
     more: '{count} more',
   },
   zoomed: 'This counts only the keys that you have zoomed in on. Show all keys to get advice.',
-  incomplete: 'Figures are missing for a part of this period.',
+  incomplete: 'Figures are missing for part of this period.',
   advice: {
     'hot-key':
-      'No split helps, because a key is always in one region. Let the application combine its writes, or spread them over several keys.',
-    readKey: 'No split helps, because a key is always in one region. Let the application cache the value.',
+      'Splitting does not help, because a key is always in one region. Combine the writes in your application, or spread them over several keys.',
+    readKey: 'Splitting does not help, because a key is always in one region. Cache the value in your application.',
     append:
-      'A split only moves the hot spot, because the next keys are in one region again. Use a table with more partitions by hash, or begin each key with a hash. Scans in key order then cost more.',
-    balanced: 'The leaders are spread well enough: no store leads more than 1.5 times the average load.',
+      'A split only moves the hot spot, because new keys still go to one region. Use a table with more hash partitions, or prefix each key with a hash. Scans in key order then cost more.',
+    balanced: 'The leaders are spread well enough: no store has more than 1.5 times the average leader load.',
     'one-store': 'Only one store can serve these regions. Add a store to spread the load.',
-    split: 'Split region {region} at {key}, which divides its load about in half.',
+    split: 'Split region {region} at {key} to divide its load roughly in half.',
     splitBlind:
-      'Splitting region {region} helps if its load is on many keys, but not for one hot key or for appends. These figures do not show which it is.',
-    transfer: '{from} leads the regions that get {share} of the {what}. Let {to} lead region {region}.',
+      'Splitting region {region} helps if its load is spread over many keys, but not for one hot key or for appends. These figures do not show which it is.',
+    transfer:
+      '{from} leads the regions that get {share} of the {what}. Transfer the leadership of region {region} to {to}.',
     move: '{from} saves {share} of the {what}, and {to} at most half as many. Move the replica of region {region} from {from} to {to}.',
     'move-to-lead':
       '{leader} leads the regions that get {share} of the {what}. Move a replica of region {region} from {from} to {to}, so that {to} can lead it.',
@@ -41,10 +42,10 @@ export const en = {
   cost: {
     split: 'A split copies no data. Both halves stay on the same stores until a leader or replica moves.',
     middle: 'Finding the middle reads all keys of the region.',
-    transfer: 'A transfer copies no data, and pauses the writes of the region for a moment.',
-    force: 'DingoDB transfers a busy region only by force, so requests in flight may fail.',
+    transfer: 'A transfer copies no data, and briefly pauses writes to the region.',
+    force: 'DingoDB transfers the leadership of a busy region only by force, so requests in flight may fail.',
     move: 'A move copies about {size}. Clients keep working.',
-    moveAll: 'A move copies all data of the region. Clients keep working.',
+    moveAll: 'A move copies all of the region’s data. Clients keep working.',
     undone: 'Schedulers count regions, not load, and may undo it.',
   },
   button: { split: 'Split …', transfer: 'Transfer …', move: 'Move …' },
@@ -52,7 +53,7 @@ export const en = {
   notOpened: 'The region could not be read',
   load: {
     title: 'Try a load',
-    hint: 'Writes and reads rows of its own in the table people, and removes them afterwards.',
+    hint: 'Writes and reads its own rows in the table people, and removes them afterwards.',
     off: 'Off',
     even: 'Even',
     'hot-range': 'Hot range',

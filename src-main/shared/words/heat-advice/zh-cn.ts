@@ -53,7 +53,7 @@ export const zhCN: Texts<typeof en> = {
   notOpened: '无法读取该 Region',
   load: {
     title: '试一种负载',
-    hint: '在表 people 中写入并读取它自己的行，结束后删除这些行。',
+    hint: '在表 people 中写入并读取专用的行，结束后删除这些行。',
     off: '关闭',
     even: '均匀',
     'hot-range': '热点范围',

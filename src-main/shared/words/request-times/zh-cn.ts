@@ -6,7 +6,7 @@ export const zhCN: Texts<typeof en> = {
     lookup: '查找 Region',
     timestamp: '获取时间戳',
     retry: '重试与等待',
-    queue: 'Store 排队',
+    queue: 'Store 队列',
     confirm: '确认 leader',
     read: '读取',
     prepare: '准备',
@@ -18,7 +18,7 @@ export const zhCN: Texts<typeof en> = {
     outside: '网络与客户端',
   },
   longest: {
-    lookup: '查找 Region 用了 {time} ms（共 {total} ms）：客户端需要询问键在哪里、谁是 leader。',
+    lookup: '查找 Region 用了 {time} ms（共 {total} ms）：客户端需要询问 key 在哪里、谁是 leader。',
     timestamp: '获取时间戳用了 {time} ms（共 {total} ms）：事务要向 Coordinator 的 leader 申请时间戳。',
     retry: '重试用了 {time} ms（共 {total} ms）：这些时间花在失败或遇到其他事务的调用，以及之后的等待上。',
     queue: '请求在 Store 的队列中等了 {time} ms（共 {total} ms），之后才开始处理。',
@@ -27,17 +27,17 @@ export const zhCN: Texts<typeof en> = {
     prepare: '准备用了 {time} ms（共 {total} ms）：leader 要检查写入、排队并等待时间戳。',
     commit: '提交用了 {time} ms（共 {total} ms）：多数 Store 必须先保存它。',
     applyQueue: '写入提交后，等了 {time} ms（共 {total} ms）才轮到应用。',
-    apply: '应用用了 {time} ms（共 {total} ms）：leader 把变更写入了存储引擎。',
+    apply: '应用变更用了 {time} ms（共 {total} ms）：leader 把它写入了存储引擎。',
     store: 'Store 工作了 {time} ms（共 {total} ms），但没有报告用在何处。',
     unexplained: 'Store 与网络合计用了 {time} ms（共 {total} ms）：Store 没有报告可用的耗时。',
     outside: '网络与客户端用了 {time} ms（共 {total} ms）：这段时间在 Store 计时的工作之外。',
   },
   commitFor: {
-    follower: '提交用了 {time} ms（共 {total} ms）：多数 Store 必须先保存它，{store} 的应答凑齐了多数。',
+    follower: '提交用了 {time} ms（共 {total} ms）：多数 Store 必须先保存它，{store} 凑齐了多数。',
     leader: '提交用了 {time} ms（共 {total} ms）：leader（{store}）在等自己的磁盘。',
   },
   partlyFor: {
-    follower: '其中 {time} ms 以 {store} 的应答结束。',
+    follower: '其中 {time} ms 用于由 {store} 凑齐多数的提交。',
     leader: '其中 {time} ms 是 leader（{store}）在等自己的磁盘。',
   },
   storeWithId: 'Store {id}',
@@ -48,5 +48,5 @@ export const zhCN: Texts<typeof en> = {
   calls: '{calls} 次调用，依次进行。',
   parallelCalls: '{calls} 次调用。同时进行的调用只计最后结束的那一次。',
   engineStep:
-    '{name}：{time} ms。RocksDB：读取与定位 {io} ms；未命中缓存的块 {missedBlocks} 个；跳过版本 {skippedVersions} 个、键 {skippedKeys} 个、删除标记 {tombstones} 个。',
+    '{name}：{time} ms。RocksDB：读取与定位 {io} ms；未命中缓存的块 {missedBlocks} 个；跳过版本 {skippedVersions} 个、key {skippedKeys} 个、删除标记 {tombstones} 个。',
 }

@@ -1,15 +1,15 @@
 /** Around the bar of a request's time. Its parts and sentences are in `request-times`. */
 export const en = {
   title: 'Where did the time go?',
-  total: '{time} in all',
-  parts: 'Parts of the time',
+  total: '{time} in total',
+  parts: 'Time breakdown',
   waitedFor: 'waited for',
-  engine: 'Figures of RocksDB',
-  engineNote: 'These steps can overlap, so they are not parts of the bar.',
+  engine: 'RocksDB statistics',
+  engineNote: 'These steps can overlap, so they are not part of the bar.',
   which: 'Request',
   request: { write: 'Last write', delete: 'Last delete', read: 'Row read', list: 'List scan' },
   notNeeded: 'The commit did not wait for the slow disk or link: a majority of the stores was enough.',
-  realTime: 'Measured in real time. The picture may play slower.',
+  realTime: 'Measured in real time. The animation may be slower.',
   writeAtFullSpeed: 'Time a write at full speed',
   readAtFullSpeed: 'Time this read at full speed',
 } as const

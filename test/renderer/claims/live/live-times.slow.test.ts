@@ -52,6 +52,6 @@ it('times a write on Live: not one that was stepped through, and with the store 
     await user.do(page.client.nodes.delayLink.mutate(link), 2_000)
   }
   await timeWrite()
-  expect(said()).toMatch(new RegExp(`Commit took 2\\d\\d of .*${nameOf(user, nearer)} completed it`))
+  expect(said()).toMatch(new RegExp(`Commit took 2\\d\\d of .*${nameOf(user, nearer)} completed that majority`))
   expect(said()).not.toContain('was enough')
 })

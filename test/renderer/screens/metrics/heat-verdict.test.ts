@@ -55,7 +55,7 @@ it('says where half of the writes go, and opens the transfer that helps', async 
   const text = await show(halves)
   expect(text).toMatch(/52\s% of all writes go to 2 of 600 regions: people, keys from b to d\./)
   expect(text).toMatch(
-    /S1 leads the regions that get 70\s% of the writes\. Let S3 lead region 80002\..*copies no data/s,
+    /S1 leads the regions that get 70\s% of the writes\. Transfer the leadership of region 80002 to S3\..*copies no data/s,
   )
   api.answers.set('nodes.makeLeader', () => undefined)
   await click('Transfer …')
