@@ -5,7 +5,7 @@ import { english } from '../shared/words/text'
 const COLUMNS = 80
 const BAR_COLUMNS = 62
 
-/** Each part always has the same one, so that bars can be compared without colour. */
+/** Each part always has the same character, so that bars can be compared without colour. */
 const fills: Readonly<Record<TimePartId, string>> = {
   lookup: '>',
   timestamp: 't',

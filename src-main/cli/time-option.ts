@@ -15,7 +15,7 @@ export interface RequestTimer {
   readonly client: ClusterClient
   /** If the request fails after it has called the cluster, this shows the times. */
   run<Result>(request: () => Promise<Result>): Promise<Result>
-  /** Shows the times of all that has run. */
+  /** Prints the times of everything that has run. */
   print(): Promise<void>
 }
 

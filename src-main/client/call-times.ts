@@ -19,7 +19,7 @@ export const MOST_ENGINE_STEPS = 12
 
 const READING_METHOD = /Get|Scan|Search|Query|Count/
 
-/** Divides the duration of a successful call to a store by the figures in its response, as far as they are possible. */
+/** Breaks down the duration of a successful store call by the figures in its response, if they are plausible. */
 export function callTimesOf(method: string, response: object, durationMs: number): CallTimes {
   const info = (response as { readonly responseInfo?: ResponseInfo }).responseInfo?.timeInfo
   const reportedMs = msOf(info?.totalRpcTimeNs ?? 0n)

@@ -80,7 +80,7 @@ export class ClientCore {
       new RegionCaller({ ...shared, channels: throttled(options.channels, options.clock), isWatched: false })
   }
 
-  /** Shares all that this one knows, so it makes the same calls. Its operations report to the stopwatch. */
+  /** Shares this client's caches, so it makes the same calls. Its operations report to the stopwatch. */
   timed(stopwatch: Stopwatch): ClientCore {
     return new ClientCore(this.#options, { core: this, stopwatch })
   }

@@ -15,7 +15,7 @@ interface Span extends CallTimes {
 /** `frozenMs` is that of a `FreezableClock`, which the debugger stops. */
 type StopwatchClock = Pick<Clock, 'monotonicMs'> & { readonly frozenMs?: number }
 
-/** Shorter times are errors of rounding. */
+/** Shorter times are rounding errors. */
 const SHORTEST_MS = 1e-5
 
 /** Finds out where the time of a request goes. It watches the calls of `ClusterClient.timed`, and makes none itself. */
@@ -30,7 +30,7 @@ export class Stopwatch {
     this.#clock = clock
   }
 
-  /** Counts the time until the work ends as time that the user waits. It can be called again, after that end. */
+  /** Counts the duration of the work as time that the user waits. It can be called again once the work has finished. */
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
     const { frozenMs } = this.#clock
     const startMs = this.#clock.monotonicMs()
@@ -58,7 +58,7 @@ export class Stopwatch {
     }
   }
 
-  /** Times a wait that belongs to one part as a whole: a question to the coordinators, or the pause before a retry. */
+  /** Times a wait that belongs to one part as a whole: a call to the coordinators, or the pause before a retry. */
   async wait<Result>(part: 'lookup' | 'timestamp' | 'retry', begin: () => Promise<Result>): Promise<Result> {
     const startMs = this.#clock.monotonicMs()
     try {
@@ -75,7 +75,7 @@ export class Stopwatch {
     return this.#calls
   }
 
-  /** Of all that {@link run} has waited for. */
+  /** Covers everything that {@link run} has waited for. */
   get times(): RequestTimes {
     const path = criticalPath(this.#spans)
     const sums = new Map<TimePartId, number>()
@@ -103,9 +103,9 @@ export class Stopwatch {
 }
 
 /**
- * The spans that the user waited for: the last to end, then the last that ended before this one began, and so on.
+ * The critical path: the last span to finish, then the last that finished before that one began, and so on.
  *
- * @param spans in the order of their ends
+ * @param spans sorted by end time
  */
 function criticalPath(spans: readonly Span[]): readonly Span[] {
   const path: Span[] = []

@@ -35,7 +35,7 @@ export class FreezableClock implements Clock, Freezer {
     return this.#frozenAtMs !== undefined
   }
 
-  /** For how long it has stood still so far. */
+  /** How long it has been frozen so far. */
   get frozenMs(): number {
     return this.#frozenMs + (this.#frozenAtMs === undefined ? 0 : this.#clock.monotonicMs() - this.#frozenAtMs)
   }

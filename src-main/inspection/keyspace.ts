@@ -268,7 +268,7 @@ export class ClusterKeyspaceViews {
     const { timeToLiveMs, expiresAtMs } = expiry
     const { client, key } = await this.#toWrite(input)
     const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
-    // It is no part of the write, and stores report no times for it.
+    // It is not part of the write, and stores report no times for it.
     const atMs = expiresAtMs ?? (keepsExpiry ? await readKeyExpiry(client, key) : undefined)
     const options = { ttlMs: timeToLiveMs ?? undefined, expiresAtMs: atMs ?? undefined }
     const { result, tookMs, times } = await this.#timed(client, (timed) =>

@@ -23,7 +23,7 @@ export interface StoreReport {
   readonly own: Plain<StoreOwnMetrics> | undefined
   /** By id: all regions of which it has a replica. */
   readonly regions: ReadonlyMap<number, RegionReport>
-  /** In ms of the store's own clock: its last call to a follower. Reports have no time of their own. */
+  /** In ms of the store's own clock: its last call to a follower. Reports have no timestamp. */
   readonly madeAtMs?: number | undefined
   /** Of the committed indexes of all its replicas. */
   readonly committedSum?: number

@@ -28,7 +28,7 @@ interface KnownDecisions {
 }
 
 /**
- * The heat map of the open cluster. A remote cluster gets no call for it.
+ * The heat map of the open cluster. It makes no extra calls to a remote cluster.
  *
  * Both methods throw CLUSTER_NOT_RUNNING without a cluster, and the client's errors if its regions were never read.
  */

@@ -18,7 +18,7 @@ const GOLDEN_RATIO = 0.618_033_988_75
 /** Returns the key for the write with this number, which counts from 0. */
 export type KeyOfWrite = (number: number) => Uint8Array
 
-/** Chooses the keys of a write load, and remembers them. All contain `!load-`, so they are not keys of the user. */
+/** Chooses the keys of a write load, and remembers them. All contain `!load-`, to distinguish them from the user's keys. */
 export class LoadKeys {
   readonly #table: TableKeys
   /** The ranges that contain its keys, by the hex of their start. */

@@ -3,11 +3,11 @@ import { hexToBytes } from './hex'
 import type { BusyRegion, HeatMeasure, HeatTotals } from './model/heat-map'
 import { isOfSqlCatalogue } from './store-key'
 
-/** A store is busy from this times the average. */
+/** A store counts as busy at this multiple of the average load. */
 const BUSY_FACTOR = 1.5
 /** A region with this share of its store's load would only make another store as busy. */
 const DOMINANT_SHARE = 0.7
-/** Changes that gain nearly as much as the best go by their ids. Otherwise the advice would differ from second to second. */
+/** Changes that gain nearly as much as the best are ordered by id. Otherwise the advice would differ from second to second. */
 const AS_GOOD_WITHIN = 0.1
 
 /** A region's leadership or replica goes to another store. */
@@ -42,7 +42,7 @@ type StoreHeat = HeatTotals['stores'][number]
  * Prefers the cheapest change that helps.
  *
  * @param totals of all keys of the cluster: a store that seems idle could otherwise be busy with others
- * @returns undefined if the figures prove no change to be useful
+ * @returns undefined if the figures do not show that any change would help
  */
 export function heatAdvice(totals: HeatTotals, measure: HeatMeasure, limits: AdviceLimits): HeatAdvice | undefined {
   const { kind } = heatFinding(totals)

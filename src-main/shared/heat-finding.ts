@@ -8,10 +8,10 @@ const LEAST_COUNT_PER_REGION = 10
 const HOT_KEY_SHARE = 0.3
 /** More than half, which is what each of two hash partitions gets. */
 const APPENDING_SHARE = 0.6
-/** Hot regions get at least twice the average. Of two regions none can, so a large share is enough, too. */
+/** Hot regions get at least twice the average. With two regions, neither can, so a large share is enough, too. */
 const HOT_FACTOR = 2
 const HOT_REGION_SHARE = 0.8
-/** In an even load, no region gets more than this times the average. */
+/** In an even load, no region gets more than this multiple of the average. */
 const EVEN_FACTOR = 1.3
 
 /** Where a load goes. Shares are from 0 to 1. */

@@ -28,12 +28,12 @@ export interface CommitWait {
   readonly ms: number
 }
 
-/** A step that DingoDB after 4.0.0 reports, with the figures of RocksDB. Steps can overlap, so they are not parts of the bar. */
+/** A step that DingoDB after 4.0.0 reports, with RocksDB's statistics. Steps can overlap, so they are not part of the bar. */
 export interface EngineStep {
   /** DingoDB's name, such as `check_lock`. */
   readonly name: string
   readonly ms: number
-  /** For reading and unpacking blocks, and for seeking. */
+  /** For reading and decompressing blocks, and for seeking. */
   readonly ioMs: number
   /** Blocks that were not in the cache. */
   readonly missedBlocks: number
@@ -44,13 +44,13 @@ export interface EngineStep {
 
 /** Where the time of one request went. Plain data. */
 export interface RequestTimes {
-  /** As long as the user waited. */
+  /** How long the user waited. */
   readonly totalMs: number
   /** In ms. They add up to `totalMs`; those without time are missing. */
   readonly parts: Readonly<Partial<Record<TimePartId, number>>>
   /** To stores and coordinators. */
   readonly calls: number
-  /** Those of the calls that ran beside a slower one. Their time is in no part. */
+  /** The calls that ran in parallel with a slower one. No part includes their time. */
   readonly parallelCalls: number
   /** The longest of the commits that `parts.commit` adds up. Default: all of it. */
   readonly longestCommitMs?: number | undefined

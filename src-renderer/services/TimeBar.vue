@@ -106,7 +106,7 @@ const sentence = computed(() => textWords(t, timeSentence(times, overview.storeN
   margin: var(--space-1) 0 2px;
 }
 
-/* Numbers, not hues, tie the pieces to the list: hues mean stores. */
+/* Numbers, not hues, link the bar to the list: hues identify stores. */
 .piece {
   height: 18px;
   overflow: hidden;

@@ -3,7 +3,7 @@ import type { HeatColumn, HeatKeys, HeatMeasure } from '../../shared/model/heat-
 
 /** With these, the last minute has a column for each second, and the oldest column is about a minute wide. */
 const MOST_COLUMNS = 300
-/** Of all columns together, at 16 bytes each. Clusters with thousands of busy regions get wider columns. */
+/** The limit for all columns together, at 16 bytes each. Clusters with thousands of busy regions get wider columns. */
 const MOST_COUNTS = 1_000_000
 /** The counts may exceed their limit rather than leave fewer columns. */
 const LEAST_COLUMNS = 12
@@ -53,7 +53,7 @@ export class LoadSum {
   }
 }
 
-/** Keeps keys at even steps of the load, so that busy keys and ranges keep their weight. */
+/** Downsamples keys at equal intervals of load, so that busy keys and ranges keep their weight. */
 function thinned(weightOf: ReadonlyMap<string, number>): KeySample {
   const all = [...weightOf.keys()].sort()
   if (all.length <= MOST_SAMPLED_KEYS) return { keys: all, weights: all.map((key) => weightOf.get(key) ?? 0) }
@@ -74,7 +74,7 @@ function thinned(weightOf: ReadonlyMap<string, number>): KeySample {
 
 /** The columns of the last hour, in bounded memory: the older they are, the wider they get. */
 export class HeatHistory {
-  /** Oldest first. Replaced, not changed, so readers may take their time. */
+  /** Oldest first. Replaced, not changed, so readers can keep it across turns. */
   columns: readonly RecordedColumn[] = []
 
   /** @param column begins where the last one ended */

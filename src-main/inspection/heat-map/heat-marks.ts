@@ -9,7 +9,7 @@ import { firstPassing } from './key-axis'
 import type { PlacedChange } from './log-growth'
 
 const MOST_MARKS = 200
-/** Changes that are closer than this share of the window would cover each other. */
+/** Changes that are closer than this share of the window would overlap. */
 const MARKS_ACROSS = 60
 
 /** Finds the keys of the schedulers' changes. Leaves out those of dropped tables. @param decisions oldest first */

@@ -21,7 +21,7 @@ import { LoadSpreader, shareOfColumn } from './spread-load'
 /** Counts, keys or parts: about 5 ms of work. */
 const WORK_OF_TURN = 20_000
 
-/** All that is known about the load of a cluster. */
+/** Everything known about the load of a cluster. */
 export interface HeatRecording {
   readonly source: 'own' | 'remote'
   readonly measures: readonly [HeatMeasure, ...HeatMeasure[]]
@@ -182,7 +182,7 @@ export class HeatView {
   }
 }
 
-/** Joins at fixed times, so that a column keeps its members while the window moves on. */
+/** Merges columns at fixed boundaries, so that a column keeps its members while the window moves on. */
 function joinColumns(columns: readonly RecordedColumn[], window: HeatWindow): RecordedColumn[][] {
   if (columns.length <= window.columns) return columns.map((column) => [column])
   for (let stepMs = window.spanMs / window.columns; ; stepMs *= 1.1) {
@@ -197,5 +197,5 @@ const timesOf = (members: readonly RecordedColumn[]) => ({
   toMs: members.at(-1)?.toMs ?? 0,
 })
 
-/** With three digits, which keeps answers small. */
+/** Rounds to three digits, which keeps responses small. */
 const perSecond = (count: number, spanMs: number): number => Number(((count * 1_000) / spanMs).toPrecision(3))

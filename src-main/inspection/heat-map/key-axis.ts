@@ -37,7 +37,7 @@ async function readAxis(known: FactsOfMaps, clock: Pick<Clock, 'atEndOfTurn'>): 
   return parts
 }
 
-/** The position of the first item that passes a test which all later ones pass, too; the length if none does. */
+/** Binary search: the index of the first item that passes the test, or the length if none does. All later items must pass too. */
 export function firstPassing<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
   let [low, high] = [0, items.length]
   while (low < high) {
@@ -60,7 +60,7 @@ export const keysWithin = (keys: readonly string[], { start, end }: HeatKeys): r
   firstPassing(keys, (key) => key >= end),
 ]
 
-/** The parts of the axis within some keys. The first and the last one are cut. */
+/** The parts of the axis within some keys. The first and the last one are clipped. */
 export function partsWithin(axis: readonly AxisPart[], keys: HeatKeys | undefined): readonly AxisPart[] {
   if (keys === undefined) return axis
   const { start, end } = keys

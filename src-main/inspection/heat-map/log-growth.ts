@@ -12,7 +12,7 @@ import { HeatHistory, LoadSum } from './heat-history'
 
 /** DingoDB refreshes a report at least every five minutes. */
 const LONGEST_REPORT_MS = 330_000
-/** A report without a time cannot be told from an idle store's next one. */
+/** A report without a timestamp is indistinguishable from an idle store's next one. */
 const IDLE_AFTER_MS = 60_000
 const MOST_CHANGES = 5_000
 
@@ -48,7 +48,7 @@ interface Growth {
 
 /**
  * Turns the committed indexes in the reports of a remote cluster into columns. Makes no calls. Stores report at different
- * times, so growth waits until all of them have reported about that time. All times are wall times in ms.
+ * times, so growth waits until all of them have reported on that period. All times are wall times in ms.
  */
 export class LogGrowth {
   readonly history = new HeatHistory()
@@ -98,7 +98,7 @@ export class LogGrowth {
     if (before !== undefined && !(passedMs > 0) && report.committedSum === before.report.committedSum) {
       if (passedMs === 0 || nowMs - before.atMs < IDLE_AFTER_MS) return false
     }
-    // The store's own clock knows the time between two reports better than our reads do.
+    // The store's own clock measures the time between two reports better than our reads do.
     const expectedMs = before !== undefined && passedMs > 0 ? before.atMs + passedMs : nowMs
     const atMs = Math.abs(nowMs - expectedMs) < LONGEST_REPORT_MS ? Math.min(nowMs, expectedMs) : nowMs
     const earlierMs = expectedMs - atMs < LONGEST_REPORT_MS ? Math.max(0, expectedMs - atMs) : 0

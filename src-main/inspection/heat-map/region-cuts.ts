@@ -7,7 +7,7 @@ import { firstPassing } from './key-axis'
 /** With more, a cell of a light load has so few requests that an even load looks speckled. */
 const MOST_ROWS = 8
 const MOST_HOT_KEYS = 3
-/** A hot key has this share of its region's load, and this many times that of a usual key. */
+/** A hot key has this share of its region's load, and this many times that of a typical key. */
 const HOT_SHARE = 0.2
 const HOT_TIMES_USUAL = 5
 const LEAST_HOT_COUNT = 10
@@ -26,8 +26,8 @@ export interface RegionCut {
 /**
  * Divides regions into rows, and keeps the rows while they fit.
  *
- * The room of a key does not depend on its load, or every load would look even. Half of a region's height is shared equally by the
- * different keys of the sample, so appended keys form a diagonal. The other half is shared equally by their first letters, so a
+ * A key's height does not depend on its load, or every load would look even. Half of a region's height is shared equally by the
+ * distinct keys of the sample, so appended keys form a diagonal. The other half is shared equally by their first letters, so a
  * busy range, which has most keys of the sample, remains a band.
  */
 export class RegionCuts {
@@ -65,7 +65,7 @@ function hotKeys({ keys, weights }: KeySample, wereHot: readonly string[], most:
   return keys.filter((key, at) => isHot(key, at) && key.length < 2 * LONGEST_SAMPLED_KEY).slice(0, most)
 }
 
-/** The beginning that all sorted keys share, in whole bytes. */
+/** The common prefix of the sorted keys, in whole bytes. */
 function sharedPrefix(keys: readonly string[]): string {
   const [first = '', last = ''] = [keys[0], keys.at(-1)]
   let length = 0
@@ -103,7 +103,7 @@ function cutsOf(
   hot: readonly string[],
 ): RegionCut[] {
   const prefix = sharedPrefix(keys)
-  // Keys with the same beginning are only a part of a region that reaches further.
+  // Keys with a common prefix are only part of a region that reaches further.
   const hasMargin = (edge: string) => prefix.length > 2 * USER_KEY_AT && !edge.startsWith(prefix)
   const cuts: RegionCut[] = []
   const cut = (start: string, kind: RegionCut['kind'], shown = start) => {
@@ -126,7 +126,7 @@ function cutsOf(
     }
     if (lastRow !== undefined && row > lastRow) cut(key, 'keys')
     lastRow = row
-    // After all keys with this beginning, so that appended ones stay out of the margin.
+    // After all keys with this prefix, so that appended ones stay out of the margin.
     if (next === undefined && hasMargin(range.end)) cut(`${prefix}ff` > key ? `${prefix}ff` : `${key}00`, 'margin', key)
   }
   return cuts

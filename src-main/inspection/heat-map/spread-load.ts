@@ -12,7 +12,7 @@ interface Place {
   readonly isExact: boolean
 }
 
-/** Puts recorded load onto the parts of today's key axis, whichever regions had the keys then. */
+/** Maps recorded load onto the parts of the current key axis, whichever regions had the keys then. */
 export class LoadSpreader {
   /** Whether any count had to be divided. */
   isEstimate = false

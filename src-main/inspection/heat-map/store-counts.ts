@@ -12,7 +12,7 @@ const MOST_KNOWN_RANGES = 50_000
 /** With more, sorting the sample and merging old columns get turns of their own. */
 const FEW_REGIONS = 1_000
 
-/** Turns the counts that our own stores hand over into columns. All times are wall times in ms. */
+/** Turns the counts that our own stores report into columns. All times are wall times in ms. */
 export class StoreCounts {
   readonly history = new HeatHistory()
   readonly #ranges = new Map<string, HeatKeys>()
@@ -51,7 +51,7 @@ export class StoreCounts {
       await inSlices(loads.writes, this.#clock, (load) => this.#addLoad(writes, load, share))
       await inSlices(loads.reads, this.#clock, (load) => this.#addLoad(reads, load, share))
     }
-    // A store that has just ended took its last counts with it. After that, it serves nothing.
+    // A store that has just stopped has lost its last counts. After that, it serves nothing.
     const silentStoreIds = [...new Set([...answers.keys(), ...this.#answered])].filter((id) => !answered.has(id))
     if (regions > FEW_REGIONS) await endOfTurn(this.#clock)
     const loads = { writes: writes.load, reads: reads.load }

@@ -18,7 +18,7 @@ export interface CommitMoment {
 /** A write asks as soon as it is applied, so few commits follow its own. */
 const KEPT = 32
 
-/** Remembers which member a leader's last commits waited for. It costs one reading of the clock for each commit, not for each entry. */
+/** Remembers which member a leader's last commits waited for. It costs one clock read per commit, not per entry. */
 export class RecentCommits {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #moments: CommitMoment[] = []

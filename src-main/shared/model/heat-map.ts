@@ -1,6 +1,6 @@
 import type { DecisionView } from '../words/decisions'
 
-/** Own clusters count keys that were written or read. Remote ones tell only how many entries their Raft logs got. */
+/** Own clusters count keys that were written or read. Remote ones report only how many entries their Raft logs got. */
 export const heatMeasures = ['writes', 'reads', 'entries'] as const
 export type HeatMeasure = (typeof heatMeasures)[number]
 
@@ -8,7 +8,7 @@ export type HeatMeasure = (typeof heatMeasures)[number]
 export const UNKNOWN_HEAT = -1
 export const MOST_HEAT_ROWS = 400
 export const MOST_HEAT_COLUMNS = 400
-/** In bytes. Stores cut longer keys in their sample. */
+/** In bytes. Stores truncate longer keys in their sample. */
 export const LONGEST_SAMPLED_KEY = 96
 
 /** The keys from `start` (included) to `end` (excluded), as stores have them, in lower-case hex. So they compare as strings. */
@@ -73,7 +73,7 @@ export interface HeatMark {
   readonly regionId: number
   /** The store that got the replica or the leadership. */
   readonly toStoreId: number | undefined
-  /** For `decisionSentence`. Undefined on remote clusters, which tell neither the reason nor who made the change. */
+  /** For `decisionSentence`. Undefined on remote clusters, which report neither the reason nor who made the change. */
   readonly decision: DecisionView | undefined
 }
 

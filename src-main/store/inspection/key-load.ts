@@ -5,7 +5,7 @@ import type { KeyRange } from '../../shared/model/key-range'
 const MOST_KEYS_OF_REGION = 128
 /** After that, each further region gets one key. */
 const MOST_KEYS = 2_048
-/** If nobody takes the counts, ranges that were split or dropped would pile up. */
+/** If the counts are never fetched, ranges that were split or dropped would pile up. */
 const MOST_RANGES = 50_000
 
 /** The keys of a region that were used since the counts were last taken. */
@@ -39,7 +39,7 @@ export class KeyLoad {
     if (place < keys.length) keys[place] = sampled(key)
   }
 
-  /** Returns the regions that had requests, and begins again. */
+  /** Returns the regions that had requests, and resets the counts. */
   take(): readonly RangeLoad[] {
     const loads = [...this.#loads.values()]
     this.#loads = new Map()

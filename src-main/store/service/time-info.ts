@@ -6,7 +6,7 @@ import { nodeOfMember } from '../../shared/member-id'
 /** Monotonic times of a request in a service, in ms. */
 export interface ServiceMoments {
   readonly arrivedMs: number
-  /** After the wait for its turn. */
+  /** After the wait in the queue. */
   readonly startedMs: number
   /** Undefined for reads. */
   readonly writeStartedMs: number | undefined

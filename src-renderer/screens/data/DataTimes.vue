@@ -6,7 +6,7 @@ import { useSessionStore } from '../../services/session-store'
 import TimeBar from '../../services/TimeBar.vue'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 
-/** The end of the right column: where the time of the screen's latest requests went. */
+/** The bottom of the right column: where the time of the screen's latest requests went. */
 const { t } = useI18n()
 const store = useDataTimesStore()
 const session = useSessionStore()

@@ -8,7 +8,7 @@ import type { MenuItem } from '../../ui/menu-item'
 import type { useRowActions } from './use-row-actions'
 
 /**
- * Offers requests without pauses, whose times mean something.
+ * Offers requests without pauses, whose times are meaningful.
  *
  * @param hasVectors no example vector fits every table
  */

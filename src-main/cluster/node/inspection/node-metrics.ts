@@ -39,7 +39,7 @@ interface LedGroup {
   readonly committedIndex: number
 }
 
-/** Counters other than those of keys only grow, so that several readers do not disturb each other. */
+/** Except for the key counts, counters only grow, so that several readers do not disturb each other. */
 export class NodeMetrics {
   readonly #options: NodeMetricsOptions
   #led = new Map<number, LedGroup>()

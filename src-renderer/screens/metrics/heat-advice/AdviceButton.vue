@@ -21,7 +21,7 @@ const { t } = useI18n()
 const client = useApiClient()
 const changes = useRegionChangeStore()
 const change = computed(() => (advice !== undefined && 'region' in advice ? advice : undefined))
-/** The map continues to change while the dialog is open, so the dialog keeps the advice of the click. */
+/** The map continues to change while the dialog is open, so the dialog keeps the advice that was clicked. */
 const chosen = shallowRef<{ readonly change: Change; readonly detail: RegionDetail }>()
 const isOpen = ref(false)
 

@@ -26,7 +26,7 @@ import { useHeatMap } from './use-heat-map'
 /** The heat map of Metrics: "Which keys are busy?" */
 const { minutes } = defineProps<{ minutes: number }>()
 
-/** Fewer make no key busy, such as the rows of the example table. */
+/** With fewer, such as the rows of the example table, no key counts as busy. */
 const LEAST_WRITES = 30
 
 const { t, locale } = useI18n()

@@ -6,7 +6,7 @@ import { HEAT_MIDDLE } from './heat-scale'
 import HeatMarkSign from './HeatMarkSign.vue'
 import { useHeatWords } from './use-heat-words'
 
-/** Explains the colours, and the signs that the map has. */
+/** Explains the colours, and the marks on the map. */
 const { map } = defineProps<{ map: HeatMap; top: number }>()
 
 const { t } = useI18n()

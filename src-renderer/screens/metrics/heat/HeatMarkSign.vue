@@ -2,7 +2,7 @@
 import { ArrowRight, Crown, Merge, Scissors } from '@lucide/vue'
 import type { HeatMark } from '../../../../src-main/shared/model/heat-map'
 
-/** The sign of a split, merge, move or transfer. */
+/** The symbol for a split, merge, move or transfer. */
 defineProps<{ kind: HeatMark['kind'] }>()
 const icons = { split: Scissors, merge: Merge, move: ArrowRight, transfer: Crown }
 </script>

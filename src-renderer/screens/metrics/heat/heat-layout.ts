@@ -1,6 +1,6 @@
 import type { HeatKeys, HeatMap, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
 
-/** A young map is stretched over the whole width, but not from less than this. */
+/** A short recording is stretched over the whole width, but the axis spans at least this long. */
 const LEAST_SHOWN_MS = 20_000
 const LABEL_PX = 18
 const TICK_PX = 110
@@ -8,7 +8,7 @@ const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800]
 /** More lines than this would hide the cells. */
 const MOST_LINES = 40
 
-/** A rectangle in parts of the map's width and height, from 0 to 1. */
+/** A rectangle in fractions of the map's width and height, from 0 to 1. */
 export interface HeatBox {
   readonly left: number
   readonly right: number

@@ -24,7 +24,7 @@ export function heatScaleTop({ cells, most, rows, columns }: HeatMap, before?: n
   return ([1, 2, 4].find((step) => step * power * 1.25 >= wanted) ?? 10) * power
 }
 
-/** The part of the top that gets the middle colour. Less than half, so that light loads differ beside heavy ones. */
+/** The fraction of the maximum that gets the middle colour. Less than half, so that light loads differ beside heavy ones. */
 export const HEAT_MIDDLE = 0.4
 
 /** The place of a value on the scale, from 0 to 1. */

@@ -3,7 +3,7 @@ import type { HeatBox } from './heat-layout'
 import type { HeatMoves } from './heat-moves'
 import type { HeatZoom } from './heat-view'
 
-/** A shorter way is a click. */
+/** A shorter drag is a click. */
 const DRAG_PX = 8
 /** Touchpads send many small steps. */
 const WHEEL_STEP = 90
