@@ -95,5 +95,5 @@ it('does not blame disks for many quick commits', async () => {
   const quick = { totalRpcTimeNs: ns(30), raftCommitTimeNs: ns(16), prepairCommitTimeNs: ns(10) }
   const lines = timeLines(await timesOf('TxnPrewrite', quick, quick, quick)).join(' ')
   expect(lines).toContain('Commit took 48.0 of 123 ms')
-  expect(lines).not.toContain('usual causes')
+  expect(lines).not.toContain('usual cause')
 })
