@@ -120,17 +120,18 @@ const age = (ms: number) => formatAge(ms, locale.value)
         </template>
         <template #table><HeatTable :layout @select="select" /></template>
       </TableTwin>
-      <p class="note small quiet">
-        <template v-if="map.source === 'remote'">
-          {{ t('busyKeys.remote', { interval: age(map.intervalMs) }) }}
-          {{ map.ageMs === undefined ? '' : t('busyKeys.age', { age: age(map.ageMs) }) }}
-        </template>
-        {{ map.rows.some(({ regionCount }) => regionCount > 1) ? t('busyKeys.sharedRows') : '' }}
-      </p>
       <ErrorCard v-if="error" :error :retry="load" />
       <ErrorCard v-else-if="spotError" :error="spotError" />
     </div>
-    <HeatAside :layout :selected :spot="spotError ? undefined : spot" @select="select" />
+    <HeatAside :layout :selected :spot="spotError ? undefined : spot" @select="select">
+      <p v-if="map.source === 'remote'" class="note small">
+        {{ t('busyKeys.remote', { interval: age(map.intervalMs) }) }}
+        {{ map.ageMs === undefined ? '' : t('busyKeys.age', { age: age(map.ageMs) }) }}
+      </p>
+      <p v-if="map.rows.some(({ regionCount }) => regionCount > 1)" class="small quiet">
+        {{ t('busyKeys.sharedRows') }}
+      </p>
+    </HeatAside>
   </div>
 </template>
 
@@ -170,10 +171,6 @@ const age = (ms: number) => formatAge(ms, locale.value)
 
 .loads {
   justify-content: center;
-}
-
-.note {
-  margin-top: var(--space-2);
 }
 
 @media (max-width: 1099px) {

@@ -36,7 +36,9 @@ const keys = computed(() => {
   const [first, last] = (selected && layout.rowsOf(selected.keys)) ?? []
   if (first !== undefined && first === last && layout.map.rows[first]?.isHotKey)
     return words.keysOfRow(layout.map, first)
-  return keysText({ from: spot?.startLabel ?? '', to: spot?.endLabel ?? '' }, 'sentence')
+  const { startLabel: from = '', endLabel: to = '', regionId, regionCount = 0 } = spot ?? {}
+  if (from !== '' || to !== '') return keysText({ from, to }, 'sentence')
+  return regionId === undefined ? '' : words.regions(regionId, regionCount)
 })
 const marks = computed(() => [...layout.map.marks].reverse())
 </script>
@@ -79,6 +81,7 @@ const marks = computed(() => [...layout.map.marks].reverse())
         <i class="rigid" :class="shape" />{{ t(`busyKeys.shape.${shape}`) }}
       </p>
     </section>
+    <slot />
     <p class="quiet small mouse">{{ t('busyKeys.mouse') }}</p>
     <p class="quiet small touch">{{ t('busyKeys.touch') }}</p>
     <section class="stack gap-2">

@@ -61,6 +61,11 @@ const markY = ({ kind, row }: HeatMark) => (kind === 'split' || kind === 'merge'
 const time = (atMs: number) => formatTime(atMs, locale.value)
 
 const borders = computed(() => layout.borders())
+/** Shows how wide the columns of a remote cluster are, also under a steady load. */
+const readings = computed(() => {
+  const { source, columns } = layout.map
+  return source === 'remote' && columns.length <= 30 ? columns.slice(1).map(({ fromMs }) => layout.x(fromMs)) : []
+})
 const selectedBox = computed(() => selected && layout.boxOf(selected))
 const hotKeys = computed(() => {
   const rows = layout.map.rows.flatMap(({ isHotKey }, row) => (isHotKey ? row : []))
@@ -108,10 +113,10 @@ function onKey(event: KeyboardEvent): void {
   <div class="picture stack small">
     <div class="keys relative" aria-hidden="true">
       <span
-        v-for="{ id, row, group, y } in layout.labels(height || 400)"
+        v-for="{ id, row, group, isBusy, y } in layout.labels(height || 400)"
         :key="id"
         class="one-line"
-        :class="group === undefined ? 'key quiet' : 'heavy'"
+        :class="group === undefined ? 'key quiet' : isBusy ? 'heavy' : 'medium quiet'"
         :style="{ top: percent(y) }"
       >
         {{ group === undefined ? layout.map.rows[row]?.label : words.table(layout.map.groups[group]) }}
@@ -129,6 +134,7 @@ function onKey(event: KeyboardEvent): void {
       >
         <canvas ref="canvas" :width="Math.round(width * pixelRatio)" :height="Math.round(height * pixelRatio)" />
         <div aria-hidden="true">
+          <b v-for="x in readings" :key="x" :style="place(x, 0)" />
           <i v-for="row in borders.regions" :key="row" class="region" :style="place(0, layout.y(row))" />
           <i v-for="row in borders.tables" :key="-row" class="table" :style="place(0, layout.y(row))" />
           <span
@@ -186,11 +192,11 @@ function onKey(event: KeyboardEvent): void {
   right: 0;
   left: 0;
   padding-right: var(--space-2);
+  background: linear-gradient(var(--color-line-strong) 0 0) top right / 5px 1px no-repeat;
   line-height: 16px;
 }
 
 .key {
-  background: linear-gradient(var(--color-line-strong) 0 0) top right / 5px 1px no-repeat;
   text-align: right;
 }
 
@@ -216,6 +222,11 @@ canvas {
 i {
   right: 0;
   border-top: 1px solid var(--color-line-strong);
+}
+
+b {
+  bottom: 0;
+  border-left: 1px solid var(--color-surface);
 }
 
 .region {

@@ -23,6 +23,8 @@ export interface HeatLabel {
   readonly y: number
   /** The position in `groups` if it names a table; otherwise it is the first key of its row. */
   readonly group?: number
+  /** Whether the table has one of the busiest cells. */
+  readonly isBusy?: boolean
 }
 
 /** Where the rows and columns of a map are. All positions go from 0 to 1. */
@@ -107,7 +109,7 @@ export class HeatLayout {
     return { tables: tables.length > MOST_LINES ? [] : tables, regions: regions.length > MOST_LINES ? [] : regions }
   }
 
-  /** As many as fit: the busiest table, large tables, small ones, the starts of regions, and then other keys. */
+  /** As many as fit: busy tables, large tables, small ones, the starts of regions, and then other keys. */
   labels(heightPx: number): readonly HeatLabel[] {
     const { rows, groups } = this.map
     const chosen: HeatLabel[] = []
@@ -118,13 +120,14 @@ export class HeatLayout {
     const addKey = (row: number, roomPx: number) => {
       if (rows[row]?.label) add({ id: `key ${rows[row].start}`, row, y: this.y(row) }, roomPx)
     }
-    const busiest = this.busiestRow()
+    const { cells, columns, most } = this.map
     const tables = groups.map(({ firstRow: row, rowCount }, group) => {
-      const isBusiest = busiest >= row && busiest < row + rowCount
-      return { row, group, rank: isBusiest ? 2 : this.y(row + rowCount) - this.y(row) }
+      const own = cells.slice(row * columns.length, (row + rowCount) * columns.length)
+      const isBusy = most > 0 && own.some((value) => value >= most / 2)
+      return { row, group, isBusy, rank: Number(isBusy) + this.y(row + rowCount) - this.y(row) }
     })
-    for (const { row, group } of tables.sort((one, other) => other.rank - one.rank)) {
-      add({ id: `table ${rows[row]?.start ?? ''}`, row, group, y: this.y(row) }, LABEL_PX)
+    for (const { row, group, isBusy } of tables.sort((one, other) => other.rank - one.rank)) {
+      add({ id: `table ${rows[row]?.start ?? ''}`, row, group, isBusy, y: this.y(row) }, LABEL_PX)
     }
     for (const row of this.borders().regions) addKey(row, LABEL_PX)
     for (const row of rows.keys()) addKey(row, 2 * LABEL_PX)

@@ -17,6 +17,8 @@ export function useHeatWords() {
     const name = group === undefined || group.tableName === '' ? t('busyKeys.noTable') : group.tableName
     return group !== undefined && group.tableCount > 1 ? `${name} +${figure(group.tableCount - 1)}` : name
   }
+  const regions = (regionId: number, count: number) =>
+    count > 1 ? t('busyKeys.regions', { count: figure(count) }) : `R${regionId}`
 
   return {
     figure,
@@ -27,13 +29,13 @@ export function useHeatWords() {
       value < 0 ? t('busyKeys.unknown') : t(`busyKeys.rate.${measure}`, { figure: figure(value) }, value === 1 ? 1 : 2),
     /** `m to p`. */
     keysOfRow(map: HeatMap, row: number): string {
-      const { label: from = '', isHotKey = false } = map.rows[row] ?? {}
+      const { label: from = '', isHotKey = false, regionId = 0, regionCount = 1 } = map.rows[row] ?? {}
       if (isHotKey) return t('busyKeys.oneKey', { key: from })
       const to = groupOf(map, row) === groupOf(map, row + 1) ? (map.rows[row + 1]?.label ?? '') : ''
-      return keysText({ from, to }, 'short')
+      // Partitions by hash have no boundaries to name.
+      return from === '' && to === '' ? regions(regionId, regionCount) : keysText({ from, to }, 'short')
     },
-    regions: (regionId: number, count: number) =>
-      count > 1 ? t('busyKeys.regions', { count: figure(count) }) : `R${regionId}`,
+    regions,
     /** With the reason, if the cluster reports it. */
     mark({ kind, regionId, toStoreId, decision, count }: HeatMark): string {
       const store = toStoreId === undefined ? t('busyKeys.otherStore') : overview.storeName(toStoreId)
