@@ -155,6 +155,17 @@ li button:hover {
   display: none;
 }
 
+/* Below the map, a phone would not show what a tap has selected. */
+@media (max-width: 599px) {
+  .spot {
+    position: fixed;
+    z-index: 2;
+    inset: auto var(--space-2) var(--space-2);
+    background: var(--color-raised);
+    box-shadow: var(--shadow-raised);
+  }
+}
+
 @media (pointer: coarse) {
   .touch {
     display: block;
