@@ -1,13 +1,14 @@
 import { create } from '@bufbuild/protobuf'
 import { keyRangeOf } from '../../src-main/rpc/messages/region'
 import { expect, it } from 'vitest'
-import type { Deadline } from '../../src-main/client/deadline'
+import { Deadline } from '../../src-main/client/deadline'
 import { RegionRouter } from '../../src-main/client/region-router'
+import { SimulatedClock } from '../../src-main/env/simulated'
 import type { CoordinatorChannel } from '../../src-main/rpc/coordinator-channel'
 import { ScanRegionsResponseSchema } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { StoreRegionInfoSchema } from '../../src-main/rpc/generated/dingodb/error_pb'
 
-const deadline = { callOptions: () => ({}) } as unknown as Deadline
+const deadline = new Deadline(new SimulatedClock(), 1_000)
 const range = (startKey: number, endKey: number) => ({
   startKey: Uint8Array.of(startKey),
   endKey: Uint8Array.of(endKey),

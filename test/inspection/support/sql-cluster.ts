@@ -40,7 +40,10 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: Remot
   const regions = Object.entries(regionNames).map(([id, [name, tableId, indexId, partId]]) =>
     create(RegionSchema, { id: BigInt(id), definition: { name, schemaId: 1006n, tableId, indexId, partId } }),
   )
-  const client = {
+  const clock = new SimulatedClock()
+  const client: ClusterClient = {
+    clock,
+    timed: () => client,
     transactionalReads,
     tables: {
       schemas: () => Promise.resolve([create(SchemaSchema, { id: { entityId: 2n }, name: 'DINGO' })]),
@@ -48,7 +51,6 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: Remot
     },
     inspection: { regionMap: () => Promise.resolve({ regions: [...regions] }) },
   } as unknown as ClusterClient
-  const clock = new SimulatedClock()
   return {
     world,
     client,
