@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { useMediaQuery } from '@vueuse/core'
 import { computed, defineAsyncComponent, onBeforeUnmount, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -33,6 +34,8 @@ const session = useSessionStore()
 const metrics = useMetricsStore()
 const overview = useOverviewStore()
 const isInView = useInView()
+/** There the title row has no room for the choice of the view. */
+const isPhone = useMediaQuery('(max-width: 599px)')
 
 watch(isInView, (inView) => (metrics.isDrawn = inView), { immediate: true })
 onBeforeUnmount(() => (metrics.isDrawn = false))
@@ -80,7 +83,7 @@ provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand')
 
 <template>
   <ScreenFrame :title="t('screen.metrics')">
-    <template v-if="!session.isSaved" #about>
+    <template v-if="!session.isSaved && !isPhone" #about>
       <SegmentedControl v-model="view" :label="t('busyKeys.views.label')" :options="views" />
     </template>
     <template v-if="showsKeys || !session.remote || session.remote.readsRequests" #commands>
@@ -90,6 +93,9 @@ provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand')
       }}</ActionButton>
       <SegmentedControl v-model="windowWord" :label="t('metrics.window.label')" :options="windows" />
     </template>
+    <div v-if="!session.isSaved && isPhone" class="views flex">
+      <SegmentedControl v-model="view" :label="t('busyKeys.views.label')" :options="views" />
+    </div>
     <BusyKeys v-if="showsKeys" :minutes />
     <template v-else-if="session.remote">
       <RemoteRequests v-if="session.remote.readsRequests !== undefined && !session.view?.capabilities.inspect" />
@@ -104,3 +110,9 @@ provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand')
     </template>
   </ScreenFrame>
 </template>
+
+<style scoped>
+.views {
+  margin-bottom: var(--space-3);
+}
+</style>
