@@ -22,6 +22,8 @@ export const en = {
   noTable: 'No table',
   oneKey: 'one key: {key}',
   regions: '{count} regions',
+  busiestOf: 'the busiest of {count} regions',
+  moreTables: '{table} and {count} more table | {table} and {count} more tables',
   move: {
     closer: 'Zoom in',
     wider: 'Zoom out',
@@ -44,6 +46,8 @@ export const en = {
     'A remote cluster reports only log entries per region: a batch of writes is one entry, and reads are not counted. The program fetches the figures every {interval}, so no column is narrower.',
   age: 'The newest column is {age} old.',
   sharedRows: 'A row with several regions shows the busiest one.',
+  sharedTables: '“+2” after a name means that two more tables share its last row.',
+  ownRows: 'A colour is the load of one row. A split redraws the rows of its region, so past colours can change too.',
   howToRead: 'How to read it',
   reading: 'Keys run from top to bottom, and time from left to right. The stronger the colour, the busier the keys.',
   shape: {
@@ -60,10 +64,12 @@ export const en = {
   estimate: 'Estimated from a sample of the keys.',
   incomplete: 'Part of the load is unknown, so the true figures may be higher.',
   sumOf: 'The sum of {count} regions. The button opens the busiest one.',
+  outside: 'This spot is now outside the map.',
   gone: 'No region contains these keys any more.',
   open: 'Open region {region} as it is now',
-  changes: 'Splits, merges and moves',
+  changes: { own: 'Changes by the schedulers', remote: 'Splits, merges and moves' },
   noChanges: 'None in this period.',
+  notYours: 'Splits, merges and moves that you make are not marked.',
   kind: { split: 'Split', merge: 'Merge', move: 'Replica moved', transfer: 'New leader' },
   change: {
     split: 'Region {region} was split.',
@@ -76,7 +82,7 @@ export const en = {
   noMap: { title: 'This cluster has no heat map.', text: 'The program records one only while a cluster runs.' },
   empty: {
     writes: { title: 'No key is busy yet.', text: 'Start a load, and watch the pattern that it draws.' },
-    reads: { title: 'No reads in this period.', text: 'Open a table on the Data screen, or switch to writes.' },
+    reads: { title: 'No reads in this period.', text: 'Reads that only fill a screen are not counted.' },
     entries: { title: 'No log entries in this period.', text: 'The cluster was idle, or it only answered reads.' },
     waiting: {
       title: 'The first column needs two readings.',

@@ -20,6 +20,8 @@ export const zhCN: Texts<typeof en> = {
   noTable: '不属于表',
   oneKey: '单个 key：{key}',
   regions: '{count} 个 Region',
+  busiestOf: '{count} 个 Region 中最繁忙的一个',
+  moreTables: '{table} 及另外 {count} 张表',
   move: {
     closer: '放大',
     wider: '缩小',
@@ -42,6 +44,8 @@ export const zhCN: Texts<typeof en> = {
     '远程集群只上报整个 Region 的日志条目：一批写入算一个条目，不包含读取。程序每 {interval}读取一次，所以每列至少这么宽。',
   age: '最新一列是 {age}前的数据。',
   sharedRows: '一行包含多个 Region 时，显示其中最繁忙者的颜色。',
+  sharedTables: '表名后的“+2”表示它的最后一行还包含另外两张表。',
+  ownRows: '颜色表示一行的负载。Region 分裂后会重新划分行，所以过去的颜色也可能改变。',
   howToRead: '如何看图',
   reading: 'key 从上到下排列，时间从左到右。颜色越醒目，key 越繁忙。',
   shape: {
@@ -57,10 +61,12 @@ export const zhCN: Texts<typeof en> = {
   estimate: '根据 key 的抽样估算。',
   incomplete: '部分负载未知，实际数值可能更高。',
   sumOf: '这是 {count} 个 Region 的总和。按钮会打开其中最繁忙的一个。',
+  outside: '这个位置已不在图中。',
   gone: '已没有 Region 包含这些 key。',
   open: '查看 Region {region} 的现状',
-  changes: '分裂、合并与迁移',
+  changes: { own: '调度器所做的变更', remote: '分裂、合并与迁移' },
   noChanges: '这段时间内没有。',
+  notYours: '你手动发起的分裂、合并与迁移不会标出。',
   kind: { split: '分裂', merge: '合并', move: '副本迁移', transfer: '更换 leader' },
   change: {
     split: 'Region {region} 已分裂。',
@@ -73,7 +79,7 @@ export const zhCN: Texts<typeof en> = {
   noMap: { title: '这个集群没有热力图。', text: '程序只在集群运行时记录热力图。' },
   empty: {
     writes: { title: '还没有繁忙的 key。', text: '启动一种负载，看看它画出什么图案。' },
-    reads: { title: '这段时间内没有读取。', text: '请在“数据”页面打开一张表，或切换到写入。' },
+    reads: { title: '这段时间内没有读取。', text: '仅用于显示页面的读取不计入。' },
     entries: { title: '这段时间内没有日志条目。', text: '集群处于空闲状态，或只处理了读取。' },
     waiting: {
       title: '读取两次之后才有第一列。',

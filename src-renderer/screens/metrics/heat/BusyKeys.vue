@@ -130,7 +130,9 @@ const age = (ms: number) => formatAge(ms, locale.value)
       </p>
       <p v-if="map.rows.some(({ regionCount }) => regionCount > 1)" class="small quiet">
         {{ t('busyKeys.sharedRows') }}
+        {{ map.groups.some(({ tableCount }) => tableCount > 1) ? t('busyKeys.sharedTables') : '' }}
       </p>
+      <p v-else-if="map.source === 'own'" class="small quiet">{{ t('busyKeys.ownRows') }}</p>
     </HeatAside>
   </div>
 </template>

@@ -41,6 +41,10 @@ const keys = computed(() => {
   return regionId === undefined ? '' : words.regions(regionId, regionCount)
 })
 const marks = computed(() => [...layout.map.marks].reverse())
+const chosenMarks = computed(() => marks.value.filter((mark) => layout.isAt(mark, selected)))
+/** Zeros beside a mark would seem to be about its region, but are only about the cell under it. */
+const figures = computed(() => spot?.figures.filter(({ count }) => count > 0 || chosenMarks.value.length === 0) ?? [])
+const isOwn = computed(() => layout.map.source === 'own')
 </script>
 
 <template>
@@ -57,13 +61,15 @@ const marks = computed(() => [...layout.map.marks].reverse())
           </div>
           <IconButton :label="t('busyKeys.deselect')" :icon="X" @click="$emit('select', undefined)" />
         </header>
-        <p v-for="{ measure, perSecond, share } in spot.figures" :key="measure" class="stack numbers">
+        <p v-if="!layout.boxOf(selected)" class="medium">{{ t('busyKeys.outside') }}</p>
+        <p v-for="(mark, at) in chosenMarks" :key="at" class="breaks medium">{{ words.mark(mark) }}</p>
+        <p v-for="{ measure, perSecond, share } in figures" :key="measure" class="stack numbers">
           <strong>{{ words.rate(measure, spot.isIncomplete && perSecond === 0 ? -1 : perSecond) }}</strong>
           <span v-if="share > 0" class="quiet small">{{
             t('busyKeys.share', { share: formatShare(share, locale) })
           }}</span>
         </p>
-        <p v-if="spot.isEstimate" class="quiet small">{{ t('busyKeys.estimate') }}</p>
+        <p v-if="spot.isEstimate && figures.length > 0" class="quiet small">{{ t('busyKeys.estimate') }}</p>
         <p v-if="spot.isIncomplete" class="quiet small">{{ t('busyKeys.incomplete') }}</p>
         <p v-if="spot.regionCount > 1" class="quiet small">
           {{ t('busyKeys.sumOf', { count: words.figure(spot.regionCount) }) }}
@@ -77,7 +83,7 @@ const marks = computed(() => [...layout.map.marks].reverse())
     <section v-if="!selected || !spot" class="stack gap-2">
       <h3>{{ t('busyKeys.howToRead') }}</h3>
       <p class="quiet">{{ t('busyKeys.reading') }}</p>
-      <p v-for="shape in layout.map.source === 'own' ? SHAPES : []" :key="shape" class="row gap-3 small">
+      <p v-for="shape in isOwn ? SHAPES : []" :key="shape" class="row gap-3 small">
         <i class="rigid" :class="shape" />{{ t(`busyKeys.shape.${shape}`) }}
       </p>
     </section>
@@ -85,7 +91,7 @@ const marks = computed(() => [...layout.map.marks].reverse())
     <p class="quiet small mouse">{{ t('busyKeys.mouse') }}</p>
     <p class="quiet small touch">{{ t('busyKeys.touch') }}</p>
     <section class="stack gap-2">
-      <h3>{{ t('busyKeys.changes') }}</h3>
+      <h3>{{ t(`busyKeys.changes.${isOwn ? 'own' : 'remote'}`) }}</h3>
       <p v-if="marks.length === 0" class="quiet small">{{ t('busyKeys.noChanges') }}</p>
       <ul v-else class="changes scroll">
         <li v-for="mark in marks" :key="`${mark.kind} ${mark.atMs} ${mark.regionId}`">
@@ -95,6 +101,7 @@ const marks = computed(() => [...layout.map.marks].reverse())
           </button>
         </li>
       </ul>
+      <p v-if="isOwn" class="quiet small">{{ t('busyKeys.notYours') }}</p>
     </section>
   </div>
 </template>

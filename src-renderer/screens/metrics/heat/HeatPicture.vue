@@ -27,6 +27,8 @@ const { layout, moves, top, zoom, selected } = defineProps<{
 const emit = defineEmits<{ zoom: [HeatZoom]; select: [HeatSpotQuery | undefined] }>()
 
 const MARK_PX = 12
+/** Appended keys differ only at their end, so a long label is cut before these last characters. */
+const KEPT_END = 5
 const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [-1, 0],
   ArrowRight: [1, 0],
@@ -69,7 +71,9 @@ const readings = computed(() => {
 const selectedBox = computed(() => selected && layout.boxOf(selected))
 const hotKeys = computed(() => {
   const rows = layout.map.rows.flatMap(({ isHotKey }, row) => (isHotKey ? row : []))
-  return rows.filter((row, at) => at === 0 || (layout.y(row) - layout.y(rows[at - 1] ?? 0)) * height.value > 24)
+  return rows
+    .filter((row, at) => at === 0 || (layout.y(row) - layout.y(rows[at - 1] ?? 0)) * height.value > 24)
+    .map((row) => ({ row, x: layout.busyUntil(row) }))
 })
 const tip = computed(() => {
   const point = hovered.value
@@ -85,7 +89,8 @@ function pointedAt({ x, y }: HeatPoint) {
     (each) => Math.hypot((layout.x(each.atMs) - x) * width.value, (markY(each) - y) * height.value) <= MARK_PX,
   )
   const [row, column] = [mark?.row ?? layout.rowAt(y), layout.columnAt(mark?.atMs ?? layout.timeAt(x))]
-  return { mark, row, value: layout.value(row, column), spot: spotOfCell(layout.map, row, column) }
+  const isShared = mark === undefined && (layout.map.rows[row]?.regionCount ?? 1) > 1
+  return { mark, row, isShared, value: layout.value(row, column), spot: spotOfCell(layout.map, row, column) }
 }
 
 function onArrow([right, down]: readonly [number, number], movesMap: boolean): void {
@@ -113,13 +118,17 @@ function onKey(event: KeyboardEvent): void {
   <div class="picture stack small">
     <div class="keys relative" aria-hidden="true">
       <span
-        v-for="{ id, row, group, isBusy, y } in layout.labels(height || 400)"
+        v-for="{ id, text = '', group, isBusy, y } in layout.labels(height || 400)"
         :key="id"
         class="one-line"
-        :class="group === undefined ? 'key quiet' : isBusy ? 'heavy' : 'medium quiet'"
+        :class="group === undefined ? 'key flex quiet' : isBusy ? 'heavy' : 'medium quiet'"
         :style="{ top: percent(y) }"
       >
-        {{ group === undefined ? layout.map.rows[row]?.label : words.table(layout.map.groups[group]) }}
+        <template v-if="group === undefined">
+          <span class="one-line">{{ Array.from(text).slice(0, -KEPT_END).join('') }}</span>
+          <span class="rigid">{{ Array.from(text).slice(-KEPT_END).join('') }}</span>
+        </template>
+        <template v-else>{{ words.table(layout.map.groups[group]) }}</template>
       </span>
     </div>
     <div class="relative">
@@ -138,24 +147,27 @@ function onKey(event: KeyboardEvent): void {
           <i v-for="row in borders.regions" :key="row" class="region" :style="place(0, layout.y(row))" />
           <i v-for="row in borders.tables" :key="-row" class="table" :style="place(0, layout.y(row))" />
           <span
-            v-for="row in hotKeys"
+            v-for="{ row, x } in hotKeys"
             :key="row"
-            class="hot one-line medium"
-            :style="{ top: percent(layout.middle(row)) }"
+            class="hot flex gap-1 medium"
+            :class="{ leftward: x > 0.5 }"
+            :style="place(x, layout.middle(row))"
           >
-            ↑ {{ words.keysOfRow(layout.map, row) }}
+            <span>↑</span><span class="one-line">{{ words.keysOfRow(layout.map, row) }}</span>
           </span>
+          <span v-if="selectedBox" class="selected" :style="frame(selectedBox)" />
           <HeatMarkSign
             v-for="(mark, at) in layout.map.marks"
             :key="at"
             class="mark"
+            :class="{ chosen: layout.isAt(mark, selected) }"
             :kind="mark.kind"
             :style="place(layout.x(mark.atMs), markY(mark))"
           />
-          <span v-if="selectedBox" class="selected" :style="frame(selectedBox)" />
           <span v-if="dragged" class="dragged" :style="frame(dragged)" />
           <div v-if="tip" class="tip breaks" :style="tip.style">
             <strong>{{ tip.mark ? words.mark(tip.mark) : words.rate(layout.map.measure, tip.value) }}</strong>
+            <p v-if="tip.isShared">{{ words.regionOfRow(layout.map, tip.row) }}</p>
             <p>{{ words.tableOfRow(layout.map, tip.row) }} · {{ words.keysOfRow(layout.map, tip.row) }}</p>
             <p class="quiet numbers">{{ time(tip.mark?.atMs ?? tip.atMs) }}</p>
           </div>
@@ -181,14 +193,14 @@ function onKey(event: KeyboardEvent): void {
   margin-top: var(--space-3);
 }
 
-.keys span,
+.keys > span,
 .times span,
 .cells,
 .cells div > :not(strong, p) {
   position: absolute;
 }
 
-.keys span {
+.keys > span {
   right: 0;
   left: 0;
   padding-right: var(--space-2);
@@ -197,7 +209,11 @@ function onKey(event: KeyboardEvent): void {
 }
 
 .key {
-  text-align: right;
+  justify-content: flex-end;
+}
+
+.key span {
+  white-space: pre;
 }
 
 .cells {
@@ -235,20 +251,26 @@ b {
 }
 
 .hot {
-  left: var(--space-2);
-  max-width: 60%;
+  width: max-content;
+  max-width: 50%;
   padding: 0 var(--space-2);
   border-radius: 10px;
   background: var(--color-raised);
   box-shadow: 0 0 0 1px var(--color-line-strong);
-  translate: 0 6px;
+  translate: -16px 6px;
+}
+
+.leftward {
+  flex-direction: row-reverse;
+  translate: -100% 6px;
 }
 
 .mark {
   translate: -50% -50%;
 }
 
-.selected {
+.selected,
+.chosen {
   box-shadow:
     0 0 0 1px var(--color-surface),
     0 0 0 3px var(--color-accent),

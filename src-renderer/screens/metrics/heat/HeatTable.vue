@@ -7,7 +7,7 @@ import type { HeatLayout } from './heat-layout'
 import { spotOfCell } from './heat-view'
 import { useHeatWords } from './use-heat-words'
 
-/** The rows of the map, for screen readers and for copying. A row's button selects its busiest moment. */
+/** The rows of the map, busiest first, for screen readers and for copying. A row's button selects its busiest moment. */
 const { layout } = defineProps<{ layout: HeatLayout }>()
 defineEmits<{ select: [HeatSpotQuery | undefined] }>()
 
@@ -19,7 +19,7 @@ const figure = (value: number) => (value >= 0 ? words.figure(value) : t('busyKey
 
 const rows = computed(() => {
   const { map } = layout
-  return map.rows.map(({ start, regionId, regionCount }, row) => {
+  const inKeyOrder = map.rows.map(({ start }, row) => {
     const values = map.columns.map((_column, column) => layout.value(row, column))
     let [sum, knownMs] = [0, 0]
     for (const [column, { fromMs, toMs }] of map.columns.entries()) {
@@ -32,15 +32,17 @@ const rows = computed(() => {
     return {
       start,
       spot,
+      average: knownMs > 0 ? sum / knownMs : -1,
       table: words.tableOfRow(map, row),
       keys: words.keysOfRow(map, row),
       rest: [
-        words.regions(regionId, regionCount),
+        words.regionOfRow(map, row),
         ...[values.at(-1) ?? -1, sum / knownMs, most].map(figure),
         spot && most > 0 ? formatTime(spot.toMs, locale.value) : '–',
       ],
     }
   })
+  return inKeyOrder.sort((one, other) => other.average - one.average)
 })
 </script>
 
@@ -57,9 +59,9 @@ const rows = computed(() => {
       </thead>
       <tbody>
         <tr v-for="{ start, spot, table, keys, rest } in rows" :key="start">
-          <td class="one-line">{{ table }}</td>
+          <td class="breaks">{{ table }}</td>
           <th scope="row">
-            <button type="button" class="one-line full-width" @click="$emit('select', spot)">{{ keys }}</button>
+            <button type="button" class="breaks full-width" @click="$emit('select', spot)">{{ keys }}</button>
           </th>
           <td v-for="(text, at) in rest" :key="at">{{ text }}</td>
         </tr>
@@ -83,8 +85,12 @@ tr {
   border-bottom: 1px solid var(--color-line);
 }
 
-thead :nth-child(2) {
-  width: 28%;
+thead :nth-child(-n + 3) {
+  width: 21%;
+}
+
+tr > :nth-child(-n + 3) {
+  padding-right: var(--space-2);
 }
 
 tr > :nth-child(n + 4) {
@@ -98,7 +104,7 @@ button {
 
 button {
   display: block;
-  height: 24px;
+  min-height: 24px;
   color: var(--color-accent);
 }
 </style>

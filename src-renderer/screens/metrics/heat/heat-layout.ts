@@ -1,4 +1,4 @@
-import type { HeatKeys, HeatMap, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { HeatKeys, HeatMap, HeatMark, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
 
 /** A short recording is stretched over the whole width, but the axis spans at least this long. */
 const LEAST_SHOWN_MS = 20_000
@@ -21,8 +21,10 @@ export interface HeatLabel {
   readonly id: string
   readonly row: number
   readonly y: number
-  /** The position in `groups` if it names a table; otherwise it is the first key of its row. */
+  /** The position in `groups` if it names a table; otherwise it has a `text`. */
   readonly group?: number
+  /** The first key of its row, or else the region that begins there. */
+  readonly text?: string
   /** Whether the table has one of the busiest cells. */
   readonly isBusy?: boolean
 }
@@ -93,12 +95,25 @@ export class HeatLayout {
     return rows && left < right ? { left, right, top: this.y(rows[0]), bottom: this.y(rows[1] + 1) } : undefined
   }
 
+  /** Whether a mark is in the cell of a spot. */
+  isAt({ row, atMs }: HeatMark, spot: HeatSpotQuery | undefined): boolean {
+    if (spot === undefined || this.map.rows[row]?.start !== spot.keys.start) return false
+    return atMs >= Math.floor(spot.fromMs) && atMs <= Math.ceil(spot.toMs)
+  }
+
   /** The row of the largest cell in a column, or in all. */
   busiestRow(column?: number): number {
     const { rows, columns, cells, most } = this.map
     if (column === undefined) return Math.max(0, Math.floor(cells.indexOf(most) / Math.max(1, columns.length)))
     const values = rows.map((_row, row) => this.value(row, column))
     return Math.max(0, values.indexOf(Math.max(...values)))
+  }
+
+  /** Where the last of the busy cells of a row ends. The largest cell would jump around under a steady load. */
+  busyUntil(row: number): number {
+    const values = this.map.columns.map((_column, column) => this.value(row, column))
+    const least = Math.max(...values) / 2
+    return this.x(this.map.columns.findLast((_column, column) => this.value(row, column) >= least)?.toMs ?? 0)
   }
 
   /** The rows with which a table or a region begins, unless there are too many. */
@@ -118,7 +133,10 @@ export class HeatLayout {
       if (chosen.every((other) => Math.abs(other.y - y) * heightPx >= roomPx)) chosen.push({ ...label, y })
     }
     const addKey = (row: number, roomPx: number) => {
-      if (rows[row]?.label) add({ id: `key ${rows[row].start}`, row, y: this.y(row) }, roomPx)
+      const { start = '', label = '', regionId = 0, regionCount = 0 } = rows[row] ?? {}
+      const isRegion = regionCount === 1 && regionId !== rows[row - 1]?.regionId
+      const text = label || (isRegion ? `R${regionId}` : '')
+      if (text !== '') add({ id: `key ${start}`, row, text, y: this.y(row) }, roomPx)
     }
     const { cells, columns, most } = this.map
     const tables = groups.map(({ firstRow: row, rowCount }, group) => {

@@ -13,17 +13,27 @@ export function useHeatWords() {
   const figure = (value: number) => (Number.isInteger(value) ? formatCount : formatFigure)(value, locale.value)
   const groupOf = ({ groups }: HeatMap, row: number) =>
     groups.find(({ firstRow, rowCount }) => row >= firstRow && row < firstRow + rowCount)
-  const table = (group: HeatGroup | undefined) => {
-    const name = group === undefined || group.tableName === '' ? t('busyKeys.noTable') : group.tableName
-    return group !== undefined && group.tableCount > 1 ? `${name} +${figure(group.tableCount - 1)}` : name
-  }
+  const nameOf = (group: HeatGroup | undefined) =>
+    group === undefined || group.tableName === '' ? t('busyKeys.noTable') : group.tableName
   const regions = (regionId: number, count: number) =>
     count > 1 ? t('busyKeys.regions', { count: figure(count) }) : `R${regionId}`
 
   return {
     figure,
-    table,
-    tableOfRow: (map: HeatMap, row: number) => table(groupOf(map, row)),
+    /** Short, for the axis: `people +2`. */
+    table: (group: HeatGroup | undefined) =>
+      group !== undefined && group.tableCount > 1 ? `${nameOf(group)} +${figure(group.tableCount - 1)}` : nameOf(group),
+    tableOfRow(map: HeatMap, row: number): string {
+      const group = groupOf(map, row)
+      // A row that begins with another table begins another group, so only the last row is shared.
+      const more = group === undefined || group === groupOf(map, row + 1) ? 0 : group.tableCount - 1
+      return more > 0 ? t('busyKeys.moreTables', { table: nameOf(group), count: figure(more) }, more) : nameOf(group)
+    },
+    /** Whose figures the cells of a row show. */
+    regionOfRow(map: HeatMap, row: number): string {
+      const { regionId = 0, regionCount = 1 } = map.rows[row] ?? {}
+      return regionCount > 1 ? t('busyKeys.busiestOf', { count: figure(regionCount) }) : regions(regionId, 1)
+    },
     /** `12 writes per second`. @param value negative if unknown */
     rate: (measure: HeatMeasure, value: number) =>
       value < 0 ? t('busyKeys.unknown') : t(`busyKeys.rate.${measure}`, { figure: figure(value) }, value === 1 ? 1 : 2),

@@ -135,14 +135,15 @@ describe('heat map', () => {
     expect(asked('inspection.heatSpot')).toBeUndefined()
   })
 
-  it('has a table in which unknown differs from zero', async () => {
+  it('has a table, busiest first, in which unknown differs from zero', async () => {
     const { screen } = await open()
     await screen.get('input[value=table]').setValue()
     const rows = screen.findAll('tbody tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))
-    expect(rows.slice(0, 3).map((row) => row.slice(1, 6))).toEqual([
+    expect(rows.map((row) => row.slice(1, 6))).toEqual([
+      ['k2 to k3', 'R80003', '80', '50', '80'],
+      [expect.stringContaining('k3'), 'R80004', '1', '1', '1'],
       ['before k1', 'R80001', '0', '0', '0'],
       ['k1 to k2', 'R80002', 'Unknown', 'Unknown', 'Unknown'],
-      ['k2 to k3', 'R80003', '80', '50', '80'],
     ])
   })
 
@@ -154,6 +155,35 @@ describe('heat map', () => {
     expect(screen.get('.note').text()).toMatch(/a batch of writes is one entry.*every 30 sec.*2 min old/s)
     expect(screen.find('input[value=reads]').exists()).toBe(false)
     expect(screen.get('.changes').text()).toContain('Region 80003 was split.')
+  })
+
+  it('explains a selected mark, and says whose changes are marked', async () => {
+    const marks = [
+      { kind: 'split', atMs: 80_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
+    ] as const
+    const { screen } = await open(someMap({ marks }), '&spot=0002-0003-70000-100000')
+    expect(screen.get('.spot').text()).toContain('Region 80003 was split.')
+    expect(screen.text()).toContain('Changes by the schedulers')
+  })
+
+  it('says when the selected spot has left the map', async () => {
+    const { screen } = await open(someMap(), '&spot=0002-0003-1000-2000')
+    expect(screen.get('.spot').text()).toContain('outside the map')
+  })
+
+  it('says in the table which figures are those of the busiest region, and which rows have other tables', async () => {
+    const rows = rowsOf(4).map((row) => ({ ...row, regionCount: 6 }))
+    const groups = [{ tableName: 'people', tableCount: 2, firstRow: 0, rowCount: 4 }]
+    const { screen } = await open(someMap({ rows, groups }))
+    await screen.get('input[value=table]').setValue()
+    const [first, second] = screen.findAll('tbody tr').map((row) => row.findAll('td').map((cell) => cell.text()))
+    expect(first?.slice(0, 2)).toEqual(['people', 'the busiest of 6 regions'])
+    expect(second?.[0]).toBe('people and 1 more table')
+  })
+
+  it('labels rows without a first key with their regions', () => {
+    const rows = rowsOf(4).map((row) => ({ ...row, label: '' }))
+    expect(new HeatLayout(someMap({ rows })).labels(400).map(({ text }) => text)).toContain('R80002')
   })
 
   it('offers the loads while the cluster is idle', async () => {
