@@ -99,13 +99,18 @@ export class ClusterHeat {
   #emptyMap({ measure, spanMs }: HeatWindow): HeatMap {
     const { isRemote, isSaved, nowMs } = this.#parts.reader
     const isComing = isRemote && !isSaved
+    const totals = {
+      ...{ count: 0, regionCount: 0, activeRegionCount: 0, regionsWithHalf: 0, leastCount: 0 },
+      ...{ tablesWithHalf: [], regions: [], keys: [], stores: [] },
+    }
     return {
       source: isComing ? 'remote' : 'none',
       measure: isComing ? 'entries' : measure,
       measures: isComing ? ['entries'] : [],
       ...{ fromMs: nowMs - spanMs, untilMs: nowMs, ageMs: undefined, intervalMs: REMOTE_INTERVAL_MS },
       ...{ rows: [], groups: [], columns: [], cells: [], most: 0, marks: [] },
-      totals: { count: 0, regionCount: 0, activeRegionCount: 0, regionsWithHalf: 0, regions: [], keys: [], stores: [] },
+      totals,
+      judged: { fromMs: nowMs - spanMs, toMs: nowMs, isCurrent: false, totals },
       around: { wider: undefined, above: undefined, below: undefined },
     }
   }

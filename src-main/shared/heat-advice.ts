@@ -3,8 +3,11 @@ import { hexToBytes } from './hex'
 import type { BusyRegion, HeatMeasure, HeatTotals } from './model/heat-map'
 import { isOfSqlCatalogue } from './store-key'
 
-/** A store counts as busy at this multiple of the average load. */
-const BUSY_FACTOR = 1.5
+/**
+ * A store counts as busy above this multiple of the average load. Two halves of a hot range on two of three stores give 1.5, which
+ * must not be on the edge. The limit depends on the last advice, so that chance does not change it.
+ */
+const BUSY_FACTOR = { usual: 1.65, afterBalanced: 1.8, forSameChange: 1.5 }
 /** A region with this share of its store's load would only make another store as busy. */
 const DOMINANT_SHARE = 0.7
 /** Changes that gain nearly as much as the best are ordered by id. Otherwise the advice would differ from second to second. */
@@ -42,9 +45,28 @@ type StoreHeat = HeatTotals['stores'][number]
  * Prefers the cheapest change that helps.
  *
  * @param totals of all keys of the cluster: a store that seems idle could otherwise be busy with others
+ * @param last the advice that the user sees now
  * @returns undefined if the figures do not show that any change would help
  */
-export function heatAdvice(totals: HeatTotals, measure: HeatMeasure, limits: AdviceLimits): HeatAdvice | undefined {
+export function heatAdvice(
+  totals: HeatTotals,
+  measure: HeatMeasure,
+  limits: AdviceLimits,
+  last?: HeatAdvice,
+): HeatAdvice | undefined {
+  if (last !== undefined && 'region' in last) {
+    const kept = adviceAt(BUSY_FACTOR.forSameChange, totals, measure, limits)
+    if (kept?.kind === last.kind && kept.region.regionId === last.region.regionId) return kept
+  }
+  return adviceAt(BUSY_FACTOR[last?.kind === 'balanced' ? 'afterBalanced' : 'usual'], totals, measure, limits)
+}
+
+function adviceAt(
+  busyFactor: number,
+  totals: HeatTotals,
+  measure: HeatMeasure,
+  limits: AdviceLimits,
+): HeatAdvice | undefined {
   const { kind } = heatFinding(totals)
   const [busiest] = totals.regions
   if (kind === 'too-little' || busiest === undefined) return undefined
@@ -59,7 +81,7 @@ export function heatAdvice(totals: HeatTotals, measure: HeatMeasure, limits: Adv
   if (stores.length === 1) return { kind: 'one-store' }
 
   const average = stores.reduce((sum, { count }) => sum + count, 0) / stores.length
-  const isBusy = leader.count > average * BUSY_FACTOR
+  const isBusy = leader.count > average * busyFactor
   const led = totals.regions.filter(({ leaderId }) => leaderId === leader.storeId)
   const dominant = led.find(({ count }) => count >= leader.count * DOMINANT_SHARE)
   const share = leader.count / totals.count

@@ -11,8 +11,11 @@ const APPENDING_SHARE = 0.6
 /** Hot regions get at least twice the average. With two regions, neither can, so a large share is enough, too. */
 const HOT_FACTOR = 2
 const HOT_REGION_SHARE = 0.8
-/** In an even load, no region gets more than this multiple of the average. */
+/** In an even load, each region gets between these multiples of the average. */
 const EVEN_FACTOR = 1.3
+const LEAST_EVEN_FACTOR = 0.5
+/** A region with this share of another's load is named with it. Otherwise they would take turns in the sentence. */
+const AS_BUSY_SHARE = 0.8
 
 /** Where a load goes. Shares are from 0 to 1. */
 export type HeatFinding =
@@ -50,16 +53,21 @@ export function heatFinding(totals: HeatTotals): HeatFinding {
   if (heatOf(appending) >= count * APPENDING_SHARE) return { kind: 'append', ...about(appending) }
   if (regionCount === 1) return { kind: 'single', ...about([busiest]) }
 
-  const half =
-    regionsWithHalf <= regions.length
-      ? about(regions.slice(0, regionsWithHalf))
-      : { share: 0.5, count: regionsWithHalf, regions: [] }
+  const unlisted = { share: 0.5, count: regionsWithHalf, regions: [] }
+  const half = regionsWithHalf <= regions.length ? about(regions.slice(0, regionsWithHalf)) : unlisted
+  /** Undefined if there may be more of them than the totals list. */
+  const asBusyAs = (last: BusyRegion | undefined) => {
+    const some = regions.filter((each) => last !== undefined && each.count >= last.count * AS_BUSY_SHARE)
+    const isAll = some.length < regions.length || some.length === totals.activeRegionCount
+    return some.length > 0 && isAll ? about(some) : undefined
+  }
   const isHot = half.share >= (HOT_FACTOR * half.count) / regionCount || busiest.count >= count * HOT_REGION_SHARE
-  if (isHot) return { kind: 'hot-regions', ...half }
-  if (busiest.count <= (EVEN_FACTOR * count) / regionCount && totals.activeRegionCount === regionCount) {
+  if (isHot) return { kind: 'hot-regions', ...(asBusyAs(half.regions.at(-1)) ?? half) }
+  const average = count / regionCount
+  if (busiest.count <= EVEN_FACTOR * average && totals.leastCount >= LEAST_EVEN_FACTOR * average) {
     return { kind: 'even' }
   }
-  return { kind: 'uneven', ...about([busiest]) }
+  return { kind: 'uneven', ...(asBusyAs(busiest) ?? half) }
 }
 
 const partitionOf = ({ start }: BusyRegion): string => start.slice(0, 2 * USER_KEY_AT)

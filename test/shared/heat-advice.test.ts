@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { adviceCommand, heatAdvice } from '../../src-main/shared/heat-advice'
-import type { AdviceLimits } from '../../src-main/shared/heat-advice'
+import type { AdviceLimits, HeatAdvice } from '../../src-main/shared/heat-advice'
 import { commonKeys, heatFinding } from '../../src-main/shared/heat-finding'
 import type { HeatMeasure, HeatTotals } from '../../src-main/shared/model/heat-map'
 import { peopleKeyHex, someHeatTotals } from '../support/some-heat-totals'
@@ -68,6 +68,16 @@ describe('heatFinding', () => {
     expect(heatFinding(totals).kind).toBe(kind)
   })
 
+  it('does not call a load even that leaves regions nearly idle', () => {
+    const counts = [2, 3, ...Array.from({ length: 8 }, () => 200)]
+    expect(heatFinding(someHeatTotals(counts.map((count) => [count, S1])))).toMatchObject({ kind: 'uneven', count: 8 })
+  })
+
+  it('names all regions that are about equally busy', () => {
+    expect(heatFinding(three(440, 460, 100))).toMatchObject({ kind: 'uneven', count: 2, share: 0.9 })
+    expect(heatFinding(three(510, 480, 10, { regionCount: 600 }))).toMatchObject({ kind: 'hot-regions', count: 2 })
+  })
+
   it('names a key range only for regions that follow each other', () => {
     const { regions } = someHeatTotals([
       [4, S1],
@@ -123,6 +133,17 @@ describe('heatAdvice', () => {
     for (const totals of [halves, swapped]) expect(adviceFor(totals)).toMatchObject({ region: { regionId: 80_001 } })
   })
 
+  it('keeps its advice while the load wavers around a limit', () => {
+    let advice: HeatAdvice | undefined
+    const kinds = [490, 510, 560, 620, 540, 510, 490].map((count) => {
+      const limits = { canServe: () => true, canChange: () => true }
+      advice = heatAdvice(three(count, 930 - count, 70), 'writes', limits, advice)
+      return advice?.kind
+    })
+    expect(kinds).toEqual(['balanced', 'balanced', 'balanced', 'split', 'split', 'split', 'balanced'])
+    expect(adviceFor(three(510, 420, 70))).toEqual({ kind: 'balanced' })
+  })
+
   it('moves a follower if busy regions share their stores while others idle', () => {
     const shared = someHeatTotals(
       [
@@ -155,7 +176,7 @@ describe('heatAdvice', () => {
     const totals = someHeatTotals([
       [400, [1, 2]],
       [400, [1, 2]],
-      [700, [2, 1]],
+      [600, [2, 1]],
     ])
     expect(adviceFor(totals, 'reads')).toMatchObject({ kind: 'move-to-lead', from: 20_002, to: 20_003 })
   })

@@ -27,6 +27,8 @@ export function someHeatTotals(given: readonly GivenHeat[], more: Partial<HeatTo
     regionCount: regions.length,
     activeRegionCount: regions.filter(({ count }) => count > 0).length,
     regionsWithHalf: 1 + regions.findIndex((_, at) => 2 * sum(regions.slice(0, at + 1)) >= sum(regions)),
+    tablesWithHalf: [],
+    leastCount: more.regionCount === undefined ? (regions.at(-1)?.count ?? 0) : 0,
     regions,
     keys: [],
     stores: Array.from({ length: stores }, (_, at) => {

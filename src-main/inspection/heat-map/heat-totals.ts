@@ -10,6 +10,7 @@ import { edgeLabel, firstPassing, keyLabel, tableNameOfPart } from './key-axis'
 
 const MOST_BUSY_REGIONS = 20
 const MOST_BUSY_KEYS = 5
+const MOST_TABLES = 3
 /** A split that leaves less on one side does not help. */
 const LEAST_SIDE = 0.25
 /** How many of the newest columns say whether a load is appending, and how many steps it takes at least. */
@@ -42,11 +43,14 @@ export function heatTotals(load: WindowLoad, maps: ClusterMaps): HeatTotals {
     const led = ofStores.get(leaderStoreId)
     if (led !== undefined) ofStores.set(leaderStoreId, led + count)
   }
+  const tables = new Set(active.slice(0, regionsWithHalf).map(({ part }) => tableNameOfPart(part)))
   return {
     count: Math.round(total),
     regionCount: regions.length,
     activeRegionCount: active.length,
     regionsWithHalf,
+    tablesWithHalf: tables.size > MOST_TABLES || tables.has('') ? [] : [...tables].sort(),
+    leastCount: Math.round(active[regions.length - 1]?.count ?? 0),
     regions: active.slice(0, MOST_BUSY_REGIONS).map(({ part, count }) => busyRegion(part, count, load, maps)),
     keys: busyKeys(load, maps),
     stores: [...ofStores].map(([storeId, count]) => ({ storeId, count: Math.round(count) })),

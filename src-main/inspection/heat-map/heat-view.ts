@@ -12,6 +12,7 @@ import { heatMarks, placeDecisions } from './heat-marks'
 import type { RowLayout } from './heat-rows'
 import { keysAround, layOutRows, sampleWithin } from './heat-rows'
 import { heatTotals } from './heat-totals'
+import { newestStretch, RECENT_HEAT_MS } from './judged-stretch'
 import type { AxisPart } from './key-axis'
 import { edgeLabel, partsWithin, regionAxis, tableNameOfPart } from './key-axis'
 import type { PlacedChange } from './log-growth'
@@ -62,13 +63,24 @@ export class HeatView {
     await this.#worked(regions.length + sample.keys.length)
     const joined = joinColumns(columns, window)
     const cells = await this.#cellsOf(joined, measure, layout)
-    const { counts } = await this.#sum(columns, measure, new LoadSpreader(regions), regions, [fromMs, untilMs])
-    const samples = columns.flatMap(({ loads }) => loads[measure] ?? [])
-    const totals = heatTotals({ regions, counts, sample, samples }, known.maps)
-    await this.#worked(WORK_OF_TURN)
+    const spreader = new LoadSpreader(regions)
+    const totalsSince = async (sinceMs: number) => {
+      const some = columns.filter(({ toMs }) => toMs > sinceMs)
+      const keys = sinceMs === fromMs ? sample : await this.#sampleOf(some, measure, sinceMs, untilMs)
+      const { counts } = await this.#sum(some, measure, spreader, regions, [sinceMs, untilMs])
+      const samples = some.flatMap(({ loads }) => loads[measure] ?? [])
+      const sums = heatTotals({ regions, counts, sample: keys, samples }, known.maps)
+      await this.#worked(WORK_OF_TURN)
+      return sums
+    }
+    const totals = await totalsSince(fromMs)
+    const whole = { fromMs: Math.max(fromMs, columns[0]?.fromMs ?? fromMs), toMs: untilMs, totals }
+    const recentMs = source === 'remote' && newest ? Math.max(1, newest.toMs - newest.fromMs) : RECENT_HEAT_MS
+    const judged =
+      window.untilMs === undefined ? await newestStretch(whole, recentMs, totalsSince) : { ...whole, isCurrent: false }
     const changes = [...recording.changes, ...placeDecisions(recording.decisions, axis, names)]
     return {
-      ...{ source, measure, measures, fromMs, untilMs, cells, totals },
+      ...{ source, measure, measures, fromMs, untilMs, cells, totals, judged },
       ageMs: newest && Math.max(0, nowMs - newest.toMs),
       intervalMs: newest === undefined ? recording.usualIntervalMs : newest.toMs - newest.fromMs,
       rows: layout.rows,

@@ -115,12 +115,25 @@ export interface HeatTotals {
   readonly activeRegionCount: number
   /** How many of the busiest regions together have half of `count`. */
   readonly regionsWithHalf: number
+  /** The tables of those regions. Empty if there are more than three, or if one is unknown. */
+  readonly tablesWithHalf: readonly string[]
+  /** The load of the quietest region. */
+  readonly leastCount: number
   /** At most 20, busiest first. */
   readonly regions: readonly BusyRegion[]
   /** At most 5, busiest first. Empty for remote clusters. */
   readonly keys: readonly BusyKey[]
   /** The load of the regions that each running store leads now. */
   readonly stores: ReadonlyArray<{ readonly storeId: number; readonly count: number }>
+}
+
+/** What the sentence above the map is about: the end of a window that follows the present, or all of an earlier one. Wall times. */
+export interface JudgedHeat {
+  readonly fromMs: number
+  readonly toMs: number
+  /** False for an earlier window, and for a load that has ended. */
+  readonly isCurrent: boolean
+  readonly totals: HeatTotals
 }
 
 /** The answer to a {@link HeatWindow}. */
@@ -152,6 +165,7 @@ export interface HeatMap {
   /** At most 200, oldest first. */
   readonly marks: readonly HeatMark[]
   readonly totals: HeatTotals
+  readonly judged: JudgedHeat
   /** The keys for zooming out (undefined: all keys), and for moving by half a window (undefined: at the edge). */
   readonly around: Readonly<Record<'wider' | 'above' | 'below', HeatKeys | undefined>>
 }

@@ -1,6 +1,7 @@
 /** The sentence above the heat map, its advice, and the loads that users can try. */
 export const en = {
   what: { writes: 'writes', reads: 'reads', entries: 'log entries' },
+  inView: '{what} in view',
   finding: {
     'too-little': 'There are too few {what} in this period to say where they go.',
     even: 'The {what} are spread evenly over {all} regions.',
@@ -20,7 +21,10 @@ export const en = {
     region: 'region {region}',
     more: '{count} more',
   },
-  zoomed: 'This counts only the keys that you have zoomed in on. Show all keys to get advice.',
+  zoomed: 'Show all keys to get advice.',
+  past: 'There is advice only for the current load.',
+  recent: 'Based on the last {span}.',
+  between: 'Based on the time from {from} to {to}.',
   incomplete: 'Figures are missing for part of this period.',
   advice: {
     'hot-key':
@@ -28,7 +32,7 @@ export const en = {
     readKey: 'Splitting does not help, because a key is always in one region. Cache the value in your application.',
     append:
       'A split only moves the hot spot, because new keys still go to one region. Use a table with more hash partitions, or prefix each key with a hash. Scans in key order then cost more.',
-    balanced: 'The leaders are spread well enough: no store has more than 1.5 times the average leader load.',
+    balanced: 'The leaders are spread well enough: no store has more than 1.8 times the average leader load.',
     'one-store': 'Only one store can serve these regions. Add a store to spread the load.',
     split: 'Split region {region} at {key} to divide its load roughly in half.',
     splitBlind:

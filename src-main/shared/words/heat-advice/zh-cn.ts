@@ -3,6 +3,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   what: { writes: '写入', reads: '读取', entries: '日志条目' },
+  inView: '可见范围内{what}',
   finding: {
     'too-little': '这段时间的{what}太少，还看不出分布。',
     even: '{what}均匀分布在 {all} 个 Region 上。',
@@ -22,14 +23,17 @@ export const zhCN: Texts<typeof en> = {
     region: 'Region {region}',
     more: '另外 {count} 个',
   },
-  zoomed: '这里只统计放大后可见的 key。显示全部 key 后才会给出建议。',
+  zoomed: '显示全部 key 后才会给出建议。',
+  past: '只对当前的负载给出建议。',
+  recent: '依据最近 {span} 的数据。',
+  between: '依据 {from} 至 {to} 的数据。',
   incomplete: '这段时间有一部分数据缺失。',
   advice: {
     'hot-key': '分裂没有用，因为一个 key 总是只在一个 Region 中。请让应用合并写入，或把写入分散到多个 key。',
     readKey: '分裂没有用，因为一个 key 总是只在一个 Region 中。请让应用缓存这个值。',
     append:
       '分裂只会转移热点，因为后续的 key 仍然落在同一个 Region。请使用哈希分区更多的表，或让每个 key 以哈希值开头。这样按 key 顺序扫描的代价会更高。',
-    balanced: 'leader 的分布已经足够分散：没有哪个 Store 作为 leader 承担的负载超过平均值的 1.5 倍。',
+    balanced: 'leader 的分布已经足够分散：没有哪个 Store 作为 leader 承担的负载超过平均值的 1.8 倍。',
     'one-store': '只有一个 Store 能承载这些 Region。请添加 Store 来分散负载。',
     split: '在 {key} 处分裂 Region {region}，可以把它的负载大致分成两半。',
     splitBlind:

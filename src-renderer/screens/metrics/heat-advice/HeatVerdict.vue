@@ -2,7 +2,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { adviceCommand, heatAdvice } from '../../../../src-main/shared/heat-advice'
-import type { AdviceLimits } from '../../../../src-main/shared/heat-advice'
+import type { AdviceLimits, HeatAdvice } from '../../../../src-main/shared/heat-advice'
+import { heatFinding } from '../../../../src-main/shared/heat-finding'
 import { UNKNOWN_HEAT } from '../../../../src-main/shared/model/heat-map'
 import type { HeatMap } from '../../../../src-main/shared/model/heat-map'
 import { onWebsite } from '../../../services/commands/platform'
@@ -34,25 +35,36 @@ const limits: AdviceLimits = {
   },
   canChange: ({ regionId }) => overview.overview?.tiles.find((tile) => tile.regionId === regionId)?.hasRaft !== false,
 }
-const advice = computed(() =>
-  isZoomed || overview.overview === undefined ? undefined : heatAdvice(map.totals, map.measure, limits),
+const hasFinding = computed(() => heatFinding(map.judged.totals).kind !== 'too-little')
+const whyNoAdvice = computed(() => {
+  if (isZoomed) return t('heatAdvice.zoomed')
+  return hasFinding.value && !map.judged.isCurrent ? t('heatAdvice.past') : undefined
+})
+const advice = computed<HeatAdvice | undefined>((last) =>
+  whyNoAdvice.value !== undefined || overview.overview === undefined
+    ? undefined
+    : heatAdvice(map.judged.totals, map.measure, limits, last),
 )
 const command = computed(() => {
   if (advice.value === undefined || onWebsite()) return undefined
   const coordinators = overview.overview?.coordinators.map(({ serverAddress }) => serverAddress) ?? []
   return adviceCommand(advice.value, coordinators, map.source === 'remote')
 })
-const isIncomplete = computed(() => map.cells.includes(UNKNOWN_HEAT))
+const isIncomplete = computed(() => {
+  const { cells, columns, judged } = map
+  return cells.some((cell, at) => cell === UNKNOWN_HEAT && (columns[at % columns.length]?.toMs ?? 0) > judged.fromMs)
+})
 </script>
 
 <template>
   <section class="verdict">
-    <h2 class="headline breaks">{{ words.finding(map) }}</h2>
+    <h2 class="headline breaks">{{ words.finding(map, isZoomed) }}</h2>
     <div class="advice flex wrap gap-2">
       <p class="breaks">
-        {{ isZoomed ? t('heatAdvice.zoomed') : advice && words.advice(advice, map) }}
+        {{ advice ? words.advice(advice, map) : whyNoAdvice }}
         <span class="quiet">
           {{ advice && words.cost(advice, map) }}
+          {{ hasFinding ? words.time(map) : '' }}
           {{ isIncomplete ? t('heatAdvice.incomplete') : '' }}
         </span>
       </p>

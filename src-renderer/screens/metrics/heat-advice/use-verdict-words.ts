@@ -3,7 +3,7 @@ import type { HeatAdvice } from '../../../../src-main/shared/heat-advice'
 import { commonKeys, heatFinding } from '../../../../src-main/shared/heat-finding'
 import type { BusyRegion, HeatMap } from '../../../../src-main/shared/model/heat-map'
 import { useOverviewStore } from '../../../services/overview-store'
-import { formatBytes, formatCount, formatList } from '../../../ui/format'
+import { formatAge, formatBytes, formatCount, formatDurationMs, formatList, formatTime } from '../../../ui/format'
 
 const MOST_NAMES = 3
 
@@ -16,7 +16,7 @@ export function useHeatVerdictWords() {
     tableName === '' ? t('heatAdvice.place.region', { region: regionId }) : tableName
 
   function place(regions: readonly BusyRegion[]): string {
-    const names = [...new Set(regions.map(nameOf))]
+    const names = [...new Set(regions.map(nameOf))].sort()
     const { from = '', to = '' } = (names.length === 1 ? commonKeys(regions) : undefined) ?? {}
     const parameters = { table: names[0], from, to }
     if (from !== '') return t(to === '' ? 'heatAdvice.place.from' : 'heatAdvice.place.between', parameters)
@@ -25,21 +25,36 @@ export function useHeatVerdictWords() {
     return formatList([...names.slice(0, MOST_NAMES), ...more], locale.value)
   }
 
-  function finding({ totals, measure }: HeatMap): string {
+  function finding({ judged: { totals }, measure }: HeatMap, isZoomed: boolean): string {
     const found = heatFinding(totals)
-    const common = { what: t(`heatAdvice.what.${measure}`), all: formatCount(totals.regionCount, locale.value) }
+    const what = t(`heatAdvice.what.${measure}`)
+    const common = {
+      what: isZoomed ? t('heatAdvice.inView', { what }) : what,
+      all: formatCount(totals.regionCount, locale.value),
+    }
     if (!('share' in found)) return t(`heatAdvice.finding.${found.kind}`, common)
     const share = percent(found.share)
     if (found.kind === 'hot-key') {
       const key = t('heatAdvice.place.key', { table: nameOf(found.key), key: found.key.label })
       return t('heatAdvice.finding.hot-key', { ...common, share, place: key })
     }
-    return t(found.regions.length === 0 ? 'heatAdvice.finding.unnamed' : `heatAdvice.finding.${found.kind}`, {
+    const kind = found.kind === 'uneven' && found.count > 1 ? 'hot-regions' : found.kind
+    const where = found.regions.length > 0 ? place(found.regions) : formatList(totals.tablesWithHalf, locale.value)
+    return t(where === '' ? 'heatAdvice.finding.unnamed' : `heatAdvice.finding.${kind}`, {
       ...common,
-      share: found.kind === 'hot-regions' && share === percent(0.5) ? t('heatAdvice.half') : share,
+      share: kind === 'hot-regions' && share === percent(0.5) ? t('heatAdvice.half') : share,
       count: formatCount(found.count, locale.value),
-      place: place(found.regions),
+      place: where,
     })
+  }
+
+  /** A remote cluster's newest column may be minutes old, so it gets times of day. */
+  function time({ judged: { fromMs, toMs, isCurrent }, source }: HeatMap): string {
+    if (isCurrent && source === 'own') {
+      const format = toMs - fromMs < 60_000 ? formatAge : formatDurationMs
+      return t('heatAdvice.recent', { span: format(toMs - fromMs, locale.value) })
+    }
+    return t('heatAdvice.between', { from: formatTime(fromMs, locale.value), to: formatTime(toMs, locale.value) })
   }
 
   function advice(given: HeatAdvice, { measure }: HeatMap): string {
@@ -74,5 +89,5 @@ export function useHeatVerdictWords() {
     return both(sizeBytes > 0 ? t('heatAdvice.cost.move', { size }) : t('heatAdvice.cost.moveAll'), undone)
   }
 
-  return { finding, advice, cost }
+  return { finding, time, advice, cost }
 }

@@ -4,6 +4,7 @@ import type { HeatMap, HeatSpot } from '../../../../src-main/shared/model/heat-m
 import BusyKeys from '../../../../src-renderer/screens/metrics/heat/BusyKeys.vue'
 import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat/heat-layout'
 import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat/heat-scale'
+import { someHeatTotals } from '../../../support/some-heat-totals'
 import { FakeApi } from '../../support/fake-api'
 
 const hex = (number: number) => number.toString(16).padStart(4, '0')
@@ -12,6 +13,7 @@ const rowsOf = (count: number) =>
     ...{ start: hex(row), end: hex(row + 1), label: row === 0 ? '' : `k${row}` },
     ...{ height: 1, isHotKey: false, regionId: 80_001 + row, regionCount: 1 },
   }))
+const totals = someHeatTotals([], { regionCount: 4 })
 const someMap = (changes: Partial<HeatMap> = {}): HeatMap => ({
   ...{ source: 'own', measure: 'writes', measures: ['writes', 'reads'] },
   ...{ fromMs: 40_000, untilMs: 100_000, ageMs: 0, intervalMs: 30_000 },
@@ -24,7 +26,8 @@ const someMap = (changes: Partial<HeatMap> = {}): HeatMap => ({
   cells: [0, 0, -1, -1, 20, 80, 1, 1],
   most: 80,
   marks: [],
-  totals: { count: 0, regionCount: 4, activeRegionCount: 2, regionsWithHalf: 1, regions: [], keys: [], stores: [] },
+  totals,
+  judged: { fromMs: 40_000, toMs: 100_000, isCurrent: true, totals },
   around: { wider: undefined, above: undefined, below: undefined },
   ...changes,
 })

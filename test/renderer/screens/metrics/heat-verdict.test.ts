@@ -36,8 +36,17 @@ beforeEach(() => {
   return () => shown.unmount()
 })
 
+const judge = (totals: HeatTotals, isCurrent = true) => ({ fromMs: 0, toMs: 10_000, isCurrent, totals })
+
 async function show(totals: HeatTotals, { session = someSession(), isZoomed = false, ...more } = {}) {
-  const map = { source: 'own', measure: 'writes', cells: [], totals, ...more } as unknown as HeatMap
+  const map = {
+    source: 'own',
+    measure: 'writes',
+    cells: [],
+    columns: [],
+    judged: judge(totals),
+    ...more,
+  } as unknown as HeatMap
   shown = mount(HeatVerdict, { props: { map, isZoomed }, global: { plugins: [api.plugin()] }, attachTo: document.body })
   useSessionStore(api.pinia).receive(session)
   useOverviewStore(api.pinia).receive(someOverview([someTile(80_001)]))
@@ -66,7 +75,7 @@ it('says where half of the writes go, and opens the transfer that helps', async 
 it('opens the split at the key that halves the load, and keeps it while the map changes', async () => {
   expect(await show(hotRange)).toMatch(/Split region 80001 at ada.*stay on the same stores/s)
   await click('Split …')
-  await shown.setProps({ map: { source: 'own', measure: 'writes', cells: [], totals: halves } })
+  await shown.setProps({ map: { source: 'own', measure: 'writes', cells: [], columns: [], judged: judge(halves) } })
   await click('Split')
   expect(api.calls.find(({ procedure }) => procedure === 'regions.split')?.input).toEqual({
     regionId: 80_001,
@@ -82,8 +91,25 @@ it('does not promise that a split helps a remote cluster, and offers no change w
 })
 
 it('gives no advice for a part of the keys', async () => {
-  expect(await show(hotRange, { isZoomed: true })).toContain('Show all keys to get advice')
+  expect(await show(hotRange, { isZoomed: true })).toMatch(
+    /86\s% of all writes in view go.*Show all keys to get advice/s,
+  )
   expect(shown.find('button').exists()).toBe(false)
+})
+
+it('says which time it means', async () => {
+  expect(await show(hotRange)).toMatch(/Based on the last 10\ss/)
+})
+
+it('gives no advice for a load of the past', async () => {
+  const given = { isZoomed: false, judged: judge(hotRange, false) }
+  expect(await show(hotRange, given)).toMatch(/86\s%.*only for the current load.*Based on the time from \d/s)
+  expect(shown.find('button').exists()).toBe(false)
+})
+
+it('names the tables of more regions than the totals list', async () => {
+  const totals = { ...hotRange, regionCount: 677, regionsWithHalf: 23, tablesWithHalf: ['orders'] }
+  expect(await show(totals)).toContain('Half of all writes go to 23 of 677 regions: orders.')
 })
 
 it('starts and stops a pattern of the write load', async () => {
