@@ -84,9 +84,10 @@ const schedulersCommand: Command = {
       throw refused(`"${word}" is no mode of the schedulers`, `Write ${schedulerModes.join(', ')}`)
     const region = options.text('region')
     const regionId = region === undefined ? undefined : parseRegionId(region)
+    const typed = Object.fromEntries(options.texts('set').map(parseSetting))
     const changed = {
       ...schedulingSettings({ mode, limits: options.choice('limits', limitPresetNames) }),
-      ...Object.fromEntries(options.texts('set').map(parseSetting)),
+      ...typed,
     }
     const isChange = Object.keys(changed).length > 0
     const { signal } = world
@@ -95,6 +96,13 @@ const schedulersCommand: Command = {
       const answer = await scheduling.read({ signal, ...(regionId !== undefined && { regionId }) })
       const names = await reader.catalogue()
       const view = schedulingView(answer, names)
+      const policy = view.settings['split_policy'] ?? 'KEYS'
+      // With JSON, standard error is for errors.
+      if ('split_keys_number' in typed && policy !== 'KEYS' && !options.flag('json')) {
+        world.output.note(
+          `split_keys_number splits no region while split_policy is ${policy}. To split by keys: dingo-sandbox schedulers --set split_policy=KEYS`,
+        )
+      }
       if (regionId === undefined) return printResult(world, options, view, () => viewText(view))
       const history = historyOf(await inspection.jobs({ finished: true, signal }), regionId, names)
       const userChanges = userChangesOf(history, regionId, view)

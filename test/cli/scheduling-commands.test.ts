@@ -137,6 +137,13 @@ it('switches the schedulers, and says why nothing moves', async () => {
   expect(JSON.parse(stdout)).toMatchObject({ mode: 'off', limits: 'dingodb', decisions: [], isResting: false })
 })
 
+it('says that a number of keys splits nothing without its policy', async () => {
+  const { run } = await start(3)
+  const set = async (...more: string[]) => (await run('schedulers', '--set', 'split_keys_number=600', ...more)).stderr
+  expect(await set()).toMatch(/split_policy is HALF.*--set split_policy=KEYS/)
+  expect(await set('--set', 'split_policy=KEYS')).toBe('')
+})
+
 it.each([
   [['drain']],
   [['schedulers', 'sometimes']],
