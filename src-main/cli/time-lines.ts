@@ -1,9 +1,19 @@
 import type { RequestTimes, TimePartId } from '../shared/request-times'
-import { engineStepText, msFigure, timeCallsNote, timeParts, timeSentence } from '../shared/request-times'
+import {
+  engineStepText,
+  longestTimePart,
+  msFigure,
+  timeCallsNote,
+  timeParts,
+  timeSentence,
+} from '../shared/request-times'
 import { english } from '../shared/words/text'
 
 const COLUMNS = 80
 const BAR_COLUMNS = 62
+
+const CONNECTING =
+  'Each command is a new process, so its first call to a store includes connecting. A program that stays connected does that only once.'
 
 /** Each part always has the same character, so that bars can be compared without colour. */
 const fills: Readonly<Record<TimePartId, string>> = {
@@ -35,16 +45,22 @@ export function timeLines(times: RequestTimes): readonly string[] {
     const percent = share < 0.005 ? '<1' : String(Math.round(share * 100))
     return ` ${fills[id]} ${english(name).padEnd(24)}${msFigure(ms).padStart(9)} ms${percent.padStart(5)} %`
   })
-  const said = [timeSentence(times), timeCallsNote(times) ?? [], ...times.engineSteps.map(engineStepText)]
+  const said = [timeCallsNote(times) ?? [], ...times.engineSteps.map(engineStepText)]
   return [
     `[${bar.padEnd(BAR_COLUMNS)}] ${msFigure(times.totalMs)} ms`,
     ...legend,
+    ...wrapped(sentenceOf(times)),
     ...said.flatMap((sentences) => wrapped(english(sentences))),
   ]
 }
 
 /** For `--json`. */
-export const timesJson = (times: RequestTimes) => ({ ...times, sentence: english(timeSentence(times)) })
+export const timesJson = (times: RequestTimes) => ({ ...times, sentence: sentenceOf(times) })
+
+function sentenceOf(times: RequestTimes): string {
+  const sentence = english(timeSentence(times))
+  return !times.wasPaused && longestTimePart(times)?.id === 'outside' ? `${sentence} ${CONNECTING}` : sentence
+}
 
 function wrapped(words: string): readonly string[] {
   const lines: string[] = []

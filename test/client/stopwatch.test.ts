@@ -1,7 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { create } from '@bufbuild/protobuf'
 import { expect, it } from 'vitest'
-import { timeLines } from '../../src-main/cli/time-lines'
+import { timeLines, timesJson } from '../../src-main/cli/time-lines'
 import { Stopwatch } from '../../src-main/client/stopwatch'
 import type { TimeInfoSchema } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
@@ -58,6 +58,12 @@ it.each<[string, Figures | undefined, object]>([
   ['a negative part', { ...write, prepairCommitTimeNs: -1n }, { store: 40, outside: 1 }],
 ])('shows only what is certain if a store reports %s', async (_, figures, parts) => {
   expect((await timesOf('KvPut', figures)).parts).toEqual(parts)
+})
+
+it('mentions connecting if most of the time of a command passed outside the store', async () => {
+  const times = await timesOf('KvGet', { totalRpcTimeNs: ns(1) })
+  expect(timeLines(times).join(' ')).toMatch(/Network and client took 40.0 of 41.0 ms.*includes connecting/)
+  expect(timesJson(times).sentence).toContain('includes connecting')
 })
 
 it('counts a refused call as a retry', async () => {
