@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useMediaQuery, watchDebounced } from '@vueuse/core'
-import { Plus, RotateCw } from '@lucide/vue'
+import { Plus, RotateCw, Timer } from '@lucide/vue'
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { KeySegment } from '../../../src-main/inspection/key-line'
@@ -115,14 +115,17 @@ const view = computed({
   set: (next) => void change({ view: next === 'rows' ? undefined : next }),
 })
 
+const showsRows = computed(() => listed.value !== undefined && view.value === 'rows' && !isGone.value)
 /** Columns need the width while no row is selected. */
-const hasAside = computed(
-  () =>
-    listed.value !== undefined &&
-    view.value === 'rows' &&
-    !isGone.value &&
-    (!hasColumns.value || isAdding.value || selection.marked.value.size > 0),
-)
+const needsWidth = computed(() => hasColumns.value && !isAdding.value && selection.marked.value.size === 0)
+const wantsTimes = ref(false)
+const hasAside = computed(() => showsRows.value && (!needsWidth.value || wantsTimes.value))
+watch(isDrawerOpen, (isOpen) => (wantsTimes.value &&= isOpen))
+
+function toggleTimes(): void {
+  wantsTimes.value = !wantsTimes.value
+  isDrawerOpen.value = wantsTimes.value
+}
 
 function load(): void {
   void line.open(tableId.value, regionId.value)
@@ -224,6 +227,13 @@ provideDataCommands({
       <ActionButton v-if="line.segments.some(canBeLocked)" quiet @click="openTable('all', { view: 'locks' })">{{
         t('data.allLocks')
       }}</ActionButton>
+      <IconButton
+        v-if="showsRows && needsWidth && !session.neverChanges"
+        :label="t('timeBar.title')"
+        :icon="Timer"
+        :aria-expanded="wantsTimes"
+        @click="toggleTimes"
+      />
       <IconButton
         v-if="listed && view !== 'structure' && !session.neverChanges"
         :label="t('data.reload')"

@@ -12,7 +12,7 @@ export const en = {
     applyQueue: 'Waiting to apply',
     apply: 'Applying',
     store: 'Other work in the store',
-    unexplained: 'Store and network',
+    unexplained: 'Calls without details',
     outside: 'Network and client',
   },
   longest: {
@@ -29,7 +29,7 @@ export const en = {
     applyQueue: 'The write was committed, and then waited {time} of {total} ms for its turn to be applied.',
     apply: 'Applying took {time} of {total} ms: the leader wrote the change to its storage engine.',
     store: 'The store worked for {time} of {total} ms, but reported no breakdown.',
-    unexplained: 'Store and network took {time} of {total} ms together: the store reported no usable times.',
+    unexplained: 'Calls took {time} of {total} ms, including the network: the store reported no usable times.',
     outside: 'Network and client took {time} of {total} ms: this time is outside what the stores measure.',
   },
   commitFor: {

@@ -14,7 +14,7 @@ export const zhCN: Texts<typeof en> = {
     applyQueue: '等待应用',
     apply: '应用',
     store: 'Store 内的其他工作',
-    unexplained: 'Store 与网络',
+    unexplained: '无明细的调用',
     outside: '网络与客户端',
   },
   longest: {
@@ -29,7 +29,7 @@ export const zhCN: Texts<typeof en> = {
     applyQueue: '写入提交后，等了 {time} ms（共 {total} ms）才轮到应用。',
     apply: '应用变更用了 {time} ms（共 {total} ms）：leader 把它写入了存储引擎。',
     store: 'Store 工作了 {time} ms（共 {total} ms），但没有报告用在何处。',
-    unexplained: 'Store 与网络合计用了 {time} ms（共 {total} ms）：Store 没有报告可用的耗时。',
+    unexplained: '调用连同网络传输用了 {time} ms（共 {total} ms）：Store 没有报告可用的耗时。',
     outside: '网络与客户端用了 {time} ms（共 {total} ms）：这段时间在 Store 计时的工作之外。',
   },
   commitFor: {

@@ -76,6 +76,18 @@ describe('the times in the right column of Data', () => {
     expect(screen.text()).not.toContain('Last delete')
   })
 
+  it('open with a button in a table with columns, which needs the width', async () => {
+    const wide = { ...table(1), rowFormat: 'columns' }
+    api.answers.set('tables.detail', () => ({ ...detail(1), table: wide }))
+    await open()
+    const toggle = () => settled(screen.get('button[aria-label="Where did the time go?"]').trigger('click'))
+    expect(screen.find('.time-bar').exists()).toBe(false)
+    await toggle()
+    expect(bar().text()).toContain('List scan')
+    await toggle()
+    expect(screen.find('.time-bar').exists()).toBe(false)
+  })
+
   it('are absent for a saved cluster', async () => {
     await open(remoteSession({ savedAtMs: 1 }))
     await select('ada')
