@@ -114,8 +114,10 @@ export class FakeNode {
           this.refusals -= 1
           throw dingoError(Errno.EREQUEST_FULL, 'Too many requests.')
         }
+        const startMs = this.#clock.monotonicMs()
         const answer = await (this.answers[method.name] ?? handlers[method.localName])?.(request, call)
-        return isMessage(answer) ? answer : { responseInfo: {}, ...answer }
+        const responseInfo = responseInfoOf(method, this.#clock.monotonicMs() - startMs)
+        return isMessage(answer) ? answer : { responseInfo, ...answer }
       } catch (thrown) {
         return { responseInfo: {}, error: toErrorMessage(thrown) }
       } finally {
@@ -123,6 +125,14 @@ export class FakeNode {
       }
     }
   }
+}
+
+/** In the recordings, a read reports its total and about 35 µs in the queue. The client uses only the times of stores. */
+function responseInfoOf({ parent }: DescMethodUnary, tookMs: number) {
+  if (parent.name !== 'StoreService' && parent.name !== 'IndexService') return {}
+  const totalNs = Math.round(tookMs * 1e6)
+  const queueNs = Math.min(35_000, Math.floor(totalNs / 4))
+  return { timeInfo: { totalRpcTimeNs: BigInt(totalNs), serviceQueueWaitTimeNs: BigInt(queueNs) } }
 }
 
 /** Up to 0.7, fields had other numbers: the second one was a number. */
