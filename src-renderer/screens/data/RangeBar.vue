@@ -83,7 +83,7 @@ async function move(to: number): Promise<void> {
     >
       <template v-if="isLabelled && box[0]">
         <StoreBadge v-if="box[0].leaderStoreId !== undefined" :store-id="box[0].leaderStoreId" />
-        <span>{{ regions.rangeText(box[0]) }}</span>
+        <span class="range">{{ regions.rangeText(box[0]) }}</span>
       </template>
     </button>
   </div>
@@ -106,6 +106,7 @@ button {
   background: var(--fill, var(--color-hover));
   color: var(--color-text);
   font-size: 12.5px;
+  container-type: inline-size;
 }
 
 .many button {
@@ -114,9 +115,16 @@ button {
   border-radius: 2px;
 }
 
-span:last-child {
+.range {
   overflow: hidden;
   text-overflow: ellipsis;
+}
+
+/* Only a sliver of a letter would fit. Screen readers still get the text. */
+@container (max-width: 56px) {
+  .range {
+    opacity: 0;
+  }
 }
 
 button:hover,

@@ -251,7 +251,7 @@ defineExpose({
           <StoreBadge v-if="leaderOf(line.region) !== undefined" :store-id="leaderOf(line.region) ?? 0" />
           <strong class="rigid medium">{{ t('data.region', { region: line.region.regionId }) }}</strong>
           <span class="keys">{{ headingText(line.region) }}</span>
-          <span class="count small numbers quiet at-end">{{ countText(line.region) }}</span>
+          <span class="count rigid small numbers quiet at-end">{{ countText(line.region) }}</span>
         </span>
         <span v-else role="gridcell" class="heading small quiet">
           <template v-if="line.region.error">
