@@ -21,7 +21,13 @@ and vector indexes that are not ready or lack vectors.
 Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
 do about them. The exit status is 5 if there are differences, or if a store does not answer.`,
   options: [
-    { name: 'problem', placeholder: 'KIND', repeatable: true, help: `only this kind: ${differenceKinds.join(', ')}` },
+    {
+      name: 'problem',
+      placeholder: 'KIND',
+      choices: differenceKinds,
+      repeatable: true,
+      help: `only this kind: ${differenceKinds.join(', ')}`,
+    },
     { name: 'table', placeholder: 'NAME', help: 'only tables with this text in their name' },
     { name: 'store', placeholder: 'ID', help: 'only this store' },
     { name: 'csv', help: 'print CSV instead of text' },

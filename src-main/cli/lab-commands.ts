@@ -76,7 +76,12 @@ const searchCommand: Command = {
     { name: 'seed', placeholder: 'S', help: 'the first seed (default: 1)' },
     { name: 'events', placeholder: 'E', help: `events with faults per seed (default: ${String(DEFAULT_EVENTS)})` },
     { name: 'focus', placeholder: focuses.join('|'), help: 'what the runs mainly test (default: each in turn)' },
-    { name: 'bug', placeholder: 'NAME', help: `give the stores a bug, to see one found: ${bugNames.join(', ')}` },
+    {
+      name: 'bug',
+      placeholder: 'NAME',
+      choices: bugNames,
+      help: `give the stores a bug, to see one found: ${bugNames.join(', ')}`,
+    },
     { name: 'details', help: 'list how often the runs reached each rare place in the code' },
     jsonOption,
   ],

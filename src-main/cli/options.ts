@@ -6,6 +6,8 @@ export interface Option {
   readonly name: string
   /** For the help, such as `FILE`. Without it, the option is a flag, which takes no value. */
   readonly placeholder?: string
+  /** The values that Tab offers, if the placeholder does not list them as `on|off` does. */
+  readonly choices?: readonly string[]
   readonly repeatable?: boolean
   /** Still accepted, for scripts. */
   readonly formerName?: string

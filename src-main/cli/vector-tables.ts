@@ -25,6 +25,7 @@ export const vectorOptions: readonly Option[] = [
   {
     name: 'distance',
     placeholder: 'NAME',
+    choices: METRICS,
     help: 'l2, inner-product, cosine, or hamming for binary vectors (default: l2)',
   },
   { name: 'index', placeholder: 'hnsw|flat', help: 'hnsw is fast and may miss vectors; flat is exact (default: hnsw)' },

@@ -37,7 +37,7 @@ export const testCommand: Command = engineCommand({
   options: [
     execOption,
     { name: 'watch', help: 'test again whenever code in the folder of the engine changes, failed tests first' },
-    { name: 'only', placeholder: 'RUN,...', help: `only some of: ${runNames.join(', ')}` },
+    { name: 'only', placeholder: 'RUN,...', choices: runNames, help: `only some of: ${runNames.join(', ')}` },
     { name: 'seed', placeholder: 'N', help: 'only the random operations with this number' },
     timeOption,
     setOption,

@@ -17,19 +17,18 @@ export const raftExecOption: Option = {
   placeholder: 'COMMAND',
   help: 'instead of a file, an executable with its arguments that speaks JSON lines: "./my-raft --flag"',
 }
+const ignorableChecks = raftChecks.filter((check) => check !== 'node-failed')
 export const ignoreCheckOption: Option = {
   name: 'ignore',
   placeholder: 'CHECK',
+  choices: ignorableChecks,
   repeatable: true,
   help: 'leave out a check, such as liveness; docs/own-raft.md lists them',
 }
 
 /** @throws SandboxError INVALID_ARGUMENT */
 export const ignoredRaftChecks = (options: ParsedOptions): readonly RaftCheck[] =>
-  options.choices(
-    ignoreCheckOption.name,
-    raftChecks.filter((check) => check !== 'node-failed'),
-  )
+  options.choices(ignoreCheckOption.name, ignorableChecks)
 
 const moduleEndings = ['.mjs', '.js', '.cjs']
 

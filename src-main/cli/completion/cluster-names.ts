@@ -1,0 +1,126 @@
+import { compareBytes, endOfPrefix } from '../../shared/bytes'
+import { bytesToHex } from '../../shared/hex'
+import type { KeyRange } from '../../shared/model/key-range'
+import { nodeNameOf } from '../../shared/node-number'
+import { cellText } from '../../shared/rows/cells'
+import { possibleKeyStarts } from '../../shared/rows/possible-keys'
+import { decodeText } from '../../shared/visible-text'
+import { addressOf } from '../../client/cluster-client'
+import { codecForNewRows } from '../../client/table-description'
+import type { CatalogueTable } from '../../inspection/catalogue'
+import { lacksKeys, readRegionMap } from '../../inspection/region-map'
+import { keyWords } from '../byte-arguments'
+import type { TableReader } from '../find-table'
+import { findTable, fullName, shortName } from '../find-table'
+import { readByRegion } from '../pairs-by-region'
+import { shownRow } from '../table-rows'
+import type { Candidate, NameQuestion } from './complete-words'
+
+const MOST_KEYS = 100
+/** See {@link sampleKeys}. */
+const MOST_FURTHER_KEYS = 8
+
+/** Answers a question of `completeWords`. It only reads, and has no time limit of its own. @throws the errors of the client */
+export async function clusterNames(
+  reader: TableReader,
+  question: NameQuestion,
+  signal: AbortSignal,
+): Promise<readonly Candidate[]> {
+  switch (question.kind) {
+    case 'table':
+      return tableNames(reader, question)
+    case 'schema':
+      return (await reader.catalogue()).schemas.map(({ name }) => ({ word: name, description: 'schema' }))
+    case 'region':
+      return (await readRegionMap(reader.client(), { signal }))
+        .filter(({ entry }) => !lacksKeys(entry) && !entry.state.startsWith('REGION_DELET'))
+        .map(({ entry }) => ({ word: String(entry.id), description: entry.name }))
+    case 'store':
+    case 'store-id':
+      return storeNames(reader, question, signal)
+    case 'key':
+      return keyNames(reader, question, signal)
+    case 'connection':
+      return []
+  }
+}
+
+async function tableNames(reader: TableReader, { typed, options }: NameQuestion): Promise<readonly Candidate[]> {
+  const { tables, vectorTables } = await reader.catalogue()
+  const schema = options.text('schema')
+  const named = (description: string) => (table: Pick<CatalogueTable, 'schema' | 'name'>) => {
+    if (schema !== undefined) return table.schema === schema ? [{ word: table.name, description }] : []
+    return [{ word: typed.includes('.') ? fullName(table) : shortName(table), description }]
+  }
+  return [...tables.flatMap(named('table')), ...vectorTables.flatMap(named('vector table'))]
+}
+
+async function storeNames(
+  reader: TableReader,
+  { kind, typed }: NameQuestion,
+  signal: AbortSignal,
+): Promise<readonly Candidate[]> {
+  const stores = await reader.client().inspection.stores({ signal })
+  return stores.map(({ id, serverLocation }) => {
+    const name = nodeNameOf(Number(id))
+    const isNamed = kind === 'store' && name.startsWith('store-') && !/^\d/.test(typed)
+    return { word: isNamed ? name : String(id), description: addressOf(serverLocation) ?? '' }
+  })
+}
+
+/** Of a table with columns, the values of the first key column. */
+async function keyNames(
+  reader: TableReader,
+  { typed, options }: NameQuestion,
+  signal: AbortSignal,
+): Promise<readonly Candidate[]> {
+  const isHex = options.flag('hex')
+  const { keys, table, decode } = await keyWords(reader, options, signal, findTable)
+  const columns = isHex || table?.rows === undefined ? undefined : table
+  const ranges = keyStarts(typed, isHex, columns).flatMap((start): readonly KeyRange[] => {
+    const end = endOfPrefix(start)
+    if (keys !== undefined) return keys.ranges(start, end)
+    return end === undefined ? [] : [{ start, end }]
+  })
+  const textOf = (key: Uint8Array): string | undefined => {
+    if (columns === undefined) return isHex ? bytesToHex(decode(key)) : decodeText(decode(key))
+    const cell = shownRow(columns, key, undefined)?.[0]?.[1]
+    return cell === undefined ? undefined : cellText(cell)
+  }
+  const found = await Promise.all(ranges.slice(0, MOST_KEYS).map((range) => sampleKeys(reader, range, signal)))
+  return found.flat().map((key) => ({ word: textOf(key) ?? '', description: '' }))
+}
+
+/** The beginnings of the keys to read, without the prefix of their table. */
+function keyStarts(typed: string, isHex: boolean, table: CatalogueTable | undefined): readonly Uint8Array[] {
+  if (table?.rows === undefined) return [Buffer.from(typed, isHex ? 'hex' : 'utf8')]
+  const { rows, definition } = table
+  // The number 12 is not stored beside 1.
+  const isText = rows.types[rows.keyColumns[0] ?? 0]?.kind === 'text'
+  return isText && typed !== '' ? possibleKeyStarts(rows, typed, codecForNewRows(definition)) : [new Uint8Array()]
+}
+
+/**
+ * The first keys of the range. If it has more, also some that begin differently: Tab inserts what all candidates begin with,
+ * which must not be `user0` if there is a `user1`.
+ */
+async function sampleKeys(reader: TableReader, range: KeyRange, signal: AbortSignal): Promise<readonly Uint8Array[]> {
+  const names = await reader.catalogue()
+  const found: Uint8Array[] = []
+  const read = (start: Uint8Array, limit: number) => {
+    const reading = { limit, keysOnly: true, signal, onRegion: () => undefined }
+    return readByRegion(reader.client(), names, [{ start, end: range.end }], reading, ({ key }) => {
+      found.push(key)
+      return Promise.resolve()
+    })
+  }
+  await read(range.start, MOST_KEYS)
+  for (let count = MOST_KEYS; found.length === count && count < MOST_KEYS + MOST_FURTHER_KEYS; count++) {
+    const [first = range.start, last = range.start] = [found[0], found.at(-1)]
+    const differsAt = last.findIndex((byte, index) => byte !== first[index])
+    const start = endOfPrefix(last.subarray(0, Math.max(0, differsAt)))
+    if (start === undefined || compareBytes(start, range.end) >= 0) break
+    await read(start, 1)
+  }
+  return found
+}
