@@ -23,6 +23,7 @@ import ErrorCard from '../../services/ErrorCard.vue'
 import CourseCard from './CourseCard.vue'
 import HeroPicture from './HeroPicture.vue'
 import LessonCards from './LessonCards.vue'
+import { useKillLeader } from './use-kill-leader'
 import WhereItRuns from './WhereItRuns.vue'
 
 const { t } = useI18n()
@@ -35,11 +36,12 @@ const lessonText = useLessonText()
 const preferences = usePreferencesStore()
 const progressText = useProgressText()
 const writeFirstRow = useFirstRow().toExample
+const { isOffered: offersKill, kill } = useKillLeader()
 const startLesson = useStartLesson()
 const addStoresText = useAddStoresText()
 
-const isWriting = ref(false)
-const writeError = shallowRef<SerializedSandboxError>()
+const isBusy = ref(false)
+const actionError = shallowRef<SerializedSandboxError>()
 
 const phase = computed(() => session.view?.phase)
 const text = computed(() => {
@@ -58,7 +60,7 @@ const linkError = computed(() => {
   return new SandboxError('LESSON_NOT_FOUND', textOf('labErrors.noLesson', { lesson: String(lesson) })).serialize()
 })
 const error = computed(
-  () => writeError.value ?? workspaces.error ?? session.view?.error ?? session.error ?? linkError.value,
+  () => actionError.value ?? workspaces.error ?? session.view?.error ?? session.error ?? linkError.value,
 )
 const isDone = ({ lessonId }: LessonSummary) => preferences.finishedLessons.includes(lessonId)
 const next = computed(() => linked.value ?? lessons.lessons.find((each) => !isDone(each)))
@@ -78,17 +80,19 @@ watch(
   { immediate: true },
 )
 
-async function write(): Promise<void> {
-  isWriting.value = true
-  writeError.value = undefined
+async function run(action: () => Promise<unknown>): Promise<void> {
+  isBusy.value = true
+  actionError.value = undefined
   try {
-    await router.push({ name: 'live', query: { trace: await writeFirstRow() } })
+    await action()
   } catch (thrown) {
-    writeError.value = toApiError(thrown)
+    actionError.value = toApiError(thrown)
   } finally {
-    isWriting.value = false
+    isBusy.value = false
   }
 }
+
+const write = () => run(async () => router.push({ name: 'live', query: { trace: await writeFirstRow() } }))
 </script>
 
 <template>
@@ -123,13 +127,18 @@ async function write(): Promise<void> {
             :primary="!nextLesson"
             :quiet="nextLesson !== undefined"
             large
-            :disabled="phase !== 'running' || isWriting"
+            :disabled="phase !== 'running' || isBusy"
             @click="write"
             >{{ t('learn.write') }}</ActionButton
           >
-          <ActionButton v-if="!nextLesson" quiet large :disabled="phase !== 'running'" @click="router.push('/live')">{{
-            t('learn.lookAround')
-          }}</ActionButton>
+          <template v-if="!nextLesson">
+            <ActionButton v-if="offersKill" large :disabled="phase !== 'running' || isBusy" @click="run(kill)">{{
+              t('learn.killLeader')
+            }}</ActionButton>
+            <ActionButton v-else quiet large :disabled="phase !== 'running'" @click="router.push('/live')">{{
+              t('learn.lookAround')
+            }}</ActionButton>
+          </template>
         </div>
       </template>
       <div v-else class="loading">

@@ -1,9 +1,13 @@
 import { flushPromises, mount } from '@vue/test-utils'
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { effectScope } from 'vue'
+import type { ReplicaMoment } from '../../../../src-main/inspection/live-region'
 import { SandboxError } from '../../../../src-main/shared/sandbox-error'
 import { text as textOf } from '../../../../src-main/shared/words/text'
 import LearnScreen from '../../../../src-renderer/screens/learn/LearnScreen.vue'
 import WhereItRuns from '../../../../src-renderer/screens/learn/WhereItRuns.vue'
+import { provideCommands } from '../../../../src-renderer/services/commands/command-registry'
+import { useLiveStore } from '../../../../src-renderer/services/live-store'
 import { notice } from '../../../../src-renderer/services/notice'
 import { usePreferencesStore } from '../../../../src-renderer/services/preferences-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
@@ -149,5 +153,61 @@ describe('first screen', () => {
     await flushPromises()
     expect(api.calls.at(-1)).toMatchObject({ procedure: 'lab.openExample', input: { exampleId: '7-lose-a-write' } })
     expect(api.router.currentRoute.value.path).toBe('/lab')
+  })
+})
+
+describe('"Kill the leader" on the first screen', () => {
+  const running = { ...closedSession, phase: 'running', topology: { coordinators: 3, stores: 3 } } as const
+
+  async function openAndClick() {
+    api.answers.set('lessons.list', () => [lesson])
+    api.answers.set('tables.jobs', () => [])
+    api.answers.set('tables.tree', () => [{ tables: [{ name: 'people', tableId: 1 }] }])
+    const run = vi.fn<() => void>()
+    const scope = effectScope()
+    scope.run(() => provideCommands([{ id: 'cluster.killLeader', title: () => '', group: 'cluster', run }]))
+    onTestFinished(() => scope.stop())
+    const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
+    useSessionStore(api.pinia).receive(running)
+    await flushPromises()
+    await page.get('.hero button:last-child').trigger('click')
+    await flushPromises()
+    expect(api.router.currentRoute.value.path).toBe('/live')
+    return run
+  }
+
+  async function drawLeader() {
+    const live = useLiveStore(api.pinia)
+    live.watchRegion(80_001)
+    live.receive({ regionId: 80_001, storeId: 20_001, atMs: 1, role: 'leader' } as ReplicaMoment)
+    await vi.waitUntil(() => live.shown?.replicas.size === 1, { interval: 5 })
+    await flushPromises()
+  }
+
+  it('opens Live, and kills the leader only when Live shows it', async () => {
+    const run = await openAndClick()
+    expect(run).not.toHaveBeenCalled()
+    await drawLeader()
+    expect(run).toHaveBeenCalledOnce()
+  })
+
+  it('kills nothing if the user has left Live by then', async () => {
+    const run = await openAndClick()
+    await api.router.push('/data')
+    await drawLeader()
+    expect(run).not.toHaveBeenCalled()
+  })
+
+  it('is offered only if the other stores can elect a new leader', async () => {
+    api.answers.set('lessons.list', () => [lesson])
+    const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
+    const offered = async (change: object) => {
+      useSessionStore(api.pinia).receive({ ...running, ...change })
+      await flushPromises()
+      return page.get('.hero button:last-child').text()
+    }
+    expect(await offered({})).toBe('Kill the leader')
+    expect(await offered({ needsRepair: true })).toBe('Look around')
+    expect(await offered({ topology: { coordinators: 1, stores: 1 } })).toBe('Look around')
   })
 })
