@@ -2,7 +2,6 @@
 import { Copy, Link, Search } from '@lucide/vue'
 import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { ruleOf } from '../../../src-main/shared/lab-rules'
 import { runAction, runCommand } from '../../services/commands/run-command'
 import { useCopyLoaded } from '../../services/copy-loaded'
 import { useLabStore } from '../../services/lab-store'
@@ -25,7 +24,7 @@ import OpenRunDialog from './OpenRunDialog.vue'
 import { simulatedChart } from './requests/request-chart'
 import { useTimeView } from './requests/use-time-view'
 import RulesTab from './RulesTab.vue'
-import { newsOf, placeAfter, RegionTimeline, trackOf } from './run-picture'
+import { trackOf } from './run-picture'
 import RunCommand from './RunCommand.vue'
 import RunMenu from './RunMenu.vue'
 import RunPanel from './RunPanel.vue'
@@ -35,9 +34,8 @@ import StoryTab from './StoryTab.vue'
 import TimeBar from './TimeBar.vue'
 import { useComparison } from './use-comparison'
 import { useLabAddress } from './use-lab-address'
-import { useLabCursor } from './use-lab-cursor'
 import { useLabMenus } from './use-lab-menus'
-import { useLabStage } from './use-lab-stage'
+import { useLabScene } from './use-lab-scene'
 import { useLabTabs } from './use-lab-tabs'
 import { useLabWords } from './use-lab-words'
 import { usePlayback } from './use-playback'
@@ -47,31 +45,12 @@ const { t, locale } = useI18n()
 const lab = useLabStore()
 const lesson = useLessonStore()
 const copyLoaded = useCopyLoaded()
-const { actionLabel, branchLabel, newsText } = useLabWords()
+const { branchLabel } = useLabWords()
 const isDrawerOpen = ref(false)
 const isOpening = ref(false)
 const { tab, tabs, asideWidth } = useLabTabs()
 
-const branch = computed(() => lab.branch)
-/** Until it is done, the stage shows the branch from before. */
-const isSimulating = computed(() => branch.value?.state === 'running')
-const timeline = computed(() => lab.region && new RegionTimeline(lab.region))
-const news = computed(() =>
-  branch.value === undefined || timeline.value === undefined
-    ? []
-    : newsOf(branch.value, timeline.value, lab.region?.messages ?? [], lab.recording?.clusters ?? []),
-)
-/** The events that have a text for users. */
-const readable = computed(() => news.value.filter((each) => newsText(each, branch.value?.violation) !== undefined))
-const stops = computed(() => [...new Set(readable.value.map(({ event }) => event))])
-const event = computed(() => lab.position.event)
-const stage = useLabStage(() => ({
-  branch: branch.value?.name ?? '',
-  timeline: timeline.value,
-  clusters: lab.recording?.clusters ?? [],
-  actions: branch.value?.actions ?? [],
-  event: event.value,
-}))
+const { branch, isSimulating, timeline, news, stops, event, stage, headline } = useLabScene()
 const recordedUntil = computed(() => (isSimulating.value ? branch.value?.fromEvent : branch.value?.lastEvent) ?? 0)
 const tracks = computed(() =>
   [...(timeline.value?.byStore ?? [])].map(([storeId, moments]) => ({
@@ -80,27 +59,6 @@ const tracks = computed(() =>
   })),
 )
 const atMs = computed(() => lab.recording?.timesMs[event.value - lab.recording.firstEvent] ?? 0)
-
-const headline = computed(() => {
-  const { violation, lastEvent = 0 } = branch.value ?? {}
-  if (isSimulating.value && lab.view?.run?.pausedAfter !== undefined) return t('lab.waiting')
-  if (isSimulating.value) return t('lab.simulating', { events: lastEvent })
-  if (violation?.event === event.value + 1) return t('lab.soon', { news: t(`lab.broken.${ruleOf(violation)}`) })
-  const until = placeAfter(news.value, event.value, (each) => each.event)
-  for (let place = until - 1; place >= 0; place -= 1) {
-    const last = news.value[place]
-    if (last === undefined) break
-    // Of one event, the first is the most important.
-    const first = placeAfter(news.value, last.event - 1, (each) => each.event)
-    const ofEvent = news.value.slice(first, place + 1)
-    const actions = ofEvent.filter(({ kind }) => kind === 'action').map(({ text = '' }) => actionLabel(text))
-    if (actions.length > 0 && ofEvent[0]?.kind === 'action') return t('lab.youDid', { action: actions.join(' · ') })
-    const text = ofEvent.map((each) => newsText(each, branch.value?.violation)).find((each) => each !== undefined)
-    if (text !== undefined) return text
-    place = first
-  }
-  return t('lab.started')
-})
 
 let wasShown = false
 function setShown(isShown: boolean): void {
@@ -113,10 +71,6 @@ for (const onShown of [onMounted, onActivated]) onShown(() => setShown(true))
 for (const onHidden of [onUnmounted, onDeactivated]) onHidden(() => setShown(false))
 
 const begin = useLabAddress()
-useLabCursor(
-  () => readable.value,
-  () => news.value.find(({ replica }) => replica?.role === 'leader')?.event,
-)
 openForLesson(isDrawerOpen, () => lesson.inLab)
 
 const playback = usePlayback({

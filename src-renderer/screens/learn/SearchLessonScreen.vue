@@ -2,16 +2,15 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { vectorOfColour } from '../../../src-main/shared/colour-vector'
 import ErrorCard from '../../services/ErrorCard.vue'
 import { useLessonStore } from '../../services/lesson-store'
 import { openForLesson } from '../../services/lessons'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
-import { useWatchedSearch } from '../data/watch/use-watched-search'
 import LessonAside from '../live/LessonAside.vue'
 import LessonSearch from './LessonSearch.vue'
+import { useLessonSearch } from './use-lesson-search'
 
 /** The screen of a lesson with the picture `search`. Without such a lesson, it leads to Learn. */
 const { t } = useI18n()
@@ -23,16 +22,7 @@ const isWalking = ref(false)
 const hasSteps = computed(() => lesson.onSearch?.part === 'do' || lesson.onSearch?.part === 'keep')
 openForLesson(isDrawerOpen, () => lesson.onSearch)
 
-const watched = computed(() => lesson.onSearch?.scene?.watch)
-const input = computed(() => {
-  if (watched.value === undefined) return undefined
-  const { tableId, colour, count, efSearch } = watched.value
-  return { tableId, like: { values: [...(vectorOfColour(colour) ?? [])] }, count, efSearch }
-})
-const { search, error, record } = useWatchedSearch(
-  () => input.value,
-  () => isInView.value,
-)
+const { watched, search, error, record } = useLessonSearch(() => isInView.value)
 
 const isWithoutLesson = () => isInView.value && lesson.onSearch === undefined
 watch(

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { ChevronRight } from '@lucide/vue'
-import { computed, onDeactivated, ref, shallowRef, watch } from 'vue'
+import { computed, onDeactivated } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LessonPart, LessonProgress, LessonText } from '../../../src-main/lessons/lesson'
+import type { LessonPart, LessonProgress } from '../../../src-main/lessons/lesson'
 import { labChallenges } from '../../../src-main/shared/lab-challenges'
 import { useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'
@@ -10,6 +10,7 @@ import { errorWords } from '../../services/error-words'
 import { useLessonStore } from '../../services/lesson-store'
 import { useAddStoresText, useLessonText, useOpenChallenge, useStartLesson } from '../../services/lessons'
 import ActionButton from '../../ui/ActionButton.vue'
+import { useLessonSteps } from './use-lesson-steps'
 
 /** A lesson in four parts. The cluster shows whether a guess was right. */
 const { progress, canContinue = true } = defineProps<{
@@ -29,19 +30,15 @@ const nextLesson = computed(() => store.lessons.find(({ number }) => number === 
 /** 0 until the list has arrived. */
 const count = computed(() => store.lessons.length)
 const addStoresText = useAddStoresText()
-/** Explained until the cluster has shown the answer. */
-const guess = shallowRef<{ readonly isRight: boolean; readonly because: LessonText }>()
-const isAsking = ref(false)
-/** The program has not reported yet what follows. */
-const passed = shallowRef<LessonProgress>()
+const { guess, isAsking, isReady, answer, proceed, ask } = useLessonSteps(
+  () => progress,
+  () => canContinue,
+)
 
 const textOf = useLessonText()
 const start = useStartLesson()
 const openChallenge = useOpenChallenge()
 const at = computed(() => parts.indexOf(progress.part))
-const isReady = computed(
-  () => canContinue && progress.state === 'waiting' && !isAsking.value && passed.value !== progress,
-)
 const toNext = computed(() => {
   const { lessonId } = nextLesson.value ?? {}
   const text = addStoresText(nextLesson.value) ?? t('live.lesson.nextLesson')
@@ -62,33 +59,12 @@ const canGoOn = computed(
     progress.state === 'done' ||
     (isReady.value && (progress.question === undefined || guess.value !== undefined)),
 )
-watch([() => progress.part, () => progress.say.en], ([part], [before]) => {
-  if (part === before || part !== 'do') guess.value = undefined
-})
-
 if (store.lessons.length === 0) void runAction(t('screen.learn'), store.loadList)
-
-function answer(isRight: boolean, because: LessonText): void {
-  guess.value = { isRight, because }
-  void ask(proceed)
-}
-
-async function proceed(): Promise<void> {
-  const from = progress
-  await lessons.next.mutate()
-  passed.value = from
-}
 
 // Then the cluster is repaired.
 onDeactivated(() => {
   if (['done', 'failed'].includes(progress.state) && !isAsking.value) void ask(() => lessons.stop.mutate())
 })
-
-async function ask(work: () => Promise<unknown>): Promise<void> {
-  isAsking.value = true
-  await runAction(textOf(progress.title), work)
-  isAsking.value = false
-}
 </script>
 
 <template>

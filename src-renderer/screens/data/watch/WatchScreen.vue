@@ -2,7 +2,6 @@
 import { watchDebounced } from '@vueuse/core'
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { useKeyLineStore } from '../../../services/key-line-store'
 import { useOverviewStore } from '../../../services/overview-store'
@@ -11,11 +10,9 @@ import ActionButton from '../../../ui/ActionButton.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
 import { useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
-import { searchSubjectOf } from '../vectors/use-vector-search'
-import { useVectorWords } from '../vectors/use-vector-words'
-import { FIRST_COLOUR, useVectorAddress } from '../vectors/vector-address'
+import { useSearchInput } from './use-search-input'
 import { useWatchedSearch } from './use-watched-search'
-import { MISSING_SEARCH, useWatchAddress } from './watch-address'
+import { useWatchAddress } from './watch-address'
 import WatchFrame from './WatchFrame.vue'
 import WatchView from './WatchView.vue'
 
@@ -25,28 +22,9 @@ const tables = useTablesStore()
 const line = useKeyLineStore()
 const overview = useOverviewStore()
 const isInView = useInView()
-const { tableId, efSearch, regionId, isExample, leave } = useWatchAddress()
-const { subject, count } = useVectorAddress()
-const words = useVectorWords()
+const { tableId, leave } = useWatchAddress()
 
-const table = computed(() => {
-  const { name = '', vectorIndex: index } = tables.tablesById.get(tableId.value) ?? {}
-  return index && { tableId: tableId.value, name, index }
-})
-const isColours = computed(() => table.value !== undefined && isColourTable(table.value))
-/** Undefined if the address has no valid query for a vector table. */
-const input = computed(() => {
-  const example = isExample.value && isColours.value ? MISSING_SEARCH : undefined
-  const typed = example?.subject ?? subject.value ?? (isColours.value ? FIRST_COLOUR : undefined)
-  const like = words.attempt(() => table.value && typed && searchSubjectOf(table.value, typed)).value
-  if (like === undefined) return undefined
-  const choices = {
-    count: example?.count ?? count.value,
-    efSearch: efSearch.value ?? example?.efSearch,
-    regionId: regionId.value,
-  }
-  return { tableId: tableId.value, like: 'values' in like ? { values: [...like.values] } : like, ...choices }
-})
+const { table, isColours, input } = useSearchInput(tableId)
 const { search, waiting, error, record } = useWatchedSearch(
   () => input.value,
   () => isInView.value,

@@ -1,0 +1,36 @@
+import type { Ref } from 'vue'
+import { computed } from 'vue'
+import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import { useTablesStore } from '../../../services/tables-store'
+import { searchSubjectOf } from '../vectors/use-vector-search'
+import { useVectorWords } from '../vectors/use-vector-words'
+import { FIRST_COLOUR, useVectorAddress } from '../vectors/vector-address'
+import { MISSING_SEARCH, useWatchAddress } from './watch-address'
+
+/** The search that the address asks of a table. */
+export function useSearchInput(tableId: Readonly<Ref<number>>) {
+  const tables = useTablesStore()
+  const { efSearch, regionId, isExample } = useWatchAddress()
+  const { subject, count } = useVectorAddress()
+  const words = useVectorWords()
+
+  const table = computed(() => {
+    const { name = '', vectorIndex: index } = tables.tablesById.get(tableId.value) ?? {}
+    return index && { tableId: tableId.value, name, index }
+  })
+  const isColours = computed(() => table.value !== undefined && isColourTable(table.value))
+  /** Undefined if the address has no valid query for a vector table. */
+  const input = computed(() => {
+    const example = isExample.value && isColours.value ? MISSING_SEARCH : undefined
+    const typed = example?.subject ?? subject.value ?? (isColours.value ? FIRST_COLOUR : undefined)
+    const like = words.attempt(() => table.value && typed && searchSubjectOf(table.value, typed)).value
+    if (like === undefined) return undefined
+    const choices = {
+      count: example?.count ?? count.value,
+      efSearch: efSearch.value ?? example?.efSearch,
+      regionId: regionId.value,
+    }
+    return { tableId: tableId.value, like: 'values' in like ? { values: [...like.values] } : like, ...choices }
+  })
+  return { table, isColours, input }
+}

@@ -1,0 +1,63 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { ruleOf } from '../../../src-main/shared/lab-rules'
+import { useLabStore } from '../../services/lab-store'
+import { newsOf, placeAfter, RegionTimeline } from './run-picture'
+import { useLabCursor } from './use-lab-cursor'
+import { useLabStage } from './use-lab-stage'
+import { useLabWords } from './use-lab-words'
+
+/** The picture and the headline of the open run at its cursor. It also places the cursor when a run opens. */
+export function useLabScene() {
+  const { t } = useI18n()
+  const lab = useLabStore()
+  const { actionLabel, newsText } = useLabWords()
+
+  const branch = computed(() => lab.branch)
+  /** Until it is done, the stage shows the branch from before. */
+  const isSimulating = computed(() => branch.value?.state === 'running')
+  const timeline = computed(() => lab.region && new RegionTimeline(lab.region))
+  const news = computed(() =>
+    branch.value === undefined || timeline.value === undefined
+      ? []
+      : newsOf(branch.value, timeline.value, lab.region?.messages ?? [], lab.recording?.clusters ?? []),
+  )
+  /** The events that have a text for users. */
+  const readable = computed(() => news.value.filter((each) => newsText(each, branch.value?.violation) !== undefined))
+  const stops = computed(() => [...new Set(readable.value.map(({ event }) => event))])
+  const event = computed(() => lab.position.event)
+  const stage = useLabStage(() => ({
+    branch: branch.value?.name ?? '',
+    timeline: timeline.value,
+    clusters: lab.recording?.clusters ?? [],
+    actions: branch.value?.actions ?? [],
+    event: event.value,
+  }))
+
+  const headline = computed(() => {
+    const { violation, lastEvent = 0 } = branch.value ?? {}
+    if (isSimulating.value && lab.view?.run?.pausedAfter !== undefined) return t('lab.waiting')
+    if (isSimulating.value) return t('lab.simulating', { events: lastEvent })
+    if (violation?.event === event.value + 1) return t('lab.soon', { news: t(`lab.broken.${ruleOf(violation)}`) })
+    const until = placeAfter(news.value, event.value, (each) => each.event)
+    for (let place = until - 1; place >= 0; place -= 1) {
+      const last = news.value[place]
+      if (last === undefined) break
+      // Of one event, the first is the most important.
+      const first = placeAfter(news.value, last.event - 1, (each) => each.event)
+      const ofEvent = news.value.slice(first, place + 1)
+      const actions = ofEvent.filter(({ kind }) => kind === 'action').map(({ text = '' }) => actionLabel(text))
+      if (actions.length > 0 && ofEvent[0]?.kind === 'action') return t('lab.youDid', { action: actions.join(' · ') })
+      const text = ofEvent.map((each) => newsText(each, branch.value?.violation)).find((each) => each !== undefined)
+      if (text !== undefined) return text
+      place = first
+    }
+    return t('lab.started')
+  })
+
+  useLabCursor(
+    () => readable.value,
+    () => news.value.find(({ replica }) => replica?.role === 'leader')?.event,
+  )
+  return { branch, isSimulating, timeline, news, stops, event, stage, headline }
+}
