@@ -89,6 +89,11 @@ export const routes: RouteRecordRaw[] = [
     name: 'watch-search',
     component: () => import('../screens/data/watch/WatchScreen.vue'),
   },
+  {
+    path: '/data/colours/watch',
+    name: 'watch-colours',
+    component: () => import('../screens/data/watch/ColoursLink.vue'),
+  },
   { path: '/regions', name: 'regions', component: () => import('../screens/regions/RegionsScreen.vue') },
   {
     path: '/regions/:regionId(\\d+)',
