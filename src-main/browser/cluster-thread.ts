@@ -1,26 +1,31 @@
 import { createApi } from '../api/api'
-import { RealClock } from '../env'
+import { RealClock, SeededRandom } from '../env'
+import { SimulatedDisk } from '../env/simulated'
 import { openSandbox } from '../session/open-sandbox'
 import { openAtStart, readStartOptions } from '../session/start-options'
-import type { CarriedRequest, ResponseHead } from './messages'
+import type { CarriedRequest, ResponseHead, RestMessage } from './messages'
 import type { BrowserStorage } from './open-browser-disk'
 import { openBrowserDisk } from './open-browser-disk'
+import { RestingClock } from './resting-clock'
 import { thisTab } from './this-tab'
 
 const HOME = '/home'
 
-/** Opens the last cluster. @returns takes requests of the page */
-export async function serveCluster(): Promise<(request: CarriedRequest) => void> {
-  const kept = await openBrowserDisk(navigator.storage as unknown as BrowserStorage, new RealClock())
-  const sandbox = await openSandbox(thisTab(kept), { userDataDirectory: HOME })
-  if (kept.notKept !== undefined) sandbox.session.warn(kept.notKept)
-  const api = createApi({
+const apiOf = (sandbox: Awaited<ReturnType<typeof openSandbox>>) =>
+  createApi({
     sandbox,
     // The file server has them.
     assets: () => Promise.resolve(undefined),
     // eslint-disable-next-line no-console -- a tab has no other log
     report: (error, where) => console.error(`${where}:`, error),
   })
+
+/** Opens the last cluster. @returns takes requests of the page */
+export async function serveCluster(): Promise<(request: CarriedRequest) => void> {
+  const kept = await openBrowserDisk(navigator.storage as unknown as BrowserStorage, new RealClock())
+  const sandbox = await openSandbox(thisTab(kept), { userDataDirectory: HOME })
+  if (kept.notKept !== undefined) sandbox.session.warn(kept.notKept)
+  const api = apiOf(sandbox)
   const surroundings = { environment: {}, workingDirectory: HOME, userDataDirectory: HOME }
   const started =
     kept.notKept === undefined
@@ -34,6 +39,15 @@ export async function serveCluster(): Promise<(request: CarriedRequest) => void>
   // The page shows errors.
   started.catch(() => undefined)
   return (request) => void answer(api.handle, request)
+}
+
+/** Never touches the browser's storage. @returns takes messages of an embedded page */
+export async function serveTemporary(): Promise<(message: CarriedRequest | RestMessage) => void> {
+  const clock = new RestingClock(new RealClock())
+  // Only simulated faults are random.
+  const disk = new SimulatedDisk({ random: new SeededRandom(0) })
+  const api = apiOf(await openSandbox(thisTab({ disk, notKept: undefined }, clock), { userDataDirectory: HOME }))
+  return (message) => ('isResting' in message ? clock.rest(message.isResting) : void answer(api.handle, message))
 }
 
 async function answer(

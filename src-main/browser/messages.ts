@@ -4,6 +4,14 @@ import type { ProcessEvent } from '../workbench/run-events'
 /** The name of the Lab's threads. */
 export const LAB = 'lab'
 
+/** The name of the cluster's thread in an embedded page. It keeps nothing, and opens no cluster by itself. */
+export const TEMPORARY = 'temporary'
+
+/** From an embedded page: whether the time of its cluster stands still. */
+export interface RestMessage {
+  readonly isResting: boolean
+}
+
 /** From the page: a request with a port for its response. */
 export interface CarriedRequest {
   readonly url: string

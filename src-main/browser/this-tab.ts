@@ -4,7 +4,7 @@ import { openMemoryEngine } from '../cluster/open-memory-engine'
 import { InlineNodeHandle } from '../cluster/node/inline-node-handle'
 import { createNode } from '../cluster/node/node-runtime'
 import { program } from '../cluster/program'
-import type { Env } from '../env'
+import type { Clock, Env } from '../env'
 import { RealClock, SeededRandom } from '../env'
 import { SimulatedNetwork } from '../env/simulated'
 import { LocalNetwork } from '../rpc/local-network'
@@ -21,8 +21,7 @@ import { startLabThread } from './start-lab-thread'
  *
  * @param kept see {@link openBrowserDisk}
  */
-export function thisTab({ disk, notKept }: BrowserDisk): Machine {
-  const clock = new RealClock()
+export function thisTab({ disk, notKept }: BrowserDisk, clock: Clock = new RealClock()): Machine {
   const random = new SeededRandom(crypto.getRandomValues(new Uint8Array(16)))
   const env: Env = { clock, random, disk, network: new SimulatedNetwork(), memory: memoryOfTab }
   const network = new LocalNetwork(clock)

@@ -1,7 +1,7 @@
 import './node/globals'
 import { serveLab } from '../lab/serve-lab'
-import { serveCluster } from './cluster-thread'
-import { LAB } from './messages'
+import { serveCluster, serveTemporary } from './cluster-thread'
+import { LAB, TEMPORARY } from './messages'
 
 // One file for all threads: most of it is for both, and a second one would cost the first visit another round trip.
 
@@ -15,7 +15,11 @@ interface WorkerScope {
 const scope = self as unknown as WorkerScope
 
 const receive: Promise<(message: never) => void> =
-  scope.name === LAB ? Promise.resolve(serveLab((message) => scope.postMessage(message))) : serveCluster()
+  scope.name === LAB
+    ? Promise.resolve(serveLab((message) => scope.postMessage(message)))
+    : scope.name === TEMPORARY
+      ? serveTemporary()
+      : serveCluster()
 
 // The page then says that the program does not answer.
 receive.catch(reportError)

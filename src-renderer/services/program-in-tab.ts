@@ -1,4 +1,4 @@
-import type { CarriedRequest, ResponseHead } from '../../src-main/browser/messages'
+import type { CarriedRequest, ResponseHead, RestMessage, TEMPORARY } from '../../src-main/browser/messages'
 import workerUrl from '../../src-main/browser/worker?worker&url'
 import type { FetchFromProgram } from './api-client'
 import { trustedScript } from './trusted-script'
@@ -7,7 +7,18 @@ import { trustedScript } from './trusted-script'
 export function startInTab(): FetchFromProgram {
   // Firefox would ask the user at the first visit.
   if ('userAgentData' in navigator) void navigator.storage?.persist()
-  const worker = new Worker(trustedScript(workerUrl), { type: 'module', name: 'cluster' })
+  return fetchFrom(startWorker('cluster'))
+}
+
+/** Starts the program of an embedded page, which keeps nothing and has no cluster yet. */
+export function startTemporary(): { readonly fetch: FetchFromProgram; readonly rest: (isResting: boolean) => void } {
+  const worker = startWorker('temporary' satisfies typeof TEMPORARY)
+  return { fetch: fetchFrom(worker), rest: (isResting) => worker.postMessage({ isResting } satisfies RestMessage) }
+}
+
+const startWorker = (name: string) => new Worker(trustedScript(workerUrl), { type: 'module', name })
+
+function fetchFrom(worker: Worker): FetchFromProgram {
   // The browser may keep this page for its Back button. The worker would then keep the cluster from the next visit.
   window.addEventListener('pagehide', ({ persisted }) => persisted && worker.terminate())
   window.addEventListener('pageshow', ({ persisted }) => persisted && window.location.reload())

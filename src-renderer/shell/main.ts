@@ -1,3 +1,4 @@
+import { onWebsite } from '../services/commands/platform'
 import { connectProgram } from '../services/program'
 import '../ui/tokens.css'
 import '../ui/base.css'
@@ -11,6 +12,11 @@ function reloadOnce(thrown: unknown): never {
   throw thrown
 }
 
-// On the website, the cluster starts while the browser loads the page.
-const [program, { openPage }] = await Promise.all([connectProgram(), import('./open-page').catch(reloadOnce)])
-await openPage(program)
+if (onWebsite() && new URLSearchParams(window.location.search).has('embed')) {
+  const { openEmbed } = await import('./embed/open-embed').catch(reloadOnce)
+  await openEmbed()
+} else {
+  // On the website, the cluster starts while the browser loads the page.
+  const [program, { openPage }] = await Promise.all([connectProgram(), import('./open-page').catch(reloadOnce)])
+  await openPage(program)
+}

@@ -11,7 +11,14 @@ import StageClient from './StageClient.vue'
 import StageMessage from './StageMessage.vue'
 import StoreCard from './StoreCard.vue'
 import { logColumns } from './log-columns'
-import { layOutCompactStage, layOutStage, linkBetween, storesBeside, straightLink } from './stage-layout'
+import {
+  layOutCompactStage,
+  layOutFittedStage,
+  layOutStage,
+  linkBetween,
+  storesBeside,
+  straightLink,
+} from './stage-layout'
 import type { Point } from './stage-layout'
 import type { StageHeartbeat, StageMessageView, StageRequest, StageStore, StageLink } from './stage-view'
 
@@ -28,6 +35,7 @@ const {
   isReadOnly = false,
   hasStraightLinks = false,
   compactHeight = undefined,
+  isFitted = false,
 } = defineProps<{
   stores: readonly StageStore[]
   /** Whose logs are aligned; of the same stores. */
@@ -46,6 +54,8 @@ const {
   hasStraightLinks?: boolean
   /** The height of cards in px, for a stage that is only as high as they need. */
   compactHeight?: number | undefined
+  /** It shrinks instead of scrolling, and has no tools. */
+  isFitted?: boolean
 }>()
 const emit = defineEmits<{ split: [storeIds: readonly number[]] }>()
 
@@ -59,7 +69,7 @@ const { width, height } = useElementSize(useTemplateRef<HTMLElement>('scroller')
 const layout = computed(() => {
   const storeIds = stores.map(({ storeId }) => storeId)
   if (compactHeight !== undefined) return layOutCompactStage(storeIds, width.value, compactHeight)
-  return layOutStage(storeIds, { width: width.value, height: height.value })
+  return (isFitted ? layOutFittedStage : layOutStage)(storeIds, { width: width.value, height: height.value })
 })
 /** Then only the stage itself can get the focus, to scroll by keyboard. */
 const hasNoControls = computed(() => stores.every(({ card }) => card.shown !== undefined && card.actions.length === 0))
@@ -162,7 +172,12 @@ function openMenu(event: MouseEvent | KeyboardEvent): void {
 </script>
 
 <template>
-  <div class="stage column" :class="{ compact: compactHeight }" role="group" :aria-label="label ?? t('live.stage')">
+  <div
+    class="stage column"
+    :class="{ compact: compactHeight, fitted: isFitted }"
+    role="group"
+    :aria-label="label ?? t('live.stage')"
+  >
     <slot name="picture">
       <div
         ref="scroller"
@@ -262,7 +277,7 @@ function openMenu(event: MouseEvent | KeyboardEvent): void {
         </div>
       </div>
     </slot>
-    <div v-if="!compactHeight" class="tools flex rigid"><slot /></div>
+    <div v-if="!compactHeight && !isFitted" class="tools flex rigid"><slot /></div>
   </div>
 </template>
 
@@ -293,6 +308,11 @@ function openMenu(event: MouseEvent | KeyboardEvent): void {
 
 .compact .scroller {
   min-height: var(--least);
+}
+
+.fitted .scroller {
+  min-height: 0;
+  overflow: hidden;
 }
 
 .splitting {

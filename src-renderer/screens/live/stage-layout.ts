@@ -9,6 +9,8 @@ export interface Box extends Point {
   readonly height: number
   /** The rows are so close that links leave the upper card at its sides. */
   readonly hasCorners?: boolean
+  /** Links between rows are so flat that two messages fit only side by side, in the middle. */
+  readonly hasFlatLinks?: boolean
 }
 
 export interface StoreBox extends Box {
@@ -102,6 +104,31 @@ export function layOutStage(storeIds: readonly number[], available: StageSize): 
   return { width, height, leastHeight, scale, places, you: { ...you, y } }
 }
 
+/** The least sizes of a stage that shrinks instead of scrolling. Rows are `rowHeight` apart. */
+const FITTED = { width: 580, card: 208, margin: 10, rowHeight: 170, closeRowHeight: 142 }
+
+/** As {@link layOutStage}, but the whole picture is visible, however small the space is. */
+export function layOutFittedStage(storeIds: readonly number[], available: StageSize): StageLayout {
+  const usual = layOutStage(storeIds, available)
+  if (available.width === 0 || (available.width >= FITTED.width && available.height >= usual.leastHeight)) return usual
+  const rows = 1 + Math.ceil((storeIds.length - 1) / 2)
+  const card = { width: FITTED.card, height: CARD.smallHeight, hasFlatLinks: true }
+  const oneRow = card.height + 2 * FITTED.margin
+  const leastHeight = oneRow + (rows - 1) * (rows > 2 ? FITTED.closeRowHeight : FITTED.rowHeight)
+  const scale = Math.min(1, available.width / FITTED.width, available.height / leastHeight)
+  const width = Math.min(available.width / scale, FITTED.width + FITTED.card)
+  const height = Math.min(available.height / scale, Math.max(WIDE.height, leastHeight))
+  const you = { ...YOU, x: FITTED.margin, y: ABOVE_YOU }
+  const places = storeIds.map((storeId, at) => {
+    // The last of three rows is narrower, so that its links to the top remain visible.
+    const margin = rows === 3 && at > 2 ? (width - MOST_GAP) / 2 - card.width : FITTED.margin
+    const top = Math.max((width - card.width) / 2, you.x + you.width + WIDE.wantedGap)
+    const x = at === 0 ? top : at % 2 === 1 ? margin : width - margin - card.width
+    return { storeId, ...card, x, y: FITTED.margin + (Math.ceil(at / 2) * (height - oneRow)) / Math.max(1, rows - 1) }
+  })
+  return { width, height, leastHeight, scale, places, you }
+}
+
 /** Between the rows of a compact stage. With more than two rows, messages must fit there. */
 const COMPACT = { card: 208, margin: 14, gapY: 26, messageGapY: 40 }
 
@@ -135,6 +162,7 @@ export interface LinkShape {
 export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
   const isAbove = Math.abs(from.y - to.y) > from.height
   if (isAbove && from.hasCorners === true) return shapeOf(corner(from, to, lane), 0.3)
+  if (isAbove && from.hasFlatLinks === true && lane !== 0) return shapeOf(vertical(from, to, lane), 0.5)
   const gap = Math.abs(from.x - to.x) - from.width
   const isClose = !isAbove && gap <= TIGHT.gap
   // Only large cards have room above them.

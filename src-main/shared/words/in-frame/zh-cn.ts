@@ -1,0 +1,12 @@
+import type { Texts } from '../messages'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  open: '在沙盒中打开',
+  openHint: '在新标签页中打开 DingoDB Store Sandbox',
+  toStart: '回到开头',
+  step: '第 {step} 步，共 {count} 步',
+  loading: '正在加载…',
+  unknown: '这个地址不能嵌入。请在运行、课程、向量搜索或“动手写 Raft”的某一步中使用“复制嵌入代码”。',
+  withoutStep: '{title}。没有这一步，下面的运行就会失败。',
+}

@@ -1,0 +1,33 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
+import template from '../../../resources/raft/my-raft.mjs?raw'
+import { runnableCourseCode, shownCourseCode } from '../../../src-main/shared/raft-course/course-code'
+import { courseSteps } from '../../../src-main/shared/raft-course/course-steps'
+import { courseTasksEn } from '../../../src-main/shared/words/raft-course/tasks-en'
+import { courseTasksZhCN } from '../../../src-main/shared/words/raft-course/tasks-zh-cn'
+import type { CourseOutcome } from '../../screens/learn/course/use-course-test'
+import { testCourseCode } from '../../screens/learn/course/use-course-test'
+import EmbedFrame from './EmbedFrame.vue'
+import EmbedRaft from './EmbedRaft.vue'
+
+/** A step of "Build your own Raft": the run that fails without it. The end of the course shows the last step. */
+const { t, locale } = useI18n()
+const step = Math.max(1, Math.min(courseSteps.length, Math.trunc(Number(useRoute().query['step'])) || 1))
+const opening = computed(() => {
+  const { id } = courseSteps[step - 1] ?? {}
+  const title = id && (locale.value === 'zh-CN' ? courseTasksZhCN : courseTasksEn)[id].title
+  return t('inFrame.withoutStep', { title: t('raftCourse.step', { step, title }) })
+})
+
+const position = ref(0)
+const outcome = shallowRef<CourseOutcome>()
+const starter = runnableCourseCode(template, shownCourseCode(template, step, { bodies: {}, done: [] }).code)
+void testCourseCode(starter, step, new AbortController().signal).then((tested) => (outcome.value = tested))
+</script>
+
+<template>
+  <EmbedRaft v-if="outcome?.result?.recording" v-model="position" :recording="outcome.result.recording" :opening />
+  <EmbedFrame v-else :error="outcome?.error?.serialize()" />
+</template>

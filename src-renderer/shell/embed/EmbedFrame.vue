@@ -1,0 +1,96 @@
+<script setup lang="ts">
+import { ExternalLink } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
+import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import { errorWords } from '../../services/error-words'
+import { notice } from '../../services/notice'
+import LoadingNote from '../../ui/LoadingNote.vue'
+
+/** All that an embedded page shows: a picture, a text, buttons, and a link to the current address on the website. */
+const { text = undefined, error = undefined } = defineProps<{
+  /** Undefined while it loads. */
+  text?: string | undefined
+  /** Replaces the text. */
+  error?: SerializedSandboxError | undefined
+  /** For a paragraph instead of a headline. */
+  isLong?: boolean
+}>()
+
+const { t } = useI18n()
+const route = useRoute()
+const link = computed(() => `${window.location.pathname}#${route.fullPath}`)
+const failure = computed(() => {
+  const shown = error ?? (notice.value?.kind === 'error' ? notice.value.error : undefined)
+  return shown && errorWords(t, shown).why
+})
+</script>
+
+<template>
+  <main class="embed column full-height" :aria-busy="text === undefined && !failure">
+    <div class="picture column" :class="{ canvas: text === undefined && !failure }">
+      <LoadingNote v-if="text === undefined && !failure" class="loading" :text="t('inFrame.loading')" />
+      <slot v-else-if="text !== undefined" />
+    </div>
+    <p v-if="failure" class="text alarm breaks copyable" role="alert">{{ failure }}</p>
+    <p v-else class="text breaks copyable" :class="isLong ? 'long' : 'medium'" aria-live="polite">{{ text }}</p>
+    <footer class="row wrap gap-1 rigid">
+      <slot name="buttons" />
+      <a
+        class="inline-row gap-1 small nowrap"
+        :href="link"
+        target="_blank"
+        rel="noopener"
+        :title="t('inFrame.openHint')"
+      >
+        {{ t('inFrame.open') }}<ExternalLink :size="12" aria-hidden="true" />
+      </a>
+    </footer>
+  </main>
+</template>
+
+<style scoped>
+.embed {
+  gap: 6px;
+  padding: 8px;
+  overflow: auto;
+}
+
+.picture {
+  flex: 1 0 140px;
+  min-height: 0;
+}
+
+.loading {
+  margin: auto;
+}
+
+/* Two lines, so that the picture keeps its size from step to step. */
+.text {
+  display: grid;
+  flex: none;
+  align-content: center;
+  min-height: 2.6em;
+  padding: 0 4px;
+  font-size: clamp(14px, 2.2vmin + 5px, 19px);
+  line-height: 1.3;
+}
+
+.long {
+  min-height: 3.9em;
+  font-size: clamp(13px, 1.6vmin + 6px, 17px);
+}
+
+a {
+  min-height: 24px;
+  margin-left: auto;
+  padding: 0 4px;
+  color: var(--color-accent);
+}
+
+/* A button that is really disabled would lose the keyboard's focus. */
+footer :deep([aria-disabled='true']) {
+  opacity: 0.5;
+}
+</style>

@@ -1,0 +1,23 @@
+<script setup lang="ts">
+import type { useLabStage } from '../../screens/lab/use-lab-stage'
+import LiveStage from '../../screens/live/LiveStage.vue'
+import EmbedStage from './EmbedStage.vue'
+
+defineProps<{ stage: ReturnType<typeof useLabStage> }>()
+</script>
+
+<template>
+  <EmbedStage>
+    <LiveStage
+      :stores="stage.stores.value"
+      :replicas="stage.replicas.value"
+      :links="stage.links.value"
+      :messages="stage.messages.value"
+      :request="stage.request.value"
+      :own-index="undefined"
+      :is-splitting="false"
+      is-read-only
+      is-fitted
+    />
+  </EmbedStage>
+</template>

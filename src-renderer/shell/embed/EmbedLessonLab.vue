@@ -1,0 +1,13 @@
+<script setup lang="ts">
+import { useLabScene } from '../../screens/lab/use-lab-scene'
+import { useLabStore } from '../../services/lab-store'
+import EmbedLabStage from './EmbedLabStage.vue'
+
+/** The picture of a lesson in the Lab. */
+void useLabStore().load()
+const { stage } = useLabScene()
+</script>
+
+<template>
+  <EmbedLabStage :stage />
+</template>

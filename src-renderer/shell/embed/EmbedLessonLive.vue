@@ -1,0 +1,76 @@
+<script setup lang="ts">
+import { useElementSize } from '@vueuse/core'
+import { computed, useTemplateRef, watch } from 'vue'
+import LessonRanges from '../../screens/live/LessonRanges.vue'
+import LiveStage from '../../screens/live/LiveStage.vue'
+import TransactionPicture from '../../screens/live/TransactionPicture.vue'
+import { useLiveRegion } from '../../screens/live/use-live-region'
+import { useLiveRequest } from '../../screens/live/use-live-request'
+import { useStageView } from '../../screens/live/use-stage-view'
+import { useTransaction } from '../../screens/live/use-transaction'
+import { useVote } from '../../screens/live/use-vote'
+import { useLessonStore } from '../../services/lesson-store'
+import { useLiveStore } from '../../services/live-store'
+import EmbedStage from './EmbedStage.vue'
+
+/** The picture of a lesson on the cluster. */
+const live = useLiveStore()
+const lesson = useLessonStore()
+const request = useLiveRequest(() => lesson.onLive?.traceId)
+const region = useLiveRegion(() => lesson.onLive?.regionId)
+const view = useStageView(region, request, useVote(region))
+const transaction = useTransaction(region)
+watch(region.regionId, (id) => live.watchRegion(id), { immediate: true })
+
+/** In px: the least width at which the rows of a transaction are side by side. */
+const TRANSACTION_WIDTH = 760
+const room = useElementSize(useTemplateRef<HTMLElement>('room'))
+const whole = useElementSize(useTemplateRef<HTMLElement>('whole'))
+const fitted = computed(() => {
+  const scale = Math.min(1.4, room.width.value / TRANSACTION_WIDTH, room.height.value / (whole.height.value || 1))
+  return { width: `${TRANSACTION_WIDTH}px`, transform: `translate(-50%, -50%) scale(${scale})` }
+})
+</script>
+
+<template>
+  <EmbedStage>
+    <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" :table-id="region.tableId.value" />
+    <div v-if="transaction" ref="room" class="room canvas relative clipped">
+      <div ref="whole" class="transaction" :style="fitted">
+        <TransactionPicture
+          :title="transaction.title"
+          :cards="transaction.cards"
+          :keys="transaction.keys"
+          :columns="transaction.columns"
+          :second="transaction.second"
+          :state="view.request.value?.state ?? ''"
+        />
+      </div>
+    </div>
+    <LiveStage
+      v-else
+      :stores="view.stores.value"
+      :replicas="view.replicas.value"
+      :links="view.links.value"
+      :messages="view.messages.value"
+      :heartbeats="view.heartbeats.value"
+      :request="view.request.value"
+      :own-index="view.ownIndex.value"
+      :is-splitting="false"
+      is-read-only
+      is-fitted
+    />
+  </EmbedStage>
+</template>
+
+<style scoped>
+.room {
+  flex: 1;
+}
+
+.transaction {
+  position: absolute;
+  top: 50%;
+  left: 50%;
+}
+</style>

@@ -1,0 +1,29 @@
+<script setup lang="ts">
+import { computed, ref, watch } from 'vue'
+import type { RecordedSearch } from '../../../src-main/shared/model/watched-search'
+import { momentsOfSearch } from '../../screens/data/watch/search-moments'
+import { useWatchWords } from '../../screens/data/watch/watch-words'
+import EmbedSearchPicture from './EmbedSearchPicture.vue'
+import EmbedSteps from './EmbedSteps.vue'
+
+/** The search of a lesson. Its buttons are above the picture, as the lesson says. */
+const { search, isCompared } = defineProps<{ search: RecordedSearch; isCompared: boolean; hasSteps: boolean }>()
+
+const words = useWatchWords(() => ({ search, isColours: true }))
+const moments = computed(() => momentsOfSearch(search))
+const at = ref(0)
+watch([moments, () => isCompared], () => (at.value = isCompared ? moments.value.length - 1 : 0), { immediate: true })
+</script>
+
+<template>
+  <div v-if="hasSteps && !isCompared" class="steps row gap-1 rigid">
+    <EmbedSteps v-model="at" :stops="[...moments.keys()]" />
+  </div>
+  <EmbedSearchPicture :search :moments :at="hasSteps ? at : -1" :words />
+</template>
+
+<style scoped>
+.steps {
+  margin-bottom: 4px;
+}
+</style>

@@ -1,0 +1,34 @@
+<script setup lang="ts">
+import { computed, shallowRef } from 'vue'
+import { useRoute, useRouter } from 'vue-router'
+import type { RaftRecording } from '../../../src-main/own-raft/raft-recording'
+import { unpackLinked } from '../../../src-main/shared/links'
+import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import { SandboxError } from '../../../src-main/shared/sandbox-error'
+import { lastPosition } from '../../services/raft-branch'
+import { readLinkedRaft } from '../../services/raft-link'
+import EmbedFrame from './EmbedFrame.vue'
+import EmbedRaft from './EmbedRaft.vue'
+
+/** The run of a user's Raft that the address contains. */
+const route = useRoute()
+const router = useRouter()
+const recording = shallowRef<RaftRecording>()
+const error = shallowRef<SerializedSandboxError>()
+unpackLinked(String(route.query['run'] ?? ''))
+  .then((json) => (recording.value = readLinkedRaft(json).recording))
+  .catch((thrown: unknown) => (error.value = SandboxError.from(thrown).serialize()))
+
+const position = computed({
+  get() {
+    const last = recording.value === undefined ? 0 : lastPosition(recording.value)
+    return Math.max(0, Math.min(last, Math.trunc(Number(route.query['step'] ?? last)) || 0))
+  },
+  set: (step) => void router.replace({ query: { ...route.query, step } }),
+})
+</script>
+
+<template>
+  <EmbedRaft v-if="recording" v-model="position" :recording />
+  <EmbedFrame v-else :error />
+</template>

@@ -1,0 +1,28 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useLabAddress } from '../../screens/lab/use-lab-address'
+import { useLabScene } from '../../screens/lab/use-lab-scene'
+import { useLabStore } from '../../services/lab-store'
+import EmbedFrame from './EmbedFrame.vue'
+import EmbedLabStage from './EmbedLabStage.vue'
+import EmbedSteps from './EmbedSteps.vue'
+import { useEmbedProgram } from './use-embed-program'
+
+/** A run of the Lab. */
+const lab = useLabStore()
+useEmbedProgram()
+useLabAddress()
+const { timeline, stops, event, stage, headline } = useLabScene()
+const error = computed(() => lab.linkError ?? lab.error ?? lab.view?.error)
+/** After a wrong link, the Lab opens another run. */
+const isShown = computed(() => timeline.value !== undefined && error.value === undefined)
+</script>
+
+<template>
+  <EmbedFrame :text="isShown ? headline : undefined" :error>
+    <EmbedLabStage :stage />
+    <template v-if="isShown" #buttons>
+      <EmbedSteps :model-value="event" :stops @update:model-value="lab.goTo({ event: $event })" />
+    </template>
+  </EmbedFrame>
+</template>

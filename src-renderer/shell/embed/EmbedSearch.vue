@@ -1,0 +1,35 @@
+<script setup lang="ts">
+import { ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useSearchInput } from '../../screens/data/watch/use-search-input'
+import { useWatchedSearch } from '../../screens/data/watch/use-watched-search'
+import { useApiClient } from '../../services/api-client'
+import { runAction } from '../../services/commands/run-command'
+import { useTablesStore } from '../../services/tables-store'
+import EmbedFrame from './EmbedFrame.vue'
+import EmbedRecord from './EmbedRecord.vue'
+import { useEmbedProgram } from './use-embed-program'
+
+/** Creates the colours, and records the search of the address. */
+const { t } = useI18n()
+const client = useApiClient()
+const tables = useTablesStore()
+const { openCluster } = useEmbedProgram()
+const tableId = ref(0)
+const { table, input } = useSearchInput(tableId)
+const { search, error } = useWatchedSearch(
+  () => input.value,
+  () => true,
+)
+
+void runAction(t('screen.data'), async () => {
+  await openCluster()
+  tableId.value = await client.vectors.createColours.mutate()
+  await tables.load()
+})
+</script>
+
+<template>
+  <EmbedRecord v-if="search" :search />
+  <EmbedFrame v-else :text="table && !input ? t('watchSearch.noQuery') : undefined" :error />
+</template>

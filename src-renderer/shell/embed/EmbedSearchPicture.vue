@@ -1,0 +1,29 @@
+<script setup lang="ts">
+import type { RecordedSearch } from '../../../src-main/shared/model/watched-search'
+import type { SearchMoment } from '../../screens/data/watch/search-moments'
+import SearchPicture from '../../screens/data/watch/SearchPicture.vue'
+import type { WatchWords } from '../../screens/data/watch/watch-words'
+
+defineProps<{ search: RecordedSearch; moments: readonly SearchMoment[]; at: number; words: WatchWords }>()
+</script>
+
+<template>
+  <SearchPicture class="search" :search :moments :at :words />
+</template>
+
+<style scoped>
+.search {
+  flex: 1;
+  min-height: 0;
+}
+
+@media (max-height: 479px) {
+  figure.search {
+    padding: 2px 0;
+  }
+
+  .search :deep(> :not(.plot)) {
+    display: none;
+  }
+}
+</style>

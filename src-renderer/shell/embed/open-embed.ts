@@ -1,0 +1,57 @@
+import { until, useDocumentVisibility, useElementVisibility } from '@vueuse/core'
+import { createPinia } from 'pinia'
+import { computed, watch } from 'vue'
+import { createMemoryHistory, createRouter } from 'vue-router'
+import { themePreferences } from '../../../src-main/shared/preference-choices'
+import { apiClientKey, createApiClient } from '../../services/api-client'
+import { createTranslator, loadLanguage, resolveLanguage } from '../../services/i18n/i18n'
+import { startTemporary } from '../../services/program-in-tab'
+import { screenInViewKey } from '../../services/screen-in-view'
+import { createApp } from '../create-app'
+import { ThemeSwitch } from '../theme'
+import { embedRoutes } from './embed-routes'
+import EmbedApp from './EmbedApp.vue'
+
+/** Opens the page for an iframe: `?embed&theme=dark&lang=zh#/lab?example=…`. It does nothing until it is visible. */
+export async function openEmbed(): Promise<void> {
+  const root = document.documentElement
+  const options = new URLSearchParams(window.location.search)
+  const theme = themePreferences.find((known) => known === options.get('theme')) ?? 'system'
+  new ThemeSwitch(root, matchMedia('(prefers-color-scheme: dark)'), 'system').prefer(theme)
+  root.dataset['embed'] = ''
+  // The embedding page has given the frame another address.
+  window.addEventListener('hashchange', () => window.location.reload())
+
+  const [isOnScreen, visibility] = [useElementVisibility(root), useDocumentVisibility()]
+  const isInView = computed(() => isOnScreen.value && visibility.value === 'visible')
+  await until(isInView).toBe(true)
+
+  const app = createApp(EmbedApp)
+  app.use(createPinia())
+  app.provide(screenInViewKey, isInView)
+  // Runs of a user's Raft need no program.
+  let program: ReturnType<typeof startTemporary> | undefined
+  app.provide(
+    apiClientKey,
+    createApiClient((address, init) => {
+      program ??= startTemporary()
+      program.rest(!isInView.value)
+      return program.fetch(address, init)
+    }),
+  )
+  watch(isInView, (now) => program?.rest(!now))
+
+  const translator = createTranslator()
+  app.use(translator)
+  const wanted = resolveLanguage('system', [options.get('lang') ?? '', ...window.navigator.languages])
+  root.lang = translator.global.locale.value = await loadLanguage(translator, wanted).then(
+    () => wanted,
+    () => 'en' as const,
+  )
+
+  // A frame shares the history of the page around it.
+  const router = createRouter({ history: createMemoryHistory(), routes: embedRoutes })
+  await router.replace(window.location.hash.slice(1))
+  app.use(router)
+  app.mount(document.querySelector('#app') as Element)
+}

@@ -1,0 +1,22 @@
+import { until } from '@vueuse/core'
+import { useApiClient } from '../../services/api-client'
+import { useConnectionStore } from '../../services/connection-store'
+import { useSessionStore } from '../../services/session-store'
+import { followCluster } from '../follow-cluster'
+
+/** Starts the program of an embedded page, and follows its events. */
+export function useEmbedProgram() {
+  const client = useApiClient()
+  const session = useSessionStore()
+  const connected = useConnectionStore().connect()
+  followCluster()
+
+  /** Opens a cluster in memory. @throws API errors */
+  async function openCluster(): Promise<void> {
+    await connected
+    await client.session.open.mutate({ where: { kind: 'ephemeral' } })
+    await until(() => session.isRunning).toBe(true)
+  }
+
+  return { connected, openCluster }
+}
