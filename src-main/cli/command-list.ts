@@ -13,6 +13,9 @@ export interface ListedCommand {
   load(): Promise<Command>
 }
 
+/** The scripts of `completion` call the program with this word, which the help does not list. */
+export const COMPLETE = '__complete'
+
 /** In the order of the help. */
 export const commands: readonly ListedCommand[] = [
   {
@@ -326,5 +329,11 @@ export const commands: readonly ListedCommand[] = [
     words: 'FILE FILE',
     summary: 'compare two saved clusters: nodes, tables, regions',
     load: async () => (await import('./snapshot-commands')).snapshotCommands.diff,
+  },
+  {
+    path: ['completion'],
+    words: '[bash|zsh|fish]',
+    summary: 'print the script with which Tab completes commands, tables and regions',
+    load: async () => (await import('./completion/completion-command')).completionCommand,
   },
 ]

@@ -23,6 +23,8 @@ async function runCommand() {
   const program = '../../out/main/dingo-sandbox.cjs'
   // A build writes the page last.
   if (![program, '../../out/renderer/index.html'].every((path) => existsSync(new URL(path, import.meta.url)))) {
+    // Tab must not start a build.
+    if (first === '__complete') return
     const { buildWhenStale } = await import('../launcher/build.mjs')
     await buildWhenStale({ anyBuildWillDo: true })
   }

@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { helpOrVersion } from './help'
+import { programName } from './program-name'
 
 const STANDARD_OUTPUT = 1
 
@@ -15,7 +17,7 @@ function tryToPrint(text: string): boolean {
 }
 
 async function main(args: readonly string[]): Promise<void> {
-  const text = helpOrVersion(args)
+  const text = helpOrVersion(args, programName(process.env, join(__dirname, '..', '..'), process.cwd()))
   if (text !== undefined && tryToPrint(text)) return
   const { useCodeCache } = await import('./code-cache')
   useCodeCache(__dirname)

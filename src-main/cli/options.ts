@@ -1,17 +1,13 @@
 import { parseArgs } from 'node:util'
+import type { OptionHelp } from '../shared/help-layout'
 import { SandboxError } from '../shared/sandbox-error'
 
-export interface Option {
-  /** Without the dashes. */
-  readonly name: string
-  /** For the help, such as `FILE`. Without it, the option is a flag, which takes no value. */
-  readonly placeholder?: string
+export interface Option extends OptionHelp {
   /** The values that Tab offers, if the placeholder does not list them as `on|off` does. */
   readonly choices?: readonly string[]
   readonly repeatable?: boolean
   /** Still accepted, for scripts. */
   readonly formerName?: string
-  readonly help: string
 }
 
 export const helpOption: Option = { name: 'help', help: 'print this' }

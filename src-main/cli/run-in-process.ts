@@ -10,6 +10,7 @@ import { escapeOutput, watchCode } from '../env/real'
 import { startNodeThread } from '../lab/start-node-thread'
 import { signalHandler } from '../shared/signal-handler'
 import { exitStatus } from './command'
+import { COMPLETE } from './command-list'
 import { openWriter, readParts, withReadableError } from './file-streams'
 import { ProcessOutput, readLines, readWhole, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
 import { run } from './run'
@@ -77,7 +78,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     signal: interrupt.signal,
   }).finally(stopWatching)
   // Work that takes no signal would keep the process alive.
-  if (interrupt.signal.aborted) process.exit(status)
+  if (interrupt.signal.aborted || args[0] === COMPLETE) process.exit(status)
   return status
 }
 

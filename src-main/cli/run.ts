@@ -1,7 +1,7 @@
 import type { Command, CommandWorld } from './command'
 import { exitStatus, exitStatusOf, errorLine } from './command'
 import type { ListedCommand } from './command-list'
-import { commands } from './command-list'
+import { commands, COMPLETE } from './command-list'
 import { commandHelp, commandGroup, helpOrVersion } from './help'
 import { nearestName, helpOption, ParsedOptions, refused } from './options'
 
@@ -17,15 +17,18 @@ export async function run(args: readonly string[], world: CommandWorld): Promise
 
 async function runCommand(args: readonly string[], world: CommandWorld): Promise<number> {
   const [first, second, ...more] = args
+  if (first === COMPLETE) return (await import('./completion/answer-shell')).answerShell(args.slice(1), world)
   if (first === 'help' && second !== undefined) return runCommand([second, ...more, '--help'], world)
-  const text = helpOrVersion(args)
+  const text = helpOrVersion(args, world.program)
   if (text !== undefined) {
     await world.output.write(text)
     return exitStatus.ok
   }
   const { listed, command, options } = await parseCommand(args)
   if (options.flag('help')) {
-    await world.output.write(`${commandHelp(listed, { ...command, options: [...command.options, helpOption] })}\n`)
+    await world.output.write(
+      `${commandHelp(listed, { ...command, options: [...command.options, helpOption] }, world.program)}\n`,
+    )
     return exitStatus.ok
   }
   return command.run(options, world)

@@ -45,7 +45,9 @@ To see how transactions affect each other, give them names: "a: begin", "b: begi
 A line that fails does not end the command; its exit status is then 1. The transaction that the line belongs to cannot be
 committed any more: commit rolls it back. So does the end of the lines.
 --time shows the times of each transaction when it ends, without the time between its lines.
-The table must be for transactions: dingo-sandbox table create accounts --namespace x`
+The table must be for transactions:
+
+  dingo-sandbox table create accounts --namespace x`
 
 export const txnCommand: Command = {
   details: help,

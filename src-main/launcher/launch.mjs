@@ -2,10 +2,10 @@ import { buildWhenStale, checkPackages, UserError } from './build.mjs'
 import { findElectron, hasDisplay, hasElectron } from './electron.mjs'
 import { developInBrowser, developInWindow, openWindow, runServer } from './run.mjs'
 
-const usage = `npm start -- [options]     open the window, or serve the same screens to a browser
+const usage = `npm start -- [options]     open the window, or serve the screens to a browser
 npm run dev -- [options]   the same, but rebuild and reload on every change
 
-  --headless       serve the screens and print their address, but open neither a window nor a browser
+  --headless       serve the screens and print their address, but open nothing
   --port <number>  the port for the browser, 0 for any free port
   --print-runtime  print which Electron would be used, as JSON, and exit
   --help           print this and exit

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util'
 import type { UserEngine } from '../cluster/user-engine'
 import { userEngineFrom } from '../cluster/user-engine'
+import { optionsHelp, wrapHelp } from '../shared/help-layout'
 import { SandboxError } from '../shared/sandbox-error'
 import type { StartOptions } from '../session/start-options'
 import { readStartOptions, startOptionTypes } from '../session/start-options'
@@ -22,23 +23,34 @@ export type HeadlessCommand =
       readonly json: boolean
     }
 
+const serveOptions = [
+  { name: 'port', placeholder: 'N', help: 'the port to listen on (default: any free port)' },
+  {
+    name: 'host',
+    placeholder: 'ADDRESS',
+    help: 'the address to listen on (default: 127.0.0.1). With another address, other machines can open the screens, and everyone with the printed address has full access',
+  },
+  ...startOptionsUsage,
+  {
+    name: 'test-engine',
+    placeholder: 'PATH',
+    help: 'a storage engine of your own for the Workbench, which runs with your rights; repeatable',
+  },
+  { name: 'test-raft', placeholder: 'PATH', help: 'the same for a Raft of your own' },
+  { name: 'user-data-dir', placeholder: 'DIR', help: 'where preferences and the default workspace are stored' },
+  { name: 'open', help: 'open the screens in the default browser' },
+  { name: 'json', help: 'print the address as one line of JSON' },
+  { name: 'version', help: 'print the version' },
+  { name: 'help', help: 'print this' },
+]
+
 export const usage = `Runs a cluster and serves the screens to a browser on this machine.
 
 Usage: headless.cjs serve [options] [FILE]
 
-  FILE                 a run, a saved cluster or a list of engine operations to open instead of a cluster, or a link
+${wrapHelp('FILE is a run, a saved cluster or a list of engine operations to open instead of a cluster, or a link.')}
 
-  --port N             the port to listen on (default: any free port)
-  --host ADDRESS       the address to listen on (default: 127.0.0.1). With another address, other machines
-                       can open the screens, and everyone with the printed address has full access
-${startOptionsUsage}
-  --test-engine PATH   a storage engine of your own for the Workbench, which runs with your rights; repeatable
-  --test-raft PATH     the same for a Raft of your own
-  --user-data-dir DIR  where preferences and the default workspace are stored
-  --open               open the screens in the default browser
-  --json               print the address as one line of JSON
-  --version            print the version
-  --help               print this`
+${optionsHelp(serveOptions)}`
 
 /** @throws SandboxError INVALID_ARGUMENT */
 export function parseCommandLine(args: readonly string[]): HeadlessCommand {

@@ -37,6 +37,7 @@ export class CommandLine {
   readonly files = new Map<string, Uint8Array>()
   /** Arguments of the programs that commands have started. */
   readonly started: Array<readonly string[]> = []
+  program = 'dingo-sandbox'
   readonly environment: Record<string, string> = {}
   readonly connections: ConnectionOptions[] = []
   savedConnections: readonly KnownConnection[] = []
@@ -87,7 +88,7 @@ export class CommandLine {
     const stderr: string[] = []
     const world: CommandWorld = {
       environment: this.environment,
-      program: 'dingo-sandbox',
+      program: this.program,
       output: {
         write: (data) => {
           stdout.push(Buffer.from(data))

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { nearestName } from '../../src-main/cli/options'
 import { commands } from '../../src-main/cli/command-list'
+import { usage } from '../../src-main/server/command-line'
 import { CommandLine } from './support'
 
 describe('help', () => {
@@ -58,8 +59,29 @@ describe('help', () => {
     expect(stdout).not.toContain('region list')
   })
 
-  it('prints the version', async () => {
-    expect((await new CommandLine().run('--version')).stdout).toMatch(/\d+\.\d+\.\d+\n$/)
+  it.each(['dingo-sandbox', 'npx .', 'npx dingodb-store-sandbox'])('fits into 80 columns as "%s"', async (program) => {
+    const line = new CommandLine()
+    line.program = program
+    const lines = usage.split('\n')
+    for (const path of [[], ...commands.flatMap(({ path }) => [path, path.slice(0, 1)])]) {
+      const { stdout } = await line.run(...path, '--help')
+      expect(stdout).toContain(`Usage: ${program} `)
+      lines.push(...stdout.split('\n'))
+    }
+    expect(lines.filter(({ length }) => length > 80)).toEqual([])
+  })
+
+  it('loses no word when it breaks lines', async () => {
+    const joined = (text: string) => text.replace(/\s+/g, ' ')
+    for (const listed of commands) {
+      const { details = '', options } = await listed.load()
+      const printed = joined((await new CommandLine().run(...listed.path, '--help')).stdout)
+      for (const text of [details, ...options.map(({ help }) => help)]) expect(printed).toContain(joined(text))
+    }
+  })
+
+  it.each(['--version', '-v'])('prints the version for %s', async (option) => {
+    expect((await new CommandLine().run(option)).stdout).toMatch(/\d+\.\d+\.\d+\n$/)
   })
 })
 

@@ -32,6 +32,9 @@ export interface NameQuestion {
 /** Such as `clusterNames`. Its answer may have names that do not fit, or are hostile. Its errors are ignored. */
 export type NameLookup = (question: NameQuestion) => Promise<readonly Candidate[]>
 
+/** What a command takes. */
+type Arguments = Pick<ListedCommand, 'path' | 'words'> & { load(): Promise<{ readonly options: readonly Option[] }> }
+
 const MOST_CANDIDATES = 1_000
 const MOST_WORD_CHARACTERS = 200
 const MOST_DESCRIPTION_CHARACTERS = 100
@@ -56,8 +59,8 @@ export async function completeWords(
     .filter(({ path }) => path.every((word, index) => before[index] === word))
     .sort((one, other) => other.path.length - one.path.length)
   if (listed === undefined || isHelp) return { candidates: fitting(next, typed) }
-  const { candidates, paths } = await completeArgument(listed, before.slice(listed.path.length), typed, later, lookUp)
-  return { candidates: fitting([...next, ...candidates], typed), paths }
+  const { candidates, paths } = await completeArguments(listed, before.slice(listed.path.length), typed, later, lookUp)
+  return { candidates: [...fitting(next, typed), ...candidates], paths }
 }
 
 function nextCommandWords(before: readonly string[]): readonly Candidate[] {
@@ -70,8 +73,9 @@ function nextCommandWords(before: readonly string[]): readonly Candidate[] {
   })
 }
 
-async function completeArgument(
-  listed: ListedCommand,
+/** As {@link completeWords}, for what follows the name of a command. */
+export async function completeArguments(
+  listed: Arguments,
   args: readonly string[],
   typed: string,
   later: readonly string[],
@@ -87,16 +91,23 @@ async function completeArgument(
     const choices = (value.choices ?? []).map((word) => ({ word, description: '' }))
     // A table with the name `--force` must not become an option.
     const found = [...choices, ...names].filter(({ word }) => word !== '' && !word.startsWith('-'))
-    return { candidates: found.map((each) => ({ ...each, word: lead + each.word })), paths: value.paths }
+    return {
+      candidates: fitting(
+        found.map((each) => ({ ...each, word: lead + each.word })),
+        typed,
+      ),
+      paths: value.paths,
+    }
   }
   const completeValue = (option: Option, lead: string) => {
     const isList = option.placeholder?.endsWith(',...') === true && typed.includes(',')
     return complete(valueOfOption(option), isList ? typed.slice(0, typed.lastIndexOf(',') + 1) : lead)
   }
   if (waiting !== undefined) return completeValue(waiting, '')
-  const unused = known
+  const unusedOptions = known
     .filter(({ name, repeatable }) => repeatable === true || !options.flag(name))
     .map(({ name, help }) => ({ word: `--${name}`, description: help }))
+  const unused = fitting(unusedOptions, typed)
   if (!hasEnded && typed.startsWith('-')) {
     const option = known.find(({ name, placeholder }) => placeholder !== undefined && typed.startsWith(`--${name}=`))
     return option === undefined ? { candidates: unused } : completeValue(option, `--${option.name}=`)
@@ -175,7 +186,7 @@ function valueOfOption({ name, placeholder = '', choices }: Option): Value {
   return { ...valueOf(placeholder), ...(kind && { kind }), ...(choices && { choices }) }
 }
 
-function valueOfWord({ path: [group, verb] }: ListedCommand, placeholder: string): Value {
+function valueOfWord({ path: [group, verb] }: Arguments, placeholder: string): Value {
   if (verb === 'create') return {}
   if (group === 'table' && placeholder === 'NAME') return { kind: 'table' }
   if (group === 'region' && placeholder === 'ID') return { kind: 'region' }
@@ -183,15 +194,18 @@ function valueOfWord({ path: [group, verb] }: ListedCommand, placeholder: string
 }
 
 /** Of the first form, if the command has several. */
-const placeholdersOf = ({ words }: ListedCommand): readonly string[] => words.split(' | ')[0]?.match(/[^ [\]]+/g) ?? []
+const placeholdersOf = ({ words }: Arguments): readonly string[] => words.split(' | ')[0]?.match(/[^ [\]]+/g) ?? []
 
 /** Leaves out words with control characters: escaped, they would be other names. */
 function fitting(candidates: readonly Candidate[], typed: string): readonly Candidate[] {
   const begun = candidates.filter(({ word }) => word.startsWith(typed) && word.length <= MOST_WORD_CHARACTERS)
-  return [...new Map(begun.map((each) => [each.word, each])).values()]
-    .filter(({ word }) => oneLine(word) === word)
-    .slice(0, MOST_CANDIDATES)
-    .map(({ word, description }) => ({ word, description: shortened(description) }))
+  return (
+    [...new Map(begun.map((each) => [each.word, each])).values()]
+      .filter(({ word }) => oneLine(word) === word)
+      // With the last one, the candidates have no longer beginning in common than all names have.
+      .filter((_, index, all) => index < MOST_CANDIDATES || index === all.length - 1)
+      .map(({ word, description }) => ({ word, description: shortened(description) }))
+  )
 }
 
 const shortened = (text: string): string =>
