@@ -7,7 +7,9 @@ import './src-main/launcher/generate.mjs'
 import { contentSecurityPolicy } from './src-main/api/security-headers'
 import { emitServiceWorker } from './src-main/browser/emit-service-worker'
 import { limitFirstDownload } from './src-main/browser/first-download'
+import { addLinkPreview } from './src-main/browser/link-preview'
 import { replaceNodeModules } from './src-main/browser/node/replace-node-modules'
+import { WEBSITE_URL } from './src-main/shared/website'
 
 const root = import.meta.dirname
 const at = (...parts: string[]) => resolve(root, ...parts)
@@ -107,7 +109,13 @@ export default defineConfig({
       modulePreload: { polyfill: false },
       rolldownOptions: { input: { index: at('src-renderer/index.html') } },
     },
-    plugins: [vue(), policyInPage, limitFirstDownload, emitServiceWorker(at('src-main/browser/service-worker.ts'))],
+    plugins: [
+      vue(),
+      policyInPage,
+      addLinkPreview(at('resources/screenshots/preview.png'), WEBSITE_URL ?? process.env['WEBSITE_URL']),
+      limitFirstDownload,
+      emitServiceWorker(at('src-main/browser/service-worker.ts')),
+    ],
     worker: { format: 'es', plugins: () => [replaceNodeModules()] },
   },
 })

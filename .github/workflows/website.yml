@@ -16,7 +16,17 @@ jobs:
   # Runs the code of other people's packages, so it cannot publish.
   build:
     runs-on: ubuntu-latest
+    permissions:
+      contents: read
+      pages: read
     steps:
+      # Chats need the absolute address of the preview picture.
+      - name: Find the address of the website
+        run: |
+          address=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .html_url)
+          echo "WEBSITE_URL=$address" >> "$GITHUB_ENV"
+        env:
+          GH_TOKEN: ${{ github.token }}
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false

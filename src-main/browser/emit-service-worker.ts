@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Plugin } from 'vite'
 import { transformWithOxc } from 'vite'
-import { SERVICE_WORKER } from '../shared/website'
+import { PREVIEW_PICTURE, SERVICE_WORKER } from '../shared/website'
 
 /** Adds the service worker to the page's build, with the list of all files. @param source the path of `service-worker.ts` */
 export const emitServiceWorker = (source: string): Plugin => ({
@@ -13,7 +13,9 @@ export const emitServiceWorker = (source: string): Plugin => ({
     order: 'post',
     async handler(_options, bundle) {
       const { publicDir } = this.environment.config
-      const built = Object.values(bundle).filter(({ fileName }) => !/\.(?:map|md)$/.test(fileName))
+      const built = Object.values(bundle).filter(
+        ({ fileName }) => !/\.(?:map|md)$/.test(fileName) && fileName !== PREVIEW_PICTURE,
+      )
       const copied = await readdir(publicDir)
       const hash = createHash('sha256')
       for (const file of built) hash.update(file.type === 'chunk' ? file.code : file.source)

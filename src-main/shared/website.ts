@@ -10,6 +10,9 @@ export const KEPT_FILES = ['disk-a.journal', 'disk-b.journal'] as const
 /** The file beside `index.html` that keeps the others for use offline. */
 export const SERVICE_WORKER = 'service-worker.js'
 
+/** The file beside `index.html` that chats show for links. Visitors never load it. */
+export const PREVIEW_PICTURE = 'preview.png'
+
 /** The file beside `index.html` in which code runs that users type. It is the only frame of the page, on all hosts. */
 export const CODE_FRAME = 'engine-frame.html'
 

@@ -3,6 +3,7 @@
 //
 //   --only NAME  of one screen
 //   --readme     renew the GIF of the README instead
+//   --preview    renew the picture for links to the website instead
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -16,6 +17,7 @@ import { startHeadless } from '../window/support/headless-program'
 import { addRows, peopleTable } from '../window/support/people-table'
 import { temporaryDirectory } from '../window/support/temporary-directory'
 import { imageMagick } from './gif'
+import { takePreview } from './preview'
 import { filmLive } from './readme'
 
 const looks = [
@@ -31,15 +33,19 @@ const looks = [
  * @throws Error without Chromium
  */
 export async function main(args: readonly string[]): Promise<number> {
-  const options = { only: { type: 'string' }, readme: { type: 'boolean', default: false } } as const
+  const options = {
+    only: { type: 'string' },
+    readme: { type: 'boolean', default: false },
+    preview: { type: 'boolean', default: false },
+  } as const
   const { values } = parseArgs({ args: [...args], options })
   const wanted = screens.filter(({ name }) => values.only === undefined || name === values.only)
   if (wanted.length === 0) {
     console.error(`There is no screen "${values.only ?? ''}". Known: ${screens.map(({ name }) => name).join(', ')}`)
     return 2
   }
-  if (values.readme && imageMagick() === undefined) {
-    console.error('ImageMagick is needed for the GIF; on Debian and Ubuntu: sudo apt-get install imagemagick')
+  if ((values.readme || values.preview) && imageMagick() === undefined) {
+    console.error('ImageMagick is needed for this picture; on Debian and Ubuntu: sudo apt-get install imagemagick')
     return 1
   }
   const userData = temporaryDirectory()
@@ -53,6 +59,11 @@ export async function main(args: readonly string[]): Promise<number> {
     if (values.readme) {
       await lookLike(page, api, looks[0])
       await filmLive(page)
+      return 0
+    }
+    if (values.preview) {
+      await lookLike(page, api, looks[0])
+      await takePreview(page, imageMagick() ?? '')
       return 0
     }
     // Relative to the project, because this file is bundled elsewhere.
