@@ -37,11 +37,28 @@ export const RAFT_RUN_PATH = '/lab/raft'
 /** The query parameters of the Lab's address; see docs/lab.md#links. */
 export const labParameters = Object.keys(labForms)
 
+/** Of a search in the example table, which has another id in each cluster. */
+export const COLOUR_SEARCH_PATH = '/data/colours/watch'
+
+const colourSearchForms = {
+  colour: /^#?[\da-f]{6}$/i,
+  like: /^.{1,256}$/,
+  vector: /^.{1,256}$/,
+  count: /^\d{1,6}$/,
+  ef: /^\d{1,6}$/,
+  example: /^miss$/,
+  step: /^(?:\d{1,6}|answer|all)$/,
+}
+
+/** The query parameters of {@link COLOUR_SEARCH_PATH}. */
+export const colourSearchParameters = Object.keys(colourSearchForms)
+
 /** The screens that links can open, with their parameters. */
 const screens = new Map<string, Readonly<Record<string, RegExp>>>([
   ['learn', { lesson: /^[a-z0-9-]{1,64}$/ }],
   ['learn/raft', { step: /^[1-9]$/ }],
   ['lab', labForms],
+  [COLOUR_SEARCH_PATH.slice(1), colourSearchForms],
   ['lab/raft', { run: labForms.run, step: labForms.event }],
   ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'workbench', 'system', 'connect'].map(
     (screen) => [screen, {}] as const,

@@ -1,11 +1,25 @@
+import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { LINK_SCHEME, runTooLongForLink } from '../../src-main/shared/links'
+import { isColourTable } from '../../src-main/shared/colour-vector'
+import { COLOUR_SEARCH_PATH, colourSearchParameters, LINK_SCHEME, runTooLongForLink } from '../../src-main/shared/links'
 import { WEBSITE_URL } from '../../src-main/shared/website'
 import { ReportedError } from './api-client'
 import { inBrowser, onWebsite } from './commands/platform'
+import { embedCode } from './embed-code'
 import { useLabStore } from './lab-store'
 import { useLessonStore } from './lesson-store'
-import { screenOfLesson } from './lessons'
+import { screenOfLesson, useLessonText } from './lessons'
+import { useTablesStore } from './tables-store'
+
+/** What is in front. */
+interface Place {
+  /** Within the page, such as `/live`. @throws API errors */
+  readonly address: () => string | Promise<string>
+  /** Of its iframe. Missing if it cannot be embedded. */
+  readonly subject?: string | undefined
+  /** Why there is no link to it. */
+  readonly refusal?: string | undefined
+}
 
 /** @param address within the page, such as `/live` */
 function linkTo(address: string): string {
@@ -14,19 +28,68 @@ function linkTo(address: string): string {
   return inBrowser() ? `#${address}` : `${LINK_SCHEME}:/${address}`
 }
 
-/** Returns a link to what is in front: a lesson, an event of a run, or a screen. It throws API errors. */
-export function useLinkToHere(): () => Promise<string> {
+function refuseLongRun(): never {
+  throw new ReportedError(runTooLongForLink().serialize())
+}
+
+function usePlace(): () => Place {
+  const { t } = useI18n()
   const router = useRouter()
   const lab = useLabStore()
   const lessons = useLessonStore()
-  return async () => {
+  const tables = useTablesStore()
+  const lessonText = useLessonText()
+
+  function vectorSearch(): Place {
+    const { params, query } = router.currentRoute.value
+    const { name = '', vectorIndex: index } = tables.tablesById.get(Number(params['table'])) ?? {}
+    if (index === undefined || !isColourTable({ name, index })) {
+      return { address: () => '/data', refusal: t('sharing.onlyColours') }
+    }
+    const known = Object.fromEntries(colourSearchParameters.map((each) => [each, query[each]]))
+    const address = () => router.resolve({ path: COLOUR_SEARCH_PATH, query: known }).fullPath
+    return { address, subject: t('sharing.search') }
+  }
+
+  return () => {
     const { name, path, query, fullPath } = router.currentRoute.value
-    if (name === 'raft-run' && query['run'] === undefined) throw new ReportedError(runTooLongForLink().serialize())
-    if (name === 'raft-run') return linkTo(fullPath)
-    if (name === 'raft-course') return linkTo(`${path}?step=${String(Number(query['step']) || 1)}`)
-    const [, screen = ''] = path.split('/')
+    if (name === 'raft-run') {
+      return { address: () => (query['run'] === undefined ? refuseLongRun() : fullPath), subject: t('sharing.run') }
+    }
+    if (name === 'raft-course') {
+      const step = String(Number(query['step']) || 1)
+      return { address: () => `${path}?step=${step}`, subject: t('sharing.courseStep', { step }) }
+    }
+    if (name === 'watch-search' || (name === 'data' && query['view'] === 'search')) return vectorSearch()
     const { progress: lesson } = lessons
-    if (lesson && screenOfLesson(lesson) === name) return linkTo(`/learn?lesson=${lesson.lessonId}`)
-    return linkTo(screen === 'lab' ? await lab.link() : `/${screen}`)
+    if (lesson && screenOfLesson(lesson) === name) {
+      return { address: () => `/learn?lesson=${lesson.lessonId}`, subject: lessonText(lesson.title) }
+    }
+    const [, screen = ''] = path.split('/')
+    if (screen === 'lab') return { address: lab.link, subject: lab.view?.run && t('sharing.run') }
+    return { address: () => `/${screen}` }
+  }
+}
+
+/** The link and the embed code for what is in front: a lesson, an event of a run, a vector search, or a screen. */
+export function useSharing() {
+  const { t } = useI18n()
+  const place = usePlace()
+
+  /** @throws API errors */
+  async function code(): Promise<string> {
+    const { address, subject } = place()
+    const linked = await address()
+    // Only this tab has such a run.
+    if (/[?&]long=/.test(linked)) refuseLongRun()
+    return embedCode(window.location.href, linked, t('sharing.frameTitle', { subject }))
+  }
+
+  return {
+    /** @throws API errors */
+    link: async () => linkTo(await place().address()),
+    whyNoLink: () => place().refusal,
+    code,
+    whyNoCode: () => place().refusal ?? (place().subject === undefined ? t('sharing.nothingToEmbed') : undefined),
   }
 }

@@ -89,6 +89,7 @@ export const routes: RouteRecordRaw[] = [
     name: 'watch-search',
     component: () => import('../screens/data/watch/WatchScreen.vue'),
   },
+  // The same in a link, which cannot know the id.
   {
     path: '/data/colours/watch',
     name: 'watch-colours',

@@ -7,6 +7,7 @@ import { en as busyKeys } from './busy-keys/en'
 import { en as metrics } from './metrics/en'
 import { en as regions } from './regions/en'
 import { en as inFrame } from './in-frame/en'
+import { en as sharing } from './sharing/en'
 import { en as watchSearch } from './watch-search/en'
 import { en as workbench } from './workbench/en'
 import { en as newCluster } from './new-cluster/en'
@@ -89,6 +90,7 @@ export const en = {
   storage,
   metrics,
   busyKeys,
+  sharing,
   watchSearch,
   inFrame,
   workbench,

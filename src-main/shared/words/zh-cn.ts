@@ -24,6 +24,7 @@ import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as vectorRequests } from './vector-requests/zh-cn'
 import { zhCN as violations } from './violations/zh-cn'
 import { zhCN as inFrame } from './in-frame/zh-cn'
+import { zhCN as sharing } from './sharing/zh-cn'
 import { zhCN as watchSearch } from './watch-search/zh-cn'
 import { zhCN as raftBench } from './raft-bench/zh-cn'
 import { zhCN as workbench } from './workbench/zh-cn'
@@ -148,6 +149,7 @@ export const zhCN: Messages = {
   busyKeys,
   tracing,
   violations,
+  sharing,
   watchSearch,
   inFrame,
   workbench,

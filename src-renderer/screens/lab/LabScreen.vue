@@ -1,7 +1,8 @@
 <script setup lang="ts">
-import { Copy, Link, Search } from '@lucide/vue'
+import { CodeXml, Copy, Link, Search } from '@lucide/vue'
 import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { onWebsite } from '../../services/commands/platform'
 import { runAction, runCommand } from '../../services/commands/run-command'
 import { useCopyLoaded } from '../../services/copy-loaded'
 import { useLabStore } from '../../services/lab-store'
@@ -158,6 +159,13 @@ const retry = () =>
         :icon="Link"
         :disabled="!lab.view?.run"
         @click="runCommand('view.copyLink')"
+      />
+      <RunCommand
+        v-if="onWebsite()"
+        :label="t('sharing.copyEmbed')"
+        :icon="CodeXml"
+        :disabled="!lab.view?.run"
+        @click="runCommand('view.copyEmbed')"
       />
       <RunCommand
         :label="t('lab.copy')"

@@ -6,7 +6,7 @@ import { useColourExample } from '../../services/colour-example'
 import { provideCommands } from '../../services/commands/command-registry'
 import { onWebsite, RELEASES_URL } from '../../services/commands/platform'
 import { useCopyLoaded } from '../../services/copy-loaded'
-import { useLinkToHere } from '../../services/links'
+import { useSharing } from '../../services/links'
 import { useNodeControlStore } from '../../services/node-control-store'
 import { usePreferencesStore } from '../../services/preferences-store'
 import { useSessionStore } from '../../services/session-store'
@@ -35,6 +35,7 @@ export function provideShellCommands(dialogs: ShellDialogs): void {
   ])
   // A website is always the latest version.
   provideCommands([updatesCommand(t)], () => !onWebsite())
+  provideSharingCommands(t)
   provideScreenCommands(t)
   provideCommands([coloursCommand(t)], () => session.view?.capabilities.write === true)
   provideCommands([repairCommand(t)], () => session.remote === undefined)
@@ -99,17 +100,31 @@ function provideScreenCommands(t: Translate): void {
   provideCommands([locks], () => session.remote !== undefined && !session.isSaved)
 }
 
+function provideSharingCommands(t: Translate): void {
+  const copyLoaded = useCopyLoaded()
+  const sharing = useSharing()
+  const copyLink: PageCommand = {
+    id: 'view.copyLink',
+    title: () => t('command.copyLink'),
+    group: 'view',
+    unavailable: sharing.whyNoLink,
+    run: () => copyLoaded(t('command.copyLink'), sharing.link),
+  }
+  const copyEmbed: PageCommand = {
+    id: 'view.copyEmbed',
+    title: () => t('sharing.copyEmbed'),
+    group: 'view',
+    unavailable: sharing.whyNoCode,
+    run: () => copyLoaded(t('sharing.copyEmbed'), sharing.code),
+  }
+  provideCommands([copyLink])
+  // Other hosts cannot be in a frame.
+  provideCommands([copyEmbed], onWebsite)
+}
+
 function viewCommands(t: Translate): readonly PageCommand[] {
   const layout = useLayoutStore()
-  const copyLoaded = useCopyLoaded()
-  const linkToHere = useLinkToHere()
   return [
-    {
-      id: 'view.copyLink',
-      title: () => t('command.copyLink'),
-      group: 'view',
-      run: () => copyLoaded(t('command.copyLink'), linkToHere),
-    },
     {
       id: 'view.panel',
       title: () => t('command.panel'),

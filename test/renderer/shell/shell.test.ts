@@ -336,7 +336,11 @@ it('copies a link to what is in front: a lesson, an event of a run, or a screen'
   expect(notice.value).toMatchObject({ text: 'Copied' })
   await door.router.push('/lab')
   await runCommand('view.copyLink')
-  useLessonStore(door.pinia).receive({ lessonId: 'catch-up', picture: 'stores' } as unknown as LessonProgress)
+  useLessonStore(door.pinia).receive({
+    lessonId: 'catch-up',
+    picture: 'stores',
+    title: {},
+  } as unknown as LessonProgress)
   await runCommand('view.copyLink')
   await door.router.push('/live')
   await runCommand('view.copyLink')

@@ -1,47 +1,56 @@
 <script setup lang="ts">
-import { watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
-import { isColourTable } from '../../../../src-main/shared/colour-vector'
+import { useRoute, useRouter } from 'vue-router'
+import { isColourTable, LESSON_COLOUR_TABLE } from '../../../../src-main/shared/colour-vector'
 import { useApiClient } from '../../../services/api-client'
+import { runAction } from '../../../services/commands/run-command'
 import ErrorCard from '../../../services/ErrorCard.vue'
-import { LatestRequest } from '../../../services/latest-request'
 import ScreenFrame from '../../../services/ScreenFrame.vue'
-import { useSessionStore } from '../../../services/session-store'
 import { useTablesStore } from '../../../services/tables-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
 import { useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 
-/** Leads to a search of the example table, which has another id in each cluster, and may not exist yet. */
+/** Opens a link to a search among the colours. Only a click creates their table, because links change no cluster. */
 const { t } = useI18n()
+const route = useRoute()
 const router = useRouter()
 const client = useApiClient()
-const session = useSessionStore()
 const tables = useTablesStore()
-const request = new LatestRequest()
-const { error } = request
+const isInView = useInView()
+const isCreating = ref(false)
 
-async function findColours(): Promise<number | undefined> {
-  // A link must not change a remote cluster.
-  const created = session.remote ? undefined : await client.vectors.createColours.mutate()
+const existing = computed(() =>
+  tables.tables.find(
+    ({ name, vectorIndex: index }) => index && !name.startsWith(LESSON_COLOUR_TABLE) && isColourTable({ name, index }),
+  ),
+)
+// A table that is being created has no rows yet.
+watch(
+  () => (isInView.value && !isCreating.value ? existing.value?.tableId : undefined),
+  (table) => table && void router.replace({ name: 'watch-search', params: { table }, query: route.query }),
+  { immediate: true },
+)
+void tables.load()
+
+async function create(): Promise<void> {
+  isCreating.value = true
+  await runAction(t('sharing.createColours'), () => client.vectors.createColours.mutate())
   await tables.load()
-  return (
-    created ?? tables.tables.find(({ name, vectorIndex: index }) => index && isColourTable({ name, index }))?.tableId
-  )
+  isCreating.value = false
 }
-
-const open = () =>
-  request.load(findColours(), (tableId) => {
-    const { name, query } = router.currentRoute.value
-    if (name !== 'watch-colours') return
-    void router.replace(tableId === undefined ? '/data' : { path: `/data/${String(tableId)}/watch`, query })
-  })
-watch(useInView(), (isInView) => isInView && open(), { immediate: true })
 </script>
 
 <template>
   <ScreenFrame :title="t('screen.data')">
-    <ErrorCard v-if="error" :error :retry="open" />
-    <LoadingNote v-else :text="t('watchSearch.loading')" />
+    <ErrorCard v-if="tables.error" :error="tables.error" :retry="tables.load" />
+    <LoadingNote v-else-if="!tables.schemas" :text="t('watchSearch.loading')" />
+    <EmptyState v-else :title="t('sharing.linkedSearch')" :text="t('sharing.needsColours')">
+      <ActionButton primary :disabled="isCreating" @click="create">{{
+        t(isCreating ? 'vectorData.creatingColours' : 'sharing.createColours')
+      }}</ActionButton>
+    </EmptyState>
   </ScreenFrame>
 </template>

@@ -1,8 +1,11 @@
 <script setup lang="ts">
-import { ChevronLeft } from '@lucide/vue'
+import { ChevronLeft, CodeXml, Link } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
+import { onWebsite } from '../../../services/commands/platform'
+import { runCommand } from '../../../services/commands/run-command'
 import ScreenFrame from '../../../services/ScreenFrame.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
+import RunCommand from '../../lab/RunCommand.vue'
 import { useWatchAddress } from './watch-address'
 
 /** The frame of Data while a search is watched. */
@@ -20,8 +23,25 @@ const { leave } = useWatchAddress()
       <ActionButton quiet @click="leave"
         ><ChevronLeft :size="15" aria-hidden="true" />{{ t('watchSearch.toSearch') }}</ActionButton
       >
+      <RunCommand class="share" :label="t('lab.copyLink')" :icon="Link" @click="runCommand('view.copyLink')" />
+      <RunCommand
+        v-if="onWebsite()"
+        class="share"
+        :label="t('sharing.copyEmbed')"
+        :icon="CodeXml"
+        @click="runCommand('view.copyEmbed')"
+      />
     </template>
     <slot />
     <template v-if="$slots['aside']" #aside><slot name="aside" /></template>
   </ScreenFrame>
 </template>
+
+<style scoped>
+/* They would push the button of the explanation out of view. Search has them, too. */
+@media (max-width: 599px) {
+  .title-row .share {
+    display: none;
+  }
+}
+</style>

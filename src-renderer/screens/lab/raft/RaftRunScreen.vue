@@ -1,9 +1,10 @@
 <script setup lang="ts">
-import { Copy, Link, Search } from '@lucide/vue'
+import { CodeXml, Copy, Link, Search } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import { onWebsite } from '../../../services/commands/platform'
 import { runAction, runCommand } from '../../../services/commands/run-command'
 import { useCopyLoaded } from '../../../services/copy-loaded'
 import ErrorCard from '../../../services/ErrorCard.vue'
@@ -88,9 +89,9 @@ watch(
   (isBroken) => isBroken && (tab.value = 'story'),
 )
 
-async function copyLink(): Promise<void> {
+async function share(command: 'view.copyLink' | 'view.copyEmbed'): Promise<void> {
   await address.write()
-  await runCommand('view.copyLink')
+  await runCommand(command)
 }
 </script>
 
@@ -115,7 +116,15 @@ async function copyLink(): Promise<void> {
         :disabled="raft.working?.kind === 'search'"
         @click="runAction(t('lab.search'), raft.search)"
       />
-      <RunCommand v-if="!address.isTooLong.value" :label="t('lab.copyLink')" :icon="Link" @click="copyLink" />
+      <template v-if="!address.isTooLong.value">
+        <RunCommand :label="t('lab.copyLink')" :icon="Link" @click="share('view.copyLink')" />
+        <RunCommand
+          v-if="onWebsite()"
+          :label="t('sharing.copyEmbed')"
+          :icon="CodeXml"
+          @click="share('view.copyEmbed')"
+        />
+      </template>
       <RunCommand
         v-if="recording.runText !== undefined"
         :label="t('lab.copy')"

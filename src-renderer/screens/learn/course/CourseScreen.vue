@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { CodeXml, Link } from '@lucide/vue'
 import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -21,6 +22,7 @@ import CopyButton from '../../../ui/CopyButton.vue'
 import DropdownMenu from '../../../ui/DropdownMenu.vue'
 import ModalDialog from '../../../ui/ModalDialog.vue'
 import { saveFile } from '../../../ui/save-file'
+import RunCommand from '../../lab/RunCommand.vue'
 import CourseStep from './CourseStep.vue'
 import CourseSteps from './CourseSteps.vue'
 
@@ -64,7 +66,13 @@ const menu = computed(() => [
     <template #cluster><DropdownMenu :label="t('raftCourse.title')" :items="menu" /></template>
     <template #commands>
       <ActionButton quiet @click="isDialogOpen = true">{{ t('raftCourse.ownEditor') }}</ActionButton>
-      <ActionButton quiet @click="runCommand('view.copyLink')">{{ t('raftCourse.copyLink') }}</ActionButton>
+      <RunCommand :label="t('raftCourse.copyLink')" :icon="Link" @click="runCommand('view.copyLink')" />
+      <RunCommand
+        v-if="onWebsite()"
+        :label="t('sharing.copyEmbed')"
+        :icon="CodeXml"
+        @click="runCommand('view.copyEmbed')"
+      />
     </template>
     <div class="column full-height">
       <CourseSteps :titles :current="step" :done="course.work.done" />

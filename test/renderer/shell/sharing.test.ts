@@ -1,0 +1,115 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import type { LessonProgress } from '../../../src-main/lessons/lesson'
+import { COLOUR_INDEX } from '../../../src-main/shared/colour-vector'
+import { linkedAddress } from '../../../src-main/shared/links'
+import ColoursLink from '../../../src-renderer/screens/data/watch/ColoursLink.vue'
+import { findCommand } from '../../../src-renderer/services/commands/command-registry'
+import { runCommand } from '../../../src-renderer/services/commands/run-command'
+import { EMBED_SANDBOX, embedCode } from '../../../src-renderer/services/embed-code'
+import { useLabStore } from '../../../src-renderer/services/lab-store'
+import { useLessonStore } from '../../../src-renderer/services/lesson-store'
+import { notice } from '../../../src-renderer/services/notice'
+import { useTablesStore } from '../../../src-renderer/services/tables-store'
+import App from '../../../src-renderer/shell/App.vue'
+import page from '../../../src-renderer/index.html?raw'
+import { copiedTexts } from '../support/copied-texts'
+import { FakeApi } from '../support/fake-api'
+
+const colours = { tableId: 60001, schema: 'DINGO', name: 'colours', vectorIndex: COLOUR_INDEX }
+const photos = { ...colours, tableId: 60002, name: 'photos' }
+
+let api: FakeApi
+let copied: readonly string[]
+beforeEach(() => {
+  api = new FakeApi()
+  copied = copiedTexts()
+})
+
+function frameOf(code = ''): HTMLIFrameElement {
+  const template = document.createElement('template')
+  template.innerHTML = code
+  expect(template.content.childNodes).toHaveLength(1)
+  return template.content.firstChild as HTMLIFrameElement
+}
+
+async function openWebsite(): Promise<void> {
+  delete document.documentElement.dataset['served']
+  onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
+  api.answers.set('tables.tree', () => [{ tables: [colours, photos] }])
+  mount(App, { global: { plugins: [api.plugin()] } })
+  await useTablesStore(api.pinia).load()
+}
+
+async function embedded(address: string) {
+  await api.router.push(address)
+  expect(await runCommand('view.copyEmbed')).toBe(true)
+  const frame = frameOf(copied.at(-1))
+  return [frame.getAttribute('src')?.replace(`${window.location.origin}/`, ''), frame.title.split(': ')[1]]
+}
+
+describe('the embed code', () => {
+  it('is one lazy iframe with the address of the website, whatever its title contains', () => {
+    const title = '"><script>&amp;'
+    const frame = frameOf(embedCode('https://a.example/x/?utm=1#/live', '/lab?run=a&region=1&copy=2', title))
+    expect(frame.getAttribute('src')).toBe('https://a.example/x/?embed#/lab?run=a&region=1&copy=2')
+    expect([frame.title, frame.getAttribute('loading')]).toEqual([title, 'lazy'])
+  })
+
+  it('has the sandbox that the notices recommend', () => {
+    expect(new Set(page.match(/(?<=sandbox=")[^"]*/g))).toEqual(new Set([EMBED_SANDBOX]))
+  })
+
+  it('is copied for runs, lessons, searches among colours and steps of the course', async () => {
+    await openWebsite()
+    const run = 'A run of Raft, step by step'
+    expect(await embedded('/lab/raft?run=abc&step=3')).toEqual(['?embed#/lab/raft?run=abc&step=3', run])
+    expect(await embedded('/learn/raft?step=2')).toEqual(['?embed#/learn/raft?step=2', 'Build your own Raft, step 2'])
+    expect(await embedded('/data/60001/watch?like=teal&region=80001&step=5')).toEqual([
+      '?embed#/data/colours/watch?like=teal&step=5',
+      'A vector search, step by step',
+    ])
+    const lesson = { lessonId: 'catch-up', picture: 'stores', title: { en: 'Catch up' } }
+    useLessonStore(api.pinia).receive(lesson as unknown as LessonProgress)
+    expect(await embedded('/live')).toEqual(['?embed#/learn?lesson=catch-up', 'Catch up'])
+  })
+
+  it('is refused for a run that only this tab has', async () => {
+    await openWebsite()
+    Object.assign(useLabStore(api.pinia), { view: { run: {} }, link: () => '/lab?long=0123456789abcdef' })
+    await api.router.push('/lab')
+    await runCommand('view.copyEmbed')
+    expect(notice.value).toMatchObject({ error: { code: 'LINK_INVALID' } })
+    expect(copied).toEqual([])
+  })
+
+  it.each([
+    ['/regions', 'view.copyEmbed', 'Open a run'],
+    ['/data/60002/watch?like=1', 'view.copyEmbed', 'Only searches in the example table'],
+    ['/data/60002?view=search&like=1', 'view.copyLink', 'Only searches in the example table'],
+  ])('says why %s has no %s', async (address, command, reason) => {
+    await openWebsite()
+    await api.router.push(address)
+    await runCommand(command)
+    expect(notice.value).toMatchObject({ text: expect.stringContaining(reason) as string })
+    expect(copied).toEqual([])
+  })
+
+  it('is offered only on the website', () => {
+    mount(App, { global: { plugins: [api.plugin()] } })
+    expect([findCommand('view.copyLink')?.id, findCommand('view.copyEmbed')]).toEqual(['view.copyLink', undefined])
+  })
+})
+
+it('creates the colours for a linked search only after a click', async () => {
+  const tables: unknown[] = [photos]
+  api.answers.set('tables.tree', () => [{ tables: [...tables] }])
+  api.answers.set('vectors.createColours', () => tables.push(colours))
+  await api.router.push(linkedAddress('https://a.example/#/data/colours/watch?colour=c0c020&step=all&x=1') ?? '')
+  const screen = mount(ColoursLink, { global: { plugins: [api.plugin()] } })
+  await flushPromises()
+  expect(tables).toEqual([photos])
+  await screen.get('button').trigger('click')
+  await flushPromises()
+  expect(api.router.currentRoute.value.fullPath).toBe('/data/60001/watch?colour=c0c020&step=all')
+})
