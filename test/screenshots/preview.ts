@@ -14,7 +14,7 @@ export async function takePreview(page: Page, imageMagick: string): Promise<void
   await page.setViewportSize({ width: 1440, height: 756 })
   await page.getByRole('button', { name: 'Write a row, step by step' }).click()
   await live.headlineSays(/looks up who leads/)
-  await live.stepUntil(/^S\d sends/)
+  await live.stepUntil(/sends the entry/)
   await page.mouse.move(0, 0)
   const path = join(process.cwd(), 'resources/screenshots/preview.png')
   const input = await page.screenshot({ animations: 'disabled' })
