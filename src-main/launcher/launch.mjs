@@ -27,16 +27,20 @@ export async function launch(args) {
     return 0
   }
   const isDevelopment = has('--dev')
+  const wantsWindow = !has('--headless') && hasElectron()
+  // Electron downloads while the program is built. A failure is reported afterwards.
+  const electron = wantsWindow && hasDisplay() && !has('--print-runtime') ? findElectron() : undefined
+  electron?.catch(() => undefined)
   if (isDevelopment || has('--print-runtime')) checkPackages()
   else await buildWhenStale()
 
   if (has('--print-runtime')) return printElectron()
   const programArgs = args.filter((arg) => !launcherOptions.includes(arg))
-  if (!has('--headless') && hasElectron()) {
+  if (wantsWindow) {
     try {
-      if (!hasDisplay()) throw new UserError('There is no display. To use a virtual one, run: xvfb-run -a npm start')
+      if (!electron) throw new UserError('There is no display. To use a virtual one, run: xvfb-run -a npm start')
       const open = isDevelopment ? developInWindow : openWindow
-      return await open(await findElectron(), programArgs)
+      return await open(await electron, programArgs)
     } catch (error) {
       console.error(`No window can be opened, so the screens are served to a browser. ${messageOf(error)}`)
     }

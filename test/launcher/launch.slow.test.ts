@@ -113,8 +113,8 @@ describe('the search for an Electron', () => {
     writeFileSync(__dirname + '/dist/electron', '')
     writeFileSync(__dirname + '/path.txt', 'electron')`
 
-  const setUp = (installer: string) => {
-    const project = createFakeProject()
+  const setUp = (installer: string, builder?: string) => {
+    const project = createFakeProject(builder)
     const countRuns = `require('node:fs').appendFileSync(${JSON.stringify(join(project.directory, 'runs'))}, '.')\n`
     project.write('node_modules/electron/install.js', countRuns + installer)
     return {
@@ -167,6 +167,18 @@ describe('the search for an Electron', () => {
     const path = join(project.directory, 'node_modules/electron/dist/electron')
     expect(await find()).toEqual({ path })
     expect(await find()).toEqual({ path })
+    expect(runs()).toBe(1)
+  })
+
+  it('downloads while the program is built, and reports a failure afterwards', async () => {
+    const waitForDownload = `
+      while (!require('node:fs').existsSync('node_modules/electron/.download-failed')) {
+        if (process.uptime() > 20) process.exit(1)
+      }`
+    const { project, runs } = setUp('process.exit(1)', waitForDownload)
+    const { stdout, stderr } = await project.start([], { DINGO_SANDBOX_RETRY_DOWNLOAD: 'yes' })
+    expect(stdout).toBe('serve --open\n')
+    expect(stderr).toContain(`${BROWSER}Electron is not installed and could not be downloaded.`)
     expect(runs()).toBe(1)
   })
 
