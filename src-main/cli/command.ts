@@ -36,6 +36,8 @@ export interface CommandWorld extends EngineRunner {
   readonly clock: Pick<Clock, 'setTimer'>
   readFile(path: string): Promise<Uint8Array>
   writeFile(path: string, bytes: Uint8Array): Promise<void>
+  /** Creates the file if it is missing. @throws SandboxError DISK_* */
+  appendFile(path: string, bytes: Uint8Array): Promise<void>
   /** Writes a file atomically, and creates the folders on its path that are missing. */
   replaceFile(path: string, bytes: Uint8Array): Promise<void>
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { createReadStream } from 'node:fs'
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { dirname, join } from 'node:path'
 import { connectToCluster } from '../client/connect'
@@ -46,6 +46,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     readFile: (path) => withReadableError(`read ${path}`, readWhole(createReadStream(path), interrupt.signal)),
     // Values and traces may be confidential.
     writeFile: (path, bytes) => withReadableError(`write ${path}`, writeFile(path, bytes, { mode: 0o600 })),
+    appendFile: (path, bytes) => withReadableError(`write ${path}`, appendToFile(path, bytes)),
     replaceFile: (path, bytes) => replaceFile(hostEnv().disk, path, bytes),
     createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
     listFolder: (path) => readdir(path).catch(() => []),
@@ -92,6 +93,11 @@ async function savedConnections() {
     },
   })
   return saved.list()
+}
+
+async function appendToFile(path: string, bytes: Uint8Array): Promise<void> {
+  await mkdir(dirname(path), { recursive: true })
+  await appendFile(path, bytes)
 }
 
 async function createFile(path: string, bytes: Uint8Array): Promise<void> {

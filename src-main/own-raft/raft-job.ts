@@ -1,3 +1,4 @@
+import type { DefectSignature } from '../shared/defect-signature'
 import type { KnownRaftRun } from '../shared/known-raft-run'
 import type { PassingTime } from './continue-run'
 import { continueRaftRun } from './continue-run'
@@ -19,6 +20,8 @@ export type RaftJob = { readonly rules?: RaftSearchRules | undefined } & (
       /** For finding a failing run. Shortening it may take another minute. */
       readonly timeMs: number
       readonly mostRuns?: number | undefined
+      /** Failures that these explain do not end the search. */
+      readonly passedOver?: readonly DefectSignature[] | undefined
       /** Replayed first. One that fails is the finding, as it is. */
       readonly knownRuns?: readonly KnownRaftRun[] | undefined
     }
@@ -81,7 +84,7 @@ export async function doRaftJob(
   }
   let afterMs: number | undefined
   const { runs, inputs, finding } = await searchRaft(code, {
-    ...{ ...rules, seed: job.seed },
+    ...{ ...rules, seed: job.seed, passedOver: job.passedOver },
     isOver: (done) => done >= (job.mostRuns ?? Infinity) || (done > 0 && passedMs() >= job.timeMs),
     isShorteningOver: (shortened) =>
       passedMs() - (afterMs ?? Infinity) >= (shortened === 0 ? SHORTENING_MS : FURTHER_MS),

@@ -1,6 +1,9 @@
+import type { DefectSignature } from '../shared/defect-signature'
+import { explainsFailure } from '../shared/defect-signature'
 import type { RaftCheck } from '../shared/raft-checks'
 import type { RaftNodes } from './node-interface'
 import { stepCount } from './raft-run'
+import { signatureOfRaftRun } from './raft-signature'
 import type { RaftSearchRules } from './random-run'
 import { randomRaftRun } from './random-run'
 import type { RaftRunEnd } from './replay-run'
@@ -20,6 +23,8 @@ export interface RaftSearchProgress {
 export interface RaftSearchOptions extends RaftSearchRules {
   /** Of the first run. The next run has the next number. */
   readonly seed: number
+  /** Failures that these explain do not end the search. If set, a run keeps its symptom while it is shortened. */
+  readonly passedOver?: readonly DefectSignature[] | undefined
   /** Whether to stop looking for a first failing run. Called before each run. */
   readonly isOver: (runs: number) => boolean
   /**
@@ -51,7 +56,12 @@ export async function searchRaft(
   code: RaftNodes,
   options: RaftSearchOptions,
 ): Promise<RaftSearchProgress & { readonly finding: FoundRun | undefined }> {
-  const { ignoredChecks = [] } = options
+  const { ignoredChecks = [], passedOver } = options
+  const checksAnswers = ![...ignoredChecks, ...(passedOver ?? []).map(({ symptom }) => symptom)].includes(
+    'same-answers',
+  )
+  const explanationOf = ({ run, violation }: RaftRunEnd) =>
+    violation && passedOver?.find((known) => explainsFailure(known, signatureOfRaftRun(run, violation)))
   let [runs, inputs, inputsAtFirst, shortened] = [0, 0, 0, 0]
   let best: FoundRun | undefined
   // Each further attempt might have to wait as long.
@@ -72,24 +82,35 @@ export async function searchRaft(
 
   while (!isDone()) {
     const seed = options.seed + runs
-    const perform = async (nodes: RaftNodes) => count(await randomRaftRun(nodes, seed, options))
+    let rules: RaftSearchRules = options
+    const perform = async (nodes: RaftNodes) => count(await randomRaftRun(nodes, seed, rules))
     runs += 1
-    const { run, violation } = await perform(code)
+    let end = await perform(code)
+    if (!wasStuck && (explanationOf(end)?.needs.length ?? 0) > 0) {
+      // Without power cuts, the known defect cannot hide another one.
+      rules = { ...options, hasPowerCuts: false }
+      end = await perform(code)
+    }
+    if (!wasStuck && explanationOf(end) !== undefined) continue
+    const { run, violation } = end
     const found = { inRun: best?.inRun ?? runs, firstSteps: stepCount(run) }
     if (violation?.isStuck === true) return { ...progress(), finding: best ?? { ...found, run, violation } }
     const isRepeated = violation && count(await replayRaftRun(code, run, options)).violation?.check === violation.check
     const isSample = violation === undefined && (runs <= 3 || runs % 100 === 0)
-    if ((isSample || isRepeated === false) && !ignoredChecks.includes('same-answers')) {
+    if ((isSample || isRepeated === false) && checksAnswers) {
       const different = await findDifferentAnswer(code, perform)
       if (different !== undefined) return { ...progress(), finding: best ?? { ...found, ...different } }
     }
     if (violation === undefined || (isRepeated !== true && best !== undefined)) continue
     if (best === undefined) [best, inputsAtFirst] = [{ ...found, run, violation }, inputs]
     if (isRepeated !== true) break
+    const { symptom } = signatureOfRaftRun(run, violation)
+    const accepts =
+      passedOver && ((each: FailingRun) => signatureOfRaftRun(each.run, each.violation).symptom === symptom)
     const short = await shortenRaftRun(
       code,
       { run, violation },
-      { ignoredChecks, isOver: () => isSpent(MOST_INPUTS), onReplay: count },
+      { ignoredChecks, accepts, isOver: () => isSpent(MOST_INPUTS), onReplay: count },
     )
     shortened += 1
     if (shortened === 1 || stepCount(short.run) < stepCount(best.run)) best = { ...found, ...short }

@@ -16,6 +16,8 @@ export interface FailingRun {
 export interface ShortenOptions extends RunningOptions {
   /** Called before each attempt. */
   readonly isOver: () => boolean
+  /** Whether a shorter run still counts. Default: each does. */
+  readonly accepts?: ((shorter: FailingRun) => boolean) | undefined
   readonly onReplay: (end: RaftRunEnd) => void
 }
 
@@ -48,6 +50,7 @@ export async function shortenRaftRun(
       options.onReplay(end)
       if (end.violation === undefined || kindOf(end.violation) !== kindOf(violation)) return undefined
       if (end.run.steps.length > candidate.steps.length) return undefined
+      if (options.accepts?.({ run: end.run, violation: end.violation }) === false) return undefined
       violation = end.violation
       return end.run
     },

@@ -2,6 +2,7 @@ import type { RawEngineSpec } from '../cluster/user-engine'
 import { untilAborted } from '../env/until-aborted'
 import { clearestFindings, sizeOf } from './clearest-findings'
 import { keysOfGroups, repeatTask } from './finding-file'
+import { runPastCrashes } from './past-crashes'
 import type { EngineRunner, EngineWork } from './process/run-engine-work'
 import type { Finding, ProcessEvent, RunName, RunResult, TestedEngineView } from './run-events'
 import { runNames } from './run-events'
@@ -32,6 +33,8 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly seed?: number | undefined
   /** For each run. Default: 10 s for random operations (15 s for `volume`), and no limit for the rules of `conformance`. */
   readonly timeMs?: number | undefined
+  /** Whether each run continues after a defect, and reports all different ones. */
+  readonly keepsGoing?: boolean | undefined
   /** Called once for each defect, such as to save it. */
   keep(run: RunName, finding: Finding): Kept | Promise<Kept>
   onEvent(event: TestEvent<Kept>): void | Promise<void>
@@ -153,9 +156,11 @@ export class EngineTests<Kept extends Finding> {
   }
 
   async #test(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept>> {
-    const result = await this.#work(run, run, signal)
+    const { keepsGoing = false, seed } = this.#options
+    const work = (keepGoing?: EngineWork['keepGoing']) => this.#work(run, run, signal, seed, keepGoing)
+    const result = await (keepsGoing ? runPastCrashes(run, work) : work())
     const findings: Kept[] = []
-    for (const finding of clearestFindings(run, result.findings)) {
+    for (const finding of keepsGoing ? result.findings : clearestFindings(run, result.findings)) {
       const sameAs = await this.#simplerRun(run, finding, signal)
       findings.push(await this.#options.keep(run, sameAs === undefined ? finding : { ...finding, sameAs }))
     }
@@ -191,10 +196,11 @@ export class EngineTests<Kept extends Finding> {
     run: EngineWork['run'],
     signal: AbortSignal | undefined,
     seed = this.#options.seed,
+    keepGoing?: EngineWork['keepGoing'],
   ): Promise<RunResult> {
     const { engine, timeMs } = this.#options
     const onEvent = this.#progressOf(name)
-    return this.#runner.runEngine({ engine, run, seed, timeMs, observed: this.#observed, onEvent, signal })
+    return this.#runner.runEngine({ engine, run, seed, timeMs, observed: this.#observed, keepGoing, onEvent, signal })
   }
 
   #progressOf(run: RunName | 'capabilities') {

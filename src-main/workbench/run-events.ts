@@ -174,6 +174,8 @@ export interface RunResult {
   /** Why the engine cannot be tested this way. */
   readonly skipped: TextValue | undefined
   readonly tookMs: number
+  /** It should have continued after its defects, but could not. */
+  readonly endedEarly?: boolean
 }
 
 /** For the command line and files. */

@@ -9,7 +9,7 @@ import { shortenedLine } from '../own-code'
 import { english } from '../../shared/words/text'
 
 /** Findings are saved to this folder in the working directory. */
-const FOLDER = 'engine-failures'
+export const ENGINE_FAILURES = 'engine-failures'
 /** An engine without a working `get` fails in every test. */
 const MOST_SHOWN = 3
 /** Limits in characters. Terminals would wrap longer texts over many lines. */
@@ -38,7 +38,7 @@ export async function saveFinding(
   const lines = [title, ...(expected === undefined ? [] : comparison(expected, actual)), ...details]
   const comments = lines.flatMap((line) => line.split('\n')).map((line) => shortenedLine(line, LONGEST_COMMENT))
   const text = findingFile(run, finding, comments)
-  const file = `${FOLDER}/${crc32c(Buffer.from(text)).toString(16).padStart(8, '0')}.ops`
+  const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(text)).toString(16).padStart(8, '0')}.ops`
   const command = repeat(file)
   const note = command.includes(file) ? '' : `# Repeat it: ${command}\n`
   try {
@@ -76,7 +76,7 @@ const sameAsText = ({ sameAs, file }: SavedFinding): string =>
 function findingsText(findings: readonly SavedFinding[]): string {
   const shown = findings.slice(0, MOST_SHOWN).map(findingText)
   const others = findings.length - shown.length
-  const more = others > 0 ? [`\n  ${counted(others, 'more defect')}: see ${FOLDER}/\n`] : []
+  const more = others > 0 ? [`\n  ${counted(others, 'more defect')}: see ${ENGINE_FAILURES}/\n`] : []
   return [...shown, ...more, ...(findings.length > 0 ? ['\n'] : [])].join('')
 }
 

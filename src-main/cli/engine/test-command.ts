@@ -4,19 +4,25 @@ import { effortToRead } from '../../workbench/clearest-findings'
 import { EngineTests } from '../../workbench/engine-tests'
 import type { TestEvent, TestResult } from '../../workbench/engine-tests'
 import type { Finding, RunName } from '../../workbench/run-events'
-import { resultInEnglish, runNames } from '../../workbench/run-events'
+import { runNames } from '../../workbench/run-events'
+import type { Baseline } from '../baseline'
+import { baselineLines, baselineOption, keepGoingOption, keepsGoing, readBaseline } from '../baseline'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
 import { engineTextFrom, execOption } from '../engine-option'
 import type { JunitCase } from '../junit'
-import { junitOption, reportAsJunit } from '../junit'
+import { junitOption } from '../junit'
 import { refused } from '../options'
 import { programCommand, testAtEachChange } from '../own-code'
+import type { TestReport } from '../test-summary'
+import { summaryOption, writeTestReports } from '../test-summary'
 import { capabilitiesText } from './capabilities'
 import type { NamedEngine } from './engine-command'
 import { engineCommand, engineWords, namedEngine, setOption, timeLimit, timeOption } from './engine-command'
 import type { SavedFinding } from './findings'
-import { findingText, resultText, saveFinding } from './findings'
+import { ENGINE_FAILURES, findingText, resultText, saveFinding } from './findings'
+import type { ComparedRun } from './known-findings'
+import { compareEngineRun, comparedRunJson, isKnownFinding } from './known-findings'
 import { english } from '../../shared/words/text'
 
 const summaries: Readonly<Record<RunName, string>> = {
@@ -43,6 +49,9 @@ export const testCommand: Command = engineCommand({
     setOption,
     { name: 'json', help: 'print a line of JSON for each run' },
     junitOption,
+    summaryOption,
+    baselineOption,
+    keepGoingOption,
   ],
   async run(options, world) {
     const text = engineTextFrom(options)
@@ -55,14 +64,17 @@ export const testCommand: Command = engineCommand({
     if (seed !== undefined && timeMs !== undefined) {
       throw refused('--time has no effect on a single seed', 'Omit --time or --seed')
     }
+    const selection = only === undefined ? '' : ` --only ${only.join(',')}`
     const tests = new PrintedTests(world, {
+      keepsGoing: keepsGoing(options),
+      baseline: await readBaseline(world, options, 'engine', engine.words + selection),
       engine,
       runs: runNames.filter((run) => only?.includes(run) !== false),
       ...{ seed, timeMs },
       json: options.flag('json'),
     })
-    const report = { file: options.text(junitOption.name), suite: `engine ${text}` }
-    const test = (signal?: AbortSignal) => reportAsJunit(world, report, tests.run(signal))
+    const report = { suite: `engine ${text}`, folder: ENGINE_FAILURES }
+    const test = (signal?: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
     if (!options.flag('watch')) return (await test()) ? exitStatus.ok : exitStatus.failed
     if (typeof engine.spec === 'string') throw refused(`--watch needs an engine of your own, not ${engine.spec}`)
     await testAtEachChange(world, { files: codeFilesOf(engine.spec), json: options.flag('json') }, test)
@@ -76,6 +88,8 @@ interface TestOptions {
   readonly seed: number | undefined
   readonly timeMs: number | undefined
   readonly json: boolean
+  readonly keepsGoing: boolean
+  readonly baseline: Baseline | undefined
 }
 
 /** Prints results, and saves defects. */
@@ -83,6 +97,7 @@ class PrintedTests {
   readonly #world: CommandWorld
   readonly #options: TestOptions
   readonly #tests: EngineTests<SavedFinding>
+  readonly #compared = new Map<RunName, ComparedRun>()
 
   constructor(world: CommandWorld, options: TestOptions) {
     this.#world = world
@@ -95,16 +110,44 @@ class PrintedTests {
     })
   }
 
-  async run(signal?: AbortSignal): Promise<readonly JunitCase[]> {
+  async run(signal?: AbortSignal): Promise<TestReport> {
+    const { json, baseline } = this.#options
     const first = await this.#tests.run(signal)
-    // With JSON, each run has one line.
-    const results = this.#options.json ? first : await this.#tests.shorten(signal)
-    if (!this.#options.json) await this.#world.output.write(this.#conclusion(results))
-    return [...results].map(([run, result]) => ({ name: run, tookMs: result.tookMs, outcome: outcomeOf(run, result) }))
+    const compared = [...this.#compared]
+    // With JSON, each run has one line. Shortening all of many defects would take minutes.
+    const results = this.#options.keepsGoing
+      ? new Map(compared.map(([run, { result }]) => [run, result]))
+      : json
+        ? first
+        : await this.#tests.shorten(signal)
+    const findings = [...results].flatMap(([run, result]) => result.findings.map((finding) => ({ run, finding })))
+    const own = findings.filter(({ finding }) => finding.sameAs === undefined)
+    const shown = own.length > 0 ? own : findings
+    const notes = baselineLines(baseline, {
+      fresh: shown.length,
+      known: compared.flatMap(([, { known }]) => known).length,
+      gone: compared.flatMap(([, { gone }]) => gone),
+      endedEarly: compared.flatMap(([run, { result }]) => (result.endedEarly === true ? run : [])),
+    })
+    if (!json) await this.#world.output.write([...notes, this.#conclusion(results)].join('\n'))
+    return {
+      cases: [...results].map(([run, result]) => ({
+        name: run,
+        tookMs: result.tookMs,
+        outcome: outcomeOf(run, result),
+      })),
+      defects: shown.map(({ run, finding }) => ({
+        ...{ title: `${run}: ${english(finding.title)}`, details: findingText(finding) },
+        ...{ file: finding.file, repeat: finding.repeat, link: undefined },
+      })),
+      notes,
+    }
   }
 
   #save(run: RunName, finding: Finding): Promise<SavedFinding> {
     const { words } = this.#options.engine
+    if (isKnownFinding(this.#options.baseline, this.#compared, run, finding))
+      return Promise.resolve({ ...finding, file: '', repeat: '' })
     return saveFinding(this.#world, run, finding, (file) =>
       programCommand(this.#world, `engine replay ${file} --engine ${words}`),
     )
@@ -112,7 +155,7 @@ class PrintedTests {
 
   async #print(event: TestEvent<SavedFinding>): Promise<void> {
     const { output } = this.#world
-    const { json } = this.#options
+    const { json, baseline } = this.#options
     switch (event.kind) {
       case 'observed':
         await output.write(json ? jsonLine({ engine: event.engine }) : `${capabilitiesText(event.engine)}\n\n`)
@@ -130,9 +173,13 @@ class PrintedTests {
         await output.write(`${event.run} also fails with fewer operations:\n${findingText(event.finding)}\n`)
         return
       case 'ended': {
-        const { run, result } = event
+        const { run } = event
+        const compared = compareEngineRun(baseline, run, event.result)
+        this.#compared.set(run, compared)
         await output.write(
-          json ? jsonLine({ run, ...resultInEnglish(result) }) : resultText(run, summaries[run], result),
+          json
+            ? jsonLine(comparedRunJson(run, compared, this.#options.keepsGoing))
+            : resultText(run, summaries[run], compared.result),
         )
       }
     }
@@ -150,6 +197,7 @@ class PrintedTests {
           : `${String(own.length)} defects were found. One mistake can cause several: begin with this one:`
       return `${words}\n${clearest.repeat}\n`
     }
+    if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
     const { words } = this.#options.engine
     const next = programCommand(this.#world, `cluster --ephemeral --engine ${words}`)
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)

@@ -9,13 +9,19 @@ import type { RaftCheck } from '../../shared/raft-checks'
 import { raftChecks } from '../../shared/raft-checks'
 import { SandboxError } from '../../shared/sandbox-error'
 import { isUnfitRun } from '../../shared/unfit-run'
+import type { Baseline } from '../baseline'
+import { baselineLines, goneFromBaseline, isInBaseline } from '../baseline'
 import type { CommandWorld } from '../command'
 import { jsonLine } from '../command'
 import type { JunitCase } from '../junit'
 import { programCommand } from '../own-code'
 import { quoted } from '../shell-word'
+import type { ReportedDefect, TestReport } from '../test-summary'
+import type { RaftDefect } from './all-raft-defects'
+import { RaftDefects } from './all-raft-defects'
 import type { NamedRaft } from './named-raft'
 import { readRaftCode, withNamedRaft } from './named-raft'
+import { linkToRaftRecording } from './raft-run-link'
 import { minorityHint, raftRecordingJson, raftRecordingText, raftVerdictTitle } from './recording-text'
 import { readSavedRaftRuns, saveRaftRun, wasSavedFor } from './saved-raft-runs'
 
@@ -25,6 +31,8 @@ export interface RaftTestOptions {
   /** Whether to try the saved runs first. */
   readonly triesSaved: boolean
   readonly json: boolean
+  readonly keepsGoing: boolean
+  readonly baseline: Baseline | undefined
 }
 
 /** Shows which fields `show` has. */
@@ -43,10 +51,14 @@ interface Outcome {
   readonly replayed: readonly Replayed[]
   /** Of the search, or of the saved run that still fails. */
   readonly result: RaftJobResult
-  /** The saved run that still fails. */
-  readonly savedFile?: string
+  readonly defects: RaftDefects
   readonly impossible?: ReadonlyMap<RaftCheck, readonly string[]>
   readonly printed: string
+}
+
+interface DescribedDefect extends ReportedDefect {
+  readonly check: RaftCheck | undefined
+  readonly json: object
 }
 
 /** Tests a Raft again and again, while its author changes it. Prints results, and saves failing runs. */
@@ -62,15 +74,39 @@ export class PrintedRaftTest {
   }
 
   /** @throws SandboxError of a Raft that does not load; CANCELLED */
-  async run(signal: AbortSignal): Promise<readonly JunitCase[]> {
-    const outcome = await withNamedRaft(this.#world, this.#options.raft, signal, (run) => this.#test(run, signal))
-    const { recording } = outcome.result
-    return recording?.violation === undefined ? this.#passed(outcome) : this.#failed(outcome, recording)
+  async run(signal: AbortSignal): Promise<TestReport> {
+    const { raft, baseline, keepsGoing } = this.#options
+    const outcome = await withNamedRaft(this.#world, raft, signal, (run) => this.#test(run, signal))
+    const { all, endedEarly } = outcome.defects
+    const known = all.filter(({ signature }) => isInBaseline(baseline, '', signature))
+    const fresh: DescribedDefect[] = []
+    for (const defect of all) if (!known.includes(defect)) fresh.push(await this.#described(defect))
+    const signatures = all.map(({ signature }) => signature)
+    const gone = endedEarly ? [] : goneFromBaseline(baseline, '', signatures)
+    const notes = baselineLines(baseline, {
+      ...{ fresh: fresh.length, known: known.length, gone },
+      endedEarly: endedEarly ? ['the search'] : [],
+    })
+    const parts = fresh.length === 0 ? [this.#passedText(outcome)] : fresh.map(({ details }) => details)
+    await this.#write(outcome, [...parts, ...notes.map((note) => `${note}\n`)].join(''), {
+      ...{ notChecked: [...(outcome.impossible?.keys() ?? [])], finding: fresh[0]?.json ?? null },
+      ...(keepsGoing && { findings: fresh.map(({ json }) => json), known: known.map(knownJson), gone, endedEarly }),
+    })
+    const cases = this.#cases(outcome, (check) => {
+      const own = fresh.filter((each) => each.check === check)
+      const lacks = outcome.impossible?.get(check)?.join(', ')
+      if (own[0] !== undefined)
+        return { kind: 'failure', message: own[0].title, details: own.map(({ details }) => details).join('\n') }
+      if (all.length > 0 && !keepsGoing) return { kind: 'skipped', message: 'The test ends at the first broken rule.' }
+      return lacks === undefined ? undefined : { kind: 'skipped', message: `"show" lacks ${lacks}` }
+    })
+    return { cases, defects: fresh, notes }
   }
 
   async #test(run: RunRaftJob, signal: AbortSignal): Promise<Outcome> {
     const { output } = this.#world
-    const { search, triesSaved, json } = this.#options
+    const { search, triesSaved, json, keepsGoing, baseline } = this.#options
+    const defects = new RaftDefects()
     const replayed: Replayed[] = []
     let printed = ''
     const listeners = { signal, onOutput: (text: string) => (printed = text) }
@@ -80,7 +116,12 @@ export class PrintedRaftTest {
       try {
         const result = await run({ kind: 'replay', run: text, rules: search.rules }, listeners)
         const recording = result.recording as RaftRecording
-        if (recording.violation !== undefined) return { replayed, result, savedFile: file, printed }
+        if (recording.violation !== undefined) {
+          defects.add(result, { savedFile: file, printed })
+          if (!keepsGoing) return { replayed, result, defects, printed }
+          printed = ''
+          continue
+        }
         const ignoresChecks = (search.rules?.ignoredChecks ?? []).length > 0
         const whole = ignoresChecks ? await run({ kind: 'replay', run: text }, { signal }) : result
         const doubt = doubtAbout(text, whole.recording as RaftRecording)
@@ -95,38 +136,46 @@ export class PrintedRaftTest {
       }
       printed = ''
     }
-    const result = await run(search, {
-      ...listeners,
-      onProgress: (progress) => output.progress(progressLine(progress)),
-    })
-    if (result.recording !== undefined) return { replayed, result, printed }
+    // The search may not come to a rare defect again.
+    for (const { runText } of baseline?.defects ?? []) {
+      if (runText !== undefined)
+        defects.add(await run({ kind: 'replay', run: runText, rules: search.rules }, { signal }), { printed: '' })
+    }
+    const searchOnce = async (job: RaftJob) => {
+      printed = ''
+      const onProgress = (progress: RaftSearchProgress) => output.progress(progressLine(progress))
+      return { result: await run(job, { ...listeners, onProgress }), printed }
+    }
+    const result = keepsGoing ? await defects.search(search, searchOnce) : (await searchOnce(search)).result
+    if (defects.add(result, { seed: search.seed + (result.found?.inRun ?? 1) - 1, printed }))
+      return { replayed, result, defects, printed }
     const { recording } = await run({ kind: 'replay', run: HEALTHY_RUN, rules: search.rules }, { signal })
-    return { replayed, result, printed, ...(recording && { impossible: impossibleRaftChecks(recording) }) }
+    // The output belongs to the run that is shown.
+    if (defects.all.length > 0)
+      printed = defects.all.find(({ signature }) => !isInBaseline(baseline, '', signature))?.printed ?? ''
+    return { replayed, result, defects, printed, ...(recording && { impossible: impossibleRaftChecks(recording) }) }
   }
 
-  async #passed(outcome: Outcome): Promise<readonly JunitCase[]> {
+  #passedText(outcome: Outcome): string {
     const { result, impossible = new Map<RaftCheck, readonly string[]>() } = outcome
     const ignored = this.#options.search.rules?.ignoredChecks ?? []
     const fields = [...new Set([...impossible.values()].flat())].join(', ')
     const lines = [
-      `passed  No rule was broken in ${counted(result.runs, 'run')} with ${counted(result.inputs, 'input')}, in ${seconds(result.tookMs)}.`,
+      `passed  ${outcome.defects.all.length === 0 ? 'No rule was broken' : 'No new defect was found'} in ${counted(result.runs, 'run')} with ${counted(result.inputs, 'input')}, in ${seconds(result.tookMs)}.`,
       ...(impossible.size === 0
         ? []
         : [`Not checked, because "show" lacks ${fields}: ${[...impossible.keys()].join(', ')}.`]),
       ...(ignored.length === 0 ? [] : [`Ignored: ${ignored.join(', ')}.`]),
       'Rare mistakes need more runs: a longer --time tries more.\n',
     ]
-    await this.#write(outcome, lines.join('\n'), { notChecked: [...impossible.keys()], finding: null })
-    return this.#cases(outcome, (check) => {
-      const lacks = impossible.get(check)?.join(', ')
-      return lacks === undefined ? undefined : { kind: 'skipped', message: `"show" lacks ${lacks}` }
-    })
+    return lines.join('\n')
   }
 
-  async #failed(outcome: Outcome, recording: RaftRecording): Promise<readonly JunitCase[]> {
+  /** Also saves its run. */
+  async #described(defect: RaftDefect): Promise<DescribedDefect> {
     const [world, { raft, search }] = [this.#world, this.#options]
-    const { savedFile, result } = outcome
-    const { afterMs = 0, inRun = 1 } = result.found ?? {}
+    const { savedFile, result, recording, signature, seed = search.seed } = defect
+    const { afterMs = 0 } = result.found ?? {}
     const broken = recording.violation?.check
     // One replay cannot show that two differ.
     const file = savedFile ?? (broken === 'same-answers' ? undefined : await saveRaftRun(world, recording))
@@ -134,7 +183,7 @@ export class PrintedRaftTest {
     const repeat = programCommand(
       world,
       file === undefined
-        ? `raft test ${raft.testWords} --seed ${String(search.seed + inRun - 1)}${ignored}`
+        ? `raft test ${raft.testWords} --seed ${String(seed)}${ignored}`
         : `raft replay ${quoted(file)} ${raft.replayWords}${ignored} --step`,
     )
     const title = raftVerdictTitle(recording)
@@ -150,21 +199,17 @@ export class PrintedRaftTest {
       raftRecordingText(recording, await readRaftCode(world, raft)) + minorityHint(recording),
       `${next}:\n${repeat}\n`,
     ].join('\n')
-    const finding = { ...raftRecordingJson(recording), file: file ?? null, repeat }
-    await this.#write(outcome, details, { notChecked: [], finding })
-    return this.#cases(outcome, (check) =>
-      check === broken
-        ? { kind: 'failure', message: title, details }
-        : { kind: 'skipped', message: 'The test ends at the first broken rule.' },
-    )
+    const link = await linkToRaftRecording(raft.title, recording)
+    const json = { ...raftRecordingJson(recording), file: file ?? null, repeat, signature }
+    return { check: broken, title, details, file, repeat, link, json }
   }
 
-  async #write({ replayed, result, printed }: Outcome, text: string, fields: object): Promise<void> {
+  async #write({ replayed, result, defects, printed }: Outcome, text: string, fields: object): Promise<void> {
     const { output } = this.#world
-    const { inputs, tookMs, recording, found } = result
+    const { inputs, tookMs, found } = result
     // Later runs only look for a shorter one.
     const runs = found?.inRun ?? result.runs
-    const when = recording === undefined ? 'at the beginning' : 'in the run that fails'
+    const when = defects.all.length === 0 ? 'at the beginning' : 'in the run that fails'
     if (printed !== '') output.note(`The Raft has printed this ${when}:\n${printed.trimEnd()}\n`)
     const fixed = replayed.flatMap(({ file, doubt }) => (doubt === undefined ? file : []))
     const unproven = replayed.flatMap(({ file, doubt }) =>
@@ -189,6 +234,12 @@ export class PrintedRaftTest {
     ]
   }
 }
+
+const knownJson = ({ recording, signature }: RaftDefect) => ({
+  title: raftVerdictTitle(recording),
+  signature,
+  run: recording.runText,
+})
 
 /** @param recording of a saved run, without ignoring any check */
 function doubtAbout(runText: string, recording: RaftRecording): string | undefined {

@@ -7,7 +7,7 @@ import type { CommandWorld } from '../command'
 import { raftVerdictTitle } from './recording-text'
 
 /** In the working directory. */
-const FOLDER = 'raft-failures'
+export const RAFT_FAILURES = 'raft-failures'
 
 export interface SavedRaftRun {
   /** Such as `raft-failures/1.run`. */
@@ -17,11 +17,11 @@ export interface SavedRaftRun {
 
 /** The newest first. Users may add files with other names. */
 export async function readSavedRaftRuns(world: CommandWorld): Promise<readonly SavedRaftRun[]> {
-  const names = (await world.listFolder(FOLDER)).filter((name) => name.endsWith('.run'))
+  const names = (await world.listFolder(RAFT_FAILURES)).filter((name) => name.endsWith('.run'))
   const files = names.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }))
   const runs: SavedRaftRun[] = []
   for (const name of files)
-    runs.push({ file: `${FOLDER}/${name}`, text: textOfFile(await world.readFile(`${FOLDER}/${name}`)) })
+    runs.push({ file: `${RAFT_FAILURES}/${name}`, text: textOfFile(await world.readFile(`${RAFT_FAILURES}/${name}`)) })
   return runs
 }
 
@@ -33,13 +33,14 @@ export async function saveRaftRun(world: CommandWorld, recording: RaftRecording)
   if (same !== undefined) return same.file
   const numbers = saved.map(({ file }) => Number(/\/(\d{1,9})\.run$/.exec(file)?.[1] ?? 0))
   for (let number = Math.max(0, ...numbers) + 1; ; number += 1) {
-    const file = `${FOLDER}/${String(number)}.run`
+    const file = `${RAFT_FAILURES}/${String(number)}.run`
     try {
       await world.createFile(file, Buffer.from(`${runText}# ${raftVerdictTitle(recording)}.\n`))
       return file
     } catch (thrown) {
       // Another test may run in the same folder. If the folder is a file, no number helps.
-      const isTaken = SandboxError.is(thrown, 'DISK_ALREADY_EXISTS') && (await world.listFolder(FOLDER)).length > 0
+      const isTaken =
+        SandboxError.is(thrown, 'DISK_ALREADY_EXISTS') && (await world.listFolder(RAFT_FAILURES)).length > 0
       if (!isTaken) throw thrown
     }
   }

@@ -1,13 +1,16 @@
+import { baselineOption, keepGoingOption, keepsGoing, readBaseline } from '../baseline'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus } from '../command'
-import { junitOption, reportAsJunit } from '../junit'
+import { junitOption } from '../junit'
 import type { ParsedOptions } from '../options'
 import { refused } from '../options'
 import { ownCodeCommand, testAtEachChange } from '../own-code'
+import { summaryOption, writeTestReports } from '../test-summary'
 import type { NamedRaft } from './named-raft'
 import { ignoreCheckOption, ignoredRaftChecks, namedRaft, raftExecOption } from './named-raft'
 import { PrintedRaftTest } from './printed-raft-test'
 import { isCourseFile, testCourseFile } from './raft-course'
+import { RAFT_FAILURES } from './saved-raft-runs'
 
 const DEFAULT_SECONDS = 10
 const MOST_SECONDS = 1_000_000
@@ -34,6 +37,9 @@ export const testRaftCommand: Command = ownCodeCommand('Raft', {
     ignoreCheckOption,
     { name: 'json', help: 'print a line of JSON for each test' },
     junitOption,
+    summaryOption,
+    baselineOption,
+    keepGoingOption,
   ],
   async run(options, world) {
     const command = options.text(raftExecOption.name)
@@ -47,9 +53,16 @@ export const testRaftCommand: Command = ownCodeCommand('Raft', {
     const json = options.flag('json')
     const rules = { ignoredChecks: ignoredRaftChecks(options) }
     const search = { kind: 'search', seed: seed ?? 1, timeMs: 1000 * seconds, mostRuns, rules } as const
-    const tests = new PrintedRaftTest(world, { raft, search, triesSaved: seed === undefined, json })
-    const report = { file: options.text(junitOption.name), suite: `Raft ${raft.title}` }
-    const test = (signal: AbortSignal) => reportAsJunit(world, report, tests.run(signal))
+    const tests = new PrintedRaftTest(world, {
+      raft,
+      search,
+      triesSaved: seed === undefined,
+      json,
+      keepsGoing: keepsGoing(options),
+      baseline: await readBaseline(world, options, 'raft', raft.testWords),
+    })
+    const report = { suite: `Raft ${raft.title}`, folder: RAFT_FAILURES }
+    const test = (signal: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
     if (!options.flag('watch')) return (await test(world.signal)) ? exitStatus.ok : exitStatus.failed
     await testAtEachChange(world, { files: raft.files, json }, test)
     return exitStatus.ok
@@ -58,8 +71,10 @@ export const testRaftCommand: Command = ownCodeCommand('Raft', {
 
 /** The step decides what is checked, and for how long. */
 async function testCourse(options: ParsedOptions, world: CommandWorld, raft: NamedRaft): Promise<number> {
-  const hasValue = ['time', 'runs', 'seed', junitOption.name].some((name) => options.text(name) !== undefined)
-  if (hasValue || options.flag('json') || ignoredRaftChecks(options).length > 0) {
+  const hasValue = ['time', 'runs', 'seed', junitOption.name, summaryOption.name].some(
+    (name) => options.text(name) !== undefined,
+  )
+  if (hasValue || keepsGoing(options) || options.flag('json') || ignoredRaftChecks(options).length > 0) {
     throw refused(`${raft.title} is a file of the course, which has only the option --watch`)
   }
   const test = (signal: AbortSignal) => testCourseFile(world, raft, signal)

@@ -24,7 +24,7 @@ export async function shrinkOperations(
       isOver = !hasTime()
     },
   })
-  const attempt = (edit: (best: Operations) => Operations) => shrinker.apply([(best) => runnable(edit(best))])
+  const attempt = (edit: (best: Operations) => Operations) => shrinker.apply([(best) => runnableOperations(edit(best))])
 
   // A slow engine leaves time for few attempts, and many operations fail without others.
   await attempt((best) => best.slice(-1))
@@ -35,7 +35,7 @@ export async function shrinkOperations(
   while (hasManyKeys() && (await attempt((best) => best.map(halved))));
   await shrinker.omit(
     (best) => best,
-    (best, omitted) => runnable(best.filter((each) => !omitted.has(each))),
+    (best, omitted) => runnableOperations(best.filter((each) => !omitted.has(each))),
   )
   await attempt(withOnePut)
   for (let index = shrinker.best.length - 1; index >= 0 && !shrinker.isOver; index -= 1) await simplify(shrinker, index)
@@ -124,7 +124,7 @@ function renamed(operation: EngineOperation, key: (key: Uint8Array) => Uint8Arra
 }
 
 /** Omits reads from snapshots that are not taken. Undefined if nothing is left. */
-function runnable(operations: Operations): Operations | undefined {
+export function runnableOperations(operations: Operations): Operations | undefined {
   const open = new Set<ReadPoint>(['now'])
   const left = operations.filter((operation) => {
     if (operation.kind === 'snapshot') open.add(operation.snapshot)

@@ -118,7 +118,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     return
   }
   const startedMs = clock.monotonicMs()
-  const timeMs = job.timeMs ?? (job.run === 'volume' ? VOLUME_MS : RANDOM_MS)
+  let timeMs = job.timeMs ?? (job.run === 'volume' ? VOLUME_MS : RANDOM_MS)
   const remainingMs = () => (job.seed === undefined ? startedMs + timeMs - clock.monotonicMs() : Infinity)
   const seeds = function* () {
     if (job.seed !== undefined) yield job.seed
@@ -135,6 +135,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     seeds,
     remainingMs,
     limitMs: job.timeMs,
+    keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeMs += ms) },
     directory,
     record: (list, place) => recordEngine({ ...job, directory: place, recorded: formatOperations(list) }),
     doing,

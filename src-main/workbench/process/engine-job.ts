@@ -14,10 +14,18 @@ export interface EngineJob {
   readonly seed?: number | undefined
   /** Default: 10 s for random operations (15 s for `volume`), otherwise no limit. */
   readonly timeMs?: number | undefined
+  /** Default: a run with random operations ends at its first defect. */
+  readonly keepGoing?: KeepGoing | undefined
   /** Reports every operation before it begins, to find the one that crashes. */
   readonly everyOperation: boolean
   /** Only runs these operations, for a recording. As text. */
   readonly recorded?: string | undefined
+}
+
+/** Lets a run continue after a defect, and report each different one. */
+export interface KeepGoing {
+  /** Rules of `conformance`, or kinds of operations, that are left out because they crash the engine. */
+  readonly avoided: readonly string[]
 }
 
 /** A job as it is sent to `engine-process.cjs`. */

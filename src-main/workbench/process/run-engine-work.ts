@@ -8,7 +8,7 @@ import * as engineProcess from './run-engine'
 
 export interface EngineWork
   extends
-    Pick<EngineJob, 'engine' | 'run' | 'seed' | 'timeMs' | 'observed'>,
+    Pick<EngineJob, 'engine' | 'run' | 'seed' | 'timeMs' | 'observed' | 'keepGoing'>,
     Pick<AttemptOptions, 'onEvent' | 'onPause' | 'onOutput'> {
   /** Ends only this work. */
   readonly signal?: AbortSignal | undefined
@@ -41,9 +41,9 @@ export const engineRunner = (program: string, interrupt: AbortSignal): EngineRun
         signal: stop,
       }),
     ),
-  runEngine: ({ engine, run, seed, timeMs, observed, signal, ...listeners }) =>
+  runEngine: ({ engine, run, seed, timeMs, observed, keepGoing, signal, ...listeners }) =>
     withDirectory([interrupt, signal], (directory, stop) => {
-      const job = { engine, run, seed, timeMs, observed, directory }
+      const job = { engine, run, seed, timeMs, observed, keepGoing, directory }
       return engineProcess.runEngine({ ...listeners, program, clock: hostEnv().clock, job, signal: stop })
     }),
 })

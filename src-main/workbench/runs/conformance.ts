@@ -19,6 +19,7 @@ export const conformance: WorkbenchRun = async ({
   env,
   limitMs = Infinity,
   rule,
+  keepGoing,
   directory,
   doing,
   progress,
@@ -36,7 +37,7 @@ export const conformance: WorkbenchRun = async ({
       return { open: (options) => engine.open({ ...options, directory: SIMULATED_DIRECTORY, disk }), dispose }
     })
   })
-  const tests = rule === undefined ? all : all.filter(({ title }) => title === rule)
+  const tests = all.filter(({ title }) => (rule ?? title) === title && keepGoing?.avoided.includes(title) !== true)
   // A rule that is repeated has the time that it needs.
   const untilMs = rule === undefined ? env.clock.monotonicMs() + limitMs : Infinity
   for (const [index, { title, rule: name, run }] of tests.entries()) {

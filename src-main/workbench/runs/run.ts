@@ -1,6 +1,7 @@
 import type { Clock, Disk, Env } from '../../env'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { OperationList } from '../../raw-engines/operations/operation'
+import type { KeepGoing } from '../process/engine-job'
 import type { Finding, RunName, TestedEngineView } from '../run-events'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
@@ -29,6 +30,8 @@ export interface RunContext {
   remainingMs(): number
   /** For a run without random operations. Default: none. */
   readonly limitMs?: number | undefined
+  /** `addTime` makes up for the time that shortening has taken. */
+  readonly keepGoing?: (KeepGoing & { addTime(ms: number): void }) | undefined
   /** Replace random ones, to repeat a finding. */
   readonly operations?: OperationList | undefined
   /** Omits more of these operations, if possible. */

@@ -3,13 +3,18 @@ import { SeededRandom } from '../../env/seeded-random'
 import { counted } from '../../shared/counted'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import { formatOperations } from '../../raw-engines/operations/operation-text'
-import { shrinkOperations } from '../operations/shrink-operations'
+import type { DefectSignature } from '../../shared/defect-signature'
+import { explainsFailure, MOST_DEFECTS } from '../../shared/defect-signature'
+import { kindsOfOperations, symptomOfFailure, withoutOperationKind } from '../finding-signature'
+import { runnableOperations, shrinkOperations } from '../operations/shrink-operations'
 import { foundBy } from '../finding-file'
 import type { Text } from '../../shared/words/text'
 import type { Failure, Finding } from '../run-events'
 import type { RunContext } from './run'
 
 const SHRINK_MS = 10_000
+/** For each of several defects. */
+const BRIEF_SHRINK_MS = 3_000
 
 export interface CaseAttempt {
   readonly checks: number
@@ -36,6 +41,7 @@ export async function search(
   let checks = 0
   const refusal = given && run.refuses?.(given)
   if (refusal !== undefined) return { skipped: refusal }
+  if (context.keepGoing !== undefined && given === undefined) return searchAll(context, context.keepGoing, run)
   for (const seed of seeds()) {
     const list = given ?? run.draw(new SeededRandom(seed), seed)
     const { checks: tried, failure } = await run.attempt(list, seed)
@@ -51,8 +57,63 @@ export async function search(
   return { checks }
 }
 
+/**
+ * Reports each different defect. If an earlier one can explain a failure, the list is tried again without a kind of operation
+ * that this defect needs, so that it hides no other.
+ */
+async function searchAll(
+  context: RunContext,
+  { avoided, addTime }: NonNullable<RunContext['keepGoing']>,
+  run: RandomRun,
+): Promise<{ readonly checks: number }> {
+  const { clock } = context.env
+  const found: DefectSignature[] = []
+  let checks = 0
+  const attempt = async (list: OperationList, seed: number) => {
+    if (list.operations.length === 0 || run.refuses?.(list) !== undefined) return undefined
+    const tried = await run.attempt(list, seed)
+    checks += tried.checks
+    return tried.failure
+  }
+  for (const seed of context.seeds()) {
+    const random = new SeededRandom(seed)
+    let list = avoided.reduce(withoutKind, run.draw(random, seed))
+    for (let failure = await attempt(list, seed); failure !== undefined; failure = await attempt(list, seed)) {
+      const symptom = symptomOfFailure(failure)
+      const signature = { symptom, needs: kindsOfOperations(list) }
+      let known = found.find((each) => explainsFailure(each, signature))
+      if (known === undefined) {
+        const startedMs = clock.monotonicMs()
+        const same: RandomRun['attempt'] = async (candidate) => {
+          const other = await attempt(candidate, seed)
+          return { checks: 0, failure: other && symptomOfFailure(other) === symptom ? other : undefined }
+        }
+        // Shortening has a time limit, but the signature must not depend on the machine.
+        let least = { list, failure }
+        for (const kind of signature.needs.toReversed()) {
+          const fewer = withoutKind(least.list, kind)
+          const still = (await same(fewer, seed)).failure
+          if (still !== undefined) least = { list: fewer, failure: still }
+        }
+        context.report(await shrunk(context, { ...run, attempt: same }, least.list, least.failure, seed))
+        known = { symptom, needs: kindsOfOperations(least.list) }
+        if (found.push(known) >= MOST_DEFECTS) return { checks }
+        addTime(clock.monotonicMs() - startedMs)
+      }
+      if (known.needs.length === 0) break
+      list = withoutKind(list, random.pick(known.needs))
+    }
+  }
+  return { checks }
+}
+
+const withoutKind = (list: OperationList, kind: string): OperationList => ({
+  ...list,
+  operations: runnableOperations(withoutOperationKind(list, kind).operations) ?? [],
+})
+
 async function shrunk(
-  { engine, env, operations: given }: RunContext,
+  { engine, env, operations: given, keepGoing }: RunContext,
   { name, refuses, attempt, isChance = false }: RandomRun,
   list: OperationList,
   first: Failure,
@@ -60,7 +121,7 @@ async function shrunk(
 ): Promise<Finding> {
   const all = list.operations.length
   let failure = first
-  const untilMs = env.clock.monotonicMs() + SHRINK_MS
+  const untilMs = env.clock.monotonicMs() + (keepGoing === undefined ? SHRINK_MS : BRIEF_SHRINK_MS)
   const hasTime = () => env.clock.monotonicMs() < untilMs
   const { list: short, attempts } = await shrinkOperations(
     { ...list, operations: list.operations.slice(0, (failure.at ?? all) + 1) },

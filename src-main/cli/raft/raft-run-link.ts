@@ -1,0 +1,26 @@
+import type { RaftRecording } from '../../own-raft/raft-recording'
+import { LINK_SCHEME, packLinked, RAFT_RUN_PATH } from '../../shared/links'
+import { WEBSITE_URL } from '../../shared/website'
+import type { TextValue } from '../../shared/words/text'
+import { english, readSentences } from '../../shared/words/text'
+
+/** The page refuses sentences that are nested too deeply. */
+const readable = <Item extends { readonly text: TextValue }>(item: Item): Item =>
+  readSentences(item.text) === undefined ? { ...item, text: english(item.text) } : item
+
+/**
+ * A link that shows a run in the Lab, without the code. It has no stack traces, which can name the user's folders.
+ *
+ * @returns undefined if the run is too long for a link
+ */
+export async function linkToRaftRecording(title: string, recording: RaftRecording): Promise<string | undefined> {
+  const { moments, requests, violation, advice } = recording
+  const linked = {
+    ...{ ...recording, moments: moments.map(readable), requests: requests.map(readable) },
+    ...{ violation: violation && readable({ ...violation, output: undefined }), advice: advice && readable(advice) },
+  }
+  const run = await packLinked(JSON.stringify({ title: title.replace(/^.*[/\\]/, ''), recording: linked }))
+  if (run === undefined) return undefined
+  const address = `${RAFT_RUN_PATH}?run=${run}`
+  return WEBSITE_URL === undefined ? `${LINK_SCHEME}:/${address}` : `${WEBSITE_URL}#${address}`
+}

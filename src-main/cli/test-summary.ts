@@ -1,0 +1,134 @@
+import { counted } from '../shared/counted'
+import { SandboxError } from '../shared/sandbox-error'
+import type { CommandWorld } from './command'
+import type { JunitCase } from './junit'
+import { junitOption, reportAsJunit } from './junit'
+import type { Option, ParsedOptions } from './options'
+import { doesNotLoad, programCommand, shortenedLine } from './own-code'
+import { quoted } from './shell-word'
+
+export const summaryOption: Option = {
+  name: 'summary',
+  placeholder: 'FILE',
+  help: 'also append the result to FILE as Markdown, such as $GITHUB_STEP_SUMMARY',
+}
+
+/** A defect that fails the test. */
+export interface ReportedDefect {
+  readonly title: string
+  /** As the terminal shows it. */
+  readonly details: string
+  /** Undefined if no single run shows it. */
+  readonly file: string | undefined
+  /** The command that replays it. */
+  readonly repeat: string
+  /** Undefined if no link can carry it. */
+  readonly link: string | undefined
+}
+
+/** The result of `engine test` or `raft test`. */
+export interface TestReport {
+  readonly cases: readonly JunitCase[]
+  readonly defects: readonly ReportedDefect[]
+  /** Lines of plain text. */
+  readonly notes: readonly string[]
+}
+
+type World = Pick<CommandWorld, 'program'>
+
+/** With these, a summary stays far below the 1 MiB that GitHub accepts from a step. */
+const MOST_SHOWN = 10
+const MOST_CASES = 40
+const LONGEST_DETAILS = 4_000
+const LONGEST_LINK = 16_000
+
+/**
+ * Writes the files of `--junit` and `--summary`, also if the code does not load.
+ *
+ * @param folder of the saved failures. With a summary, it gets a README.md
+ * @returns whether the test has passed
+ */
+export async function writeTestReports(
+  world: CommandWorld,
+  options: ParsedOptions,
+  { suite, folder }: { readonly suite: string; readonly folder: string },
+  test: Promise<TestReport>,
+): Promise<boolean> {
+  const file = options.text(summaryOption.name)
+  const append = async (markdown: string) => {
+    if (file !== undefined) await world.appendFile(file, Buffer.from(markdown))
+  }
+  const junit = { file: options.text(junitOption.name), suite }
+  const cases = test.then((report) => report.cases)
+  const hasPassed = await reportAsJunit(world, junit, cases).catch(async (thrown: unknown) => {
+    const reason = codeBlock(shortenedLine(SandboxError.from(thrown).message, LONGEST_DETAILS))
+    if (doesNotLoad(thrown)) await append(`\n## ❌ ${plain(suite)} does not load\n\n${reason}\n`)
+    throw thrown
+  })
+  const report = await test
+  await append(summaryMarkdown(world, suite, report))
+  if (file !== undefined && report.defects.length > 0) {
+    const all = report.defects.map((defect) => defectMarkdown(world, defect, Infinity))
+    const page = [`# ${plain(suite)}`, `The commands expect this folder as ${folder}/ in your project.`, ...all]
+    await world.replaceFile(`${folder}/README.md`, Buffer.from(`${page.join('\n\n')}\n`))
+  }
+  return hasPassed
+}
+
+function summaryMarkdown(world: World, suite: string, { cases, defects, notes }: TestReport): string {
+  const verdict =
+    defects.length === 0 ? `✅ ${plain(suite)}: passed` : `❌ ${plain(suite)}: ${counted(defects.length, 'defect')}`
+  const rows = cases.slice(-MOST_CASES).map(({ name, outcome }) => {
+    const result = outcome === undefined ? 'passed' : outcome.kind === 'skipped' ? 'skipped' : '**failed**'
+    return `| ${plain(name)} | ${result} | ${plain(outcome?.message ?? '')} |`
+  })
+  const others = defects.length - MOST_SHOWN
+  const parts = [
+    `## ${verdict}`,
+    ...notes.map(plain),
+    ...defects.slice(0, MOST_SHOWN).map((defect) => defectMarkdown(world, defect, LONGEST_LINK)),
+    ...(others > 0 ? [`${counted(others, 'more defect')}: see README.md among the saved failures.`] : []),
+    '<details><summary>All tests</summary>',
+    ['| test | result | |', '| --- | --- | --- |', ...rows].join('\n'),
+    '</details>',
+  ]
+  return `\n${parts.join('\n\n')}\n`
+}
+
+function defectMarkdown(
+  world: World,
+  { title, details, file, repeat, link }: ReportedDefect,
+  longestLink: number,
+): string {
+  const command = (word: string) => codeBlock(programCommand(world, quoted(word)), 'sh')
+  const opening = (): readonly string[] => {
+    if (link !== undefined && link.length <= longestLink) {
+      if (link.startsWith('https://')) return [`[Open it in the Lab](${link})`]
+      // GitHub and GitLab remove links with other schemes.
+      const how = 'Run this, or paste the link into the search of the window or the website:'
+      return ['<details><summary>Open it with a link</summary>', how, command(link), '</details>']
+    }
+    if (file === undefined) return []
+    return ['No link can carry it. Drop the saved file on the window or the website, or run:', command(file)]
+  }
+  return [
+    `### ${plain(title)}`,
+    codeBlock(shortenedLine(details.replace(/^\n+/, '').trimEnd(), LONGEST_DETAILS)),
+    file === undefined ? 'Try it again:' : 'Download the saved failures into your project, and replay it:',
+    codeBlock(repeat, 'sh'),
+    ...opening(),
+  ].join('\n\n')
+}
+
+const withoutControls = (text: string): string =>
+  text.replace(/(?![\n\t])[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu, '\uFFFD')
+
+/** One line that Markdown shows as it is. The user's code chooses some of these texts. */
+const plain = (text: string): string =>
+  withoutControls(shortenedLine(text.replace(/\s+/g, ' '))).replace(/[\\`*_[\]<>|&~#!$@]|:(?=\S)|(?<=www)\./g, '\\$&')
+
+/** Its fence is longer than any in the text. */
+function codeBlock(text: string, language = 'text'): string {
+  const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1)
+  return `${fence}${language}\n${withoutControls(text)}\n${fence}`
+}
