@@ -61,6 +61,7 @@ describe('engine test --baseline', () => {
     expect(JSON.parse(json)).toMatchObject({ findings: [{ signature: { needs: ['get', 'reopen'] } }], known: [{}] })
 
     finds(() => [])
+    expect((await test('--baseline', 'known.json', '--seed', '7')).stdout).toContain('0 no longer found')
     expect((await check()).stdout).toContain("No longer found: differential: A wrong answer to: get default 'a'")
   })
 

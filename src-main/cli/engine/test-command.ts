@@ -174,7 +174,9 @@ class PrintedTests {
         return
       case 'ended': {
         const { run } = event
-        const compared = compareEngineRun(baseline, run, event.result)
+        const all = compareEngineRun(baseline, run, event.result)
+        // A single seed does not show that a defect is gone.
+        const compared = this.#options.seed === undefined ? all : { ...all, gone: [] }
         this.#compared.set(run, compared)
         await output.write(
           json
