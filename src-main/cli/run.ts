@@ -55,7 +55,12 @@ function findCommand(args: readonly string[]): ListedCommand {
   const group = commandGroup(first)
   if (group.length > 0) {
     const given = args[1] === undefined || args[1].startsWith('-') ? 'needs another word' : `has no "${args[1]}"`
-    throw refused(`"${first}" ${given}`, `Use one of: ${group.map(({ path }) => path.join(' ')).join(', ')}`)
+    const meant = nearestName(
+      args[1] ?? '-',
+      group.map(({ path }) => path[1] ?? ''),
+    )
+    const question = meant === undefined ? '' : `Did you mean "${first} ${meant}"? `
+    throw refused(`"${first}" ${given}`, `${question}Use one of: ${group.map(({ path }) => path.join(' ')).join(', ')}`)
   }
   const nearest = nearestName(first, [...new Set(commands.map(({ path }) => path[0] ?? ''))])
   throw refused(

@@ -89,6 +89,8 @@ describe('invalid command lines', () => {
   it.each([
     [[], 'No command was given'],
     [['statsu'], 'Did you mean "status"?'],
+    [['gte'], 'Did you mean "get"?'],
+    [['table', 'lst'], 'Did you mean "table list"?'],
     [['xyzzy'], 'Unknown command "xyzzy". See --help'],
     [['table'], 'table create, table list, table show, table drop'],
     [['region', 'remove'], '"region" has no "remove"'],
