@@ -37,6 +37,12 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./cluster-command')).nodeCommand('coordinator'),
   },
   {
+    path: ['shell'],
+    words: '',
+    summary: 'type commands at a prompt that stays connected',
+    load: async () => (await import('./shell/shell-command')).shellCommand,
+  },
+  {
     path: ['status'],
     words: '',
     summary: 'show the nodes of the cluster and the state of its regions',

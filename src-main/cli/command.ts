@@ -80,6 +80,10 @@ export interface CommandWorld extends EngineRunner {
   readonly processors: number
   /** Aborts at the first signal. */
   readonly signal: AbortSignal
+  /** Set in a shell, which closes clients and tunnels itself. */
+  readonly keepsConnection?: boolean
+  /** Reads commands and runs them. It needs the list of commands, so `shell` cannot import it. @returns the exit status */
+  runShell(options: ParsedOptions): Promise<number>
 }
 
 /** The code of a command. Its name and summary are in command-list.ts. */

@@ -114,10 +114,10 @@ async function runWithClient<Result>(
       ended.abort()
       waitNotice.cancel()
       world.output.progress(undefined)
-      await client.close()
+      if (opened !== undefined || world.keepsConnection !== true) await client.close()
     }
   } finally {
-    await tunnel?.close()
+    if (world.keepsConnection !== true) await tunnel?.close()
   }
 }
 

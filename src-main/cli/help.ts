@@ -79,3 +79,6 @@ ${wrapHelp(exitStatusHelp, 'Exit status: ')}`
 
 const commonExitStatus =
   '0 done, 1 failed, 2 wrong usage, 3 not found, 4 a write whose outcome is unknown, 5 problems found, 130 interrupted.'
+
+/** A line for each command, with its summary. */
+export const commandOverview = (listed: readonly ListedCommand[]): string => helpColumns(overview(listed))

@@ -9,6 +9,7 @@ import { hostEnv, userDataPath } from '../cluster/host-env'
 import { escapeOutput, watchCode } from '../env/real'
 import { startNodeThread } from '../lab/start-node-thread'
 import { signalHandler } from '../shared/signal-handler'
+import type { CommandWorld } from './command'
 import { exitStatus } from './command'
 import { COMPLETE } from './command-list'
 import { openWriter, readParts, withReadableError } from './file-streams'
@@ -35,27 +36,28 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   const stopWatching = watchNpm(parentWorld, () => {
     interrupt.abort()
   })
-  const engines = async () =>
-    (await import('../workbench/process/run-engine-work')).engineRunner(ENGINE_PROCESS, interrupt.signal)
-  const status = await run(args, {
+  const engines = async (signal: AbortSignal) =>
+    (await import('../workbench/process/run-engine-work')).engineRunner(ENGINE_PROCESS, signal)
+  // `head` has seen enough.
+  const output = new ProcessOutput(() => process.exit(exitStatus.ok))
+  const worldWith = (signal: AbortSignal): CommandWorld => ({
     environment: process.env,
     program: programName(process.env, PROGRAM_FOLDER, process.cwd()),
-    // `head` has seen enough.
-    output: new ProcessOutput(() => process.exit(exitStatus.ok)),
+    output,
     clock: hostEnv().clock,
-    readFile: (path) => withReadableError(`read ${path}`, readWhole(createReadStream(path), interrupt.signal)),
+    readFile: (path) => withReadableError(`read ${path}`, readWhole(createReadStream(path), signal)),
     // Values and traces may be confidential.
     writeFile: (path, bytes) => withReadableError(`write ${path}`, writeFile(path, bytes, { mode: 0o600 })),
     appendFile: (path, bytes) => withReadableError(`write ${path}`, appendToFile(path, bytes)),
     replaceFile: (path, bytes) => replaceFile(hostEnv().disk, path, bytes),
     createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
     listFolder: (path) => readdir(path).catch(() => []),
-    readParts: (path) => readParts(path, interrupt.signal),
+    readParts: (path) => readParts(path, signal),
     openWriter,
     env: hostEnv(),
-    startProgram: (args) => startProgram(args, interrupt.signal),
-    readStandardInput: () => readWhole(process.stdin, interrupt.signal),
-    readLines: () => readLines(process.stdin, interrupt.signal),
+    startProgram: (args) => startProgram(args, signal),
+    readStandardInput: () => readWhole(process.stdin, signal),
+    readLines: () => readLines(process.stdin, signal),
     connect: (options) => connectToCluster(hostEnv(), options),
     access: hostEnv().remoteAccess,
     savedConnections,
@@ -64,8 +66,8 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
       const { grpcTransport } = await import('../rpc/grpc/grpc-transport')
       return openRemoteStepping(hostEnv(), grpcTransport, options)
     },
-    observeEngine: async (work) => (await engines()).observeEngine(work),
-    runEngine: async (work) => (await engines()).runEngine(work),
+    observeEngine: async (work) => (await engines(signal)).observeEngine(work),
+    runEngine: async (work) => (await engines(signal)).runEngine(work),
     readExampleEngine: (ending) => readFile(join(__dirname, '..', '..', 'resources', 'engines', `my-engine${ending}`)),
     readExampleRaft: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'raft', file)),
     runRaftJob: async (source, job, listeners) =>
@@ -75,9 +77,16 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     watchCode,
     startLabThread: (listener) => startNodeThread(LAB_WORKER, listener),
     processors: availableParallelism(),
-    readKeys: () => terminalKeys(process.stdin, interrupt.signal),
-    signal: interrupt.signal,
-  }).finally(stopWatching)
+    readKeys: () => terminalKeys(process.stdin, signal),
+    signal,
+    runShell: async (options) => {
+      const { runShell } = await import('./shell/run-shell')
+      const { openProcessTerminal } = await import('./shell/terminal')
+      const terminal = await openProcessTerminal(joinDiskPath(userDataPath(), 'shell-history'), signal)
+      return runShell(options, { ...worldWith(signal), withSignal: worldWith }, terminal)
+    },
+  })
+  const status = await run(args, worldWith(interrupt.signal)).finally(stopWatching)
   // Work that takes no signal would keep the process alive.
   if (interrupt.signal.aborted || args[0] === COMPLETE) process.exit(status)
   return status

@@ -9,6 +9,8 @@ import type { CommandWorld, ConnectionOptions } from '../../src-main/cli/command
 import type { KnownConnection } from '../../src-main/session/connections/saved-connections'
 import { commands } from '../../src-main/cli/command-list'
 import { run } from '../../src-main/cli/run'
+import { runShell } from '../../src-main/cli/shell/run-shell'
+import type { ShellTerminal } from '../../src-main/cli/shell/shell-world'
 import { serveLab } from '../../src-main/lab/serve-lab'
 import { bytes, FakeCluster } from '../client/support/fake-cluster'
 
@@ -61,6 +63,8 @@ export class CommandLine {
   watched: readonly string[] = []
   /** As if the user saved a file. */
   changeCode = (): void => undefined
+  /** Without it, `shell` reads standard input. */
+  terminal: ShellTerminal | undefined
   /** The keys that the user presses. */
   keys = ''
   standardInput: Uint8Array = new Uint8Array()
@@ -175,6 +179,8 @@ export class CommandLine {
       processors: 1,
       readKeys: () => Readable.from([...this.keys]),
       signal: this.interrupt.signal,
+      runShell: (options) =>
+        runShell(options, { ...world, withSignal: (signal) => ({ ...world, signal }) }, this.terminal),
     }
     const status = await run(args, world)
     return { status, stdout: Buffer.concat(stdout).toString(), stderr: stderr.join('\n') }

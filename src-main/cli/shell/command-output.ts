@@ -1,0 +1,38 @@
+import type { CommandWorld, Output } from '../command'
+
+/** Progress of shorter commands would only flicker. */
+const QUIET_MS = 1_000
+
+/** The output of one command in a shell. */
+export class ShellCommandOutput implements Output {
+  isEmpty = true
+  readonly #world: CommandWorld
+  readonly #quiet: { cancel(): unknown }
+  #showsProgress = false
+
+  constructor(world: CommandWorld) {
+    this.#world = world
+    this.#quiet = world.clock.setTimer(QUIET_MS, () => (this.#showsProgress = true))
+  }
+
+  write(data: string | Uint8Array): Promise<void> {
+    this.isEmpty &&= data.length === 0
+    return this.#world.output.write(data)
+  }
+
+  note(line: string): void {
+    this.isEmpty = false
+    // The user knows: they have pressed Ctrl+C, or left the pager.
+    if (!(this.#world.signal.aborted && line === 'CANCELLED: The command was interrupted.'))
+      this.#world.output.note(line)
+  }
+
+  progress(line: string | undefined): void {
+    if (this.#showsProgress) this.#world.output.progress(line)
+  }
+
+  end(): void {
+    this.#quiet.cancel()
+    this.progress(undefined)
+  }
+}

@@ -1,0 +1,38 @@
+import { appendFile, chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { printableLine } from '../../shared/visible-text'
+import type { ParsedOptions } from '../options'
+import { asTyped } from './typed-words'
+
+export const MOST_HISTORY_LINES = 1_000
+
+/** The lines of earlier sessions, the newest first. None if the file cannot be used: a shell also works without it. */
+export async function readHistory(path: string): Promise<string[]> {
+  try {
+    await chmod(path, 0o600)
+    const lines = (await readFile(path, 'utf8')).split('\n').filter((line) => line !== '')
+    const kept = lines.slice(-MOST_HISTORY_LINES)
+    if (lines.length > 2 * MOST_HISTORY_LINES) await writeFile(path, `${kept.join('\n')}\n`)
+    return kept.filter((line, index) => line !== kept[index - 1] && line === printableLine(line)).reverse()
+  } catch {
+    return []
+  }
+}
+
+/** Appends, so that shells which run at the same time keep each other's lines. */
+export async function addToHistory(path: string, line: string): Promise<void> {
+  if (line !== printableLine(line)) return
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+    .then(() => appendFile(path, `${line}\n`, { mode: 0o600 }))
+    .catch(() => undefined)
+}
+
+/** A command without what may be secret: the values that it writes, and the settings of engines. Undefined if it has none. */
+export function withoutSecrets(path: readonly string[], options: ParsedOptions): string | undefined {
+  if (options.flag('set') || options.flag('exec')) return path.join(' ')
+  if (path.at(-1) !== 'put') return undefined
+  const table = options.text('table')
+  // A single word is a row or a value.
+  const key = options.words.length > 1 ? options.words.slice(0, 1) : []
+  return `${[...path, ...(table === undefined ? [] : ['--table', table]), ...key].map(asTyped).join(' ')} `
+}

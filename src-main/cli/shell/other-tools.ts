@@ -1,0 +1,90 @@
+import { refused } from '../options'
+
+type Words = readonly string[]
+
+const describe = (words: Words): Words => (words.length === 0 ? ['table', 'list'] : ['table', 'show', ...words])
+const instead =
+  (...command: Words) =>
+  (words: Words): Words => [...command, ...words]
+
+/** The commands of psql, mysql and redis-cli that we have under another name. */
+const synonyms = new Map<string, (words: Words) => Words>([
+  ['\\q', instead('exit')],
+  ['quit', instead('exit')],
+  ['\\?', instead('help')],
+  ['\\h', instead('help')],
+  ['?', instead('help')],
+  ['\\c', instead('use')],
+  ['\\d', describe],
+  ['\\dt', describe],
+  ['\\l', describe],
+  ['describe', describe],
+  ['desc', describe],
+  ['ls', describe],
+  ['tables', describe],
+  ['\\conninfo', instead('status')],
+  ['info', instead('status')],
+  ['ping', instead('status')],
+  ['set', instead('put')],
+  ['del', instead('delete')],
+  ['dbsize', instead('scan', '--count')],
+  ['keys', keysCommand],
+])
+
+function keysCommand([pattern = '*', ...more]: Words): Words {
+  const [, prefix] = /^([^*?[]*)\*$/.exec(pattern) ?? []
+  if (prefix === undefined) throw refused('Only the beginning of keys can be matched', 'Write: keys PREFIX*')
+  return ['scan', '--keys', ...(prefix === '' ? [] : ['--prefix', prefix]), ...more]
+}
+
+/** Our words for those of another tool. Commands may be in capitals. @throws SandboxError INVALID_ARGUMENT */
+export function ourWords([first = '', ...rest]: Words): Words {
+  const name = first.toLowerCase()
+  return synonyms.get(name)?.(rest) ?? [name, ...rest]
+}
+
+/** Statements that only read, and mean exactly what one of our commands does. */
+const statements: ReadonlyArray<readonly [RegExp, Words]> = [
+  [/^show\s+(?:tables|databases)$/i, ['table', 'list']],
+  [/^select\s+\*\s+from\s+([\w.]+)$/i, ['scan', '--table', '$1']],
+  [/^select\s+\*\s+from\s+([\w.]+)\s+limit\s+(\d+)$/i, ['scan', '--table', '$1', '--limit', '$2']],
+  [/^select\s+count\(\*\)\s+from\s+([\w.]+)$/i, ['scan', '--count', '--table', '$1']],
+]
+
+const noSql = 'This shell does not run SQL'
+const notHere = 'This shell has no such command'
+const advice: ReadonlyArray<readonly [RegExp, string, string]> = [
+  [/^select\s+\d+$/i, notHere, 'To choose a table, write: use TABLE'],
+  [/^select\b/i, noSql, 'To read rows, write "scan --table NAME" or "get KEY --table NAME"'],
+  [/^(?:insert\s+into|update)\b/i, noSql, 'To write a row, write "put KEY VALUE --table NAME"'],
+  [/^delete\s+from\s+[^\s-]/i, noSql, 'To delete a row, write "delete KEY --table NAME"'],
+  [/^create\b/i, noSql, 'To create a table, write "table create NAME"'],
+  [/^(?:drop|truncate|flushall|flushdb)\b/i, notHere, 'To drop a table with its data, write "table drop NAME"'],
+  [/^(?:\\copy|copy)\b/i, notHere, 'Use "table import" or "table export"'],
+  [/^(?:multi|exec|discard)\b/i, notHere, 'A transaction starts with begin, and ends with commit or rollback'],
+  [/^(?:commit|rollback)\b/i, 'No transaction has begun', 'Write begin first'],
+  [
+    /^(?:expire|setex|ttl|set\s.*\s[ep]x\s+\d+$)\b/i,
+    notHere,
+    'To let a value expire, write "put KEY VALUE --ttl 60000", in milliseconds',
+  ],
+  [/^(?:exists|mget|hget|hgetall)\b/i, notHere, 'To read a value, write "get KEY"'],
+  [/^(?:mset|hset|incr|append)\b/i, notHere, 'To write a value, write "put KEY VALUE"'],
+  [/^\\timing\b/, notHere, 'Add --time to a command'],
+  [/^\\x\b/, notHere, 'Add --json to a command'],
+  [/^(?:\\watch|monitor)\b/i, notHere, 'To repeat a command, write: watch COMMAND'],
+]
+
+/**
+ * Rewrites what the rules for quoting would destroy: SQL, and commands that begin with a backslash.
+ *
+ * @throws SandboxError INVALID_ARGUMENT, which names our command
+ */
+export function ourLine(line: string): string {
+  const statement = line.trim().replace(/\s*;+$/, '')
+  const same = statements.find(([pattern]) => pattern.test(statement))
+  if (same !== undefined) return statement.replace(same[0], same[1].join(' '))
+  const [, what, how] = advice.find(([pattern]) => pattern.test(statement)) ?? []
+  if (what !== undefined) throw refused(what, how)
+  return line.replace(/^\s*(\\[a-z?]+)\+?/i, "'$1'")
+}

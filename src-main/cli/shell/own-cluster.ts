@@ -1,0 +1,47 @@
+import { exitStatus } from '../command'
+import { run } from '../run'
+import type { ShellWorld } from './shell-world'
+
+/** A cluster that runs as long as the shell. */
+export interface ShellCluster {
+  /** `HOST:PORT,...` */
+  readonly coordinators: string
+  /** @returns the exit status of `cluster` */
+  stop(): Promise<number>
+}
+
+/**
+ * Runs `cluster` in the background.
+ *
+ * @param world its signal cancels only the start
+ * @returns the exit status if the cluster has not become ready
+ */
+export async function startShellCluster(args: readonly string[], world: ShellWorld): Promise<ShellCluster | number> {
+  const stopped = new AbortController()
+  const abort = () => {
+    stopped.abort()
+  }
+  let onReady: (line: string) => void = () => undefined
+  const ready = new Promise<string>((resolve) => (onReady = resolve))
+  world.signal.addEventListener('abort', abort)
+  const ended = run(args, {
+    ...world.withSignal(stopped.signal),
+    output: {
+      write: async (line) => onReady(String(line)),
+      note: (line) => world.output.note(line.replace(' Press Ctrl+C again to quit at once.', '')),
+      progress: (line) => world.output.progress(line),
+    },
+  })
+  const first = await Promise.race([ready, ended])
+  world.signal.removeEventListener('abort', abort)
+  world.output.progress(undefined)
+  if (typeof first === 'number') return first === exitStatus.ok ? exitStatus.failed : first
+  const { coordinators } = JSON.parse(first) as { readonly coordinators: readonly string[] }
+  return {
+    coordinators: coordinators.join(','),
+    stop: () => {
+      abort()
+      return ended
+    },
+  }
+}

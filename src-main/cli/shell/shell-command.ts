@@ -1,0 +1,18 @@
+import type { Command } from '../command'
+import { clusterOptions } from '../options'
+import { shellHelp } from './shell-help'
+
+export const shellCommand: Command = {
+  details: `The options apply to all commands in the shell. If no cluster is running, the
+shell offers to start one.
+
+${shellHelp}
+
+Commands from a pipe run without prompts. The first one that fails ends the
+shell with its exit status; only a get that finds nothing lets it continue.`,
+  options: clusterOptions,
+  async run(options, world) {
+    options.expectWords()
+    return world.runShell(options)
+  },
+}

@@ -1,0 +1,15 @@
+/** The commands that exist only in the shell. */
+export const shellCommandNames = ['use', 'begin', 'watch', 'clear', 'help', 'exit', 'quit']
+
+/** For `help` in the shell, and for `shell --help`. */
+export const shellHelp = `In the shell:
+
+  use TABLE             choose the table for put, get, delete, scan and txn
+  begin                 start a transaction; commit or rollback ends it
+  watch [-n S] COMMAND  repeat a command every 2 or S seconds, until Ctrl+C
+  help [COMMAND], \\?    list the commands, or the options of one
+  clear                 clear the screen
+  exit, quit, \\q        leave the shell; also Ctrl+D
+
+Quote words as in a POSIX shell. Tab completes commands, options, tables and
+keys. Ctrl+C ends a command. These work, too: \\dt, \\d TABLE, set, del, keys *.`

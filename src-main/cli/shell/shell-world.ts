@@ -1,0 +1,36 @@
+import type { CommandWorld } from '../command'
+
+/** The environment of a shell. */
+export interface ShellWorld extends CommandWorld {
+  /** The same world for one command, which has its own signal. */
+  withSignal(signal: AbortSignal): CommandWorld
+}
+
+export interface Pager {
+  /** @returns false if the user has quit */
+  write(text: string): Promise<boolean>
+  /** Resolves when the user has quit. */
+  end(): Promise<void>
+}
+
+/** @returns the texts that can replace the end of the line, and that end */
+export type LineCompleter = (line: string) => Promise<[candidates: string[], replaced: string]>
+
+/** The terminal of a shell. */
+export interface ShellTerminal {
+  /** Undefined after Ctrl+D, or at the signal. Ctrl+C discards the line, unless `onInterrupt` is set. */
+  readLine(prompt: string, signal: AbortSignal, completer?: LineCompleter): Promise<string | undefined>
+  /** Undefined at the signal. */
+  readKey(signal: AbortSignal): Promise<string | undefined>
+  /** Set while a command is running. Called for Ctrl+C. */
+  onInterrupt: (() => void) | undefined
+  /** Forgets what was typed or pasted in advance. */
+  discardInput(): void
+  /** Saves a line for later sessions. */
+  remember(line: string): Promise<void>
+  size(): { readonly rows: number; readonly columns: number }
+  /** Prints without escaping control characters, so never pass it text from a cluster as it is. */
+  draw(text: string): void
+  openPager(): Pager
+  close(): void
+}

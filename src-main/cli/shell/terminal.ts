@@ -1,0 +1,183 @@
+import { createInterface } from 'node:readline'
+import { PassThrough } from 'node:stream'
+import { WriteStream } from 'node:tty'
+import { untilAborted } from '../../env/until-aborted'
+import { addToHistory, MOST_HISTORY_LINES, readHistory } from './history-file'
+import { pagerCommand, programPager, simplePager } from './pagers'
+import type { LineCompleter, Pager, ShellTerminal } from './shell-world'
+
+const CTRL_C = '\u0003'
+const STANDARD_OUTPUT = 1
+
+/** Takes over the terminal of this process. Undefined unless both standard input and output are a terminal. */
+export async function openProcessTerminal(
+  historyPath: string,
+  signal: AbortSignal,
+): Promise<ShellTerminal | undefined> {
+  if (!process.stdin.isTTY || !process.stdout.isTTY) return undefined
+  return new ProcessTerminal(historyPath, await readHistory(historyPath), signal)
+}
+
+/** Stays in raw mode while commands run. As a signal, Ctrl+C would also end `npx` and `ssh`. */
+class ProcessTerminal implements ShellTerminal {
+  onInterrupt: (() => void) | undefined
+  readonly #historyPath: string
+  readonly #signal: AbortSignal
+  /** `process.stdout` would escape the sequences that move the cursor. */
+  readonly #screen = new WriteStream(STANDARD_OUTPUT)
+  #history: string[]
+  /** Input that has not been read yet. */
+  #typed = ''
+  #hasEnded = false
+  #wake = (): void => undefined
+
+  constructor(historyPath: string, history: string[], signal: AbortSignal) {
+    this.#historyPath = historyPath
+    this.#history = history
+    this.#signal = signal
+    const end = () => {
+      this.#hasEnded = true
+      this.#wake()
+    }
+    this.#screen.on('error', end)
+    const resize = () => {
+      Object.assign(this.#screen, this.size()).emit('resize')
+    }
+    process.stdout.on('resize', resize)
+    resize()
+    process.stdin.setEncoding('utf8').on('end', end).on('error', end)
+    process.stdin.on('data', (text: string) => {
+      if (this.onInterrupt !== undefined && text.includes(CTRL_C)) {
+        this.discardInput()
+        this.draw('^C\n')
+        this.onInterrupt()
+      } else this.#typed += text
+      this.#wake()
+    })
+    this.#listen(true)
+  }
+
+  async readLine(prompt: string, signal: AbortSignal, completer?: LineCompleter): Promise<string | undefined> {
+    const input = new PassThrough()
+    const editor = createInterface({
+      input,
+      output: this.#screen,
+      terminal: true,
+      prompt,
+      history: this.#history,
+      historySize: MOST_HISTORY_LINES,
+      completer: (line: string, done: (error: null, result: [string[], string]) => void) => {
+        const answer = (result: [string[], string] = [[], line]) => {
+          if (!ended.signal.aborted) done(null, result)
+        }
+        Promise.resolve(completer?.(line)).then(answer, () => {
+          answer()
+        })
+      },
+    })
+    const ended = new AbortController()
+    const end = () => {
+      ended.abort()
+    }
+    let line: string | undefined
+    editor.once('close', end).once('line', (text) => {
+      line = text
+      end()
+    })
+    editor.on('history', (history) => (this.#history = history))
+    editor.on('SIGINT', () => {
+      const hint = editor.line === '' ? ' (to leave, write exit or press Ctrl+D)' : ''
+      editor.write(null, { ctrl: true, name: 'e' })
+      this.draw(`^C${hint}\n`)
+      line = CTRL_C
+      end()
+    })
+    editor.on('SIGTSTP', () => {
+      if (process.platform === 'win32') return
+      this.#listen(false)
+      // The whole process group, as the terminal would do it. The call returns after `fg`.
+      process.kill(0, 'SIGTSTP')
+      this.#listen(true)
+      editor.prompt(true)
+    })
+    signal.addEventListener('abort', end, { signal: ended.signal })
+    if (signal.aborted) end()
+    else editor.prompt()
+    while (await this.#hasInput(ended.signal)) {
+      // Later lines of a pasted text are for later prompts.
+      const [part = ''] = /^[^\r\n]*(?:\r\n?|\n)?/.exec(this.#typed) ?? []
+      this.#typed = this.#typed.slice(part.length)
+      input.write(part)
+      if (/[\r\n]$/.test(part)) await untilAborted(ended.signal)
+    }
+    end()
+    editor.close()
+    if (line === undefined && !signal.aborted) this.draw('\n')
+    return line === CTRL_C ? this.readLine(prompt, signal, completer) : line
+  }
+
+  async readKey(signal: AbortSignal): Promise<string | undefined> {
+    if (!(await this.#hasInput(signal))) return undefined
+    const [key = ''] = this.#typed
+    this.#typed = this.#typed.slice(key.length)
+    return key
+  }
+
+  discardInput(): void {
+    this.#typed = ''
+  }
+
+  remember(line: string): Promise<void> {
+    return addToHistory(this.#historyPath, line)
+  }
+
+  size() {
+    // A terminal that does not know its size reports 0.
+    return { rows: process.stdout.rows || 24, columns: process.stdout.columns || 80 }
+  }
+
+  draw(text: string): void {
+    this.#screen.write(text)
+  }
+
+  openPager(): Pager {
+    const command = pagerCommand(process.env)
+    if (command === undefined) {
+      const interrupted = new AbortController()
+      const { onInterrupt } = this
+      this.onInterrupt = () => {
+        interrupted.abort()
+        onInterrupt?.()
+      }
+      this.#signal.addEventListener('abort', () => interrupted.abort(), { signal: interrupted.signal })
+      return simplePager(this, interrupted.signal)
+    }
+    this.#listen(false)
+    return programPager(command, () => {
+      this.#listen(true)
+    })
+  }
+
+  close(): void {
+    this.#listen(false)
+  }
+
+  #listen(listens: boolean): void {
+    if (this.#hasEnded) return
+    process.stdin.setRawMode(listens)
+    if (listens) process.stdin.resume()
+    else process.stdin.pause()
+  }
+
+  /** Waits for input. False at its end, and at the signal. */
+  async #hasInput(signal: AbortSignal): Promise<boolean> {
+    while (this.#typed === '' && !this.#hasEnded && !signal.aborted) {
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve
+        signal.addEventListener('abort', this.#wake)
+      })
+      signal.removeEventListener('abort', this.#wake)
+    }
+    return this.#typed !== '' && !signal.aborted
+  }
+}

@@ -1,0 +1,174 @@
+import { mkdtemp, rm, stat } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { addToHistory, readHistory } from '../../src-main/cli/shell/history-file'
+import { simplePager } from '../../src-main/cli/shell/pagers'
+import type { ShellTerminal } from '../../src-main/cli/shell/shell-world'
+import { asTyped, typedWords } from '../../src-main/cli/shell/typed-words'
+import { ClusterClient } from '../../src-main/client/cluster-client'
+import { TestCluster } from '../support/test-cluster'
+import { CommandLine } from './support'
+
+/** With one region, wa to wz. */
+function setUp(): CommandLine {
+  const line = new CommandLine()
+  line.cluster.regions.push({ id: 1, start: 'wa', end: 'wz', version: 1, leader: 0 })
+  return line
+}
+
+function piped(line: CommandLine, script: string, ...options: readonly string[]) {
+  line.standardInput = Buffer.from(script)
+  return line.run('shell', ...options)
+}
+
+/** Types the lines. One that ends with a tab is only completed. */
+async function typed(line: CommandLine, ...lines: string[]) {
+  const seen = { history: [] as string[], completions: [] as string[][], paged: '' }
+  const terminal: ShellTerminal = {
+    async readLine(_prompt, _signal, completer) {
+      const text = lines.shift()
+      if (!text?.endsWith('\t')) return text
+      seen.completions.push((await completer?.(text.slice(0, -1)))?.[0] ?? [])
+      return ''
+    },
+    readKey: () => Promise.resolve(undefined),
+    onInterrupt: undefined,
+    discardInput: () => undefined,
+    remember: (text) => Promise.resolve(void seen.history.push(text)),
+    size: () => ({ rows: 4, columns: 80 }),
+    draw: () => undefined,
+    openPager: () => ({ write: (text) => Promise.resolve((seen.paged += text) !== ''), end: () => Promise.resolve() }),
+    close: () => undefined,
+  }
+  line.terminal = terminal
+  return { ...(await line.run('shell')), ...seen }
+}
+
+describe('words of a line', () => {
+  it.each([
+    [`put 'a b' "c \\"d\\" \\n" e\\ f ''`, ['put', 'a b', 'c "d" \\n', 'e f', '']],
+    [`get a'b'"c";; # note`, ['get', 'abc']],
+    [`get 'a;' a#b $HOME ~/x '~/x'`, ['get', 'a;', 'a#b', '$HOME', '/h/x', '~/x']],
+    ['get \\\n a', ['get', 'a']],
+  ])('splits %j as a POSIX shell does', (text, words) => {
+    expect(typedWords(text, '/h')).toMatchObject({ words, isUnfinished: false, operator: undefined })
+    expect(typedWords(words.map(asTyped).join(' '), '/h').words).toEqual(words)
+  })
+
+  it.each([`get 'a`, 'get "a\\"', 'get a\\'])('waits for the rest of %j', (text) => {
+    expect(typedWords(text).isUnfinished).toBe(true)
+  })
+})
+
+describe('a shell that reads a pipe', () => {
+  it('runs all commands with one client and the options of the shell', async () => {
+    const line = setUp()
+    const script = "SET wb 'two\nlines';\n\n# note\nget wb\nkeys wb*\n\\q\nget wb"
+    expect(await piped(line, script, '--coordinators', 'a:1')).toEqual({
+      status: 0,
+      stdout: 'two\nlines\nwb\n',
+      stderr: '',
+    })
+    expect(line.connections.map(({ coordinators }) => coordinators)).toEqual([['a:1']])
+  })
+
+  it('continues after a missing value, and stops at a command that fails', async () => {
+    expect(await piped(setUp(), 'get wb\nput wb 1\nget wb')).toMatchObject({ status: 3, stdout: '1\n' })
+    expect(await piped(setUp(), 'put wb 1\nput wb\nget wb')).toMatchObject({ status: 2, stdout: '' })
+  })
+
+  it.each([['--saved'], ['--connection']])('does not write to the default cluster if it has %s', async (option) => {
+    const line = setUp()
+    expect((await piped(line, 'put wb 1', option, 'x')).stderr).toContain('the shell only reads')
+    expect(line.connections).toEqual([])
+  })
+
+  it.each([
+    ['gte wb', 'Did you mean "get"?'],
+    ['wach status', 'Did you mean "watch"?'],
+    ['table lst', 'Did you mean "table list"?'],
+    ["get 'c", 'A quotation mark is not closed'],
+    ['select a from t where b > 1;', 'scan --table NAME'],
+    ['DELETE FROM t', 'delete KEY'],
+    ['set wb 1 EX 10', '--ttl'],
+    ['scan wa wz | head', 'without pipes'],
+    ['put wb -', 'Name a file'],
+    ['watch -n soon status', '-n is'],
+    ['shell', 'another terminal'],
+  ])('says what to do instead of %j', async (script, advice) => {
+    const { status, stderr } = await piped(setUp(), script)
+    expect(stderr).toContain(advice)
+    expect(status).toBe(2)
+  })
+
+  it('runs a transaction in the table of use, and then other commands', async () => {
+    const cluster = await TestCluster.start()
+    const line = new CommandLine()
+    const { coordinators } = cluster.host.addresses()
+    line.connect = () =>
+      new ClusterClient({ ...cluster.env, channels: cluster.simulated.createChannels(), coordinators })
+    const script = "table create t --namespace x\nuse t\nBEGIN;\nset a 'b c';\ncommit;\nselect * from t;"
+    expect(await cluster.run(piped(line, script))).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining('committed\na\tb c\n'),
+    })
+  })
+})
+
+describe('a shell in a terminal', () => {
+  it('continues after errors, and saves no values and no unknown commands', async () => {
+    const { status, stdout, history } = await typed(setUp(), 'auth secret', 'set wb secret', ' get wc', 'get wb;')
+    expect({ status, stdout, history }).toEqual({ status: 0, stdout: 'secret\n', history: ['put wb ', 'get wb;'] })
+  })
+
+  it('completes commands, options and keys', async () => {
+    const { completions } = await typed(
+      setUp(),
+      "put 'wb c' 1",
+      'wat\t',
+      'watch -n 1 scan --li\t',
+      'del wb\t',
+      "get 'wb\t",
+    )
+    expect(completions).toEqual([['watch '], ['--limit '], ['wb\\ c '], ["'wb c' "]])
+  })
+
+  it('pages only long answers, without their control characters', async () => {
+    const { stdout, paged } = await typed(setUp(), 'put wb 1', 'get wb', "put wc '1\n2\n3\n\u001b4'", 'get wc')
+    expect({ stdout, paged }).toEqual({ stdout: '1\n', paged: '1\n2\n3\n\\u001b4\n' })
+  })
+
+  it('repeats a command until Ctrl+C, and then reads the next one', async () => {
+    const line = setUp()
+    let writes = 0
+    line.clock = {
+      setTimer: (delayMs, callback) => (delayMs === 500 && queueMicrotask(callback), { cancel: () => undefined }),
+    }
+    line.onWrite = async () => {
+      if (++writes === 3) line.terminal?.onInterrupt?.()
+    }
+    const { stdout } = await typed(line, 'put wb 1', 'watch -n 0.5 keys wb*', 'get wb')
+    expect(stdout).toBe('wb\nwb\nwb\n1\n')
+  })
+
+  it('shows a page for Space and a line for Enter if there is no pager', async () => {
+    const keys = [' ', '\r', 'q']
+    let screen = ''
+    const pager = simplePager(
+      { size: () => ({ rows: 3, columns: 80 }), draw: (text) => (screen += text), readKey: async () => keys.shift() },
+      new AbortController().signal,
+    )
+    expect(await pager.write('a1\na2\na3\na4\na5\na6\n')).toBe(false)
+    expect(screen.match(/a\d/g)).toEqual(['a1', 'a2', 'a3', 'a4', 'a5'])
+  })
+
+  it('keeps the history in a file that only the user can read', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'shell-'))
+    onTestFinished(() => rm(folder, { recursive: true }))
+    const path = join(folder, 'new', 'history')
+    for (const text of ['status', 'get a', 'get a']) await addToHistory(path, text)
+    if (process.platform !== 'win32') expect((await stat(path)).mode & 0o777).toBe(0o600)
+    expect(await readHistory(path)).toEqual(['get a', 'status'])
+  })
+})
