@@ -1,12 +1,12 @@
 import { createApi } from '../api/api'
 import { RealClock, SeededRandom } from '../env'
+import { FreezableClock } from '../env/freezable-clock'
 import { SimulatedDisk } from '../env/simulated'
 import { openSandbox } from '../session/open-sandbox'
 import { openAtStart, readStartOptions } from '../session/start-options'
 import type { CarriedRequest, ResponseHead, RestMessage } from './messages'
 import type { BrowserStorage } from './open-browser-disk'
 import { openBrowserDisk } from './open-browser-disk'
-import { RestingClock } from './resting-clock'
 import { thisTab } from './this-tab'
 
 const HOME = '/home'
@@ -43,11 +43,15 @@ export async function serveCluster(): Promise<(request: CarriedRequest) => void>
 
 /** Never touches the browser's storage. @returns takes messages of an embedded page */
 export async function serveTemporary(): Promise<(message: CarriedRequest | RestMessage) => void> {
-  const clock = new RestingClock(new RealClock())
+  const clock = new FreezableClock(new RealClock())
   // Only simulated faults are random.
   const disk = new SimulatedDisk({ random: new SeededRandom(0) })
   const api = apiOf(await openSandbox(thisTab({ disk, notKept: undefined }, clock), { userDataDirectory: HOME }))
-  return (message) => ('isResting' in message ? clock.rest(message.isResting) : void answer(api.handle, message))
+  return (message) => {
+    if (!('isResting' in message)) void answer(api.handle, message)
+    else if (message.isResting) clock.freeze()
+    else clock.thaw()
+  }
 }
 
 async function answer(
