@@ -23,18 +23,22 @@ const transaction = useTransaction(region)
 watch(region.regionId, (id) => live.watchRegion(id), { immediate: true })
 
 /** In px: the least width at which the rows of a transaction are side by side. */
-const TRANSACTION_WIDTH = 760
-const room = useElementSize(useTemplateRef<HTMLElement>('room'))
-const whole = useElementSize(useTemplateRef<HTMLElement>('whole'))
+const TRANSACTION_WIDTH = 780
+const roomSize = useElementSize(useTemplateRef<HTMLElement>('room'))
+const wholeSize = useElementSize(useTemplateRef<HTMLElement>('whole'))
 const fitted = computed(() => {
-  const scale = Math.min(1.4, room.width.value / TRANSACTION_WIDTH, room.height.value / (whole.height.value || 1))
+  const scale = Math.min(
+    1.4,
+    roomSize.width.value / TRANSACTION_WIDTH,
+    roomSize.height.value / (wholeSize.height.value || 1),
+  )
   return { width: `${TRANSACTION_WIDTH}px`, transform: `translate(-50%, -50%) scale(${scale})` }
 })
 </script>
 
 <template>
   <EmbedStage>
-    <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" :table-id="region.tableId.value" />
+    <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" class="ranges" :table-id="region.tableId.value" />
     <div v-if="transaction" ref="room" class="room canvas relative clipped">
       <div ref="whole" class="transaction" :style="fitted">
         <TransactionPicture
@@ -64,6 +68,20 @@ const fitted = computed(() => {
 </template>
 
 <style scoped>
+div.ranges {
+  padding: 0 0 4px;
+}
+
+@media (max-height: 479px) {
+  div.ranges :deep(button) {
+    height: 26px;
+  }
+}
+
+.transaction :deep(.picture) {
+  min-height: 0;
+}
+
 .room {
   flex: 1;
 }

@@ -18,7 +18,7 @@ const pictures = {
   ranges: onLive,
   lab: defineAsyncComponent(() => import('./EmbedLessonLab.vue')),
   search: defineAsyncComponent(() => import('./EmbedLessonSearch.vue')),
-  // It needs RocksDB, which the lesson says.
+  // The website has no such lessons, because they need RocksDB.
   storage: undefined,
 }
 
