@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { layOutStage, linkBetween, storesBeside } from '../../../../src-renderer/screens/live/stage-layout'
+import {
+  layOutFittedStage,
+  layOutStage,
+  linkBetween,
+  storesBeside,
+} from '../../../../src-renderer/screens/live/stage-layout'
 
 const ids = (count: number) => Array.from({ length: count }, (_none, at) => at + 1)
 
@@ -7,6 +12,28 @@ describe('the stage', () => {
   const sizes = [296, 366, 500, 534, 614, 684, 874, 1294, 1934].flatMap((width) =>
     [390, 560, 1100].map((height) => ({ width, height })),
   )
+
+  it.each([1, 3, 4, 5])('shows all of %i stores in a small frame', (count) => {
+    for (const available of [
+      { width: 464, height: 180 },
+      { width: 464, height: 266 },
+      { width: 900, height: 300 },
+    ]) {
+      const { places, you, scale } = layOutFittedStage(ids(count), available)
+      const boxes = [you, ...places]
+      for (const [at, { x, y, width, height }] of boxes.entries()) {
+        expect((x + width) * scale).toBeLessThanOrEqual(available.width)
+        expect((y + height) * scale).toBeLessThanOrEqual(available.height)
+        const covered = boxes
+          .slice(at + 1)
+          .filter(
+            (other) =>
+              other.x < x + width && x < other.x + other.width && other.y < y + height && y < other.y + other.height,
+          )
+        expect(covered).toEqual([])
+      }
+    }
+  })
 
   it.each([1, 3, 4, 5, 7, 9])('places %i stores without overlap, whatever the size of the window', (count) => {
     for (const available of sizes) {

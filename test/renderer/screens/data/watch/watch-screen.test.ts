@@ -1,12 +1,15 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { App } from 'vue'
-import { COLOUR_INDEX } from '../../../../../src-main/shared/colour-vector'
+import { h } from 'vue'
+import type { App, Component } from 'vue'
+import { COLOUR_INDEX, vectorOfColour } from '../../../../../src-main/shared/colour-vector'
 import type { RecordedSearch, WatchedSource } from '../../../../../src-main/shared/model/watched-search'
+import ColoursLink from '../../../../../src-renderer/screens/data/watch/ColoursLink.vue'
 import WatchScreen from '../../../../../src-renderer/screens/data/watch/WatchScreen.vue'
 import { findCommand } from '../../../../../src-renderer/services/commands/command-registry'
 import { useSessionStore } from '../../../../../src-renderer/services/session-store'
+import EmbedRecord from '../../../../../src-renderer/shell/embed/EmbedRecord.vue'
 import DropdownMenu from '../../../../../src-renderer/ui/DropdownMenu.vue'
 import { closedSession, FakeApi } from '../../../support/fake-api'
 import { FakeKeyspace } from '../../../support/fake-keyspace'
@@ -40,13 +43,13 @@ beforeEach(() => {
 })
 afterEach(() => screen.unmount())
 
-async function open(address: string): Promise<void> {
+async function open(address: string, shown: Component = WatchScreen): Promise<void> {
   await api.router.push(address)
   const install = (app: App) => {
     api.plugin().install(app)
     app.runWithContext(() => useSessionStore(api.pinia).receive(api.session))
   }
-  screen = mount(WatchScreen, { global: { plugins: [{ install }] }, attachTo: document.body })
+  screen = mount(shown, { global: { plugins: [{ install }] }, attachTo: document.body })
   await flushPromises()
 }
 
@@ -58,6 +61,29 @@ async function press(label: string): Promise<void> {
 
 const headline = () => screen.get('.headline').text()
 const step = () => api.router.currentRoute.value.query['step']
+
+describe('a link to a search of the colours', () => {
+  it('creates them, and keeps the query and the step', async () => {
+    api.answers.set('vectors.createColours', () => 1)
+    await open('/data/colours/watch?colour=c0c020&step=3', ColoursLink)
+    await expect.poll(() => api.router.currentRoute.value.fullPath).toBe('/data/1/watch?colour=c0c020&step=3')
+  })
+
+  it('shows one step in an iframe, and links to that step on the website', async () => {
+    const search = {
+      ...colourSearch([...(vectorOfColour('#5aaa46') ?? [])], 5),
+      table: 'colours',
+      source: onLeader,
+      tableAnswer: [],
+    }
+    await open('/data/colours/watch?colour=5aaa46&step=3', { render: () => h(EmbedRecord, { search }) })
+    expect(screen.get('[aria-live]').text()).toBe('khaki is nearer, so the search continues there')
+    await press('Back')
+    expect(screen.get('[aria-live]').text()).toBe('No neighbour is nearer, so it goes down a level')
+    expect(screen.get('a').attributes('href')).toMatch(/#\/data\/colours\/watch\?colour=5aaa46&step=2$/)
+    expect(document.activeElement).toBe(document.body)
+  })
+})
 
 describe('Watch it search', () => {
   it('opens the step of the address, and goes through the steps without searching again', async () => {
