@@ -13,9 +13,6 @@ export interface ListedCommand {
   load(): Promise<Command>
 }
 
-/** The scripts of `completion` call the program with this word, which the help does not list. */
-export const COMPLETE = '__complete'
-
 /** In the order of the help. */
 export const commands: readonly ListedCommand[] = [
   {

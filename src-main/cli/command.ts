@@ -107,6 +107,9 @@ export interface Output {
   progress(line: string | undefined): void
 }
 
+/** The scripts of `completion` call the program with this word, which the help does not list. */
+export const COMPLETE = '__complete'
+
 /** Commands collect this much text before they write it, because one write per row is slow. */
 export const WRITE_CHARACTERS = 64 * 1024
 

@@ -1,7 +1,7 @@
 import type { Command, CommandWorld } from './command'
-import { exitStatus, exitStatusOf, errorLine } from './command'
+import { COMPLETE, exitStatus, exitStatusOf, errorLine } from './command'
 import type { ListedCommand } from './command-list'
-import { commands, COMPLETE } from './command-list'
+import { commands } from './command-list'
 import { commandHelp, commandGroup, helpOrVersion } from './help'
 import { nearestName, helpOption, ParsedOptions, refused } from './options'
 

@@ -1,6 +1,5 @@
 import type { Command } from '../command'
-import { exitStatus } from '../command'
-import { COMPLETE } from '../command-list'
+import { COMPLETE, exitStatus } from '../command'
 import { refused } from '../options'
 
 // The scripts never evaluate the answer of the program, because it has names from a cluster. answer-shell.ts describes it.
