@@ -316,6 +316,12 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./raft/view-raft-command')).viewRaftCommand,
   },
   {
+    path: ['mcp'],
+    words: '',
+    summary: 'answer the questions of an AI assistant (MCP)',
+    load: async () => (await import('./mcp/mcp-command')).mcpCommand,
+  },
+  {
     path: ['snapshot', 'save'],
     words: 'FILE',
     summary: 'save the state of the cluster to a file',

@@ -9,10 +9,15 @@ import { MOST_TOLD_ACTIONS } from './story/tell-story'
  * "What happened" in English, as the Lab shows it. Simulates the run once more, to record it.
  *
  * @param run as a replay has reported it
- * @returns no lines if the run breaks no rule, has more than {@link MOST_TOLD_ACTIONS} actions, or the signal ends it
+ * @param mostActions beyond {@link MOST_TOLD_ACTIONS}, the story has only the last actions
+ * @returns no lines if the run breaks no rule, has more than `mostActions` actions, or the signal ends it
  */
-export async function storyLines(run: SimulationRun, signal?: AbortSignal): Promise<readonly string[]> {
-  if (run.violation === undefined || run.actions.length > MOST_TOLD_ACTIONS || signal?.aborted === true) return []
+export async function storyLines(
+  run: SimulationRun,
+  signal?: AbortSignal,
+  mostActions = MOST_TOLD_ACTIONS,
+): Promise<readonly string[]> {
+  if (run.violation === undefined || run.actions.length > mostActions || signal?.aborted === true) return []
   const lab = LabRun.open(formatRun({ ...run, branches: [] }), Infinity)
   const story = await new Promise<LabBranch['story']>((resolve) => {
     const end = () => {

@@ -34,6 +34,9 @@ const labForms = {
 /** Of the Lab with a run of a user's Raft. */
 export const RAFT_RUN_PATH = '/lab/raft'
 
+/** Of the screen Regions with one region chosen. */
+const regionPath = /^regions\/[1-9]\d{0,11}$/
+
 /** The query parameters of the Lab's address; see docs/lab.md#links. */
 export const labParameters = Object.keys(labForms)
 
@@ -117,7 +120,7 @@ export function linkedAddress(written: string): string | undefined {
     if (!form.test(value)) throw damagedLink()
     known.set(name, value)
   }
-  return addressOf(screen, known)
+  return addressOf(regionPath.test(path) ? path : screen, known)
 }
 
 /** Whether a text contains a link to the Lab. Names of files do not look like this. */

@@ -1,5 +1,6 @@
 import type { HourEvent } from '../../src-main/shared/last-hour'
 import { isChangeFinding } from '../../src-main/shared/last-hour'
+import { eventText } from '../../src-main/shared/hour-event-text'
 import type { Text } from '../../src-main/shared/words/text'
 import { text } from '../../src-main/shared/words/text'
 
@@ -7,15 +8,6 @@ import { text } from '../../src-main/shared/words/text'
 const STEPS = [5, 10, 30, 60, 300, 600, 3_600]
 /** If the shortest and the longest possible duration differ by more, and by more than half, both are named. */
 const WIDEST_GUESS_MS = 30_000
-
-/** What happened, without its times. */
-export function eventText({ kind, subject, count, hasVaried }: HourEvent): Text {
-  const parameters = { subject, count }
-  if (kind === 'no-leader' && hasVaried) return text('overview.hour.mostLeaderless', { count })
-  if (kind === 'gap') return text('overview.hour.gap', {})
-  const group = !isChangeFinding({ kind, subject, count }) ? 'failures' : subject === '' ? 'changesOfMany' : 'changes'
-  return { id: `overview.hour.${group}.${kind}` as Text['id'], parameters }
-}
 
 /** With the duration, as exactly as it is known. */
 export function eventLabel(event: HourEvent): Text {

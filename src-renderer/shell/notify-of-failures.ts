@@ -2,7 +2,7 @@ import { watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isFailure } from '../../src-main/shared/last-hour'
 import { useLastHourStore } from '../services/last-hour-store'
-import { eventText } from '../services/last-hour-words'
+import { eventText } from '../../src-main/shared/hour-event-text'
 import { useSessionStore } from '../services/session-store'
 import { textWords } from '../services/text-words'
 

@@ -69,8 +69,10 @@ export class CommandLine {
   keys = ''
   standardInput: Uint8Array = new Uint8Array()
   readonly interrupt = new AbortController()
+  /** Replaces the lines of `standardInput`, for a dialogue. */
+  inputLines: AsyncIterable<string> | undefined
   /** Called after each output. */
-  onWrite = (): Promise<void> => Promise.resolve()
+  onWrite = (_data: string | Uint8Array): Promise<void> => Promise.resolve()
   clientOptions: Partial<ClusterClientOptions> = {}
   onProgress: (text: string | undefined) => void = () => undefined
   /** The visible progress lines. */
@@ -96,7 +98,7 @@ export class CommandLine {
       output: {
         write: (data) => {
           stdout.push(Buffer.from(data))
-          return this.onWrite()
+          return this.onWrite(data)
         },
         note: (line) => stderr.push(line),
         progress: (text) => {
@@ -135,7 +137,7 @@ export class CommandLine {
         this.started.push(args)
         return Promise.resolve(0)
       },
-      readLines: () => Readable.from(new TextDecoder().decode(this.standardInput).split('\n')),
+      readLines: () => this.inputLines ?? Readable.from(new TextDecoder().decode(this.standardInput).split('\n')),
       readStandardInput: () => Promise.resolve(this.standardInput),
       connect: (options) => {
         this.connections.push(options)

@@ -67,6 +67,11 @@ describe('a link', () => {
     }
   })
 
+  it('keeps the id of a region, and nothing else in its place', () => {
+    expect(linkedAddress('dingodb-sandbox://regions/1055')).toBe('/regions/1055')
+    expect(linkedAddress('#/regions/1055/../../evil')).toBe('/regions')
+  })
+
   it('loses parameters that its screen does not have', () => {
     expect(linkedAddress('#/live?run=abc&inspect=store-1&__proto__=1')).toBe('/live')
     expect(linkedAddress('#/lab?utm_source=chat&event=3&code=1#x')).toBe('/lab?event=3')

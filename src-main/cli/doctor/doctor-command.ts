@@ -12,7 +12,7 @@ import { readOldLocks } from '../../inspection/old-locks'
 import type { TableNames } from '../../inspection/key-view'
 import { readConditions } from '../../inspection/read-conditions'
 import { factsOfMaps, votersOf } from '../../inspection/region-facts'
-import type { Command } from '../command'
+import type { Command, CommandWorld } from '../command'
 import { exitStatus, printResult } from '../command'
 import { compareRegions } from '../compare-command'
 import { withClient } from '../connection'
@@ -42,25 +42,7 @@ problems. "region compare" lists them one by one.`,
   async run(options, world) {
     options.expectWords()
     return withClient(world, options, 'reads', async (client, { reader }) => {
-      const [nodes, comparison, locks, { conditions }] = await Promise.all([
-        findNodeProblems(client, reader, world.signal),
-        compareRegions(world, reader),
-        checkLocks(reader),
-        reader.maps().then((maps) => readConditions(client, maps, world.signal)),
-      ])
-      const isHeldByLocks = locks.some(({ problem }) => problem === 'locks-hold-gc')
-      const findings = [
-        ...conditions
-          .filter(({ kind }) => kind !== 'safe-point-stuck' || !isHeldByLocks)
-          .map((condition) => conditionFinding(condition, reader.nowMs)),
-        ...nodes,
-        ...(await checkTables(reader)),
-        ...(await checkSize(reader)),
-        ...locks,
-        ...unreadStores(comparison, nodes),
-        ...(await checkRegions(comparison, nodes, reader)),
-      ].sort(bySeriousness)
-      const { regionCount, storeCount } = comparison
+      const { findings, regionCount, storeCount } = await examineCluster(world, client, reader)
       const extent = `${counted(regionCount, 'region')} on ${counted(storeCount, 'store')}`
       await printResult(world, options, { findings, regionCount, storeCount }, () =>
         findingsText(findings, extent, options),
@@ -68,6 +50,29 @@ problems. "region compare" lists them one by one.`,
       return findings.length === 0 ? exitStatus.ok : exitStatus.findings
     })
   },
+}
+
+/** All problems of a cluster, the most serious first. @throws the errors of the client */
+export async function examineCluster(world: CommandWorld, client: ClusterClient, reader: ClusterReader) {
+  const [nodes, comparison, locks, { conditions }] = await Promise.all([
+    findNodeProblems(client, reader, world.signal),
+    compareRegions(world, reader),
+    checkLocks(reader),
+    reader.maps().then((maps) => readConditions(client, maps, world.signal)),
+  ])
+  const isHeldByLocks = locks.some(({ problem }) => problem === 'locks-hold-gc')
+  const findings = [
+    ...conditions
+      .filter(({ kind }) => kind !== 'safe-point-stuck' || !isHeldByLocks)
+      .map((condition) => conditionFinding(condition, reader.nowMs)),
+    ...nodes,
+    ...(await checkTables(reader)),
+    ...(await checkSize(reader)),
+    ...locks,
+    ...unreadStores(comparison, nodes),
+    ...(await checkRegions(comparison, nodes, reader)),
+  ].sort(bySeriousness)
+  return { findings, regionCount: comparison.regionCount, storeCount: comparison.storeCount }
 }
 
 /** Without the list of tables, holes in their keys stay unknown. */

@@ -38,6 +38,16 @@ export interface RaftTestOptions {
 /** Shows which fields `show` has. */
 const HEALTHY_RUN = formatRaftRun({ nodes: 3, seed: 1, steps: [], isRepaired: true })
 
+/** The checks that need more fields in `show`, with these fields. */
+export async function uncheckedRaftRules(
+  run: RunRaftJob,
+  rules: RaftJob['rules'],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<RaftCheck, readonly string[]>> {
+  const { recording } = await run({ kind: 'replay', run: HEALTHY_RUN, rules }, { signal })
+  return recording === undefined ? new Map() : impossibleRaftChecks(recording)
+}
+
 /** A saved run that does not fail. */
 interface Replayed {
   readonly file: string
@@ -149,11 +159,11 @@ export class PrintedRaftTest {
     const result = keepsGoing ? await defects.search(search, searchOnce) : (await searchOnce(search)).result
     if (defects.add(result, { seed: search.seed + (result.found?.inRun ?? 1) - 1, printed }))
       return { replayed, result, defects, printed }
-    const { recording } = await run({ kind: 'replay', run: HEALTHY_RUN, rules: search.rules }, { signal })
+    const impossible = await uncheckedRaftRules(run, search.rules, signal)
     // The output belongs to the run that is shown.
     if (defects.all.length > 0)
       printed = defects.all.find(({ signature }) => !isInBaseline(baseline, '', signature))?.printed ?? ''
-    return { replayed, result, defects, printed, ...(recording && { impossible: impossibleRaftChecks(recording) }) }
+    return { replayed, result, defects, printed, impossible }
   }
 
   #passedText(outcome: Outcome): string {

@@ -44,10 +44,16 @@ export const isCourseFile = async (world: CommandWorld, raft: NamedRaft): Promis
  * Tests the step that the file names. If it passes, the file gets the starter of the next step. A file that has lost its
  * first line gets the last test.
  *
+ * @param options.advances false leaves the file as it is
  * @returns whether it has passed
  * @throws SandboxError of a Raft that does not load; CANCELLED
  */
-export async function testCourseFile(world: CommandWorld, raft: NamedRaft, signal: AbortSignal): Promise<boolean> {
+export async function testCourseFile(
+  world: CommandWorld,
+  raft: NamedRaft,
+  signal: AbortSignal,
+  { advances = true } = {},
+): Promise<boolean> {
   const { output } = world
   const [template, code, module] = [await readTemplate(world), await readModule(world, raft), resolve(raft.title)]
   const { step, hints } = readCourseMarker(code) ?? { step: COURSE_END, hints: 0 }
@@ -79,7 +85,7 @@ export async function testCourseFile(world: CommandWorld, raft: NamedRaft, signa
   }
   await output.write(`passed  Step ${String(step)} is done. ${survived}\n${wrapped(task.learned)}\n`)
   // The learner may have saved again meanwhile.
-  if (signal.aborted || (await readModule(world, raft)) !== code) return true
+  if (!advances || signal.aborted || (await readModule(world, raft)) !== code) return true
   const next = `${raft.title} is now at step ${String(step + 1)}: ${taskOf(step + 1)?.title ?? 'the last test, a longer search'}.`
   await output.write(`${next} Your code is unchanged; let your editor load the file again.\n`)
   await world.replaceFile(module, encode(withCourseMarker(withCourseStarter(template, code, step + 1), step + 1)))

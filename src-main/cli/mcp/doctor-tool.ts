@@ -1,0 +1,81 @@
+import { counted } from '../../shared/counted'
+import { withClient } from '../connection'
+import { examineCluster } from '../doctor/doctor-command'
+import type { DoctorFinding } from '../doctor/findings'
+import { clusterLink, marked, oneLine } from './answer-text'
+import type { AssistantSettings } from './assistant-tool'
+import { assistantTool } from './assistant-tool'
+
+const MOST_DETAILS = 5
+const LONGEST_DETAIL = 200
+
+const whole = /^.*$/
+const lockHolder = /by transaction \d+ since [\d :.-]+ \(UTC\)$/
+
+/** The part of each detail that has no key. Details of other problems, also of future ones, need `--rows`. */
+const keylessParts: Partial<Record<DoctorFinding['problem'], RegExp>> = {
+  'store-offline': whole,
+  'store-not-reached': whole,
+  'other-node': whole,
+  'coordinator-offline': whole,
+  'coordinator-not-reached': whole,
+  'versions-differ': whole,
+  degraded: whole,
+  'region-on-no-store': whole,
+  'no-leader': whole,
+  'unknown-region': whole,
+  'missing-replica': whole,
+  'extra-replica': whole,
+  'apply-lag': whole,
+  'replication-lag': whole,
+  'other-state': whole,
+  'other-epoch': whole,
+  'other-leader': whole,
+  'old-locks': lockHolder,
+  'locks-hold-gc': lockHolder,
+  deadlock: /^transaction \d+ waits for \d+/,
+}
+
+/** The command `doctor`. */
+export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
+  assistantTool({
+    name: 'doctor',
+    title: 'What is wrong with the cluster?',
+    description:
+      'Finds the problems of the cluster, the most serious first, and says what to do: nodes that are down, regions without a ' +
+      'leader, replicas that disagree or lag, refused writes, old locks, deadlocks, broken vector indexes. Takes 10 to 20 s ' +
+      'if there are problems, because it checks them twice.',
+    input: {},
+    source: 'cluster',
+    answer: (_input, world) =>
+      withClient(world, options, 'reads', async (client, { reader }) => {
+        const { findings, regionCount, storeCount } = await examineCluster(world, client, reader)
+        const count = findings.length === 0 ? 'No problems' : counted(findings.length, 'problem')
+        const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
+        return {
+          lines: [
+            `${count} found in ${counted(regionCount, 'region')} on ${counted(storeCount, 'store')}.`,
+            ...findings.flatMap((found) => findingLines(found, showsRows)),
+          ],
+          next: [...(hasRegions ? ['compare_replicas shows one region in detail.'] : []), clusterLink('/overview')],
+        }
+      }),
+  })
+
+function findingLines(found: DoctorFinding, showsRows: boolean): readonly string[] {
+  const { severity, problem, message, advice, regionIds, storeIds } = found
+  const keyless = keylessParts[problem]
+  const details = showsRows ? found.details : [...new Set(found.details.flatMap((line) => keyless?.exec(line) ?? []))]
+  const ids = (name: string, all: readonly number[]) =>
+    keyless === whole || all.length === 0
+      ? []
+      : [`  ${name}: ${all.slice(0, MOST_DETAILS).join(', ')}${all.length > MOST_DETAILS ? ', …' : ''}`]
+  return [
+    `${severity} ${problem}: ${oneLine(message)}`,
+    ...details.slice(0, MOST_DETAILS).map((detail) => `  ${marked(detail, LONGEST_DETAIL)}`),
+    ...(details.length > MOST_DETAILS ? [`  and ${String(details.length - MOST_DETAILS)} more`] : []),
+    ...ids('Regions', regionIds),
+    ...ids('Stores', storeIds),
+    `  What to do: ${oneLine(showsRows ? advice : advice.replace(/--hex [\da-f]+/g, '--hex KEY'))}`,
+  ]
+}

@@ -1,0 +1,168 @@
+import { z } from 'zod'
+import { counted } from '../../shared/counted'
+import { linkedAddress } from '../../shared/links'
+import { raftChecks } from '../../shared/raft-checks'
+import { SandboxError } from '../../shared/sandbox-error'
+import { english } from '../../shared/words/text'
+import { effortToRead } from '../../workbench/clearest-findings'
+import type { TestResult } from '../../workbench/engine-tests'
+import { EngineTests } from '../../workbench/engine-tests'
+import type { Finding, RunName } from '../../workbench/run-events'
+import { runNames } from '../../workbench/run-events'
+import type { NamedEngine } from '../engine/engine-command'
+import { findingText } from '../engine/findings'
+import { programCommand } from '../own-code'
+import type { NamedRaft } from '../raft/named-raft'
+import { readRaftCode, withNamedRaft } from '../raft/named-raft'
+import { uncheckedRaftRules } from '../raft/printed-raft-test'
+import { isCourseFile, testCourseFile } from '../raft/raft-course'
+import { linkToRaftRecording } from '../raft/raft-run-link'
+import { raftRecordingText, raftVerdictTitle } from '../raft/recording-text'
+import { runLink } from './answer-text'
+import type { AssistantSettings } from './assistant-tool'
+import { assistantTool, withTimeLimit } from './assistant-tool'
+
+/** Of the time limit. Starting the processes and shortening need the rest. */
+const SEARCH_SHARE = 0.4
+/** Of what a Raft prints, in characters. */
+const MOST_PRINTED = 1_000
+
+/** `engine test`, without saving files. */
+export const engineTool = ({ spec, words }: NamedEngine) =>
+  assistantTool({
+    name: 'test_engine',
+    title: 'Test the storage engine',
+    description:
+      `Tests the storage engine ${words} as it is on disk now, and shows the shortest operations that make it fail, with the ` +
+      'expected and the actual answer. It stops at the first such defect. Call it again after changing the code.',
+    input: {
+      only: z.array(z.enum(runNames)).min(1).optional().describe('Only these kinds of test. Default: all'),
+      seconds: z.int().min(5).max(300).default(45).describe('The time limit for all tests together'),
+    },
+    source: 'tested code',
+    async answer({ only, seconds }, world) {
+      const runs = runNames.filter((run) => only?.includes(run) !== false)
+      const results = new Map<RunName, TestResult<Finding>>()
+      const search = new AbortController()
+      let hasEnough = false
+      const tests = new EngineTests<Finding>(world, {
+        ...{ engine: spec, runs, timeMs: Math.ceil((1000 * seconds * SEARCH_SHARE) / runs.length) },
+        keep: (_run, finding) => finding,
+        onEvent(event) {
+          if (event.kind === 'ended' || event.kind === 'shortened') results.set(event.run, event.result)
+          // One defect with its operations is enough to work on, and the other runs would mostly find it again.
+          if (event.kind === 'ended' && event.result.findings.some(({ operations }) => operations !== undefined)) {
+            hasEnough = true
+            search.abort()
+          }
+          if (event.kind === 'begun' || event.kind === 'progress') world.output.progress(`testing: ${event.run}`)
+        },
+      })
+      await withTimeLimit(world, 1000 * seconds, async (signal) => {
+        signal.addEventListener('abort', () => search.abort())
+        if (signal.aborted) search.abort()
+        await tests.run(search.signal).catch((thrown: unknown) => {
+          if (!hasEnough || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
+        })
+        await tests.shorten(signal)
+      }).catch((thrown: unknown) => {
+        if (world.signal.aborted || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
+      })
+      const defects = [...results]
+        .flatMap(([run, { findings }]) => findings.map((finding) => ({ run, finding })))
+        .filter(({ finding }) => finding.sameAs === undefined)
+        .sort((one, other) => effortToRead(one.run, one.finding) - effortToRead(other.run, other.finding))
+      const [clearest] = defects
+      const statuses = runs.map((run) => `${run}: ${runStatus(results.get(run))}`)
+      if (clearest === undefined) {
+        const verdict = results.size < runs.length ? 'Time ran out. So far, no' : 'No'
+        return { lines: [`${verdict} defect was found.`, ...statuses], next: ['More seconds find rarer defects.'] }
+      }
+      const { run, finding } = clearest
+      return {
+        lines: [
+          `FAILED: ${counted(defects.length, 'defect')}. One mistake can cause several. The clearest, from ${run}:`,
+          findingText(finding),
+          ...statuses,
+        ],
+        next: [`To save it as a file for the Workbench: ${programCommand(world, `engine test ${words}`)}`],
+      }
+    },
+  })
+
+function runStatus(result: TestResult<Finding> | undefined): string {
+  if (result === undefined) return 'not tested to the end'
+  const [first] = result.findings
+  if (first !== undefined) return `FAILED, ${english(first.title)}`
+  return result.skipped === undefined
+    ? `passed ${counted(result.checks, 'check')}`
+    : `skipped, ${english(result.skipped)}`
+}
+
+/** `raft test`, without saving files. */
+export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
+  assistantTool({
+    name: 'test_raft',
+    title: 'Test the Raft',
+    description:
+      `Tests the Raft ${raft.testWords} as it is on disk now, with lost messages, crashes and power cuts. Shows the shortest run ` +
+      'that breaks a rule, and what to change. Call it again after changing the code.',
+    input: {
+      seconds: z.int().min(1).max(300).default(10).describe('How long to search. Shortening a run takes extra time'),
+      seed: z.int().min(0).max(1e12).default(1).describe('The number of the first random run'),
+      ignore: z
+        .array(z.enum(raftChecks.filter((check) => check !== 'node-failed')))
+        .default([])
+        .describe('Checks to leave out'),
+    },
+    source: 'tested code',
+    async answer({ seconds, seed, ignore }, world) {
+      const { signal, output } = world
+      if (await isCourseFile(world, raft)) {
+        await testCourseFile(world, raft, signal, { advances: false })
+        const command = programCommand(world, `raft test ${raft.testWords}`)
+        return {
+          lines: [],
+          next: [`This is a file of the course. Once a step passes, this begins the next: ${command}`],
+        }
+      }
+      const rules = { ignoredChecks: ignore }
+      let printed = ''
+      const { result, unchecked } = await withNamedRaft(world, raft, signal, async (run) => {
+        const result = await run(
+          { kind: 'search', seed, timeMs: 1000 * seconds, mostRuns: undefined, rules },
+          {
+            signal,
+            onProgress: ({ runs, found }) =>
+              output.progress(found ? 'shortening' : `searching: ${counted(runs, 'run')}`),
+            onOutput: (text) => (printed = text),
+          },
+        )
+        return { result, unchecked: result.recording ? undefined : await uncheckedRaftRules(run, rules, signal) }
+      })
+      const { recording } = result
+      if (recording === undefined) {
+        return {
+          lines: [
+            `Passed: no rule was broken in ${counted(result.runs, 'run')}.`,
+            ...[...(unchecked ?? [])].map(
+              ([check, fields]) => `Not checked: ${check}; "show" lacks ${fields.join(', ')}.`,
+            ),
+            ...ignore.map((check) => `Ignored: ${check}.`),
+          ],
+          next: ['More seconds find rarer mistakes.'],
+        }
+      }
+      const link = await linkToRaftRecording(raft.title, recording)
+      const ignored = ignore.map((check) => ` --ignore ${check}`).join('')
+      const again = `raft test ${raft.testWords} --seed ${String(seed + (result.found?.inRun ?? 1) - 1)}${ignored}`
+      return {
+        lines: [
+          `FAILED: ${raftVerdictTitle(recording)}. The shortest run that was found has ${counted(recording.steps, 'step')}:`,
+          raftRecordingText(recording, await readRaftCode(world, raft)).trimEnd(),
+          ...(printed === '' ? [] : ['The Raft has printed:', printed.slice(-MOST_PRINTED).trimEnd()]),
+        ],
+        next: [...runLink(link && linkedAddress(link), website), `To save the run: ${programCommand(world, again)}`],
+      }
+    },
+  })

@@ -1,0 +1,264 @@
+import { z } from 'zod'
+import type { ClusterReader } from '../../inspection/cluster-reader'
+import { OverviewReader } from '../../inspection/overview-reader'
+import type { RaftLogEntryView } from '../../inspection/raft-log'
+import { readLogPage } from '../../inspection/raft-log'
+import type { RegionDetail, ReplicaFields, ReplicaView } from '../../inspection/region-detail'
+import { readRegionDetail } from '../../inspection/region-detail'
+import type { RegionFacts } from '../../inspection/region-facts'
+import { ownTableIdOf } from '../../inspection/region-map'
+import { regionRow } from '../../inspection/region-row'
+import { isUnknownMethod } from '../../rpc/dingo-error'
+import { groupBy } from '../../shared/collections'
+import { counted } from '../../shared/counted'
+import { SandboxError } from '../../shared/sandbox-error'
+import { wallTimeText } from '../../shared/timestamp'
+import { withClient } from '../connection'
+import { refused } from '../options'
+import { readRegions } from '../read-regions'
+import { clusterErrorText, clusterLink, compactTable, marked } from './answer-text'
+import type { AssistantSettings } from './assistant-tool'
+import { assistantTool } from './assistant-tool'
+
+/** Of each list in an overview. */
+const MOST_LISTED = 20
+const id = z.int().min(1)
+const region = id.describe('The id of the region, from overview or doctor')
+
+const stateText = (state: string): string => state.replace(/^(?:STORE|REGION|STATE)_/, '').toLowerCase()
+const nameText = (name: string | undefined): string | undefined => (name === undefined ? undefined : marked(name))
+
+/** For sorting: the SQL layer has about fifty tables of its own, which would fill the lists. */
+const ofUsers = (table: { readonly schema: string } | undefined): number =>
+  Number(table !== undefined && !/^(?:mysql|information_schema|meta)$/i.test(table.schema))
+
+function listed<Item>(noun: string, items: readonly Item[], table: (shown: readonly Item[]) => readonly string[]) {
+  const part = items.length > MOST_LISTED ? `, the first ${String(MOST_LISTED)}` : ''
+  return ['', `${counted(items.length, noun)}${part}`, ...table(items.slice(0, MOST_LISTED))]
+}
+
+/** Nodes, tables and regions, with their ids. */
+export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
+  assistantTool({
+    name: 'overview',
+    title: 'Nodes, tables and regions',
+    description:
+      'Lists the coordinators, stores, tables and regions of the cluster with their ids, leaders and sizes. A region is a range ' +
+      'of keys with its own Raft group. Regions with problems come first. With a filter, it lists only regions.',
+    input: {
+      table: z.string().max(200).optional().describe('Only regions of tables whose name contains this, in any case'),
+      store: id.optional().describe('Only regions with a replica on this store'),
+      skip: z.int().min(1).optional().describe('Leave out this many regions, to see the next ones'),
+    },
+    source: 'cluster',
+    answer: ({ table, store, skip }, world) =>
+      withClient(world, options, 'reads', async (_client, { reader }) => {
+        const { maps, regions } = await readRegions(reader, world.output)
+        const wanted = table?.toLowerCase()
+        const isWanted = ({ tableName, entry, storeIds }: RegionFacts) => {
+          const name = `${maps.names.table(ownTableIdOf(entry))?.schema ?? ''}.${tableName ?? ''}`.toLowerCase()
+          return (wanted === undefined || name.includes(wanted)) && (store === undefined || storeIds.includes(store))
+        }
+        const weight = ({ concerns, entry }: RegionFacts) =>
+          concerns.includes('no-leader') ? 3 : concerns.length > 0 ? 2 : ofUsers(maps.names.table(ownTableIdOf(entry)))
+        const chosen = regions.filter(isWanted).sort((one, other) => weight(other) - weight(one))
+        const headings = ['region', 'table', 'leader', 'stores', 'state', 'bytes', 'problems']
+        const regionLines = listed(skip === undefined ? 'region' : 'more region', chosen.slice(skip), (shown) =>
+          compactTable(
+            [...headings, ...(showsRows ? ['keys'] : [])],
+            shown
+              .map((facts) => regionRow(facts, maps.names))
+              .map((row) => [
+                ...[row.regionId, nameText(row.tableName), row.leaderStoreId, row.storeIds.join(' ')],
+                ...[stateText(row.state), row.sizeBytes, row.concerns.join(', ') || undefined],
+                ...(showsRows ? [`${marked(row.startKey.text)} to ${marked(row.endKey.text)}`] : []),
+              ]),
+          ),
+        )
+        const isFiltered = (table ?? store ?? skip) !== undefined
+        const nextSkip = (skip ?? 0) + MOST_LISTED
+        return {
+          lines: isFiltered ? regionLines.slice(1) : [...(await nodesAndTables(reader, regions)), ...regionLines],
+          next: [
+            ...(chosen.length > nextSkip ? [`For more regions, use a filter, or skip: ${String(nextSkip)}.`] : []),
+            clusterLink(isFiltered ? '/regions' : '/overview'),
+          ],
+        }
+      }),
+  })
+
+async function nodesAndTables(reader: ClusterReader, regions: readonly RegionFacts[]): Promise<readonly string[]> {
+  const { coordinators, stores } = await new OverviewReader(reader).read()
+  const { tables, vectorTables } = await reader.catalogue()
+  const ofTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
+  const yes = (is: boolean) => (is ? 'yes' : 'no')
+  return [
+    `${reader.isSaved ? 'A saved cluster, as it was' : 'The cluster'} at ${wallTimeText(reader.nowMs)} (UTC).`,
+    ...listed('coordinator', coordinators, (shown) =>
+      compactTable(
+        ['address', 'leads', 'answers'],
+        shown.map(({ serverAddress, isLeader, answers }) => [marked(serverAddress), yes(isLeader), yes(answers)]),
+      ),
+    ),
+    ...listed(
+      'store',
+      stores.toSorted((one, other) => Number(one.answers) - Number(other.answers)),
+      (shown) =>
+        compactTable(
+          ['store', 'address', 'state', 'answers', 'replicas', 'leaders'],
+          shown.map((each) => [
+            ...[each.storeId, marked(each.serverAddress), stateText(each.state)],
+            ...[yes(each.answers), each.regionCount, each.leaderCount],
+          ]),
+        ),
+    ),
+    ...listed(
+      'table',
+      [...tables, ...vectorTables.map((table) => ({ ...table, tableId: table.indexId }))].sort(
+        (one, other) => ofUsers(other) - ofUsers(one),
+      ),
+      (shown) =>
+        compactTable(
+          ['table', 'regions'],
+          shown.map(({ schema, name, tableId }) => [marked(`${schema}.${name}`), ofTable.get(tableId)?.length ?? 0]),
+        ),
+    ),
+  ]
+}
+
+async function readDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
+  const { regions } = await reader.maps()
+  if (regions.some(({ entry }) => entry.id === regionId)) return readRegionDetail(reader, regionId)
+  throw refused(`The coordinators have no region ${String(regionId)}`, 'The tool overview lists the ids')
+}
+
+const regionTitle = ({ row }: RegionDetail): string =>
+  `Region ${String(row.regionId)}${row.tableName === undefined ? '' : ` of table ${marked(row.tableName)}`}`
+
+/** The replicas of one region, side by side. */
+export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =>
+  assistantTool({
+    name: 'compare_replicas',
+    title: 'Compare the replicas of a region',
+    description:
+      'Asks each store of a region for its replica: Raft role, term, log positions, state, epoch, range and peers. Says where ' +
+      'they differ from each other or from the coordinators. It does not compare stored rows.',
+    input: { region },
+    source: 'cluster',
+    answer: (input, world) =>
+      withClient(world, options, 'reads', async (_client, { reader }) => {
+        const detail = await readDetail(reader, input.region)
+        const { row, replicas, differing } = detail
+        const problems = [
+          ...(row.hasRaft && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
+            ? ['No replica that answers is the leader.']
+            : []),
+          ...replicas.flatMap((replica) => replicaProblem(replica, replicas, showsRows) ?? []),
+          ...differing.map((field) => differenceLine(field, detail, showsRows)),
+        ]
+        const table = compactTable(
+          ['store', 'member', 'role', 'term', 'last index', 'committed', 'applied', 'state', 'epoch'],
+          replicas.map(({ storeId, role, raft, fields }) => [
+            ...[storeId, role, raft && stateText(raft.state), raft?.term],
+            ...[raft?.lastIndex, raft?.committedIndex, raft?.appliedIndex, fields && stateText(fields.state)],
+            fields && `${String(fields.confVersion)}-${String(fields.version)}`,
+          ]),
+        )
+        const verdict = problems.length === 0 ? 'its replicas agree with each other and with the coordinators.' : ''
+        const keys = showsRows ? [`Keys: ${marked(row.startKey.text)} to ${marked(row.endKey.text)}`] : []
+        return {
+          lines: [`${regionTitle(detail)}: ${verdict}`.trimEnd(), ...problems, ...keys, ...table],
+          next: [
+            ...(problems.length > 0 ? ['This is one moment. doctor reports only differences that last.'] : []),
+            clusterLink(`/regions/${String(row.regionId)}`),
+          ],
+        }
+      }),
+  })
+
+function replicaProblem(
+  { storeId, error, fields, raft }: ReplicaView,
+  all: readonly ReplicaView[],
+  showsRows: boolean,
+): string | undefined {
+  const store = `Store ${String(storeId)}`
+  if (error !== undefined) {
+    return `${store} gave no answer: ${clusterErrorText(SandboxError.deserialize(error), showsRows)}`
+  }
+  if (fields === undefined) return `${store} does not have its replica.`
+  const committed = Math.max(...all.map((each) => each.raft?.committedIndex ?? 0))
+  const behind = committed - (raft?.appliedIndex ?? committed)
+  return behind > 0 ? `${store} has not applied ${counted(behind, 'committed entry', 'committed entries')}.` : undefined
+}
+
+function differenceLine(field: keyof ReplicaFields, { coordinator, replicas }: RegionDetail, showsRows: boolean) {
+  const sides = [
+    // They have other names for states.
+    ...(field === 'state' ? [] : [{ name: 'coordinators', value: coordinator[field] }]),
+    ...replicas.flatMap(({ storeId, fields }) => (fields ? { name: String(storeId), value: fields[field] } : [])),
+  ]
+  const isHidden = !showsRows && (field === 'startKey' || field === 'endKey')
+  const groups = [...groupBy(sides, ({ value }) => value)].map(([value = 'none'], place) => ({
+    names: sides.filter((side) => (side.value ?? 'none') === value).map(({ name }) => name),
+    shown: isHidden ? `hidden key ${String(place + 1)}` : typeof value === 'string' ? marked(value) : String(value),
+  }))
+  return `${field} differs: ${groups.map(({ names, shown }) => `${shown} (${names.join(', ')})`).join('; ')}`
+}
+
+/** Entries of one replica's Raft log. */
+export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
+  assistantTool({
+    name: 'region_log',
+    title: 'The Raft log of a region',
+    description:
+      "Lists entries of a region's Raft log with index, term and kind, by default the leader's newest. Only clusters of " +
+      `this program show their logs, DingoDB does not. ${showsRows ? 'It has the first key and value of each entry.' : 'Keys and values are hidden.'}`,
+    input: {
+      region,
+      store: id.optional().describe('The store whose replica to read. Default: the leader'),
+      from: id.optional().describe('The index of the first entry. Default: the newest entries'),
+      limit: z.int().min(1).max(100).default(20).describe('The most entries'),
+    },
+    source: 'cluster',
+    answer: ({ region: regionId, store, from, limit }, world) =>
+      withClient(world, options, 'reads', async (_client, { reader }) => {
+        const detail = await readDetail(reader, regionId)
+        const { storeId, raft } = replicaWithLog(detail, store)
+        const fromIndex = Math.max(raft.firstIndex, from ?? raft.lastIndex - limit + 1, 1)
+        const page = await readLogPage(reader, { regionId, storeId, fromIndex, limit }).catch((thrown: unknown) => {
+          if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
+          const what = reader.isSaved ? 'This saved cluster has no' : 'Stores of DingoDB do not show the'
+          throw refused(`${what} entries of logs`, 'The tool compare_replicas shows their positions')
+        })
+        const { firstIndex, lastIndex, committedIndex, appliedIndex } = page
+        const content = ({ key, value }: RaftLogEntryView) => (showsRows ? [nameText(key), nameText(value)] : [])
+        return {
+          lines: [
+            `${regionTitle(detail)} on store ${String(storeId)} (${stateText(raft.state)}, term ${String(raft.term)}).`,
+            `The log has entries ${String(firstIndex)} to ${String(lastIndex)}; committed: ${String(committedIndex)}, applied: ${String(appliedIndex)}.`,
+            ...compactTable(
+              ['index', 'term', 'kind', 'bytes', ...(showsRows ? ['first key', 'value'] : [])],
+              page.entries.map((entry) => [entry.index, entry.term, entry.kind, entry.dataBytes, ...content(entry)]),
+            ),
+          ],
+          next: [
+            ...(showsRows ? [] : ['Keys and values are hidden, because the server was started without --rows.']),
+            clusterLink(`/regions/${String(regionId)}`),
+          ],
+        }
+      }),
+  })
+
+/** @throws SandboxError INVALID_ARGUMENT */
+function replicaWithLog({ row, replicas }: RegionDetail, wanted: number | undefined) {
+  const name = `region ${String(row.regionId)}`
+  if (!row.hasRaft) throw refused(`There is no log, because ${name} does not use Raft`, 'Choose another region')
+  const answering = replicas.flatMap(({ storeId, raft }) => (raft === undefined ? [] : { storeId, raft }))
+  const chosen =
+    wanted === undefined
+      ? (answering.find(({ raft }) => raft.state === 'STATE_LEADER') ?? answering[0])
+      : answering.find(({ storeId }) => storeId === wanted)
+  if (chosen !== undefined) return chosen
+  const others = answering.map(({ storeId }) => storeId).join(', ')
+  throw refused(`The replica of ${name} does not answer, or does not exist`, `Stores that answer: ${others || 'none'}`)
+}
