@@ -18,7 +18,10 @@ export function previewTags(website: string | undefined) {
     { property: 'og:image', content: picture },
     { property: 'og:image:width', content: '1200' },
     { property: 'og:image:height', content: '630' },
-    { property: 'og:image:alt', content: 'Three stores, their Raft logs, and a write on its way to the followers' },
+    {
+      property: 'og:image:alt',
+      content: 'Three stores with their Raft logs, while the leader sends a write to a follower',
+    },
     { name: 'twitter:card', content: 'summary_large_image' },
     { name: 'twitter:image', content: picture },
   ]
