@@ -22,19 +22,21 @@ function piped(line: CommandLine, script: string, ...options: readonly string[])
   return line.run('shell', ...options)
 }
 
-/** Types the lines. One that ends with a tab is only completed. */
-async function typed(line: CommandLine, ...lines: string[]) {
+/** Types the lines. One that ends with a tab is only completed. Those in an array are pasted together. */
+async function typed(line: CommandLine, ...inputs: Array<string | string[]>) {
+  let pasted: string[] = []
   const seen = { history: [] as string[], completions: [] as string[][], paged: '' }
   const terminal: ShellTerminal = {
     async readLine(_prompt, _signal, completer) {
-      const text = lines.shift()
+      if (pasted.length === 0) pasted = inputs.splice(0, 1).flat()
+      const text = pasted.shift()
       if (!text?.endsWith('\t')) return text
       seen.completions.push((await completer?.(text.slice(0, -1)))?.[0] ?? [])
       return ''
     },
     readKey: () => Promise.resolve(undefined),
     onInterrupt: undefined,
-    discardInput: () => undefined,
+    discardInput: () => pasted.splice(0).length > 0,
     remember: (text) => Promise.resolve(void seen.history.push(text)),
     size: () => ({ rows: 4, columns: 80 }),
     draw: () => undefined,
@@ -96,6 +98,11 @@ describe('a shell that reads a pipe', () => {
     ['put wb -', 'Name a file'],
     ['watch -n soon status', '-n is'],
     ['shell', 'another terminal'],
+    ['watch shell', 'another terminal'],
+    ['begin --table other', 'txn --table'],
+    ['BEGIN READ ONLY;', 'begin pessimistic'],
+    ['start transaction;', 'starts with begin'],
+    ['watch use t', 'cannot be repeated'],
   ])('says what to do instead of %j', async (script, advice) => {
     const { status, stderr } = await piped(setUp(), script)
     expect(stderr).toContain(advice)
@@ -113,6 +120,11 @@ describe('a shell that reads a pipe', () => {
       status: 0,
       stdout: expect.stringContaining('committed\na\tb c\n'),
     })
+    const { stdout, stderr } = await cluster.run(
+      piped(line, "use t\ntxn\nx: begin\nx: put b 1\nx: put c 'd\nx: commit"),
+    )
+    expect(stdout).toBe('')
+    expect(stderr).toContain('one of its lines failed')
   })
 })
 
@@ -120,6 +132,32 @@ describe('a shell in a terminal', () => {
   it('continues after errors, and saves no values and no unknown commands', async () => {
     const { status, stdout, history } = await typed(setUp(), 'auth secret', 'set wb secret', ' get wc', 'get wb;')
     expect({ status, stdout, history }).toEqual({ status: 0, stdout: 'secret\n', history: ['put wb ', 'get wb;'] })
+  })
+
+  it('saves where a value was written, and not what a search compares with', async () => {
+    const { history } = await typed(setUp(), 'put 7762 00 --hex --coordinators a:1', 'search t --where pin=1234')
+    expect(history).toEqual(['put --hex --coordinators a:1 7762 ', 'search'])
+  })
+
+  it.each(['begin', 'MULTI', 'use nothing'])('does not run the lines pasted after %j, which fails', async (first) => {
+    const { stdout, stderr } = await typed(setUp(), [first, 'put wb 1', 'rollback'], ['get wb', 'put wc 2', 'get wc'])
+    expect(stdout).toBe('2\n')
+    expect(stderr).toContain('The lines after it were not run.')
+  })
+
+  it('ends at Ctrl+C while it connects', async () => {
+    const line = setUp()
+    // The first timer is that of the notice "Waiting for a cluster".
+    line.clock = { setTimer: () => (line.terminal?.onInterrupt?.(), { cancel: () => undefined }) }
+    expect(await typed(line, 'put wb 1', 'get wb')).toMatchObject({ status: 130, stdout: '' })
+  })
+
+  it('says that the word after scan is a key if there are no rows', async () => {
+    expect((await typed(setUp(), 'scan wusers wz')).stderr).toContain('"wusers" is the first key')
+  })
+
+  it('completes a key so that it does not become the home folder', async () => {
+    expect((await typed(setUp(), "put 'wb~' 1", 'get wb\t')).completions).toEqual([['wb\\~ ']])
   })
 
   it('completes commands, options and keys', async () => {

@@ -1,6 +1,7 @@
 import { appendFile, chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { printableLine } from '../../shared/visible-text'
+import type { Command } from '../command'
 import type { ParsedOptions } from '../options'
 import { asTyped } from './typed-words'
 
@@ -27,12 +28,18 @@ export async function addToHistory(path: string, line: string): Promise<void> {
     .catch(() => undefined)
 }
 
-/** A command without what may be secret: the values that it writes, and the settings of engines. Undefined if it has none. */
-export function withoutSecrets(path: readonly string[], options: ParsedOptions): string | undefined {
-  if (options.flag('set') || options.flag('exec')) return path.join(' ')
+/** Their values are data, or settings of engines. */
+const secretOptions = ['set', 'exec', 'where', 'vector']
+
+/** A command without what may be secret: values, and the settings of engines. Undefined if it has none. */
+export function withoutSecrets(path: readonly string[], command: Command, options: ParsedOptions): string | undefined {
+  if (secretOptions.some((name) => options.flag(name))) return path.join(' ')
   if (path.at(-1) !== 'put') return undefined
-  const table = options.text('table')
+  // Without its options, the recalled line would write to another cluster, table or key.
+  const given = command.options.flatMap(({ name, placeholder }) =>
+    options.texts(name).flatMap((value) => (placeholder === undefined ? [`--${name}`] : [`--${name}`, value])),
+  )
   // A single word is a row or a value.
   const key = options.words.length > 1 ? options.words.slice(0, 1) : []
-  return `${[...path, ...(table === undefined ? [] : ['--table', table]), ...key].map(asTyped).join(' ')} `
+  return `${[...path, ...given, ...key].map(asTyped).join(' ')} `
 }

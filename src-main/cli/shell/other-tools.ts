@@ -61,7 +61,11 @@ const advice: ReadonlyArray<readonly [RegExp, string, string]> = [
   [/^create\b/i, noSql, 'To create a table, write "table create NAME"'],
   [/^(?:drop|truncate|flushall|flushdb)\b/i, notHere, 'To drop a table with its data, write "table drop NAME"'],
   [/^(?:\\copy|copy)\b/i, notHere, 'Use "table import" or "table export"'],
-  [/^(?:multi|exec|discard)\b/i, notHere, 'A transaction starts with begin, and ends with commit or rollback'],
+  [
+    /^(?:multi|exec|discard|start\s+transaction)\b/i,
+    notHere,
+    'A transaction starts with begin, and ends with commit or rollback',
+  ],
   [/^(?:commit|rollback)\b/i, 'No transaction has begun', 'Write begin first'],
   [
     /^(?:expire|setex|ttl|set\s.*\s[ep]x\s+\d+$)\b/i,

@@ -52,7 +52,7 @@ function wordsBefore(start: string): readonly string[] {
 
 function escaped(text: string, quote: string): string {
   if (quote === "'") return text.replaceAll("'", "'\\''")
-  return text.replace(quote === '"' ? /["\\]/g : /[\s'"\\|<>;#]/g, '\\$&')
+  return text.replace(quote === '"' ? /["\\]/g : /[\s'"\\|<>;#~]/g, '\\$&')
 }
 
 async function fileNames(typed: string, world: CommandWorld): Promise<readonly string[]> {

@@ -8,6 +8,14 @@ import { typedWords } from './typed-words'
 /** Where a shell reads its lines: a terminal or a pipe. */
 export type LineSource = (prompt: string, signal: AbortSignal) => Promise<string | undefined>
 
+/** The statement of `txn` for the words after `begin`. @throws SandboxError INVALID_ARGUMENT */
+export function beginStatement(words: readonly string[]): string {
+  const kind = words.join(' ').toLowerCase()
+  if (kind === 'pessimistic') return 'begin pessimistic'
+  if (['', 'transaction', 'work'].includes(kind)) return 'begin'
+  throw refused('Write begin, or begin pessimistic', 'For options, start with txn, such as: txn --table NAME')
+}
+
 /** The lines of `txn`, written as the other lines of the shell. @param begin the line that has started it, if not `txn` */
 export async function* transactionLines(read: LineSource, signal: AbortSignal, begin?: string): AsyncGenerator<string> {
   if (begin !== undefined) yield begin
@@ -20,7 +28,7 @@ export async function* transactionLines(read: LineSource, signal: AbortSignal, b
     if (verb === 'exit' || line.trim() === '\\q') return
     const statement = [...name, verb, ...rest].map((word) => (/^[^\s"]+$/.test(word) ? word : JSON.stringify(word)))
     // `txn` refuses it, and then does not commit the other lines.
-    yield isUnfinished || operator !== undefined ? JSON.stringify(line) : statement.join(' ')
+    yield isUnfinished || operator !== undefined ? [...name, JSON.stringify(line)].join(' ') : statement.join(' ')
     if (begin !== undefined && name.length === 0 && (verb === 'commit' || verb === 'rollback')) return
   }
 }

@@ -20,7 +20,7 @@ import { completeLine } from './shell-completion'
 import { lacksTable, routeArguments, usesCluster, withDefaults } from './shell-defaults'
 import { shellCommandNames, shellHelp } from './shell-help'
 import type { LineSource } from './shell-input'
-import { commandInput, transactionLines } from './shell-input'
+import { beginStatement, commandInput, transactionLines } from './shell-input'
 import type { ShellTerminal, ShellWorld } from './shell-world'
 import { typedWords } from './typed-words'
 
@@ -64,8 +64,10 @@ export class ShellSession {
 
   /** @returns the addresses of the coordinators @throws the errors of {@link withClient} */
   async connect(): Promise<readonly string[]> {
-    const world = await this.#connected(this.#world, this.#options)
-    return withClient(world, this.#options, 'reads', async (_client, { connection }) => connection.coordinators)
+    return this.#interruptible(async (signal) => {
+      const world = await this.#connected(this.#world.withSignal(signal), this.#options)
+      return withClient(world, this.#options, 'reads', async (_client, { connection }) => connection.coordinators)
+    })
   }
 
   /** Runs lines until the input ends, or a line of a pipe fails. @returns the exit status */
@@ -77,10 +79,12 @@ export class ShellSession {
       this.#harmless = undefined
       const result = typeof words === 'number' ? words : await this.execute(words)
       await this.#remember(line)
-      if (this.#terminal !== undefined || result === exitStatus.ok) continue
-      status = result
-      // Later lines may depend on this one. A missing value is an answer, though.
-      if (result !== exitStatus.notFound || typeof words === 'number' || words[0] !== 'get') break
+      if (result === exitStatus.ok) continue
+      if (this.#terminal === undefined) status = result
+      // Later lines may depend on this one, as those of a transaction do. A missing value is an answer, though.
+      if (result === exitStatus.notFound && typeof words !== 'number' && words[0] === 'get') continue
+      if (this.#terminal === undefined) break
+      if (this.#terminal.discardInput()) this.#world.output.note('The lines after it were not run.')
     }
     return this.#world.signal.aborted ? exitStatus.interrupted : status
   }
@@ -114,6 +118,23 @@ export class ShellSession {
     if (this.#harmless !== undefined && !line.startsWith(' ')) await this.#terminal?.remember(this.#harmless(line))
   }
 
+  /** @param work its signal aborts at Ctrl+C, and with that of the shell */
+  async #interruptible<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const interrupt = new AbortController()
+    const abort = () => {
+      interrupt.abort()
+    }
+    this.#world.signal.addEventListener('abort', abort)
+    if (this.#world.signal.aborted) abort()
+    if (this.#terminal) this.#terminal.onInterrupt = abort
+    try {
+      return await work(interrupt.signal)
+    } finally {
+      if (this.#terminal) this.#terminal.onInterrupt = undefined
+      this.#world.signal.removeEventListener('abort', abort)
+    }
+  }
+
   /** Joins lines until all quotations are closed. */
   async #nextLine(): Promise<string | undefined> {
     const { signal } = this.#world
@@ -127,13 +148,10 @@ export class ShellSession {
       )
     let line = await (terminal === undefined ? this.#read(prompt, signal) : terminal.readLine(prompt, signal, complete))
     while (line !== undefined && typedWords(line).isUnfinished) {
-      const cancel = new AbortController()
-      signal.addEventListener('abort', () => cancel.abort(), { signal: cancel.signal })
-      if (terminal) terminal.onInterrupt = () => cancel.abort()
-      const more = await this.#read('quote> ', cancel.signal)
-      if (terminal) terminal.onInterrupt = undefined
-      if (more === undefined) return cancel.signal.aborted ? '' : line
-      cancel.abort()
+      const [more, cancel] = await this.#interruptible(
+        async (each) => [await this.#read('quote> ', each), each] as const,
+      )
+      if (more === undefined) return cancel.aborted ? '' : line
       line += `\n${more}`
     }
     return line
@@ -170,12 +188,9 @@ export class ShellSession {
       return exitStatus.ok
     }
     if (name === 'begin') {
-      const begin = rest[0]?.toLowerCase() === 'pessimistic' ? 'begin pessimistic' : 'begin'
+      const begin = beginStatement(rest)
       if (this.#table === undefined) throw refused('A transaction needs a table', 'Choose one with: use TABLE')
-      const status = await this.#runCommand(['txn'], world, undefined, begin)
-      // The rest of a pasted transaction must not run outside of it.
-      if (status !== exitStatus.ok) this.#terminal?.discardInput()
-      return status
+      return this.#runCommand(['txn'], world, undefined, begin)
     }
     const paged = this.#terminal && new PagedOutput(world.output, this.#terminal, abort)
     const pagedWorld = { ...world, output: paged ?? world.output }
@@ -206,7 +221,7 @@ export class ShellSession {
     }
     const typed = await parseCommand(words)
     const { path } = typed.listed
-    this.#harmless = (line) => withoutSecrets(path, typed.options) ?? line
+    this.#harmless = (line) => withoutSecrets(path, typed.command, typed.options) ?? line
     if (typed.options.flag('help')) return run(words, world)
     if (onlyOutside.test(path.join(' ')))
       throw refused(`${first} cannot run in the shell`, 'Run it in another terminal')
@@ -227,7 +242,7 @@ export class ShellSession {
     const status = await run(args, { ...connected, ...input, output }).finally(() => output.end())
     if (this.#terminal === undefined) return status
     if (status === exitStatus.ok && output.isEmpty && first !== 'txn')
-      output.note(first === 'scan' ? '(no rows)' : 'OK')
+      output.note(first === 'scan' ? noRows(options) : 'OK')
     const isRefused = status === exitStatus.usage || status === exitStatus.notFound
     if (isRefused && lacksTable(path, options))
       output.note('No table is chosen. List them with \\dt, and choose one with: use TABLE')
@@ -256,6 +271,9 @@ export class ShellSession {
     const seconds = Number(given)
     if (!(seconds >= 0.1 && seconds <= 86_400)) throw refused(`-n is 0.1 to 86400 seconds, not "${given}"`, 'See help')
     if (words.length === 0) throw refused('The command is missing', 'Write: watch [-n SECONDS] COMMAND')
+    const repeated = ourWords(words)
+    const [name = ''] = repeated
+    if (shellCommandNames.includes(name)) throw refused(`${name} cannot be repeated`, 'See help')
     while (!world.signal.aborted) {
       // The old answer stays until the new one begins, so that the screen does not flicker.
       let heading: string | undefined =
@@ -265,7 +283,7 @@ export class ShellSession {
         heading = undefined
         return world.output
       }
-      const status = await this.#runCommand(ourWords(words), {
+      const status = await this.#runCommand(repeated, {
         ...world,
         output: {
           write: (data) => output().write(data),
@@ -288,10 +306,18 @@ export class ShellSession {
     this.#table = undefined
     const json = this.#options.flag('json') ? ['--json'] : []
     this.#options = ParsedOptions.parse(['--coordinators', started.coordinators, ...json], clusterOptions, false)
-    world.output.note(`Started a cluster at ${started.coordinators}.\nIt stops when you leave the shell.`)
+    world.output.note(
+      `Started a cluster at ${started.coordinators}.\nCommands now go to it. It stops when you leave the shell.`,
+    )
     return exitStatus.ok
   }
 }
+
+/** Users of SQL take the word after `scan` for a table. */
+const noRows = ({ words: [start] }: ParsedOptions): string =>
+  start === undefined
+    ? '(no rows)'
+    : `(no rows) "${start}" is the first key to read. For a table, write: scan --table NAME`
 
 function pause({ clock, signal }: CommandWorld, delayMs: number): Promise<void> {
   return new Promise((resolve) => {

@@ -24,8 +24,8 @@ export interface ShellTerminal {
   readKey(signal: AbortSignal): Promise<string | undefined>
   /** Set while a command is running. Called for Ctrl+C. */
   onInterrupt: (() => void) | undefined
-  /** Forgets what was typed or pasted in advance. */
-  discardInput(): void
+  /** Forgets what was typed or pasted in advance. @returns whether that was more than blanks */
+  discardInput(): boolean
   /** Saves a line for later sessions. */
   remember(line: string): Promise<void>
   size(): { readonly rows: number; readonly columns: number }

@@ -123,8 +123,10 @@ class ProcessTerminal implements ShellTerminal {
     return key
   }
 
-  discardInput(): void {
+  discardInput(): boolean {
+    const hadText = this.#typed.trim() !== ''
     this.#typed = ''
+    return hadText
   }
 
   remember(line: string): Promise<void> {
