@@ -9,7 +9,7 @@ import { refused } from './options'
 import { programCommand, shortenedLine } from './own-code'
 import { quoted } from './shell-word'
 
-export const keepGoingOption: Option = { name: 'keep-going', help: 'after a defect, look for different ones' }
+export const keepGoingOption: Option = { name: 'keep-going', help: 'continue after a defect to find different ones' }
 export const baselineOption: Option = {
   name: 'baseline',
   placeholder: 'FILE',
@@ -55,7 +55,7 @@ export async function readBaseline(
   const file = options.text(baselineOption.name)
   if (file === undefined) return undefined
   const update = programCommand(world, [subject, 'test', words, '--keep-going --json >', quoted(file)].join(' '))
-  const unusable = (why: string) => new SandboxError('INVALID_ARGUMENT', `${why} To make one, run:\n${update}`)
+  const unusable = (why: string) => new SandboxError('INVALID_ARGUMENT', `${why} To create one, run:\n${update}`)
   const bytes = await world.readFile(file).catch((thrown: unknown) => {
     throw SandboxError.is(thrown, 'DISK_NOT_FOUND') ? unusable(`The baseline ${file} does not exist.`) : thrown
   })
@@ -70,7 +70,7 @@ export async function readBaseline(
     ),
   )
   if (results.length === 0 || defects.includes(undefined)) {
-    throw unusable(`The baseline ${file} is not the JSON output of "${subject} test" of this version.`)
+    throw unusable(`The baseline ${file} is not JSON output from this version of "${subject} test".`)
   }
   const isPartial = defects.length > 0 && results.some((result) => !('known' in result))
   return { file, defects: defects.filter((each) => each !== undefined), isPartial, update }

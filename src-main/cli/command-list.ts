@@ -318,7 +318,7 @@ export const commands: readonly ListedCommand[] = [
   {
     path: ['mcp'],
     words: '',
-    summary: 'answer the questions of an AI assistant (MCP)',
+    summary: 'run an MCP server for AI assistants',
     load: async () => (await import('./mcp/mcp-command')).mcpCommand,
   },
   {
@@ -342,7 +342,7 @@ export const commands: readonly ListedCommand[] = [
   {
     path: ['completion'],
     words: '[bash|zsh|fish]',
-    summary: 'print the script with which Tab completes commands, tables and regions',
+    summary: 'print the tab completion script for bash, zsh or fish',
     load: async () => (await import('./completion/completion-command')).completionCommand,
   },
 ]

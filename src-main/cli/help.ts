@@ -40,7 +40,7 @@ ${wrapHelp(`${name} COMMAND [options]`, '       ')}
 ${helpColumns([
   ...overview(commands),
   ['-v, --version', 'print the version'],
-  ['-h, --help', 'print this, or after a command its options'],
+  ['-h, --help', 'print this help, or the options of a command'],
 ])}
 
 Without a command, it opens the screens in a window or a browser:

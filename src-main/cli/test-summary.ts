@@ -105,11 +105,11 @@ function defectMarkdown(
     if (link !== undefined && link.length <= longestLink) {
       if (link.startsWith('https://')) return [`[Open it in the Lab](${link})`]
       // GitHub and GitLab remove links with other schemes.
-      const how = 'Run this, or paste the link into the search of the window or the website:'
+      const how = 'Run this, or paste the link into Search in the window or on the website:'
       return ['<details><summary>Open it with a link</summary>', how, command(link), '</details>']
     }
     if (file === undefined) return []
-    return ['No link can carry it. Drop the saved file on the window or the website, or run:', command(file)]
+    return ['It does not fit in a link. Drop the saved file on the window or the website, or run:', command(file)]
   }
   return [
     `### ${plain(title)}`,

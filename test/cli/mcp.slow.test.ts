@@ -90,7 +90,7 @@ describe('mcp', () => {
     expect(answers[1]).toContain('endKey differs: hidden key 1 (coordinators, 20002); hidden key 2 (20001)')
     expect(answers.join()).not.toMatch(hasMarker)
     expect(linkedAddress(answers[1] ?? '')).toBe('/regions/1055')
-    expect(await clock.finish(ask('last_hour'))).toMatch(/still lasting: Store 20003/)
+    expect(await clock.finish(ask('last_hour'))).toMatch(/ongoing: Store 20003/)
   })
 
   it('hides the messages of errors that can quote a key', () => {

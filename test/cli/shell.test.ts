@@ -82,7 +82,7 @@ describe('a shell that reads a pipe', () => {
 
   it.each([['--saved'], ['--connection']])('does not write to the default cluster if it has %s', async (option) => {
     const line = setUp()
-    expect((await piped(line, 'put wb 1', option, 'x')).stderr).toContain('the shell only reads')
+    expect((await piped(line, 'put wb 1', option, 'x')).stderr).toContain('the shell is read-only')
     expect(line.connections).toEqual([])
   })
 

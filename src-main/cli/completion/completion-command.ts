@@ -74,12 +74,12 @@ const shells = [
 ] as const
 
 export const completionCommand: Command = {
-  details: `To turn it on, add a line to the file of your shell, and open a new terminal:
+  details: `To turn it on, add a line to your shell's startup file, and open a new terminal:
 
 ${shells.map(({ file, line }) => `  ${file.padEnd(26)}  ${line}`).join('\n')}
 
-Without an argument, the shell is that of the variable SHELL. The command must be in your PATH; npx does not put it there.
-Tables, regions, stores and keys come from the cluster that the line names, or else from the default one. Tab only reads, and never uses SSH.`,
+Without an argument, the shell is taken from $SHELL. The command must be in your PATH; npx does not put it there.
+Tables, regions, stores and keys come from the cluster named on the command line, or else from the default one. Completion is read-only, and never uses SSH.`,
   exitStatusHelp: '0 done, 2 wrong usage.',
   options: [],
   async run(options, { environment, output, program }) {
@@ -87,7 +87,7 @@ Tables, regions, stores and keys come from the cluster that the line names, or e
     const name = given ?? /(\w+)(?:\.exe)?$/.exec(environment['SHELL'] ?? '')?.[1]
     const shell = shells.find((each) => each.name === name)
     if (shell === undefined) {
-      const problem = name === undefined ? 'Your shell is not known' : `There is no completion for "${name}"`
+      const problem = name === undefined ? 'Your shell could not be detected' : `There is no completion for "${name}"`
       throw refused(problem, `Name bash, zsh or fish: ${program} completion bash`)
     }
     // At the end, where it stays on the screen.
@@ -97,7 +97,7 @@ Tables, regions, stores and keys come from the cluster that the line names, or e
 #   ${shell.line}
 `)
     if (program !== 'dingo-sandbox') {
-      output.note('Tab needs the command in your PATH. Install it with "npm install -g", or in a checkout "npm link".')
+      output.note('Completion needs the command in your PATH. Run "npm install -g", or "npm link" in a checkout.')
     }
     return exitStatus.ok
   },

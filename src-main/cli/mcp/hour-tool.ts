@@ -95,7 +95,7 @@ export const lastHourTool = ({ options }: AssistantSettings, watch: HourWatch) =
         return { lines: hourLines(hour), next: file === undefined ? [] : [clusterLink('/overview')] }
       return {
         lines: ['This saved cluster has no recording of its last hour. Only the window records and saves one.'],
-        next: ['doctor shows the problems at the time when it was saved.'],
+        next: ['doctor shows the problems at the time it was saved.'],
       }
     },
   })
@@ -123,7 +123,7 @@ function hourLines({ sinceMs, untilMs, events }: LastHour): readonly string[] {
 function eventLine(event: HourEvent): string {
   const { subject, afterMs, fromMs, toMs, isLasting, times } = event
   const words = english(eventText({ ...event, subject: /^\d{0,20}$/.test(subject) ? subject : marked(subject) }))
-  const end = isLasting ? ', still lasting' : toMs === undefined ? '' : ` to ${timeText(toMs)}`
+  const end = isLasting ? ', ongoing' : toMs === undefined ? '' : ` to ${timeText(toMs)}`
   const notes = [
     ...(afterMs === undefined ? [' (already when watching began)'] : []),
     ...(times > 1 ? [` (${String(times)} times)`] : []),

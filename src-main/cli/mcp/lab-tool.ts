@@ -61,7 +61,7 @@ export const labTool = ({ website }: AssistantSettings) =>
         return { seed: found.seed, text, isShortest: !signal.aborted }
       })
       if (result === undefined && tried === 0) {
-        return { lines: [`No run has ended within ${String(seconds)} s.`], next: ['Try again with more seconds.'] }
+        return { lines: [`No run finished within ${String(seconds)} s.`], next: ['Try again with more seconds.'] }
       }
       if (result === undefined) {
         return {

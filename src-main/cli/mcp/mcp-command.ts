@@ -24,7 +24,7 @@ Gemini CLI (.gemini/settings.json):
     { "command": "dingo-sandbox", "args": ["mcp"] } } }
 VS Code (.vscode/mcp.json): the same, with "servers" instead of "mcpServers".
 
-Add options after "mcp". Give whole paths: assistants start it in any folder.
+Add options after "mcp". Use absolute paths: it may start in any folder.
 In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
   exitStatusHelp: '0 the assistant has disconnected, 2 wrong usage.',
   options: [
@@ -60,6 +60,6 @@ function raftOf(options: ParsedOptions): NamedRaft | undefined {
 function websiteOf(options: ParsedOptions): string | undefined {
   const given = options.text('website')
   if (given === undefined) return WEBSITE_URL
-  if (!/^https?:\/\/\S+$/.test(given)) throw refused(`--website begins with https:// or http://, unlike "${given}"`)
+  if (!/^https?:\/\/\S+$/.test(given)) throw refused(`--website must begin with https:// or http://, but is "${given}"`)
   return given.replace(/#.*/, '')
 }

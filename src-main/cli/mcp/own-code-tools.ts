@@ -33,8 +33,8 @@ export const engineTool = ({ spec, words }: NamedEngine) =>
     name: 'test_engine',
     title: 'Test the storage engine',
     description:
-      `Tests the storage engine ${words} as it is on disk now, and shows the shortest operations that make it fail, with the ` +
-      'expected and the actual answer. It stops at the first such defect. Call it again after changing the code.',
+      `Tests the storage engine ${words} as it is on disk now, and shows the shortest operation list that makes it fail, with the ` +
+      'expected and actual results. It stops at the first such defect. Call it again after changing the code.',
     input: {
       only: z.array(z.enum(runNames)).min(1).optional().describe('Only these kinds of test. Default: all'),
       seconds: z.int().min(5).max(300).default(45).describe('The time limit for all tests together'),
@@ -76,7 +76,10 @@ export const engineTool = ({ spec, words }: NamedEngine) =>
       const statuses = runs.map((run) => `${run}: ${runStatus(results.get(run))}`)
       if (clearest === undefined) {
         const verdict = results.size < runs.length ? 'Time ran out. So far, no' : 'No'
-        return { lines: [`${verdict} defect was found.`, ...statuses], next: ['More seconds find rarer defects.'] }
+        return {
+          lines: [`${verdict} defect was found.`, ...statuses],
+          next: ['A longer search can find rarer defects.'],
+        }
       }
       const { run, finding } = clearest
       return {
@@ -91,7 +94,7 @@ export const engineTool = ({ spec, words }: NamedEngine) =>
   })
 
 function runStatus(result: TestResult<Finding> | undefined): string {
-  if (result === undefined) return 'not tested to the end'
+  if (result === undefined) return 'not finished'
   const [first] = result.findings
   if (first !== undefined) return `FAILED, ${english(first.title)}`
   return result.skipped === undefined
@@ -123,7 +126,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
         const command = programCommand(world, `raft test ${raft.testWords}`)
         return {
           lines: [],
-          next: [`This is a file of the course. Once a step passes, this begins the next: ${command}`],
+          next: [`This is a course file. Once a step passes, start the next one with: ${command}`],
         }
       }
       const rules = { ignoredChecks: ignore }
@@ -150,7 +153,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
             ),
             ...ignore.map((check) => `Ignored: ${check}.`),
           ],
-          next: ['More seconds find rarer mistakes.'],
+          next: ['A longer search can find rarer defects.'],
         }
       }
       const link = await linkToRaftRecording(raft.title, recording)
@@ -158,9 +161,9 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
       const again = `raft test ${raft.testWords} --seed ${String(seed + (result.found?.inRun ?? 1) - 1)}${ignored}`
       return {
         lines: [
-          `FAILED: ${raftVerdictTitle(recording)}. The shortest run that was found has ${counted(recording.steps, 'step')}:`,
+          `FAILED: ${raftVerdictTitle(recording)}. The shortest run found has ${counted(recording.steps, 'step')}:`,
           raftRecordingText(recording, await readRaftCode(world, raft)).trimEnd(),
-          ...(printed === '' ? [] : ['The Raft has printed:', printed.slice(-MOST_PRINTED).trimEnd()]),
+          ...(printed === '' ? [] : ['The Raft printed:', printed.slice(-MOST_PRINTED).trimEnd()]),
         ],
         next: [...runLink(link && linkedAddress(link), website), `To save the run: ${programCommand(world, again)}`],
       }

@@ -46,9 +46,13 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
       'Lists the coordinators, stores, tables and regions of the cluster with their ids, leaders and sizes. A region is a range ' +
       'of keys with its own Raft group. Regions with problems come first. With a filter, it lists only regions.',
     input: {
-      table: z.string().max(200).optional().describe('Only regions of tables whose name contains this, in any case'),
+      table: z
+        .string()
+        .max(200)
+        .optional()
+        .describe('Only regions of tables whose name contains this (case-insensitive)'),
       store: id.optional().describe('Only regions with a replica on this store'),
-      skip: z.int().min(1).optional().describe('Leave out this many regions, to see the next ones'),
+      skip: z.int().min(1).optional().describe('Skip this many regions, to see the next page'),
     },
     source: 'cluster',
     answer: ({ table, store, skip }, world) =>
@@ -129,7 +133,7 @@ async function nodesAndTables(reader: ClusterReader, regions: readonly RegionFac
 async function readDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
   const { regions } = await reader.maps()
   if (regions.some(({ entry }) => entry.id === regionId)) return readRegionDetail(reader, regionId)
-  throw refused(`The coordinators have no region ${String(regionId)}`, 'The tool overview lists the ids')
+  throw refused(`The coordinators have no region ${String(regionId)}`, 'The overview tool lists the ids')
 }
 
 const regionTitle = ({ row }: RegionDetail): string =>
@@ -169,7 +173,7 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
         return {
           lines: [`${regionTitle(detail)}: ${verdict}`.trimEnd(), ...problems, ...keys, ...table],
           next: [
-            ...(problems.length > 0 ? ['This is one moment. doctor reports only differences that last.'] : []),
+            ...(problems.length > 0 ? ['This is a single sample. doctor reports only differences that persist.'] : []),
             clusterLink(`/regions/${String(row.regionId)}`),
           ],
         }
@@ -212,12 +216,12 @@ export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
     title: 'The Raft log of a region',
     description:
       "Lists entries of a region's Raft log with index, term and kind, by default the leader's newest. Only clusters of " +
-      `this program show their logs, DingoDB does not. ${showsRows ? 'It has the first key and value of each entry.' : 'Keys and values are hidden.'}`,
+      `this program show their logs, DingoDB does not. ${showsRows ? 'Includes the first key and value of each entry.' : 'Keys and values are hidden.'}`,
     input: {
       region,
       store: id.optional().describe('The store whose replica to read. Default: the leader'),
       from: id.optional().describe('The index of the first entry. Default: the newest entries'),
-      limit: z.int().min(1).max(100).default(20).describe('The most entries'),
+      limit: z.int().min(1).max(100).default(20).describe('The maximum number of entries'),
     },
     source: 'cluster',
     answer: ({ region: regionId, store, from, limit }, world) =>
@@ -227,8 +231,8 @@ export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
         const fromIndex = Math.max(raft.firstIndex, from ?? raft.lastIndex - limit + 1, 1)
         const page = await readLogPage(reader, { regionId, storeId, fromIndex, limit }).catch((thrown: unknown) => {
           if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
-          const what = reader.isSaved ? 'This saved cluster has no' : 'Stores of DingoDB do not show the'
-          throw refused(`${what} entries of logs`, 'The tool compare_replicas shows their positions')
+          const what = reader.isSaved ? 'This saved cluster has no' : 'DingoDB stores do not expose their'
+          throw refused(`${what} log entries`, 'The compare_replicas tool shows the log positions')
         })
         const { firstIndex, lastIndex, committedIndex, appliedIndex } = page
         const content = ({ key, value }: RaftLogEntryView) => (showsRows ? [nameText(key), nameText(value)] : [])

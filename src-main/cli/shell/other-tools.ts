@@ -33,7 +33,7 @@ const synonyms = new Map<string, (words: Words) => Words>([
 
 function keysCommand([pattern = '*', ...more]: Words): Words {
   const [, prefix] = /^([^*?[]*)\*$/.exec(pattern) ?? []
-  if (prefix === undefined) throw refused('Only the beginning of keys can be matched', 'Write: keys PREFIX*')
+  if (prefix === undefined) throw refused('Only key prefixes can be matched', 'Usage: keys PREFIX*')
   return ['scan', '--keys', ...(prefix === '' ? [] : ['--prefix', prefix]), ...more]
 }
 
@@ -54,29 +54,29 @@ const statements: ReadonlyArray<readonly [RegExp, Words]> = [
 const noSql = 'This shell does not run SQL'
 const notHere = 'This shell has no such command'
 const advice: ReadonlyArray<readonly [RegExp, string, string]> = [
-  [/^select\s+\d+$/i, notHere, 'To choose a table, write: use TABLE'],
-  [/^select\b/i, noSql, 'To read rows, write "scan --table NAME" or "get KEY --table NAME"'],
-  [/^(?:insert\s+into|update)\b/i, noSql, 'To write a row, write "put KEY VALUE --table NAME"'],
-  [/^delete\s+from\s+[^\s-]/i, noSql, 'To delete a row, write "delete KEY --table NAME"'],
-  [/^create\b/i, noSql, 'To create a table, write "table create NAME"'],
-  [/^(?:drop|truncate|flushall|flushdb)\b/i, notHere, 'To drop a table with its data, write "table drop NAME"'],
+  [/^select\s+\d+$/i, notHere, 'To select a table, type: use TABLE'],
+  [/^select\b/i, noSql, 'To read rows, type "scan --table NAME" or "get KEY --table NAME"'],
+  [/^(?:insert\s+into|update)\b/i, noSql, 'To write a row, type "put KEY VALUE --table NAME"'],
+  [/^delete\s+from\s+[^\s-]/i, noSql, 'To delete a row, type "delete KEY --table NAME"'],
+  [/^create\b/i, noSql, 'To create a table, type "table create NAME"'],
+  [/^(?:drop|truncate|flushall|flushdb)\b/i, notHere, 'To drop a table with its data, type "table drop NAME"'],
   [/^(?:\\copy|copy)\b/i, notHere, 'Use "table import" or "table export"'],
   [
     /^(?:multi|exec|discard|start\s+transaction)\b/i,
     notHere,
     'A transaction starts with begin, and ends with commit or rollback',
   ],
-  [/^(?:commit|rollback)\b/i, 'No transaction has begun', 'Write begin first'],
+  [/^(?:commit|rollback)\b/i, 'No transaction has begun', 'Type "begin" first'],
   [
     /^(?:expire|setex|ttl|set\s.*\s[ep]x\s+\d+$)\b/i,
     notHere,
-    'To let a value expire, write "put KEY VALUE --ttl 60000", in milliseconds',
+    'To make a value expire, type "put KEY VALUE --ttl 60000", in milliseconds',
   ],
-  [/^(?:exists|mget|hget|hgetall)\b/i, notHere, 'To read a value, write "get KEY"'],
-  [/^(?:mset|hset|incr|append)\b/i, notHere, 'To write a value, write "put KEY VALUE"'],
+  [/^(?:exists|mget|hget|hgetall)\b/i, notHere, 'To read a value, type "get KEY"'],
+  [/^(?:mset|hset|incr|append)\b/i, notHere, 'To write a value, type "put KEY VALUE"'],
   [/^\\timing\b/, notHere, 'Add --time to a command'],
   [/^\\x\b/, notHere, 'Add --json to a command'],
-  [/^(?:\\watch|monitor)\b/i, notHere, 'To repeat a command, write: watch COMMAND'],
+  [/^(?:\\watch|monitor)\b/i, notHere, 'To repeat a command, type: watch COMMAND'],
 ]
 
 /**

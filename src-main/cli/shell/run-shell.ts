@@ -41,9 +41,9 @@ async function greet(session: ShellSession, terminal: ShellTerminal, options: Pa
     output.note(`No cluster is running at ${DEFAULT_COORDINATORS}.`)
     const answer = await terminal.readLine('Start one? Its data is deleted when you leave. [Y/n] ', signal)
     if (answer !== undefined && /^(?:y|yes|)$/i.test(answer.trim())) await startWithTable(session, output)
-    else output.note('To start one later, write: cluster. To use another, start the shell with --coordinators.')
+    else output.note('To start one later, type "cluster". To use another, start the shell with --coordinators.')
   }
-  output.note('Write help for the commands, and exit to leave. Tab completes.')
+  output.note('Type "help" for help, or "exit" to leave. Press Tab to complete.')
 }
 
 async function startWithTable(session: ShellSession, output: Output): Promise<void> {

@@ -38,7 +38,7 @@ export async function withDefaults(args: readonly string[], defaults: ShellDefau
       added.push(...values.map((value) => `--${option.name}${option.placeholder === undefined ? '' : `=${value}`}`))
     } else if (routeOptions.includes(option.name)) {
       // Without the option, the command would go to the cluster at the default address.
-      throw refused(`With --${option.name}, the shell only reads`, `For ${name}, start it with --coordinators`)
+      throw refused(`With --${option.name}, the shell is read-only`, `For ${name}, start it with --coordinators`)
     }
   }
   const needsTable = takeKeys.test(name) && !isElsewhere && !options.flag('table') && !options.flag('middle')

@@ -52,7 +52,7 @@ export function commandInput(
   const readLines = () => each(() => read('', signal))
   const readStandardInput = async () => {
     if (terminal === undefined)
-      throw refused('Standard input has the commands of the shell', 'Name a file instead of -')
+      throw refused('The shell is reading its commands from standard input', 'Name a file instead of -')
     world.output.note('Type or paste the input. End it with Ctrl+D on an empty line.')
     const lines: string[] = []
     for await (const line of readLines()) lines.push(line)

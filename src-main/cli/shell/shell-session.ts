@@ -163,8 +163,8 @@ export class ShellSession {
       const { words, isUnfinished, operator } = typedWords(ourLine(line), this.#world.environment['HOME'])
       if (isUnfinished) throw refused('A quotation mark is not closed', 'Close it, or put a backslash before it')
       if (operator !== undefined) {
-        const advice = `If ${operator} is part of a word, quote the word. Otherwise, run the command outside of this shell`
-        throw refused('A line has one command, without pipes or redirections', advice)
+        const advice = `If ${operator} is part of a word, quote the word. Otherwise, run the command outside this shell`
+        throw refused('The shell runs one command per line, without pipes or redirections', advice)
       }
       const command = words[0] === 'dingo-sandbox' ? words.slice(1) : words
       return command.length === 0 ? exitStatus.ok : ourWords(command)
@@ -189,7 +189,7 @@ export class ShellSession {
     }
     if (name === 'begin') {
       const begin = beginStatement(rest)
-      if (this.#table === undefined) throw refused('A transaction needs a table', 'Choose one with: use TABLE')
+      if (this.#table === undefined) throw refused('A transaction needs a table', 'Select one with: use TABLE')
       return this.#runCommand(['txn'], world, undefined, begin)
     }
     const paged = this.#terminal && new PagedOutput(world.output, this.#terminal, abort)
@@ -235,7 +235,7 @@ export class ShellSession {
     if (first === 'txn' && options.words.length === 0) {
       paged?.stopPaging()
       if (begin === undefined && this.#terminal)
-        output.note('Write begin, then get, put or delete, then commit. To leave, write exit.')
+        output.note('Type begin, then get, put or delete, then commit. To leave, type exit.')
       input.readLines = () => transactionLines(this.#read, world.signal, begin)
     }
     const connected = usesCluster(typed.command) ? await this.#connected(world, options) : world
@@ -245,7 +245,7 @@ export class ShellSession {
       output.note(first === 'scan' ? noRows(options) : 'OK')
     const isRefused = status === exitStatus.usage || status === exitStatus.notFound
     if (isRefused && lacksTable(path, options))
-      output.note('No table is chosen. List them with \\dt, and choose one with: use TABLE')
+      output.note('No table is selected. List the tables with \\dt, and select one with: use TABLE')
     return status
   }
 
@@ -254,7 +254,7 @@ export class ShellSession {
   }
 
   async #use([name, surplus]: Words, world: CommandWorld): Promise<number> {
-    if (surplus !== undefined) throw refused('use takes one table', 'Write: use TABLE')
+    if (surplus !== undefined) throw refused('use takes one table', 'Usage: use TABLE')
     const connected = await this.#connected(world, this.#options)
     const find = (wanted: string) =>
       withClient(connected, this.#options, 'reads', async (_client, { tables }) => {
@@ -270,7 +270,7 @@ export class ShellSession {
     const words = args.slice(option === '' ? 0 : option.split(' ').length)
     const seconds = Number(given)
     if (!(seconds >= 0.1 && seconds <= 86_400)) throw refused(`-n is 0.1 to 86400 seconds, not "${given}"`, 'See help')
-    if (words.length === 0) throw refused('The command is missing', 'Write: watch [-n SECONDS] COMMAND')
+    if (words.length === 0) throw refused('The command is missing', 'Usage: watch [-n SECONDS] COMMAND')
     const repeated = ourWords(words)
     const [name = ''] = repeated
     if (shellCommandNames.includes(name)) throw refused(`${name} cannot be repeated`, 'See help')

@@ -86,7 +86,7 @@ class ProcessTerminal implements ShellTerminal {
     })
     editor.on('history', (history) => (this.#history = history))
     editor.on('SIGINT', () => {
-      const hint = editor.line === '' ? ' (to leave, write exit or press Ctrl+D)' : ''
+      const hint = editor.line === '' ? ' (to leave, type exit or press Ctrl+D)' : ''
       editor.write(null, { ctrl: true, name: 'e' })
       this.draw(`^C${hint}\n`)
       line = CTRL_C

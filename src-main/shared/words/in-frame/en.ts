@@ -6,6 +6,6 @@ export const en = {
   step: 'Step {step} of {count}',
   loading: 'Loading …',
   unknown:
-    'This address cannot be embedded. Use "Copy embed code" on a run, a lesson, a vector search, or a step of "Build your own Raft".',
+    'This address cannot be embedded. Use “Copy embed code” on a run, a lesson, a vector search or a step of “Build your own Raft”.',
   withoutStep: '{title}. Without this step, the following run fails.',
 }
