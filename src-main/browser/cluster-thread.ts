@@ -20,7 +20,7 @@ const apiOf = (sandbox: Awaited<ReturnType<typeof openSandbox>>) =>
     report: (error, where) => console.error(`${where}:`, error),
   })
 
-/** Opens the last cluster. @returns takes requests of the page */
+/** Opens the last cluster. @returns a handler for the page's requests */
 export async function serveCluster(): Promise<(request: CarriedRequest) => void> {
   const kept = await openBrowserDisk(navigator.storage as unknown as BrowserStorage, new RealClock())
   const sandbox = await openSandbox(thisTab(kept), { userDataDirectory: HOME })
@@ -41,7 +41,7 @@ export async function serveCluster(): Promise<(request: CarriedRequest) => void>
   return (request) => void answer(api.handle, request)
 }
 
-/** Never touches the browser's storage. @returns takes messages of an embedded page */
+/** Never touches the browser's storage. @returns a handler for an embedded page's messages */
 export async function serveTemporary(): Promise<(message: CarriedRequest | RestMessage) => void> {
   const clock = new FreezableClock(new RealClock())
   // Only simulated faults are random.

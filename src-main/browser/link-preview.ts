@@ -6,7 +6,7 @@ import { PREVIEW_PICTURE } from '../shared/website'
  * The tags that name the picture. Most chats show it only if its address is absolute.
  *
  * @param website its address, if the build knows it
- * @throws if that is no address
+ * @throws if that is not a valid URL
  */
 export function previewTags(website: string | undefined) {
   if (website && !/^https?:\/\/[^\s?#]+$/.test(website)) {

@@ -4,10 +4,10 @@ import type { ProcessEvent } from '../workbench/run-events'
 /** The name of the Lab's threads. */
 export const LAB = 'lab'
 
-/** The name of the cluster's thread in an embedded page. It keeps nothing, and opens no cluster by itself. */
+/** The name of the cluster's thread in an embedded page. It stores nothing, and opens no cluster by itself. */
 export const TEMPORARY = 'temporary'
 
-/** From an embedded page: whether the time of its cluster stands still. */
+/** From an embedded page: whether its cluster's clock is paused. */
 export interface RestMessage {
   readonly isResting: boolean
 }

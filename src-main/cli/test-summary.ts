@@ -22,7 +22,7 @@ export interface ReportedDefect {
   readonly file: string | undefined
   /** The command that replays it. */
   readonly repeat: string
-  /** Undefined if no link can carry it. */
+  /** Undefined if it does not fit in a link. */
   readonly link: string | undefined
 }
 

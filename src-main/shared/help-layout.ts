@@ -1,4 +1,4 @@
-/** Help texts fit into the narrowest usual terminal. */
+/** Help texts fit in a standard terminal. */
 const HELP_COLUMNS = 80
 /** After a longer name, the explanation begins on the next line. */
 const WIDEST_NAME = 24

@@ -6,14 +6,14 @@ import type { TextValue } from '../shared/words/text'
 import { conformanceRuleOf } from './finding-file'
 import type { Failure, Finding, RunName } from './run-events'
 
-/** A list can do without each of them, but not without `put`. */
+/** Any of these can be left out of a list, but `put` cannot. */
 const optionalKinds = ['delete', 'get', 'scan', 'snapshot', 'flush', 'compact', 'reopen', 'kill']
 
 /** @param operations in the format of docs/engine-operations.md */
 const kindsInText = (operations: string): readonly string[] =>
   optionalKinds.filter((kind) => new RegExp(`^(?:[a-z].*; )?${kind}\\b`, 'm').test(operations))
 
-/** The kinds of operations in a list that it can do without. */
+/** The optional kinds of operations that a list uses. */
 export const kindsOfOperations = ({ operations }: OperationList): readonly string[] =>
   optionalKinds.filter((kind) => operations.some((operation) => without(operation, kind)[0] !== operation))
 

@@ -4,7 +4,7 @@ import { signatureOfFinding } from './finding-signature'
 import type { KeepGoing } from './process/engine-job'
 import type { Finding, RunName, RunResult } from './run-events'
 
-/** Does a run, and after each crash does it again without the rule or the kind of operation that has crashed. */
+/** Executes a run, and after each crash retries it without the rule or kind of operation that crashed. */
 export async function runPastCrashes(
   run: RunName,
   work: (keepGoing: KeepGoing) => Promise<RunResult>,

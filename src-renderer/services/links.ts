@@ -11,7 +11,7 @@ import { useLessonStore } from './lesson-store'
 import { screenOfLesson, useLessonText } from './lessons'
 import { useTablesStore } from './tables-store'
 
-/** What is in front. */
+/** The content currently on screen. */
 interface Place {
   /** Within the page, such as `/live`. @throws API errors */
   readonly address: () => string | Promise<string>
@@ -71,7 +71,7 @@ function usePlace(): () => Place {
   }
 }
 
-/** The link and the embed code for what is in front: a lesson, an event of a run, a vector search, or a screen. */
+/** The link and the embed code for the current view: a lesson, an event of a run, a vector search, or a screen. */
 export function useSharing() {
   const { t } = useI18n()
   const place = usePlace()

@@ -28,7 +28,7 @@ export async function answerShell(args: readonly string[], world: CommandWorld):
   let lines: readonly string[]
   if (shell === 'zsh') lines = candidates.map(zshLine)
   else if (shell !== 'bash') lines = candidates.map(({ word, description }) => `${word}\t${description}`)
-  // Bash inserts a single candidate even if it was asked to list.
+  // Bash inserts a single candidate even when asked to list.
   else if (bashType === BASH_LISTS && candidates.length > 1) lines = bashList(candidates, typed, replaced)
   else lines = candidates.flatMap(({ word }) => bashWord(word, typed, replaced) ?? [])
   await world.output.write(`${[paths, ...lines].join('\n')}\n`)

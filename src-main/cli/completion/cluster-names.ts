@@ -68,7 +68,7 @@ async function storeNames(
   })
 }
 
-/** Of a table with columns, the values of the first key column. */
+/** For a table with columns, the values of the first key column. */
 async function keyNames(
   reader: TableReader,
   { typed, options }: NameQuestion,
@@ -91,7 +91,7 @@ async function keyNames(
   return found.flat().map((key) => ({ word: textOf(key) ?? '', description: '' }))
 }
 
-/** The beginnings of the keys to read, without the prefix of their table. */
+/** The key prefixes to read, without the table prefix. */
 function keyStarts(typed: string, isHex: boolean, table: CatalogueTable | undefined): readonly Uint8Array[] {
   if (table?.rows === undefined) return [Buffer.from(typed, isHex ? 'hex' : 'utf8')]
   const { rows, definition } = table
@@ -101,7 +101,7 @@ function keyStarts(typed: string, isHex: boolean, table: CatalogueTable | undefi
 }
 
 /**
- * The first keys of the range. If it has more, also some that begin differently: Tab inserts what all candidates begin with,
+ * The first keys of the range. If it has more, also some that begin differently: Tab inserts the candidates' common prefix,
  * which must not be `user0` if there is a `user1`.
  */
 async function sampleKeys(reader: TableReader, range: KeyRange, signal: AbortSignal): Promise<readonly Uint8Array[]> {

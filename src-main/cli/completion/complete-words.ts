@@ -12,7 +12,7 @@ export interface Candidate {
   readonly description: string
 }
 
-/** What can stand in the place of a word. */
+/** The completions for one word. */
 export interface WordCompletion {
   /** Each replaces the whole word, and begins with it. */
   readonly candidates: readonly Candidate[]
@@ -23,7 +23,7 @@ export interface WordCompletion {
 /** Asks for names that the definitions of the commands do not have. */
 export interface NameQuestion {
   readonly kind: 'table' | 'schema' | 'region' | 'store' | 'store-id' | 'key' | 'connection'
-  /** The beginning of the name. */
+  /** The prefix typed so far. */
   readonly typed: string
   /** The valid options of the line, such as `--table` and `--coordinators`. */
   readonly options: ParsedOptions
@@ -32,7 +32,7 @@ export interface NameQuestion {
 /** Such as `clusterNames`. Its answer may have names that do not fit, or are hostile. Its errors are ignored. */
 export type NameLookup = (question: NameQuestion) => Promise<readonly Candidate[]>
 
-/** What a command takes. */
+/** The arguments that a command accepts. */
 type Arguments = Pick<ListedCommand, 'path' | 'words'> & { load(): Promise<{ readonly options: readonly Option[] }> }
 
 const MOST_CANDIDATES = 1_000
@@ -149,7 +149,7 @@ function readLine(args: readonly string[], known: readonly Option[], unfinished 
   return { given: [...given.values()], waiting, wordCount, hasEnded }
 }
 
-/** What an argument can be. */
+/** The possible values of an argument. */
 interface Value extends Pick<WordCompletion, 'paths'> {
   readonly choices?: readonly string[]
   readonly kind?: NameQuestion['kind']
@@ -202,7 +202,7 @@ function fitting(candidates: readonly Candidate[], typed: string): readonly Cand
   return (
     [...new Map(begun.map((each) => [each.word, each])).values()]
       .filter(({ word }) => oneLine(word) === word)
-      // With the last one, the candidates have no longer beginning in common than all names have.
+      // With the last one, the candidates' common prefix is no longer than that of all names.
       .filter((_, index, all) => index < MOST_CANDIDATES || index === all.length - 1)
       .map(({ word, description }) => ({ word, description: shortened(description) }))
   )

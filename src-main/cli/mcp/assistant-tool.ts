@@ -18,9 +18,9 @@ export interface AssistantSettings {
 
 /** The result of a tool. */
 export interface ToolAnswer {
-  /** May contain text of others, so it is marked as data, cleaned and bounded. An item can have several lines. */
+  /** May contain untrusted text, so it is marked as data, cleaned and bounded. An item can have several lines. */
   readonly lines: readonly string[]
-  /** Links and next steps. Only words of this program and its user. */
+  /** Links and next steps. Only text from this program and its user. */
   readonly next: readonly string[]
 }
 
@@ -30,7 +30,7 @@ export interface AssistantTool<Shape extends z.ZodRawShape = z.ZodRawShape> {
   readonly title: string
   readonly description: string
   readonly input: Shape
-  /** Errors of a cluster can quote keys. The others keep the processors busy, so they run one at a time. */
+  /** Cluster errors can quote keys. The other tools are CPU-bound, so they run one at a time. */
   readonly source: 'cluster' | 'simulation' | 'tested code'
   /** @param world its signal aborts when the call is cancelled or takes too long; its notes join the answer */
   answer(input: z.infer<z.ZodObject<Shape>>, world: CommandWorld): Promise<ToolAnswer>

@@ -107,7 +107,7 @@ function hourLines({ sinceMs, untilMs, events }: LastHour): readonly string[] {
   const fromMs = Math.max(sinceMs, untilMs - HOUR_MS)
   const seconds = Math.round((untilMs - fromMs) / 1000)
   const length = seconds < 120 ? counted(seconds, 'second') : counted(Math.round(seconds / 60), 'minute')
-  // Without its gaps, the list would claim too much.
+  // Gaps have priority: without them, the list would look complete.
   const isGap = ({ kind }: HourEvent) => Number(kind === 'gap')
   const shown = events.toSorted((one, other) => isGap(other) - isGap(one) || byWeight(one, other)).slice(0, MOST_EVENTS)
   const rest = events.length - shown.length

@@ -22,9 +22,9 @@ import { runLink } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool, withTimeLimit } from './assistant-tool'
 
-/** Of the time limit. Starting the processes and shortening need the rest. */
+/** A fraction of the time limit. Starting the processes and shortening need the rest. */
 const SEARCH_SHARE = 0.4
-/** Of what a Raft prints, in characters. */
+/** The limit on a Raft's output, in characters. */
 const MOST_PRINTED = 1_000
 
 /** `engine test`, without saving files. */

@@ -20,7 +20,7 @@ import { clusterErrorText, clusterLink, compactTable, marked } from './answer-te
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool } from './assistant-tool'
 
-/** Of each list in an overview. */
+/** The maximum length of each list in an overview. */
 const MOST_LISTED = 20
 const id = z.int().min(1)
 const region = id.describe('The id of the region, from overview or doctor')

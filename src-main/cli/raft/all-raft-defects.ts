@@ -16,7 +16,7 @@ export interface RaftDefect {
   readonly savedFile?: string | undefined
   /** Of the random run. */
   readonly seed?: number | undefined
-  /** By the Raft, during this run. */
+  /** The Raft's output during this run. */
   readonly printed: string
 }
 

@@ -146,7 +146,7 @@ export class PrintedRaftTest {
       }
       printed = ''
     }
-    // The search may not come to a rare defect again.
+    // The search may not hit a rare defect again.
     for (const { runText } of baseline?.defects ?? []) {
       if (runText !== undefined)
         defects.add(await run({ kind: 'replay', run: runText, rules: search.rules }, { signal }), { printed: '' })

@@ -7,7 +7,7 @@ import { asTyped } from './typed-words'
 
 export const MOST_HISTORY_LINES = 1_000
 
-/** The lines of earlier sessions, the newest first. None if the file cannot be used: a shell also works without it. */
+/** Lines from earlier sessions, newest first. None if the file cannot be used: a shell also works without it. */
 export async function readHistory(path: string): Promise<string[]> {
   try {
     await chmod(path, 0o600)

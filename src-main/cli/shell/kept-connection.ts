@@ -14,7 +14,7 @@ export class KeptConnection {
     this.#world = world
   }
 
-  /** @param route the options that choose the cluster. Others than last time close the connection */
+  /** @param route the options that choose the cluster. Changing them closes the connection */
   async lend(route: string): Promise<Pick<CommandWorld, 'connect' | 'access' | 'keepsConnection'>> {
     if (route !== this.#route) await this.close()
     this.#route = route

@@ -7,7 +7,7 @@ const instead =
   (...command: Words) =>
   (words: Words): Words => [...command, ...words]
 
-/** The commands of psql, mysql and redis-cli that we have under another name. */
+/** Commands from psql, mysql and redis-cli that exist here under another name. */
 const synonyms = new Map<string, (words: Words) => Words>([
   ['\\q', instead('exit')],
   ['quit', instead('exit')],
@@ -37,7 +37,7 @@ function keysCommand([pattern = '*', ...more]: Words): Words {
   return ['scan', '--keys', ...(prefix === '' ? [] : ['--prefix', prefix]), ...more]
 }
 
-/** Our words for those of another tool. Commands may be in capitals. @throws SandboxError INVALID_ARGUMENT */
+/** Translates another tool's command into ours. Commands may be uppercase. @throws SandboxError INVALID_ARGUMENT */
 export function ourWords([first = '', ...rest]: Words): Words {
   const name = first.toLowerCase()
   return synonyms.get(name)?.(rest) ?? [name, ...rest]
@@ -80,7 +80,7 @@ const advice: ReadonlyArray<readonly [RegExp, string, string]> = [
 ]
 
 /**
- * Rewrites what the rules for quoting would destroy: SQL, and commands that begin with a backslash.
+ * Rewrites input that the quoting rules would mangle: SQL, and commands that begin with a backslash.
  *
  * @throws SandboxError INVALID_ARGUMENT, which names our command
  */

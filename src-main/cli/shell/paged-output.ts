@@ -2,7 +2,7 @@ import { decodeText, printableText, textOfBytes } from '../../shared/visible-tex
 import type { Output } from '../command'
 import type { Pager, ShellTerminal } from './shell-world'
 
-/** Holds an answer back until it is complete, or longer than the screen. Then a pager shows it. */
+/** Buffers output until it is complete or exceeds the screen. In the latter case, a pager shows it. */
 export class PagedOutput implements Output {
   readonly #output: Output
   readonly #terminal: ShellTerminal
@@ -10,7 +10,7 @@ export class PagedOutput implements Output {
   #held = ''
   #mayPage = true
   #pager: Pager | undefined
-  /** They would destroy the pager's screen. */
+  /** They would corrupt the pager's screen. */
   readonly #notes: string[] = []
 
   /** @param onQuit called when the user has left the pager before the end of the answer */
@@ -44,7 +44,7 @@ export class PagedOutput implements Output {
     if (this.#pager === undefined) this.#output.progress(line)
   }
 
-  /** For a command that talks with the user. */
+  /** For an interactive command. */
   stopPaging(): void {
     this.#mayPage = this.#pager !== undefined
     this.#flush()

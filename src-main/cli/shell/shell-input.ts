@@ -13,7 +13,7 @@ export function beginStatement(words: readonly string[]): string {
   const kind = words.join(' ').toLowerCase()
   if (kind === 'pessimistic') return 'begin pessimistic'
   if (['', 'transaction', 'work'].includes(kind)) return 'begin'
-  throw refused('Write begin, or begin pessimistic', 'For options, start with txn, such as: txn --table NAME')
+  throw refused('Type "begin" or "begin pessimistic"', 'For options, start with txn, such as: txn --table NAME')
 }
 
 /** The lines of `txn`, written as the other lines of the shell. @param begin the line that has started it, if not `txn` */

@@ -45,7 +45,7 @@ export class ShellSession {
   #cluster: ShellCluster | undefined
   /** An open pipe would keep the process alive. */
   readonly #closeInput: () => Promise<unknown>
-  /** The running line as the history file may have it. Undefined until it is known to be a command. */
+  /** The current line, redacted for the history file. Undefined until it is known to be a command. */
   #harmless: ((line: string) => string) | undefined
 
   constructor(world: ShellWorld, options: ParsedOptions, terminal: ShellTerminal | undefined) {
@@ -135,7 +135,7 @@ export class ShellSession {
     }
   }
 
-  /** Joins lines until all quotations are closed. */
+  /** Joins lines until all quotes are closed. */
   async #nextLine(): Promise<string | undefined> {
     const { signal } = this.#world
     const terminal = this.#terminal

@@ -18,13 +18,13 @@ export type LineCompleter = (line: string) => Promise<[candidates: string[], rep
 
 /** The terminal of a shell. */
 export interface ShellTerminal {
-  /** Undefined after Ctrl+D, or at the signal. Ctrl+C discards the line, unless `onInterrupt` is set. */
+  /** Undefined after Ctrl+D, or if the signal aborts. Ctrl+C discards the line, unless `onInterrupt` is set. */
   readLine(prompt: string, signal: AbortSignal, completer?: LineCompleter): Promise<string | undefined>
-  /** Undefined at the signal. */
+  /** Undefined if the signal aborts. */
   readKey(signal: AbortSignal): Promise<string | undefined>
   /** Set while a command is running. Called for Ctrl+C. */
   onInterrupt: (() => void) | undefined
-  /** Forgets what was typed or pasted in advance. @returns whether that was more than blanks */
+  /** Discards input that was typed or pasted ahead. @returns whether that was more than blanks */
   discardInput(): boolean
   /** Saves a line for later sessions. */
   remember(line: string): Promise<void>

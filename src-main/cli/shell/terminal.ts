@@ -171,7 +171,7 @@ class ProcessTerminal implements ShellTerminal {
     else process.stdin.pause()
   }
 
-  /** Waits for input. False at its end, and at the signal. */
+  /** Waits for input. False at the end of input, or if the signal aborts. */
   async #hasInput(signal: AbortSignal): Promise<boolean> {
     while (this.#typed === '' && !this.#hasEnded && !signal.aborted) {
       await new Promise<void>((resolve) => {

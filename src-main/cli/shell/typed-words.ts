@@ -3,7 +3,7 @@ export interface TypedLine {
   readonly words: readonly string[]
   /** Where the last word begins, if the line ends inside it. Otherwise the length of the line. */
   readonly lastWordAt: number
-  /** Whether a quotation is still open, or the line ends with a backslash. */
+  /** Whether a quote is still open, or the line ends with a backslash. */
   readonly isUnfinished: boolean
   /** The first character that would make a shell redirect output or start another command. */
   readonly operator: string | undefined

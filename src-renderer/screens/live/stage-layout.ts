@@ -104,7 +104,7 @@ export function layOutStage(storeIds: readonly number[], available: StageSize): 
   return { width, height, leastHeight, scale, places, you: { ...you, y } }
 }
 
-/** The least sizes of a stage that shrinks instead of scrolling. Rows are `rowHeight` apart. */
+/** The minimum sizes of a stage that shrinks instead of scrolling. Rows are `rowHeight` apart. */
 const FITTED = { width: 580, card: 208, margin: 10, rowHeight: 170, closeRowHeight: 142 }
 
 /** As {@link layOutStage}, but the whole picture is visible, however small the space is. */

@@ -22,7 +22,7 @@ const view = useStageView(region, request, useVote(region))
 const transaction = useTransaction(region)
 watch(region.regionId, (id) => live.watchRegion(id), { immediate: true })
 
-/** In px: the least width at which the rows of a transaction are side by side. */
+/** In px: the minimum width at which the rows of a transaction are side by side. */
 const TRANSACTION_WIDTH = 780
 const roomSize = useElementSize(useTemplateRef<HTMLElement>('room'))
 const wholeSize = useElementSize(useTemplateRef<HTMLElement>('whole'))

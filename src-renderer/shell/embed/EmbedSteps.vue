@@ -8,7 +8,7 @@ import { screenInViewKey } from '../../services/screen-in-view'
 import ActionButton from '../../ui/ActionButton.vue'
 import IconButton from '../../ui/IconButton.vue'
 
-/** The buttons and keys that lead from step to step. */
+/** The buttons and keys that move between steps. */
 const { stops } = defineProps<{
   /** The positions that have a text, in order. */
   stops: readonly number[]

@@ -49,7 +49,7 @@ export async function openEmbed(): Promise<void> {
     () => 'en' as const,
   )
 
-  // A frame shares the history of the page around it.
+  // A frame shares the history of its parent page.
   const router = createRouter({ history: createMemoryHistory(), routes: embedRoutes })
   await router.replace(window.location.hash.slice(1))
   app.use(router)

@@ -7,7 +7,7 @@ import { useVectorWords } from '../vectors/use-vector-words'
 import { FIRST_COLOUR, useVectorAddress } from '../vectors/vector-address'
 import { MISSING_SEARCH, useWatchAddress } from './watch-address'
 
-/** The search that the address asks of a table. */
+/** The search that the address specifies for a table. */
 export function useSearchInput(tableId: Readonly<Ref<number>>) {
   const tables = useTablesStore()
   const { efSearch, regionId, isExample } = useWatchAddress()
