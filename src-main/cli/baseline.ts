@@ -4,6 +4,7 @@ import { explainsFailure } from '../shared/defect-signature'
 import { textOfFile } from '../shared/file-kind'
 import { SandboxError } from '../shared/sandbox-error'
 import type { CommandWorld } from './command'
+import type { JunitCase } from './junit'
 import type { Option, ParsedOptions } from './options'
 import { refused } from './options'
 import { programCommand, shortenedLine } from './own-code'
@@ -122,6 +123,12 @@ export interface BaselineComparison {
   readonly gone: readonly string[]
   /** The searches that could not continue after a defect. */
   readonly endedEarly: readonly string[]
+}
+
+/** Of a case without new defects. JUnit has no word for an expected failure; pytest also reports one as skipped. */
+export function knownOutcome(known: number, endedEarly: boolean): JunitCase['outcome'] {
+  if (endedEarly) return { kind: 'skipped', message: 'Ended early, so other defects may be hidden' }
+  return known === 0 ? undefined : { kind: 'skipped', message: counted(known, 'known defect') }
 }
 
 const MOST_NAMED = 20

@@ -1,7 +1,7 @@
 import { counted } from '../shared/counted'
 import { SandboxError } from '../shared/sandbox-error'
 import { atEachChange } from '../workbench/engine-tests'
-import type { Command, CommandWorld } from './command'
+import type { Command, CommandWorld, Output } from './command'
 import { errorLine, exitStatus } from './command'
 import { refused } from './options'
 
@@ -16,16 +16,28 @@ const LONGEST_LINE = 300
 export const doesNotLoad = (thrown: unknown): boolean =>
   SandboxError.is(thrown) && (thrown.code.startsWith('ENGINE_') || thrown.details['doesNotLoad'] === true)
 
+/** GitHub Actions obeys a line that begins with `::error::` or contains `##[error]`, and the user's code chooses some texts. */
+function withoutWorkflowCommands(output: Output, json: boolean): Output {
+  const harmless = (text: string) =>
+    text.replace(/^([^\S\r\n]*)(?=::.*::)/gm, '$1\\').replaceAll('##[', json ? '##\\u005b' : '##\\[')
+  return {
+    write: (data) => output.write(typeof data === 'string' ? harmless(data) : data),
+    note: (line) => output.note(harmless(line)),
+    progress: (line) => output.progress(line),
+  }
+}
+
 /** Adds the exit status of commands that run a user's code. @param subject such as `engine` */
 export const ownCodeCommand = (subject: string, command: Command): Command => ({
   ...command,
   exitStatusHelp: `0 no defect, 1 defect found, 2 wrong usage, 3 the ${subject} does not load, 130 interrupted.`,
   async run(options, world) {
+    const output = withoutWorkflowCommands(world.output, options.flag('json'))
     try {
-      return await command.run(options, world)
+      return await command.run(options, { ...world, output })
     } catch (thrown) {
       if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
-      world.output.note(errorLine(thrown, options.flag('json')))
+      output.note(errorLine(thrown, options.flag('json')))
       return doesNotLoad(thrown) ? DOES_NOT_LOAD : exitStatus.usage
     }
   },

@@ -32,6 +32,9 @@ export interface TestReport {
   readonly defects: readonly ReportedDefect[]
   /** Lines of plain text. */
   readonly notes: readonly string[]
+  readonly hasBaseline: boolean
+  /** Whether a search could not continue after a defect. */
+  readonly endedEarly: boolean
 }
 
 type World = Pick<CommandWorld, 'program'>
@@ -75,16 +78,21 @@ export async function writeTestReports(
   return hasPassed
 }
 
-function summaryMarkdown(world: World, suite: string, { cases, defects, notes }: TestReport): string {
-  const verdict =
-    defects.length === 0 ? `✅ ${plain(suite)}: passed` : `❌ ${plain(suite)}: ${counted(defects.length, 'defect')}`
+function verdictOf(suite: string, { defects, hasBaseline, endedEarly }: TestReport): string {
+  if (defects.length > 0) return `❌ ${suite}: ${counted(defects.length, hasBaseline ? 'new defect' : 'defect')}`
+  if (endedEarly) return `⚠️ ${suite}: no new defect, but the test ended early`
+  return `✅ ${suite}: ${hasBaseline ? 'no new defect' : 'passed'}`
+}
+
+function summaryMarkdown(world: World, suite: string, report: TestReport): string {
+  const { cases, defects, notes } = report
   const rows = cases.slice(-MOST_CASES).map(({ name, outcome }) => {
     const result = outcome === undefined ? 'passed' : outcome.kind === 'skipped' ? 'skipped' : '**failed**'
     return `| ${plain(name)} | ${result} | ${plain(outcome?.message ?? '')} |`
   })
   const others = defects.length - MOST_SHOWN
   const parts = [
-    `## ${verdict}`,
+    `## ${verdictOf(plain(suite), report)}`,
     ...notes.map(plain),
     ...defects.slice(0, MOST_SHOWN).map((defect) => defectMarkdown(world, defect, LONGEST_LINK)),
     ...(others > 0 ? [`${counted(others, 'more defect')}: see README.md among the saved failures.`] : []),
@@ -103,7 +111,7 @@ function defectMarkdown(
   const command = (word: string) => codeBlock(programCommand(world, quoted(word)), 'sh')
   const opening = (): readonly string[] => {
     if (link !== undefined && link.length <= longestLink) {
-      if (link.startsWith('https://')) return [`[Open it in the Lab](${link})`]
+      if (link.startsWith('https://')) return [`[Open it on the website](${link})`]
       // GitHub and GitLab remove links with other schemes.
       const how = 'Run this, or paste the link into Search in the window or on the website:'
       return ['<details><summary>Open it with a link</summary>', how, command(link), '</details>']

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { isLabLink, isLink, linkedAddress, RAFT_RUN_PATH } from '../shared/links'
+import { isLabLink, isLink, linkedAddress, OPERATIONS_ADDRESS, RAFT_RUN_PATH } from '../shared/links'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import { GREATEST_BASE_PORT } from '../cluster/cluster-ports'
@@ -121,7 +121,8 @@ export async function openAtStart(
   if (item !== undefined) {
     await files.openItem(itemIn(surroundings, item))
     // Links to other screens need a cluster.
-    if (!isLink(item) || isLabLink(item) || linkedAddress(item)?.startsWith(RAFT_RUN_PATH) === true) return
+    if (!isLink(item) || isLabLink(item)) return
+    if ([RAFT_RUN_PATH, OPERATIONS_ADDRESS].some((start) => linkedAddress(item)?.startsWith(start) === true)) return
   }
   if (!options.opensCluster) return
   const request = await startRequest(session, options, surroundings)

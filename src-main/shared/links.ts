@@ -37,6 +37,9 @@ export const RAFT_RUN_PATH = '/lab/raft'
 /** Of the screen Regions with one region chosen. */
 const regionPath = /^regions\/[1-9]\d{0,11}$/
 
+/** Of the Workbench with operations for an engine, which follow as from {@link packLinked}. */
+export const OPERATIONS_ADDRESS = '/workbench?operations='
+
 /** The query parameters of the Lab's address; see docs/lab.md#links. */
 export const labParameters = Object.keys(labForms)
 
@@ -63,7 +66,8 @@ const screens = new Map<string, Readonly<Record<string, RegExp>>>([
   ['lab', labForms],
   [COLOUR_SEARCH_PATH.slice(1), colourSearchForms],
   ['lab/raft', { run: labForms.run, step: labForms.event }],
-  ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'workbench', 'system', 'connect'].map(
+  ['workbench', { operations: labForms.run }],
+  ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'system', 'connect'].map(
     (screen) => [screen, {}] as const,
   ),
 ])

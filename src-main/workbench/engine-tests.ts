@@ -1,7 +1,9 @@
 import type { RawEngineSpec } from '../cluster/user-engine'
 import { untilAborted } from '../env/until-aborted'
+import { explainsFailure } from '../shared/defect-signature'
 import { clearestFindings, sizeOf } from './clearest-findings'
 import { keysOfGroups, repeatTask } from './finding-file'
+import { signatureOfFinding } from './finding-signature'
 import { runPastCrashes } from './past-crashes'
 import type { EngineRunner, EngineWork } from './process/run-engine-work'
 import type { Finding, ProcessEvent, RunName, RunResult, TestedEngineView } from './run-events'
@@ -185,7 +187,12 @@ export class EngineTests<Kept extends Finding> {
         return undefined
       } else if (operations !== undefined && own.some((finding) => finding.operations !== undefined)) {
         const result = await this.#work(run, repeatTask(earlier, undefined, operations), signal, seed)
-        if (result.findings.length > 0) return earlier
+        // A baseline accepts what is blamed on a known defect, so it must be the same one.
+        const isSame = (again: Finding) =>
+          own.some((each) =>
+            explainsFailure(signatureOfFinding(earlier, each), signatureOfFinding(earlier, { ...again, operations })),
+          )
+        if (result.findings.some((again) => this.#options.keepsGoing !== true || isSame(again))) return earlier
       }
     }
     return undefined

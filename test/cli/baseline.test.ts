@@ -31,8 +31,8 @@ const keepsDeleted = wrong("put default 'a' 'x'; delete default 'a'", "get defau
 const losesWrites = wrong("put default 'a' 'x'", 'reopen', "get default 'a'")
 const crash = (doing: string): Finding => ({ title: `Ended during: ${doing}`, crash: { end: 'SIGSEGV', doing } })
 
-function engineProject() {
-  const made = project('engine', 'test', './mine.mjs', '--only', 'differential')
+function engineProject(only = 'differential') {
+  const made = project('engine', 'test', './mine.mjs', '--only', only)
   const finds = (findingsOf: (work: Work) => readonly Finding[]) => {
     made.commands.runEngine = (work) =>
       Promise.resolve({ findings: findingsOf(work), checks: 1, notes: [], skipped: undefined, tookMs: 1 })
@@ -55,7 +55,7 @@ describe('engine test --baseline', () => {
     const second = await check()
     expect([second.status, second.stdout]).toEqual([1, expect.stringMatching(/reopen[^]*1 new, 1 known/)])
     expect(second.stdout + read('a.xml') + read('a.md')).not.toContain('delete default')
-    expect(read('a.md')).toMatch(/✅[^]*❌[^]*engine replay engine-failures[^]*Drop the saved file/)
+    expect(read('a.md')).toMatch(/✅[^]*❌[^]*engine replay engine-failures[^]*Open it with a link/)
     expect(commands.files.has('engine-failures/README.md')).toBe(true)
     const json = (await test('--baseline', 'known.json', '--json')).stdout.trim().split('\n').at(-1) ?? ''
     expect(JSON.parse(json)).toMatchObject({ findings: [{ signature: { needs: ['get', 'reopen'] } }], known: [{}] })
@@ -73,6 +73,34 @@ describe('engine test --baseline', () => {
     finds(({ keepGoing }) => [keepGoing?.avoided.includes('compact') === true ? losesWrites : crash('compact')])
     const { status, stdout } = await test('--baseline', 'known.json')
     expect([status, stdout]).toEqual([1, expect.stringMatching(/1 new, 1 known[^]*made without --keep-going/)])
+  })
+
+  it('does not report a run as passed if it has known defects, and warns if they have ended it', async () => {
+    const { test, finds, accept, read } = engineProject()
+    const check = () => test('--baseline', 'known.json', '--junit', 'a.xml', '--summary', 'a.md')
+    finds(() => [keepsDeleted])
+    await accept('--keep-going')
+    await check()
+    expect(read('a.xml')).toContain('<skipped message="1 known defect">')
+    expect(read('a.md')).toContain('✅ engine ./mine.mjs: no new defect')
+
+    finds(() => [crash('compact')])
+    await accept('--keep-going')
+    const { status, stdout } = await check()
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^partial +differential/m)])
+    expect(read('a.xml')).toContain('<skipped message="Ended early')
+    expect(read('a.md')).toContain('⚠️ engine ./mine.mjs: no new defect, but the test ended early')
+  })
+
+  it('blames a known defect of an earlier run only if the operations fail there in the same way', async () => {
+    const { test, finds, accept } = engineProject('differential,volume')
+    finds(({ run }) => (run === 'differential' ? [keepsDeleted] : []))
+    await accept('--keep-going')
+    const statusWith = async (finding: Finding) => {
+      finds(({ run }) => (run === 'differential' ? [keepsDeleted] : [finding]))
+      return (await test('--baseline', 'known.json')).status
+    }
+    expect([await statusWith(keepsDeleted), await statusWith(losesWrites)]).toEqual([0, 1])
   })
 
   it.each(['', 'passed', '{"finding":null}', '{"run":"volume","findings":[{"title":"old"}]}'])(
@@ -98,6 +126,28 @@ describe('engine test --summary', () => {
     expect(outsideCode).toContain('20 more defects')
     expect(read('a.md').length).toBeLessThan(60_000)
   })
+
+  it('links to the operations, without the stack trace', async () => {
+    const { test, finds, read } = engineProject()
+    finds(() => [{ ...losesWrites, actual: 'Broken\n  at /home/me/mine.mjs', details: ['const secret = 1'] }])
+    await test('--summary', 'a.md')
+    const [, packed = ''] = linkedAddress(read('a.md'))?.split('/workbench?operations=') ?? []
+    const operations = await unpackLinked(packed)
+    expect(operations).toMatch(/^# dingo-sandbox operations 1\n[^]*# got +Broken\n[^]*^reopen$/m)
+    expect(operations).not.toMatch(/home|secret/)
+  })
+})
+
+describe('the output of engine test', () => {
+  it('has no commands for GitHub Actions, whatever the engine says', async () => {
+    const { test, finds } = engineProject()
+    const details = ['::stop-commands::x', 'a\r ::error file=a::b', 'see ##[add-mask]FAILED']
+    finds(() => [{ title: 'Broken', details }])
+    expect((await test()).stdout).not.toMatch(/^\s*::|##\[/m)
+    const json = (await test('--json')).stdout.trim().split('\n').at(-1) ?? ''
+    expect(json).not.toContain('##[')
+    expect(JSON.parse(json)).toMatchObject({ findings: [{ details }] })
+  })
 })
 
 describe('raft test --baseline', () => {
@@ -109,7 +159,8 @@ describe('raft test --baseline', () => {
     let code = changedCode([first])
     commands.runRaftJob = (_source, job) => withNodes(code, (nodes) => doRaftJob(nodes, job, { monotonicMs: () => 0 }))
     await accept('--keep-going')
-    expect((await test('--baseline', 'known.json', '--seed', '500')).status).toBe(0)
+    expect((await test('--baseline', 'known.json', '--seed', '500', '--junit', 'a.xml')).status).toBe(0)
+    expect(read('a.xml')).toMatch(/name="node-failed"[^>]*>\s*<skipped message="1 known defect"/)
 
     code = changedCode([first, throwing('message(from, message)', "message.type === 'vote'")])
     const { status, stdout } = await test('--baseline', 'known.json', '--summary', 'a.md')

@@ -1,10 +1,12 @@
 import { crc32c } from '../../shared/crc32c'
 import { counted } from '../../shared/counted'
+import { OPERATIONS_ADDRESS, packLinked } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
 import { findingFile } from '../../workbench/finding-file'
 import type { Finding, RunResult } from '../../workbench/run-events'
 import { findingInEnglish } from '../../workbench/run-events'
 import type { CommandWorld } from '../command'
+import { linkToPage } from '../link-to-page'
 import { shortenedLine } from '../own-code'
 import { english } from '../../shared/words/text'
 
@@ -49,6 +51,19 @@ export async function saveFinding(
   return { ...finding, file, repeat: command }
 }
 
+/**
+ * A link that shows a finding on the Workbench. It has no details or stack traces, which can quote code.
+ *
+ * @returns undefined if it is too long for a link
+ */
+export async function linkToFinding(run: string, finding: Finding): Promise<string | undefined> {
+  const { title, expected, actual } = findingInEnglish(finding)
+  const lines = [title, ...(expected === undefined ? [] : comparison(expected, actual))]
+  const comments = lines.map((line) => shortenedLine(line.replace(/\n[^]*/, ''), LONGEST_COMMENT))
+  const packed = await packLinked(findingFile(run, finding, comments))
+  return packed === undefined ? undefined : linkToPage(OPERATIONS_ADDRESS + packed)
+}
+
 /** @param summary what the run tries */
 export function resultText(
   name: string,
@@ -59,9 +74,11 @@ export function resultText(
     notes,
     skipped,
     tookMs,
+    endedEarly,
   }: Omit<RunResult, 'findings'> & { readonly findings: readonly SavedFinding[] },
 ): string {
-  const status = skipped !== undefined ? 'skipped' : findings.length === 0 ? 'passed' : 'FAILED'
+  const verdict = findings.length > 0 ? 'FAILED' : endedEarly === true ? 'partial' : 'passed'
+  const status = skipped === undefined ? verdict : 'skipped'
   const seconds = `${(tookMs / 1000).toFixed(1)} s`
   const words = (skipped && english(skipped)) ?? `${summary}: ${counted(checks, 'check')} in ${seconds}`
   const repeated = findings.find(({ sameAs }) => sameAs !== undefined)

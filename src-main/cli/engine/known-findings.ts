@@ -16,7 +16,7 @@ export interface ComparedRun {
   readonly gone: readonly string[]
 }
 
-/** Also if its operations fail without any fault, in an earlier run that has only known defects. */
+/** Also if its operations fail in the same way, without any fault, in an earlier run that has only known defects. */
 export function isKnownFinding(
   baseline: Baseline | undefined,
   earlier: ReadonlyMap<RunName, ComparedRun>,
@@ -24,9 +24,10 @@ export function isKnownFinding(
   finding: Finding,
 ): boolean {
   if (baseline === undefined) return false
-  const { sameAs, operations } = finding
-  const isConsequence =
-    sameAs !== undefined && operations !== undefined && earlier.get(sameAs)?.result.findings.length === 0
+  const { sameAs, operations, crash } = finding
+  // For a crash, `sameAs` says only that the signal is the same.
+  const isRepeated = operations !== undefined && crash === undefined
+  const isConsequence = sameAs !== undefined && isRepeated && earlier.get(sameAs)?.result.findings.length === 0
   return isConsequence || isInBaseline(baseline, run, signatureOfFinding(run, finding))
 }
 

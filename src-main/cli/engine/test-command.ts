@@ -6,7 +6,7 @@ import type { TestEvent, TestResult } from '../../workbench/engine-tests'
 import type { Finding, RunName } from '../../workbench/run-events'
 import { runNames } from '../../workbench/run-events'
 import type { Baseline } from '../baseline'
-import { baselineLines, baselineOption, keepGoingOption, keepsGoing, readBaseline } from '../baseline'
+import { baselineLines, baselineOption, keepGoingOption, keepsGoing, knownOutcome, readBaseline } from '../baseline'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
 import { engineTextFrom, execOption } from '../engine-option'
@@ -20,7 +20,7 @@ import { capabilitiesText } from './capabilities'
 import type { NamedEngine } from './engine-command'
 import { engineCommand, engineWords, namedEngine, setOption, timeLimit, timeOption } from './engine-command'
 import type { SavedFinding } from './findings'
-import { ENGINE_FAILURES, findingText, resultText, saveFinding } from './findings'
+import { ENGINE_FAILURES, findingText, linkToFinding, resultText, saveFinding } from './findings'
 import type { ComparedRun } from './known-findings'
 import { compareEngineRun, comparedRunJson, isKnownFinding } from './known-findings'
 import { english } from '../../shared/words/text'
@@ -123,24 +123,29 @@ class PrintedTests {
     const findings = [...results].flatMap(([run, result]) => result.findings.map((finding) => ({ run, finding })))
     const own = findings.filter(({ finding }) => finding.sameAs === undefined)
     const shown = own.length > 0 ? own : findings
+    const endedEarly = compared.flatMap(([run, { result }]) => (result.endedEarly === true ? run : []))
     const notes = baselineLines(baseline, {
       fresh: shown.length,
       known: compared.flatMap(([, { known }]) => known).length,
       gone: compared.flatMap(([, { gone }]) => gone),
-      endedEarly: compared.flatMap(([run, { result }]) => (result.endedEarly === true ? run : [])),
+      endedEarly,
     })
     if (!json) await this.#world.output.write([...notes, this.#conclusion(results)].join('\n'))
     return {
       cases: [...results].map(([run, result]) => ({
         name: run,
         tookMs: result.tookMs,
-        outcome: outcomeOf(run, result),
+        outcome:
+          outcomeOf(run, result) ??
+          knownOutcome(this.#compared.get(run)?.known.length ?? 0, result.endedEarly === true),
       })),
-      defects: shown.map(({ run, finding }) => ({
-        ...{ title: `${run}: ${english(finding.title)}`, details: findingText(finding) },
-        ...{ file: finding.file, repeat: finding.repeat, link: undefined },
-      })),
-      notes,
+      defects: await Promise.all(
+        shown.map(async ({ run, finding }) => ({
+          ...{ title: `${run}: ${english(finding.title)}`, details: findingText(finding) },
+          ...{ file: finding.file, repeat: finding.repeat, link: await linkToFinding(run, finding) },
+        })),
+      ),
+      ...{ notes, hasBaseline: baseline !== undefined, endedEarly: endedEarly.length > 0 },
     }
   }
 

@@ -10,7 +10,7 @@ import { raftChecks } from '../../shared/raft-checks'
 import { SandboxError } from '../../shared/sandbox-error'
 import { isUnfitRun } from '../../shared/unfit-run'
 import type { Baseline } from '../baseline'
-import { baselineLines, goneFromBaseline, isInBaseline } from '../baseline'
+import { baselineLines, goneFromBaseline, isInBaseline, knownOutcome } from '../baseline'
 import type { CommandWorld } from '../command'
 import { jsonLine } from '../command'
 import type { JunitCase } from '../junit'
@@ -108,9 +108,10 @@ export class PrintedRaftTest {
       if (own[0] !== undefined)
         return { kind: 'failure', message: own[0].title, details: own.map(({ details }) => details).join('\n') }
       if (all.length > 0 && !keepsGoing) return { kind: 'skipped', message: 'The test ends at the first broken rule.' }
-      return lacks === undefined ? undefined : { kind: 'skipped', message: `"show" lacks ${lacks}` }
+      if (lacks !== undefined) return { kind: 'skipped', message: `"show" lacks ${lacks}` }
+      return knownOutcome(known.filter(({ recording }) => recording.violation?.check === check).length, endedEarly)
     })
-    return { cases, defects: fresh, notes }
+    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, endedEarly }
   }
 
   async #test(run: RunRaftJob, signal: AbortSignal): Promise<Outcome> {
@@ -171,7 +172,7 @@ export class PrintedRaftTest {
     const ignored = this.#options.search.rules?.ignoredChecks ?? []
     const fields = [...new Set([...impossible.values()].flat())].join(', ')
     const lines = [
-      `passed  ${outcome.defects.all.length === 0 ? 'No rule was broken' : 'No new defect was found'} in ${counted(result.runs, 'run')} with ${counted(result.inputs, 'input')}, in ${seconds(result.tookMs)}.`,
+      `${outcome.defects.endedEarly ? 'partial' : 'passed '} ${outcome.defects.all.length === 0 ? 'No rule was broken' : 'No new defect was found'} in ${counted(result.runs, 'run')} with ${counted(result.inputs, 'input')}, in ${seconds(result.tookMs)}.`,
       ...(impossible.size === 0
         ? []
         : [`Not checked, because "show" lacks ${fields}: ${[...impossible.keys()].join(', ')}.`]),

@@ -1,8 +1,8 @@
 import type { RaftRecording } from '../../own-raft/raft-recording'
-import { LINK_SCHEME, packLinked, RAFT_RUN_PATH } from '../../shared/links'
-import { WEBSITE_URL } from '../../shared/website'
+import { packLinked, RAFT_RUN_PATH } from '../../shared/links'
 import type { TextValue } from '../../shared/words/text'
 import { english, readSentences } from '../../shared/words/text'
+import { linkToPage } from '../link-to-page'
 
 /** The page refuses sentences that are nested too deeply. */
 const readable = <Item extends { readonly text: TextValue }>(item: Item): Item =>
@@ -20,7 +20,5 @@ export async function linkToRaftRecording(title: string, recording: RaftRecordin
     ...{ violation: violation && readable({ ...violation, output: undefined }), advice: advice && readable(advice) },
   }
   const run = await packLinked(JSON.stringify({ title: title.replace(/^.*[/\\]/, ''), recording: linked }))
-  if (run === undefined) return undefined
-  const address = `${RAFT_RUN_PATH}?run=${run}`
-  return WEBSITE_URL === undefined ? `${LINK_SCHEME}:/${address}` : `${WEBSITE_URL}#${address}`
+  return run === undefined ? undefined : linkToPage(`${RAFT_RUN_PATH}?run=${run}`)
 }

@@ -36,6 +36,7 @@ import SpeedComparison from './SpeedComparison.vue'
 import SubjectPicker from './SubjectPicker.vue'
 import { useChosenFinding } from './use-chosen-finding'
 import { useEngineWords } from './use-engine-words'
+import { useLinkedOperations } from './use-linked-operations'
 
 /** The address has what is chosen: `?run=differential&bug=2&step=3`, `?view=speed`, `?view=file`, or `?view=calls&node=30001`. */
 const QUICK: SpeedChoice = { dataBytes: 1e7, clients: 1 }
@@ -50,6 +51,7 @@ const isDrawerOpen = ref(false)
 const ExampleEditor = defineAsyncComponent(() => import('./ExampleEditor.vue'))
 const editor = useTemplateRef<{ show(line: number): void; restore(): Promise<void> }>('editor')
 
+useLinkedOperations()
 onActivated(() => void workbench.load())
 if (workbench.view === undefined) void workbench.load()
 

@@ -1,13 +1,15 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { Window as HappyWindow } from 'happy-dom'
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { ShownStep, WorkbenchView } from '../../../../src-main/session/workbench/workbench-view'
 import type { Finding, RunResult } from '../../../../src-main/workbench/run-events'
 import WorkbenchScreen from '../../../../src-renderer/screens/workbench/WorkbenchScreen.vue'
 import { useWorkbenchStore } from '../../../../src-renderer/services/workbench-store'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
+import { notice } from '../../../../src-renderer/services/notice'
 import { FakeApi } from '../../support/fake-api'
+import { packLinked } from '../../../../src-main/shared/links'
 import { text } from '../../../../src-main/shared/words/text'
 
 let api: FakeApi
@@ -294,6 +296,19 @@ describe('workbench screen', () => {
     useWorkbenchStore(api.pinia).receive({ ...empty, file: { ...file, replay } })
     await flushPromises()
     expect(screen.text()).toMatch(/mine\.mjs gave a wrong answer.*Expected: 'ab'='xy'/s)
+    screen.unmount()
+  })
+
+  it('opens the operations of a link without running them, and no other kind of file', async () => {
+    api.answers.set('files.open', () => '/workbench?view=file')
+    const linked = async (content: string) => `?operations=${String(await packLinked(content))}`
+    const refused = await open(empty, 'en', await linked('dingo-lab 1\nseed 7\n'))
+    await vi.waitFor(() => expect(notice.value).toBeDefined())
+    expect(called('files.open')).toEqual([])
+    refused.unmount()
+    const screen = await open(empty, 'en', await linked(lostRow.operations ?? ''))
+    await vi.waitFor(() => expect(called('files.open')).toHaveLength(1))
+    expect(called('workbench.runFile')).toEqual([])
     screen.unmount()
   })
 })

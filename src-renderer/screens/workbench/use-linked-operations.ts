@@ -1,0 +1,30 @@
+import { watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute, useRouter } from 'vue-router'
+import { fileKind } from '../../../src-main/shared/file-kind'
+import { damagedLink, unpackLinked } from '../../../src-main/shared/links'
+import { ReportedError, useApiClient } from '../../services/api-client'
+import { runAction } from '../../services/commands/run-command'
+
+/** Shows the operations of a link like those of a file: they run only after the user has chosen an engine. */
+export function useLinkedOperations(): void {
+  const { t } = useI18n()
+  const client = useApiClient()
+  const route = useRoute()
+  const router = useRouter()
+
+  async function open(packed: string): Promise<void> {
+    const content = new TextEncoder().encode(await unpackLinked(packed).catch(() => ''))
+    // Other kinds of files could replace what is open.
+    if (fileKind(content) !== 'operations') throw new ReportedError(damagedLink().serialize())
+    await router.replace(await client.files.open.mutate({ name: 'link.ops', content }))
+  }
+
+  watch(
+    () => route.name === 'workbench' && route.query['operations'],
+    (packed) => {
+      if (typeof packed === 'string') void runAction(t('search.link'), () => open(packed))
+    },
+    { immediate: true },
+  )
+}
