@@ -63,6 +63,7 @@ const failure = computed(() => {
 }
 
 .loading {
+  width: min(70%, 360px);
   margin: auto;
 }
 
