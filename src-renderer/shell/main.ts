@@ -12,7 +12,10 @@ function reloadOnce(thrown: unknown): never {
   throw thrown
 }
 
-if (onWebsite() && new URLSearchParams(window.location.search).has('embed')) {
+// File servers do not forbid frames, and the page around one could trick visitors into clicks that delete their data.
+const isEmbedded = window.parent !== window || new URLSearchParams(window.location.search).has('embed')
+
+if (onWebsite() && isEmbedded) {
   const { openEmbed } = await import('./embed/open-embed').catch(reloadOnce)
   await openEmbed()
 } else {

@@ -82,6 +82,14 @@ describe('docs/embedding.html on another site', { timeout: 120_000 }, () => {
     await expect.poll(themes, patiently).toEqual(['dark', 'dark', 'dark', 'dark'])
   })
 
+  it("keeps the visitor's cluster out of a frame whose address lacks ?embed", async () => {
+    await openArticle(`<iframe src="${String(website?.address)}#/data"></iframe>`)
+    const frame = page.frameLocator('iframe')
+    await frame.getByRole('main').waitFor()
+    expect(await frame.getByRole('link').allInnerTexts()).toEqual(['Open in the sandbox'])
+    expect(page.workers()).toEqual([])
+  })
+
   it('says that the sandbox lacks allow-same-origin, and links to the same place on the website', async () => {
     const frame = await openFrame('allow-scripts')
     await frame.getByRole('heading', { name: 'This frame needs allow-same-origin' }).waitFor()
