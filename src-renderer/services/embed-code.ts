@@ -20,7 +20,8 @@ export function embedCode(website: string, address: string, title: string): stri
     title,
     // Firefox ignores it after `src`.
     loading: 'lazy',
-    src: `${origin}${pathname}?embed#${address}`,
+    // `auto` is the default. It shows writers where to choose, if their page is always light or always dark.
+    src: `${origin}${pathname}?embed&theme=auto#${address}`,
     sandbox: EMBED_SANDBOX,
     // For editors that remove `style`.
     width: '720',

@@ -52,7 +52,7 @@ describe('the embed code', () => {
   it('is one lazy iframe with the address of the website, whatever its title contains', () => {
     const title = '"><script>&amp;'
     const frame = frameOf(embedCode('https://a.example/x/?utm=1#/live', '/lab?run=a&region=1&copy=2', title))
-    expect(frame.getAttribute('src')).toBe('https://a.example/x/?embed#/lab?run=a&region=1&copy=2')
+    expect(frame.getAttribute('src')).toBe('https://a.example/x/?embed&theme=auto#/lab?run=a&region=1&copy=2')
     expect([frame.title, frame.getAttribute('loading')]).toEqual([title, 'lazy'])
   })
 
@@ -63,15 +63,18 @@ describe('the embed code', () => {
   it('is copied for runs, lessons, searches among colours and steps of the course', async () => {
     await openWebsite()
     const run = 'A run of Raft, step by step'
-    expect(await embedded('/lab/raft?run=abc&step=3')).toEqual(['?embed#/lab/raft?run=abc&step=3', run])
-    expect(await embedded('/learn/raft?step=2')).toEqual(['?embed#/learn/raft?step=2', 'Build your own Raft, step 2'])
+    expect(await embedded('/lab/raft?run=abc&step=3')).toEqual(['?embed&theme=auto#/lab/raft?run=abc&step=3', run])
+    expect(await embedded('/learn/raft?step=2')).toEqual([
+      '?embed&theme=auto#/learn/raft?step=2',
+      'Build your own Raft, step 2',
+    ])
     expect(await embedded('/data/60001/watch?like=teal&region=80001&step=5')).toEqual([
-      '?embed#/data/colours/watch?like=teal&step=5',
+      '?embed&theme=auto#/data/colours/watch?like=teal&step=5',
       'A vector search, step by step',
     ])
     const lesson = { lessonId: 'catch-up', picture: 'stores', title: { en: 'Catch up' } }
     useLessonStore(api.pinia).receive(lesson as unknown as LessonProgress)
-    expect(await embedded('/live')).toEqual(['?embed#/learn?lesson=catch-up', 'Catch up'])
+    expect(await embedded('/live')).toEqual(['?embed&theme=auto#/learn?lesson=catch-up', 'Catch up'])
   })
 
   it('is refused for a run that only this tab has', async () => {
