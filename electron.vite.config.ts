@@ -81,6 +81,7 @@ export default defineConfig({
         },
       },
     },
+    resolve: { alias: { '@modelcontextprotocol/server/_shims': at('src-main/cli/mcp/sdk-shims.ts') } },
     plugins: [requirePackages],
   },
   preload: {
