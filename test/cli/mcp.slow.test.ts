@@ -21,7 +21,7 @@ const MARKER = 'planted'
 const hasMarker = new RegExp(`${MARKER}|${Buffer.from(MARKER).toString('hex')}`, 'i')
 
 describe('mcp', () => {
-  it('lists read-only tools without a cluster, refuses a file, and ends with its input', async () => {
+  it('lists its tools without a cluster, refuses a file, and ends with its input', async () => {
     const line = new CommandLine()
     line.connect = () => {
       throw new SandboxError('COORDINATOR_NOT_REACHED', 'Nothing listens.')
@@ -31,7 +31,8 @@ describe('mcp', () => {
     expect(tools.map(({ name }) => name).join(' ')).toBe(
       'doctor overview compare_replicas region_log last_hour search_lab test_raft',
     )
-    for (const { annotations } of tools) expect(annotations).toMatchObject({ readOnlyHint: true })
+    // Assistants call read-only tools without asking, and the user's code can do anything.
+    expect(tools.filter(({ annotations }) => !annotations?.readOnlyHint).map(({ name }) => name)).toEqual(['test_raft'])
     expect(await ask('last_hour')).toMatch(/Nothing listens[^]*can start a cluster/)
     expect(await ask('test_raft', { file: 'other.mjs' })).toContain('Unrecognized key')
     await client.close()
@@ -67,7 +68,8 @@ describe('mcp', () => {
       return all
     }
     for (const answer of await answers('--rows')) expect(answer).toMatch(hasMarker)
-    const hidden = (await answers()).join('\n')
+    const hidden = (await answers('--coordinators', 'far:22001')).join('\n')
+    expect(hidden).toMatch(/to this cluster, add: --coordinators far:22001\nKEY is hidden/)
     expect(hidden).toMatch(/old-locks[^]*by transaction \d+[^]*replicas agree[^]*prewrite/)
     expect(hidden).not.toMatch(hasMarker)
   })
@@ -91,6 +93,43 @@ describe('mcp', () => {
     expect(answers.join()).not.toMatch(hasMarker)
     expect(linkedAddress(answers[1] ?? '')).toBe('/regions/1055')
     expect(await clock.finish(ask('last_hour'))).toMatch(/ongoing: Store 20003/)
+  })
+
+  it('names the schema of a table, and reads the cluster for at most four calls at a time', async () => {
+    const { clock, cluster } = await troubledCluster('store-down')
+    clock.setRepeatingTimer(50, () => undefined)
+    const line = new CommandLine()
+    let [open, mostOpen] = [0, 0]
+    line.connect = ({ coordinators: _, ...rest }) => {
+      const client = cluster.client(rest)
+      const close = client.close.bind(client)
+      client.close = () => close().finally(() => (open -= 1))
+      mostOpen = Math.max(mostOpen, (open += 1))
+      return client
+    }
+    const { ask } = await connectAssistant(line)
+    const calls = Array.from({ length: 7 }, () => ask('overview', { table: 'orders', skip: 0 }))
+    for (const answer of await clock.finish(Promise.all(calls))) expect(answer).toContain('1055 | «SHOP.ORDERS»')
+    // One more records the last hour.
+    expect(mostOpen).toBe(4 + 1)
+  })
+
+  it('tells the run that a search in the Lab has found, with a link', async () => {
+    const line = new CommandLine()
+    const actions = ['3000ms table people', '5000ms put people/ada 1 if ""', '5100ms get people/ada', '5200ms finish']
+    const run = ['dingo-lab 1\nseed 1\ncluster 1+3\nbug double-writes', ...actions].join('\n@0/')
+    // Searching and shortening take long, and have their own tests.
+    line.serveLab =
+      (received) =>
+      ({ question, name, parameters }) => {
+        const found = name === 'trySeed' && parameters[0] === '8' ? { text: run, rule: 'writes' } : undefined
+        received({ kind: 'answer', question, answer: { events: 1, found } })
+      }
+    const { ask } = await connectAssistant(line, '--website', 'https://example.org/')
+    expect(await ask('search_lab', { bug: 'double-writes', seed: 7 })).toMatch(
+      /Seed 8 breaks a rule[^]*The check \S+ failed[^]*<\/data>\nStep through it: https:[^]*--bug double-writes/,
+    )
+    expect(line.files.size).toBe(0)
   })
 
   it('hides the messages of errors that can quote a key', () => {
@@ -144,5 +183,25 @@ describe('mcp', () => {
     await expect(ask('test_engine', {}, options)).rejects.toThrow('abort')
     await stopped
     expect(progress).toEqual(['testing: capabilities'])
+  })
+
+  it('does not start a test that was cancelled while it waited for another', async () => {
+    const line = new CommandLine()
+    const { client, ask, ended } = await connectAssistant(line, '--engine', './my-engine.mjs')
+    let starts = 0
+    const started = new Promise((resolve) => {
+      line.runEngine = async ({ signal }) => {
+        resolve((starts += 1))
+        await untilAborted(signal!)
+        throw new SandboxError('CANCELLED', 'Stopped.')
+      }
+    })
+    const cancel = new AbortController()
+    const calls = Promise.allSettled([1, 2].map(() => ask('test_engine', {}, { signal: cancel.signal })))
+    await started
+    cancel.abort()
+    await client.close()
+    await Promise.all([calls, ended])
+    expect(starts).toBe(1)
   })
 })

@@ -54,6 +54,7 @@ export class CommandLine {
   }
   exampleRaft: string | undefined
   /** These two replace the processes of storage engines. */
+  serveLab = serveLab
   observeEngine: CommandWorld['observeEngine'] = () => Promise.resolve(this.observed)
   runEngine: CommandWorld['runEngine'] = () => Promise.reject(new Error('This test has no engine process.'))
   /** These two replace the processes of a Raft. */
@@ -176,7 +177,7 @@ export class CommandLine {
           Error.stackTraceLimit = stackTraceLimit
           return Promise.resolve()
         }
-        return { post: serveLab(received), end }
+        return { post: this.serveLab(received), end }
       },
       processors: 1,
       readKeys: () => Readable.from([...this.keys]),

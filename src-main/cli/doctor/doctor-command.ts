@@ -176,7 +176,7 @@ function findingsText(findings: readonly DoctorFinding[], extent: string, option
 }
 
 /** Without these options, a suggested command would go to a cluster on this machine. */
-function howToReach(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
+export function howToReach(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
   if (!findings.some(({ advice }) => /"(?:region|lock|jobs) /.test(advice))) return []
   const given = ['coordinators', 'ssh', 'address'].flatMap((name) =>
     options.texts(name).map((value) => `--${name} ${quoted(value)}`),

@@ -1,6 +1,6 @@
 import { counted } from '../../shared/counted'
 import { withClient } from '../connection'
-import { examineCluster } from '../doctor/doctor-command'
+import { examineCluster, howToReach } from '../doctor/doctor-command'
 import type { DoctorFinding } from '../doctor/findings'
 import { clusterLink, marked, oneLine } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
@@ -9,7 +9,7 @@ import { assistantTool } from './assistant-tool'
 const MOST_DETAILS = 5
 const LONGEST_DETAIL = 200
 
-const whole = /^.*$/
+const whole = /^.*$/s
 const lockHolder = /by transaction \d+ since [\d :.-]+ \(UTC\)$/
 
 /** The part of each detail that has no key. Details of other problems, also of future ones, need `--rows`. */
@@ -52,12 +52,18 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
         const { findings, regionCount, storeCount } = await examineCluster(world, client, reader)
         const count = findings.length === 0 ? 'No problems' : counted(findings.length, 'problem')
         const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
+        const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))
         return {
           lines: [
             `${count} found in ${counted(regionCount, 'region')} on ${counted(storeCount, 'store')}.`,
             ...findings.flatMap((found) => findingLines(found, showsRows)),
           ],
-          next: [...(hasRegions ? ['compare_replicas shows one region in detail.'] : []), clusterLink('/overview')],
+          next: [
+            ...howToReach(findings, options),
+            ...(hidesKey ? ['KEY is hidden without --rows. The user sees it with "dingo-sandbox doctor".'] : []),
+            ...(hasRegions ? ['compare_replicas shows one region in detail.'] : []),
+            clusterLink('/overview'),
+          ],
         }
       }),
   })

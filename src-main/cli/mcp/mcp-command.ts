@@ -22,7 +22,9 @@ Claude Desktop (claude_desktop_config.json), Cursor (.cursor/mcp.json), and
 Gemini CLI (.gemini/settings.json):
   { "mcpServers": { "dingodb":
     { "command": "dingo-sandbox", "args": ["mcp"] } } }
-VS Code (.vscode/mcp.json): the same, with "servers" instead of "mcpServers".
+VS Code (.vscode/mcp.json):
+  { "servers": { "dingodb":
+    { "type": "stdio", "command": "dingo-sandbox", "args": ["mcp"] } } }
 
 Add options after "mcp". Use absolute paths: it may start in any folder.
 In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,

@@ -44,7 +44,8 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
     title: 'Nodes, tables and regions',
     description:
       'Lists the coordinators, stores, tables and regions of the cluster with their ids, leaders and sizes. A region is a range ' +
-      'of keys with its own Raft group. Regions with problems come first. With a filter, it lists only regions.',
+      'of keys with its own Raft group. Regions with problems come first, but only doctor finds all problems. ' +
+      'With a filter, it lists only regions.',
     input: {
       table: z
         .string()
@@ -52,26 +53,27 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
         .optional()
         .describe('Only regions of tables whose name contains this (case-insensitive)'),
       store: id.optional().describe('Only regions with a replica on this store'),
-      skip: z.int().min(1).optional().describe('Skip this many regions, to see the next page'),
+      skip: z.int().min(0).optional().describe('Skip this many regions, to see the next page'),
     },
     source: 'cluster',
-    answer: ({ table, store, skip }, world) =>
+    answer: ({ table, store, skip = 0 }, world) =>
       withClient(world, options, 'reads', async (_client, { reader }) => {
         const { maps, regions } = await readRegions(reader, world.output)
-        const wanted = table?.toLowerCase()
-        const isWanted = ({ tableName, entry, storeIds }: RegionFacts) => {
-          const name = `${maps.names.table(ownTableIdOf(entry))?.schema ?? ''}.${tableName ?? ''}`.toLowerCase()
-          return (wanted === undefined || name.includes(wanted)) && (store === undefined || storeIds.includes(store))
-        }
+        const wanted = table?.toLowerCase() ?? ''
+        const nameOf = ({ tableName, entry }: RegionFacts) =>
+          tableName && [maps.names.table(ownTableIdOf(entry))?.schema, tableName].filter(Boolean).join('.')
+        const isWanted = (facts: RegionFacts) =>
+          (nameOf(facts) ?? '').toLowerCase().includes(wanted) &&
+          (store === undefined || facts.storeIds.includes(store))
         const weight = ({ concerns, entry }: RegionFacts) =>
           concerns.includes('no-leader') ? 3 : concerns.length > 0 ? 2 : ofUsers(maps.names.table(ownTableIdOf(entry)))
         const chosen = regions.filter(isWanted).sort((one, other) => weight(other) - weight(one))
         const headings = ['region', 'table', 'leader', 'stores', 'state', 'bytes', 'problems']
-        const regionLines = listed(skip === undefined ? 'region' : 'more region', chosen.slice(skip), (shown) =>
+        const regionLines = listed(skip === 0 ? 'region' : 'more region', chosen.slice(skip), (shown) =>
           compactTable(
             [...headings, ...(showsRows ? ['keys'] : [])],
             shown
-              .map((facts) => regionRow(facts, maps.names))
+              .map((facts) => ({ ...regionRow(facts, maps.names), tableName: nameOf(facts) }))
               .map((row) => [
                 ...[row.regionId, nameText(row.tableName), row.leaderStoreId, row.storeIds.join(' ')],
                 ...[stateText(row.state), row.sizeBytes, row.concerns.join(', ') || undefined],
@@ -79,8 +81,8 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
               ]),
           ),
         )
-        const isFiltered = (table ?? store ?? skip) !== undefined
-        const nextSkip = (skip ?? 0) + MOST_LISTED
+        const isFiltered = (table ?? store) !== undefined || skip > 0
+        const nextSkip = skip + MOST_LISTED
         return {
           lines: isFiltered ? regionLines.slice(1) : [...(await nodesAndTables(reader, regions)), ...regionLines],
           next: [
