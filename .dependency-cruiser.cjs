@@ -162,6 +162,7 @@ const entryPoints = [
   '^src-main/electron/preload/preload\\.ts$',
   '^src-main/cluster/node/(index|process|worker)-entry\\.ts$',
   '^src-main/lab/lab-worker\\.ts$',
+  '^src-main/cli/mcp/sdk-shims\\.ts$',
   '^src-main/browser/(worker|engine-worker|raft-worker|service-worker|emit-service-worker|first-download|link-preview|node/[^/]+)\\.ts$',
   '^src-main/workbench/process/engine-process\\.ts$',
   '^src-main/own-raft/process/raft-process\\.ts$',
