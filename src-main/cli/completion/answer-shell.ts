@@ -108,7 +108,7 @@ function bashWord(word: string, { words, quote, endsInBackslash }: TypedLine, re
   return (quote === '"' ? /["$`\\!]/ : /'/).test(rest) ? undefined : kept + rest
 }
 
-/** Bash has no descriptions of its own, but shows whatever it gets. */
+/** Bash has no descriptions of its own, but shows any text that it gets. */
 function bashList(candidates: readonly Candidate[], typed: TypedLine, replaced: string): readonly string[] {
   const words = candidates.map(({ word }) => bashWord(word, typed, replaced) ?? word)
   const width = Math.max(...words.map((word) => word.length))

@@ -9,7 +9,7 @@ const MOST_COUNTS = 1_000_000
 const LEAST_COLUMNS = 12
 const MOST_SAMPLED_KEYS = 400
 
-/** Keys in hex and in order, and how many uses each stands for. */
+/** Keys in hex and in order, and how many uses each represents. */
 export interface KeySample {
   readonly keys: readonly string[]
   readonly weights: readonly number[]

@@ -26,7 +26,7 @@ export function sampleWithin({ keys, weights }: KeySample, range: HeatKeys): Key
   return { keys: keys.slice(...places), weights: weights.slice(...places) }
 }
 
-/** Gives all regions the same height, whatever their load, so that the rows stay where they are. */
+/** Gives all regions the same height, regardless of their load, so that the rows stay where they are. */
 export function layOutRows(regions: readonly AxisPart[], most: number, cut: CutRegion, names: Catalogue): RowLayout {
   const rows: HeatRow[] = []
   const parts: AxisPart[] = []

@@ -12,7 +12,7 @@ interface Place {
   readonly isExact: boolean
 }
 
-/** Maps recorded load onto the parts of the current key axis, whichever regions had the keys then. */
+/** Maps recorded load onto the parts of the current key axis, even if other regions had the keys then. */
 export class LoadSpreader {
   /** Whether any count had to be divided. */
   isEstimate = false
@@ -85,6 +85,6 @@ export class LoadSpreader {
   }
 }
 
-/** The part of a column that lies between two times, from 0 to 1. */
+/** The part of a column that is between two times, from 0 to 1. */
 export const shareOfColumn = (column: RecordedColumn, fromMs: number, toMs: number): number =>
   Math.max(0, Math.min(toMs, column.toMs) - Math.max(fromMs, column.fromMs)) / (column.toMs - column.fromMs)

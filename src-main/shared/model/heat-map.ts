@@ -17,7 +17,7 @@ export interface HeatKeys {
   readonly end: string
 }
 
-/** What the page asks for. */
+/** The page's request. */
 export interface HeatWindow {
   /** A cluster that does not have it answers with its first measure. */
   readonly measure: HeatMeasure
@@ -127,7 +127,7 @@ export interface HeatTotals {
   readonly stores: ReadonlyArray<{ readonly storeId: number; readonly count: number }>
 }
 
-/** What the sentence above the map is about: the end of a window that follows the present, or all of an earlier one. Wall times. */
+/** The period of the sentence above the map: the end of a window that follows the present, or all of an earlier one. Wall times. */
 export interface JudgedHeat {
   readonly fromMs: number
   readonly toMs: number

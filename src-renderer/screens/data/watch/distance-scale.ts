@@ -46,7 +46,7 @@ function fromNear(metric: RecordedSearch['metric'], near: number, far: number): 
     radiusOf(distance) {
       const radius = distance / step - first + 1
       if (radius >= 1) return radius
-      // Only a copy of the query may look like one. An inner product does not tell.
+      // Only a copy of the query may look like one. An inner product does not show whether it is one.
       return metric === 'inner-product' ? 0.5 + 0.5 / (2 - radius) : Math.sqrt(Math.max(0, distance) / (first * step))
     },
   }
