@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
-import { protoCamelCase } from '@bufbuild/protobuf/reflect'
 import { CodeGeneratorRequestSchema, CodeGeneratorResponseSchema } from '@bufbuild/protobuf/wkt'
 import { projectDir, UserError } from './build.mjs'
 import { describeProtos } from './describe-protos.mjs'
@@ -46,16 +45,31 @@ export function generateCode(protoFolder, targetFolder) {
  * @param {import('@bufbuild/protobuf/wkt').FileDescriptorProto} proto
  */
 function withLazyDescriptors(code, proto) {
-  const json = JSON.stringify(proto, (key, value) => {
-    if (key === '$typeName') return undefined
-    if (value.$typeName === 'google.protobuf.DescriptorProto') {
-      return Object.fromEntries(Object.entries(value).filter(([, each]) => !Array.isArray(each) || each.length > 0))
-    }
-    const isField = value.$typeName === 'google.protobuf.FieldDescriptorProto'
-    return isField ? { ...value, jsonName: protoCamelCase(value.name) } : value
-  })
+  /** @type {object[]} */
+  const rests = []
+  /** @returns {object} @param {import('@bufbuild/protobuf/wkt').DescriptorProto} message */
+  const outline = ({ name, options, enumType, nestedType, ...rest }) => {
+    const line = rests.push(withoutEmptyLists(rest))
+    return withoutEmptyLists({ name, line, options, enumType, nestedType: nestedType.map(outline) })
+  }
+  const head = { ...proto, messageType: proto.messageType.map(outline) }
+  const lines = [head, ...rests].map((line) => JSON.stringify(line, plainValue))
   return code
     .replace(' fileDesc,', '')
     .replace(/^import /m, 'import { lazyFileDesc } from "../../lazy-descriptors";\nimport ')
-    .replace(/fileDesc\("[^"]*"/, `lazyFileDesc('${json}'`)
+    .replace(/fileDesc\("[^"]*"/, `lazyFileDesc('${lines.join('\\n')}'`)
+}
+
+/** They would add 100 kB to each command. @param {object} message */
+const withoutEmptyLists = (message) =>
+  Object.fromEntries(Object.entries(message).filter(([, value]) => !Array.isArray(value) || value.length > 0))
+
+/** @param {string} key @param {any} value */
+function plainValue(key, value) {
+  if (key === '$typeName') return undefined
+  if (value?.$typeName !== 'google.protobuf.FieldDescriptorProto') return value
+  // With the names of their properties, the fields would be twice as long.
+  const { name, number, label, type, ...rest } = value
+  delete rest.$typeName
+  return [name, number, label, type, ...(Object.keys(rest).length > 0 ? [rest] : [])]
 }

@@ -43,7 +43,8 @@ export function decodeMessage<Desc extends DescMessage>(
 }
 
 /** A nested message, a list of numbers, a list of texts or bytes, or anything that takes no more memory than its bytes. */
-type FieldKind = Fields | 'numbers' | 'texts' | 'small'
+type FieldKind = NestedFields | 'numbers' | 'texts' | 'small'
+type NestedFields = () => Fields
 /** The kinds and limits of a message's fields, both by field number. */
 interface Fields {
   readonly kinds: ReadonlyArray<FieldKind | undefined>
@@ -82,7 +83,7 @@ export class ElementCounter {
     this.#bytes = bytes
     this.#limits = limits
     const isHarmless = bytes.length <= HARMLESS_BYTES && limits.budget === undefined
-    this.#open = isHarmless ? [] : [{ fields: fieldsOf(schema), lengthAt: 0, start: 0, end: bytes.length }]
+    this.#open = isHarmless ? [] : [{ fields: nestedFieldsOf(schema)(), lengthAt: 0, start: 0, end: bytes.length }]
   }
 
   /**
@@ -135,9 +136,9 @@ export class ElementCounter {
       const lengthAt = this.#at
       // Decoding refuses truncated fields.
       const fieldEnd = Math.min(this.#varint() + this.#at, end)
-      if (typeof field === 'object' && this.#isWithin(fields.limits[tag >>> 3], start)) {
+      if (typeof field === 'function' && this.#isWithin(fields.limits[tag >>> 3], start)) {
         this.#add(1)
-        return fieldEnd > this.#at ? { fields: field, lengthAt, start: this.#at, end: fieldEnd } : undefined
+        return fieldEnd > this.#at ? { fields: field(), lengthAt, start: this.#at, end: fieldEnd } : undefined
       }
       this.#at = fieldEnd
     } else if (wireType === WireType.Varint) this.#varint()
@@ -184,29 +185,35 @@ export class ElementCounter {
   }
 }
 
-const known = new WeakMap<DescMessage, Fields>()
+const known = new WeakMap<DescMessage, NestedFields>()
+
+/** Only at their first use: most of the types that an answer could contain are not in it, and describing them takes time. */
+function nestedFieldsOf(schema: DescMessage): NestedFields {
+  let fields: Fields | undefined
+  const nested = known.get(schema) ?? (() => (fields ??= fieldsOf(schema)))
+  known.set(schema, nested)
+  return nested
+}
 
 function fieldsOf(schema: DescMessage): Fields {
-  const before = known.get(schema)
-  if (before !== undefined) return before
   const kinds: Array<FieldKind | undefined> = []
   const limits: Array<ListLimit | undefined> = []
-  const fields = { kinds, limits }
-  // Messages can contain messages of their own type.
-  known.set(schema, fields)
   for (const field of schema.fields) {
     kinds[field.number] = kindOf(field)
     limits[field.number] = listLimitOf(field)
   }
-  return fields
+  return { kinds, limits }
 }
 
 const texts: ReadonlySet<ScalarType | undefined> = new Set([ScalarType.STRING, ScalarType.BYTES])
 function kindOf(field: DescField): FieldKind {
-  // An entry is a message with the key as field 1, and the value as field 2.
-  if (field.fieldKind === 'map')
-    return { kinds: [undefined, 'small', field.message === undefined ? 'small' : fieldsOf(field.message)], limits: [] }
-  if (field.message !== undefined) return fieldsOf(field.message)
+  const nested = field.message && nestedFieldsOf(field.message)
+  if (field.fieldKind === 'map') {
+    // An entry is a message with the key as field 1, and the value as field 2.
+    const entry: Fields = { kinds: [undefined, 'small', nested ?? 'small'], limits: [] }
+    return () => entry
+  }
+  if (nested !== undefined) return nested
   if (field.fieldKind !== 'list') return 'small'
   return texts.has(field.scalar) ? 'texts' : 'numbers'
 }
