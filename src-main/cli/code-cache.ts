@@ -3,7 +3,8 @@
  * (`module.enableCompileCache`) is missing in Node 20, and saved less than half as much in Node 26.
  */
 import { createHash } from 'node:crypto'
-import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { Script } from 'node:vm'
@@ -23,13 +24,14 @@ const checksumOf = (source: Buffer, code: Buffer): Buffer => createHash('sha1').
 
 /**
  * From now on, `require` loads the chunks of the built program with their cached code. Missing code is saved at exit.
+ * V8 compiles a function at its first call, so each kind of command adds its functions once.
  * The cache is in the program's folder, so only users who may change the program can change it, and a build removes it.
  *
  * @param folder contains the chunks
  */
 export function useCodeCache(folder: string): void {
   const cacheFolder = join(folder, 'code-cache', `${process.version}-${process.versions.v8}-${process.arch}`)
-  const unsaved = new Map<string, Chunk>()
+  const loaded = new Map<string, Chunk>()
   // Deprecated, but Node 20 has no other hook for `require`.
   const { extensions } = createRequire(join(folder, 'any.cjs'))
   const loadAsUsual = extensions['.js']
@@ -43,13 +45,18 @@ export function useCodeCache(folder: string): void {
     const cachedData = readCode(cachePath, source)
     const wrapped = `(function (exports, require, module, __filename, __dirname) {${text}\n})`
     const script = new Script(wrapped, { filename: path, ...(cachedData !== undefined && { cachedData }) })
-    if (script.cachedDataRejected !== false) unsaved.set(cachePath, { source, script })
+    loaded.set(cachePath, { source, script })
     const run = script.runInThisContext() as (...parameters: unknown[]) => unknown
     return run.call(module.exports, module.exports, createRequire(path), module, path, folder)
   }
   // By then, V8 has also compiled the functions that the command called.
-  process.once('exit', () => {
-    if (unsaved.size > 0) save(folder, cacheFolder, unsaved)
+  process.once('exit', (status) => {
+    // Commands of one kind load the same chunks. One that has failed may have run little of them.
+    const kind = createHash('sha1').update([status === 0, ...loaded.keys()].join())
+    const mark = join(cacheFolder, `${kind.digest('hex')}.seen`)
+    const isNew = !existsSync(mark)
+    const unsaved = [...loaded].filter(([, { script }]) => isNew || script.cachedDataRejected !== false)
+    if (unsaved.length > 0) save(folder, mark, new Map(unsaved))
   })
 }
 
@@ -65,7 +72,9 @@ function readCode(path: string, source: Buffer): Buffer | undefined {
   }
 }
 
-function save(folder: string, cacheFolder: string, chunks: ReadonlyMap<string, Chunk>): void {
+/** @param mark an empty file in the folder of the cache, which is written last */
+function save(folder: string, mark: string, chunks: ReadonlyMap<string, Chunk>): void {
+  const cacheFolder = dirname(mark)
   // Other commands may read the files meanwhile.
   const partial = join(cacheFolder, `${String(process.pid)}.partial`)
   try {
@@ -83,6 +92,7 @@ function save(folder: string, cacheFolder: string, chunks: ReadonlyMap<string, C
       writeFileSync(partial, Buffer.concat([checksumOf(source, code), code]), { mode: 0o644 })
       renameSync(partial, path)
     }
+    writeFileSync(mark, '', { mode: 0o644 })
   } catch {
     // The disk is full, or a build has removed the folder. The next command tries again.
     rmSync(partial, { force: true })

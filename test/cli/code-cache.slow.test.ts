@@ -14,9 +14,10 @@ function install() {
     rmSync(folder, { recursive: true })
   })
   cpSync(built, folder, { recursive: true, filter: (path) => path === built || path.endsWith('.cjs') })
-  const run = (nodeArgs: readonly string[] = []) =>
-    execFileSync(process.execPath, [...nodeArgs, join(folder, 'dingo-sandbox.cjs'), 'put', '--help'], {
+  const run = (nodeArgs: readonly string[] = [], args = ['put', '--help']) =>
+    execFileSync(process.execPath, [...nodeArgs, join(folder, 'dingo-sandbox.cjs'), ...args], {
       encoding: 'utf8',
+      stdio: 'pipe',
       env: { ...process.env, NODE_PATH: join(built, '../../node_modules') },
     })
   return { folder, cache: join(folder, 'code-cache'), run }
@@ -36,6 +37,16 @@ it('saves compiled code once, and replaces a cache that is damaged', () => {
   expect(run()).toBe(help)
   expect(statSync(sound).mtimeMs).toBe(mtimeMs)
   expect(statSync(short).size).toBeGreaterThan(1)
+})
+
+it('adds the functions of each kind of command to the chunks that an earlier one has saved', () => {
+  const { cache, run } = install()
+  run()
+  const paths = pathsIn(cache).filter((path) => path.endsWith('.bin'))
+  const bytes = () => paths.reduce((sum, path) => sum + statSync(path).size, 0)
+  const before = bytes()
+  expect(() => run([], ['get', 'ada', '--coordinators', '127.0.0.1:1'])).toThrow('127.0.0.1:1')
+  expect(bytes()).toBeGreaterThan(before + 50_000)
 })
 
 it('runs a chunk that was edited without a change of its length', () => {
