@@ -4,13 +4,17 @@ import { refused } from '../options'
 
 // The scripts never evaluate the answer of the program, because it has names from a cluster. answer-shell.ts describes it.
 
+/** With that variable, Node first reads certificates for up to 100 ms. Completion needs none. */
+const ask = `NODE_EXTRA_CA_CERTS= dingo-sandbox ${COMPLETE}`
+
 const bash = `_dingo_sandbox() {
   local paths line
   COMPREPLY=()
   {
     read -r paths
     while IFS= read -r line; do COMPREPLY+=("$line"); done
-  } < <(dingo-sandbox ${COMPLETE} bash "\${COMP_LINE:0:COMP_POINT}" \\
+  } < <(${ask} bash \\
+    "\${COMP_LINE:0:COMP_POINT}" \\
     "\${COMP_LINE:COMP_POINT}" "$2" "\${COMP_TYPE-}" 2>/dev/null </dev/null)
   if [[ $paths == folders ]]; then
     compopt -o dirnames 2>/dev/null
@@ -30,7 +34,8 @@ const zsh = `#compdef dingo-sandbox
 _dingo-sandbox() {
   local -a lines names
   local result=1
-  lines=("\${(@f)$(dingo-sandbox ${COMPLETE} zsh "\${(j: :)words[1,CURRENT]}" \\
+  lines=("\${(@f)$(${ask} zsh \\
+    "\${(j: :)words[1,CURRENT]}" \\
     " \${(j: :)words[CURRENT+1,-1]}" 2>/dev/null </dev/null)}")
   names=("\${(@)lines[2,-1]}")
   (( $#lines > 1 )) && _describe arguments names && result=0
@@ -51,7 +56,8 @@ const fish = `function __dingo_sandbox
     set -l before (commandline -cp | string collect)
     set -l whole (commandline -p | string collect)
     set -l after (string sub -s (math (string length -- "$before") + 1) -- "$whole")
-    set -l lines (dingo-sandbox ${COMPLETE} fish "$before" "$after" 2>/dev/null </dev/null)
+    set -l lines (${ask} fish \\
+        "$before" "$after" 2>/dev/null </dev/null)
     string join \\n -- $lines[2..-1]
     # For a command that it does not know, fish offers files.
     set -l other "__dingo_sandbox_files "(commandline -ct | string collect -a)
