@@ -42,7 +42,11 @@ export default {
     },
     { files: ['src-renderer/**/*.ts'], rules: pageRules },
     {
-      files: ['src-main/env/real/**/*.ts', 'src-main/electron/**/*.ts', 'src-main/{cli,server,launcher}/**/*.{ts,mjs}'],
+      files: [
+        'src-main/env/real/**/*.ts',
+        'src-main/electron/**/*.ts',
+        'src-main/{cli,server,launcher}/**/*.{ts,mjs,cjs}',
+      ],
       rules: electron25Rules,
     },
     {

@@ -1,5 +1,5 @@
 /** The entry of `npm start` and `npm run dev`. The launcher is plain JavaScript, because it runs before anything is built. */
-import './require-node.mjs'
+import './require-node.cjs'
 
 import('./launch.mjs')
   .then(({ launch }) => launch(process.argv.slice(2)))

@@ -1,5 +1,5 @@
 /** The entry of `npm run website`: serves the page as any file server would, on this machine only. */
-import './require-node.mjs'
+import './require-node.cjs'
 
 if (process.argv.includes('--help') || process.argv.includes('-h')) {
   console.log(

@@ -141,11 +141,11 @@ describe('completion', () => {
 
   it('does not build the program', () => {
     const folder = temporaryFolder()
-    for (const path of ['cli/dingo-sandbox.mjs', 'launcher/require-node.mjs']) {
+    for (const path of ['cli/dingo-sandbox.cjs', 'launcher/require-node.cjs']) {
       mkdirSync(dirname(join(folder, 'src-main', path)), { recursive: true })
       copyFileSync(join(dirname(BIN), '..', path), join(folder, 'src-main', path))
     }
-    const outcome = spawnSync(process.execPath, [join(folder, 'src-main/cli/dingo-sandbox.mjs'), ...ask('ta')])
+    const outcome = spawnSync(process.execPath, [join(folder, 'src-main/cli/dingo-sandbox.cjs'), ...ask('ta')])
     expect([outcome.status, outcome.stderr.length, readdirSync(folder)]).toEqual([0, 0, ['src-main']])
   })
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { projectDirectory } from '../support/capabilities'
 
-export const BIN = join(projectDirectory, 'src-main', 'cli', 'dingo-sandbox.mjs')
+export const BIN = join(projectDirectory, 'src-main', 'cli', 'dingo-sandbox.cjs')
 
 /** The result of a command. */
 export interface Run {

@@ -15,7 +15,7 @@ interface RunLine {
   readonly findings: ReadonlyArray<Pick<Finding, 'shortened'> & { readonly title: string; readonly file: string }>
 }
 
-const program = resolve('src-main/cli/dingo-sandbox.mjs')
+const program = resolve('src-main/cli/dingo-sandbox.cjs')
 /** Seven runs use all their time. The eighth share is for the search with the default times. */
 const SHARES = 8
 const LONGEST_DEFAULT_S = 15

@@ -1,8 +1,11 @@
 #!/usr/bin/env node
+/* eslint-disable @typescript-eslint/no-require-imports -- Starting the loader of ES modules would delay each command and each Tab. */
 /**
  * The command `dingo-sandbox`, also `npx .` in a checkout. Without a command, it opens the screens, as `npm start` does.
  */
-import '../launcher/require-node.mjs'
+require('../launcher/require-node.cjs')
+const { existsSync } = require('node:fs')
+const { join } = require('node:path')
 
 const args = process.argv.slice(2)
 const [first] = args
@@ -17,18 +20,15 @@ async function openScreens() {
 
 /** Builds the program only if there is no build at all: a command must not change while a script uses it. */
 async function runCommand() {
-  // `import` would load every part of these modules, which takes a fifth of the time of `--version`.
-  const { existsSync } = process.getBuiltinModule('node:fs')
-  const modules = process.getBuiltinModule('node:module')
   const program = '../../out/main/dingo-sandbox.cjs'
   // A build writes the page last.
-  if (![program, '../../out/renderer/index.html'].every((path) => existsSync(new URL(path, import.meta.url)))) {
+  if (![program, '../../out/renderer/index.html'].every((path) => existsSync(join(__dirname, path)))) {
     // Tab must not start a build.
     if (first === '__complete') return
     const { buildWhenStale } = await import('../launcher/build.mjs')
     await buildWhenStale({ anyBuildWillDo: true })
   }
-  modules.createRequire(import.meta.url)(program)
+  require(program)
 }
 
 const end = opensScreens ? openScreens() : runCommand()
