@@ -128,10 +128,13 @@ export async function printResult(
   return exitStatus.ok
 }
 
+/** The error for Ctrl+C, if there is nothing more to say. */
+export const commandInterrupted = (): SandboxError => new SandboxError('CANCELLED', 'The command was interrupted.')
+
 /** For work that takes no signal. @throws SandboxError CANCELLED, and then ignores the result */
 export function unlessInterrupted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
   const interrupted = untilAborted(signal).then((): never => {
-    throw new SandboxError('CANCELLED', 'The command was interrupted.')
+    throw commandInterrupted()
   })
   return Promise.race([work, interrupted])
 }

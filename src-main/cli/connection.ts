@@ -12,7 +12,7 @@ import { differentCluster } from '../session/connections/reach-cluster'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { explainMissingRegion } from './byte-arguments'
 import type { CommandWorld, ConnectionOptions } from './command'
-import { unlessInterrupted } from './command'
+import { commandInterrupted, unlessInterrupted } from './command'
 import { arrivesSoon, contact } from './contact'
 import type { TableReader } from './find-table'
 import { readNamedTable } from './named-table'
@@ -109,6 +109,7 @@ async function runWithClient<Result>(
       // An interrupted write must report whether it took effect.
       return await (readOnly ? unlessInterrupted(run(), world.signal) : run())
     } catch (thrown) {
+      if (world.signal.aborted && isBareCancellation(thrown)) throw commandInterrupted()
       throw explainMissingRegion(explainConnectionFailure(thrown), options)
     } finally {
       ended.abort()
@@ -119,6 +120,15 @@ async function runWithClient<Result>(
   } finally {
     if (world.keepsConnection !== true) await tunnel?.close()
   }
+}
+
+/** Whether an error only names the call or wait that was cancelled. Others say what may have been changed. */
+function isBareCancellation(thrown: unknown): boolean {
+  if (!SandboxError.is(thrown, 'CANCELLED')) return false
+  const { text: said, cause } = thrown
+  if (said !== undefined && 'id' in said && said.id === 'requestErrors.cancelledCall')
+    return said.parameters['effect'] === ''
+  return cause instanceof Error && cause.name === 'AbortError'
 }
 
 /** @throws SandboxError INVALID_ARGUMENT */

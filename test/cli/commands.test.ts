@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest'
+import { RealClock } from '../../src-main/env'
+import { sleepOn } from '../../src-main/env/sleep'
 import { dingoError } from '../../src-main/rpc/dingo-error'
 import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
 import { bytes } from '../client/support/fake-cluster'
 import { CommandLine } from './support'
+
+const INTERRUPTED = 'CANCELLED: The command was interrupted.'
 
 /** With one region, wa to wz. */
 function setUp(): CommandLine {
@@ -73,8 +77,18 @@ describe('commands put, get and delete', () => {
       line.clientOptions = { coordinators: ['nowhere:1'] }
       const running = line.run(...args, '--table', 'people', '--timeout', '2000')
       line.interrupt.abort()
-      expect([args[0], (await running).status]).toEqual([args[0], 130])
+      expect([args[0], await running]).toMatchObject([args[0], { status: 130, stderr: INTERRUPTED }])
     }
+  })
+
+  it('names no call or wait when a write is interrupted before a store has it', async () => {
+    const line = setUp()
+    const clock = new RealClock()
+    // The client sleeps before it tries again.
+    clock.sleep = (delayMs, signal) => (line.interrupt.abort(), sleepOn(clock, delayMs, signal))
+    for (const store of [0, 1, 2]) line.cluster.killStore(store)
+    line.clientOptions = { clock }
+    expect(await line.run('put', 'wb', '1')).toMatchObject({ status: 130, stderr: INTERRUPTED })
   })
 
   it('suggests --table when no region contains the key', async () => {

@@ -1,4 +1,5 @@
 import type { CommandWorld, Output } from '../command'
+import { commandInterrupted, errorLine } from '../command'
 
 /** Progress of shorter commands would only flicker. */
 const QUIET_MS = 1_000
@@ -23,8 +24,7 @@ export class ShellCommandOutput implements Output {
   note(line: string): void {
     this.isEmpty = false
     // The user knows: they have pressed Ctrl+C, or left the pager.
-    if (!(this.#world.signal.aborted && line === 'CANCELLED: The command was interrupted.'))
-      this.#world.output.note(line)
+    if (!(this.#world.signal.aborted && line === errorLine(commandInterrupted(), false))) this.#world.output.note(line)
   }
 
   progress(line: string | undefined): void {
