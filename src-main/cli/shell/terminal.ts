@@ -1,13 +1,15 @@
 import { createInterface } from 'node:readline'
 import { PassThrough } from 'node:stream'
+import { setImmediate } from 'node:timers/promises'
 import { WriteStream } from 'node:tty'
-import { untilAborted } from '../../env/until-aborted'
 import { addToHistory, MOST_HISTORY_LINES, readHistory } from './history-file'
 import { pagerCommand, programPager, simplePager } from './pagers'
 import type { LineCompleter, Pager, ShellTerminal } from './shell-world'
 
 const CTRL_C = '\u0003'
 const STANDARD_OUTPUT = 1
+/** Keys after Enter, Ctrl+C or Ctrl+D are for the next prompt. The editor would add them to the line that has ended. */
+const untilEndOfLine = /^[^]*?(?:\r\n?|\n|\cC|\cD|$)/
 
 /** Takes over the terminal of this process. Undefined unless both standard input and output are a terminal. */
 export async function openProcessTerminal(
@@ -59,6 +61,7 @@ class ProcessTerminal implements ShellTerminal {
 
   async readLine(prompt: string, signal: AbortSignal, completer?: LineCompleter): Promise<string | undefined> {
     const input = new PassThrough()
+    let completing: Promise<void> | undefined
     const editor = createInterface({
       input,
       output: this.#screen,
@@ -70,7 +73,7 @@ class ProcessTerminal implements ShellTerminal {
         const answer = (result: [string[], string] = [[], line]) => {
           if (!ended.signal.aborted) done(null, result)
         }
-        Promise.resolve(completer?.(line)).then(answer, () => {
+        completing = Promise.resolve(completer?.(line)).then(answer, () => {
           answer()
         })
       },
@@ -104,11 +107,12 @@ class ProcessTerminal implements ShellTerminal {
     if (signal.aborted) end()
     else editor.prompt()
     while (await this.#hasInput(ended.signal)) {
-      // Later lines of a pasted text are for later prompts.
-      const [part = ''] = /^[^\r\n]*(?:\r\n?|\n)?/.exec(this.#typed) ?? []
+      const [part = ''] = untilEndOfLine.exec(this.#typed) ?? []
       this.#typed = this.#typed.slice(part.length)
       input.write(part)
-      if (/[\r\n]$/.test(part)) await untilAborted(ended.signal)
+      // Only the editor knows whether the line has ended: it ignores Alt+Enter, for example.
+      await setImmediate()
+      await completing
     }
     end()
     editor.close()
