@@ -103,6 +103,8 @@ describe('a shell that reads a pipe', () => {
     ['BEGIN READ ONLY;', 'begin pessimistic'],
     ['start transaction;', 'starts with begin'],
     ['watch use t', 'cannot be repeated'],
+    ['watch -n 1 \\c t', 'use cannot be repeated'],
+    ['watch update t set a = 1', 'does not run SQL'],
   ])('says what to do instead of %j', async (script, advice) => {
     const { status, stderr } = await piped(setUp(), script)
     expect(stderr).toContain(advice)
@@ -120,6 +122,7 @@ describe('a shell that reads a pipe', () => {
       status: 0,
       stdout: expect.stringContaining('committed\na\tb c\n'),
     })
+    expect(await cluster.run(piped(line, 'use t\nscan --keys --coordinators a:1'))).toMatchObject({ stdout: 'a\n' })
     const { stdout, stderr } = await cluster.run(
       piped(line, "use t\ntxn\nx: begin\nx: put b 1\nx: put c 'd\nx: commit"),
     )
@@ -150,6 +153,13 @@ describe('a shell in a terminal', () => {
     // The first timer is that of the notice "Waiting for a cluster".
     line.clock = { setTimer: () => (line.terminal?.onInterrupt?.(), { cancel: () => undefined }) }
     expect(await typed(line, 'put wb 1', 'get wb')).toMatchObject({ status: 130, stdout: '' })
+  })
+
+  it.each([undefined, 'exit'])('leaves if the offer to start a cluster is answered with %s', async (answer) => {
+    const line = setUp()
+    line.clientOptions = { coordinators: ['nowhere:1'] }
+    const { status, stderr } = await typed(line, answer ?? [], 'gte')
+    expect([status, stderr]).toEqual([0, 'No cluster is running at 127.0.0.1:22001.'])
   })
 
   it('says that the word after scan is a key if there are no rows', async () => {

@@ -79,12 +79,17 @@ const advice: ReadonlyArray<readonly [RegExp, string, string]> = [
   [/^(?:\\watch|monitor)\b/i, notHere, 'To repeat a command, type: watch COMMAND'],
 ]
 
+/** The part of a line before the command that `watch` repeats. */
+export const watchPrefix = /^\s*watch\s+(?:-n\s*\S+\s+)?/
+
 /**
  * Rewrites input that the quoting rules would mangle: SQL, and commands that begin with a backslash.
  *
  * @throws SandboxError INVALID_ARGUMENT, which names our command
  */
 export function ourLine(line: string): string {
+  const [watch] = watchPrefix.exec(line) ?? []
+  if (watch !== undefined) return watch + ourLine(line.slice(watch.length))
   const statement = line.trim().replace(/\s*;+$/, '')
   const same = statements.find(([pattern]) => pattern.test(statement))
   if (same !== undefined) return statement.replace(same[0], same[1].join(' '))

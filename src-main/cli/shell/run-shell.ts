@@ -20,8 +20,8 @@ export async function runShell(
   let status: number
   let clusterStatus: number
   try {
-    if (terminal !== undefined) await greet(session, terminal, options, world)
-    status = await session.readAndRun()
+    const stays = terminal === undefined || (await greet(session, terminal, options, world))
+    status = stays ? await session.readAndRun() : exitStatus.ok
   } finally {
     terminal?.close()
     clusterStatus = await session.close()
@@ -29,7 +29,7 @@ export async function runShell(
   return status === exitStatus.ok ? clusterStatus : status
 }
 
-/** @throws the errors of the connection, if the user has named a cluster */
+/** @returns false if the user leaves @throws the errors of the connection, if the user has named a cluster */
 async function greet(session: ShellSession, terminal: ShellTerminal, options: ParsedOptions, world: CommandWorld) {
   const { output, environment, signal } = world
   try {
@@ -40,10 +40,12 @@ async function greet(session: ShellSession, terminal: ShellTerminal, options: Pa
     if (isNamed || !SandboxError.is(thrown, 'COORDINATOR_NOT_REACHED')) throw thrown
     output.note(`No cluster is running at ${DEFAULT_COORDINATORS}.`)
     const answer = await terminal.readLine('Start one? Its data is deleted when you leave. [Y/n] ', signal)
+    if (!signal.aborted && /^(?:exit|quit|\\q)$/i.test(answer?.trim() ?? 'exit')) return false
     if (answer !== undefined && /^(?:y|yes|)$/i.test(answer.trim())) await startWithTable(session, output)
     else output.note('To start one later, type "cluster". To use another, start the shell with --coordinators.')
   }
   output.note('Type "help" for help, or "exit" to leave. Press Tab to complete.')
+  return true
 }
 
 async function startWithTable(session: ShellSession, output: Output): Promise<void> {

@@ -5,7 +5,7 @@ import type { NameLookup } from '../completion/complete-words'
 import { completeWords } from '../completion/complete-words'
 import { withClient } from '../connection'
 import type { ParsedOptions } from '../options'
-import { ourLine, ourWords } from './other-tools'
+import { ourLine, ourWords, watchPrefix } from './other-tools'
 import type { ShellDefaults } from './shell-defaults'
 import { clusterChoices } from './shell-defaults'
 import { shellCommandNames } from './shell-help'
@@ -43,7 +43,7 @@ export async function completeLine(
 
 /** As the command outside of the shell that takes the same arguments. */
 function wordsBefore(start: string): readonly string[] {
-  const { words } = typedWords(ourLine(start.replace(/^\s*watch\s+(?:-n\s*\S+\s+)?/, '')))
+  const { words } = typedWords(ourLine(start.replace(watchPrefix, '')))
   if (words.length === 0) return []
   const ours = ourWords(words)
   const takesTable = ours[0] === 'use' || (words.length === 1 && ours.join(' ') === 'table list')

@@ -41,7 +41,7 @@ export async function withDefaults(args: readonly string[], defaults: ShellDefau
       throw refused(`With --${option.name}, the shell is read-only`, `For ${name}, start it with --coordinators`)
     }
   }
-  const needsTable = takeKeys.test(name) && !isElsewhere && !options.flag('table') && !options.flag('middle')
+  const needsTable = takeKeys.test(name) && !options.flag('table') && !options.flag('middle')
   if (needsTable && defaults.table !== undefined) added.push(`--table=${defaults.table}`)
   return [...listed.path, ...added, ...args.slice(listed.path.length)]
 }
