@@ -103,14 +103,20 @@ function knownDefect(group: unknown, finding: Fields): KnownDefect | undefined {
 export const isInBaseline = (baseline: Baseline | undefined, group: string, signature: DefectSignature): boolean =>
   baseline?.defects.some((known) => known.group === group && explainsFailure(known.signature, signature)) === true
 
-/** The titles of the known defects of a group whose symptom no finding has. */
+/**
+ * The titles of the known defects of a group whose symptom no finding has.
+ *
+ * @param leftOut the checks and kinds of operations that the test has not tried
+ */
 export const goneFromBaseline = (
   baseline: Baseline | undefined,
   group: string,
   found: readonly DefectSignature[],
+  leftOut: readonly string[],
 ): readonly string[] =>
   (baseline?.defects ?? [])
     .filter(({ group: its, signature }) => its === group && !found.some((each) => isRelated(each, signature)))
+    .filter(({ signature }) => ![signature.symptom, ...signature.needs].some((each) => leftOut.includes(each)))
     .map(({ title }) => (group === '' ? title : `${group}: ${title}`))
 
 const isRelated = (one: DefectSignature, other: DefectSignature): boolean =>
@@ -123,11 +129,21 @@ export interface BaselineComparison {
   readonly gone: readonly string[]
   /** The searches that could not continue after a defect. */
   readonly endedEarly: readonly string[]
+  /** For each search that has left out operations, such as `scan, flush in volume`. */
+  readonly leftOut: readonly string[]
 }
 
+const ENDED_EARLY = 'Ended early, so other defects may be hidden'
+const LEFT_OUT = 'Left out after a crash, so other defects may be hidden'
+
 /** Of a case without new defects. JUnit has no word for an expected failure; pytest also reports one as skipped. */
-export function knownOutcome(known: number, endedEarly: boolean): JunitCase['outcome'] {
-  if (endedEarly) return { kind: 'skipped', message: 'Ended early, so other defects may be hidden' }
+export function knownOutcome(
+  known: number,
+  endedEarly: boolean,
+  leftOut: readonly string[] = [],
+): JunitCase['outcome'] {
+  if (endedEarly) return { kind: 'skipped', message: ENDED_EARLY }
+  if (leftOut.length > 0) return { kind: 'skipped', message: `${LEFT_OUT}: ${leftOut.join(', ')}` }
   return known === 0 ? undefined : { kind: 'skipped', message: counted(known, 'known defect') }
 }
 
@@ -135,17 +151,19 @@ const MOST_NAMED = 20
 
 /** Lines for the terminal and the summary. The last one may be a command. */
 export function baselineLines(baseline: Baseline | undefined, comparison: BaselineComparison): readonly string[] {
-  const { fresh, known, gone, endedEarly } = comparison
-  const early =
-    endedEarly.length === 0 ? [] : [`Ended early, so other defects may be hidden: ${endedEarly.join(', ')}.`]
-  if (baseline === undefined) return early
+  const { fresh, known, gone, endedEarly, leftOut } = comparison
+  const warnings = [
+    ...(endedEarly.length === 0 ? [] : [`${ENDED_EARLY}: ${endedEarly.join(', ')}.`]),
+    ...(leftOut.length === 0 ? [] : [`${LEFT_OUT}: ${leftOut.join('; ')}.`]),
+  ]
+  if (baseline === undefined) return warnings
   const { file, isPartial, update } = baseline
   const isDoubtful = isPartial && fresh > 0
   return [
     `Compared with ${file}: ${String(fresh)} new, ${String(known)} known, ${String(gone.length)} no longer found.`,
     ...gone.slice(0, MOST_NAMED).map((title) => `No longer found: ${shortenedLine(title.replace(/\s+/g, ' '), 120)}`),
     ...(gone.length > MOST_NAMED ? [`And ${counted(gone.length - MOST_NAMED, 'other')}.`] : []),
-    ...early,
+    ...warnings,
     ...(isDoubtful ? [`${file} was made without --keep-going, so it may lack defects that were already there.`] : []),
     ...(isDoubtful || (gone.length > 0 && fresh === 0) ? [`To update the baseline: ${update}`] : []),
   ]

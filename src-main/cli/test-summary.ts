@@ -33,8 +33,8 @@ export interface TestReport {
   /** Lines of plain text. */
   readonly notes: readonly string[]
   readonly hasBaseline: boolean
-  /** Whether a search could not continue after a defect. */
-  readonly endedEarly: boolean
+  /** Whether a defect has ended a search, or made it leave out operations. */
+  readonly isPartial: boolean
 }
 
 type World = Pick<CommandWorld, 'program'>
@@ -78,9 +78,9 @@ export async function writeTestReports(
   return hasPassed
 }
 
-function verdictOf(suite: string, { defects, hasBaseline, endedEarly }: TestReport): string {
+function verdictOf(suite: string, { defects, hasBaseline, isPartial }: TestReport): string {
   if (defects.length > 0) return `❌ ${suite}: ${counted(defects.length, hasBaseline ? 'new defect' : 'defect')}`
-  if (endedEarly) return `⚠️ ${suite}: no new defect, but the test ended early`
+  if (isPartial) return `⚠️ ${suite}: no new defect, but the test is partial`
   return `✅ ${suite}: ${hasBaseline ? 'no new defect' : 'passed'}`
 }
 

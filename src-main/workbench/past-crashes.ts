@@ -26,7 +26,9 @@ export async function runPastCrashes(
       const isFull = run !== 'conformance' && result.findings.length >= MOST_DEFECTS
       // This run has no seeds to continue with.
       const hasStopped = run === 'resources' && findings.length > 0
-      return { ...result, findings, checks, tookMs, endedEarly: crashed !== undefined || isFull || hasStopped }
+      const endedEarly = crashed !== undefined || isFull || hasStopped
+      // A rule that is left out hides no other.
+      return { ...result, findings, checks, tookMs, endedEarly, leftOut: run === 'conformance' ? [] : avoided }
     }
     avoided.push(cause)
   }

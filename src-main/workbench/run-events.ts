@@ -176,6 +176,8 @@ export interface RunResult {
   readonly tookMs: number
   /** It should have continued after its defects, but could not. */
   readonly endedEarly?: boolean
+  /** The kinds of operations that it has left out after a crash. */
+  readonly leftOut?: readonly string[]
 }
 
 /** For the command line and files. */

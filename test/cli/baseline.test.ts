@@ -75,6 +75,18 @@ describe('engine test --baseline', () => {
     expect([status, stdout]).toEqual([1, expect.stringMatching(/1 new, 1 known[^]*made without --keep-going/)])
   })
 
+  it('says which operations it has left out after a known crash, and does not call their defects gone', async () => {
+    const { test, finds, accept, read } = engineProject()
+    finds(() => [keepsDeleted, losesWrites, crash('reopen')])
+    await accept('--keep-going')
+    finds(({ keepGoing }) => (keepGoing?.avoided.includes('reopen') === true ? [] : [crash('reopen')]))
+    const { status, stdout } = await test('--baseline', 'known.json', '--junit', 'a.xml', '--summary', 'a.md')
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^partial +differential[^]*1 known, 1 no longer/m)])
+    for (const report of [stdout, read('a.md')]) expect(report).toContain('may be hidden: reopen in differential.')
+    expect(read('a.md')).toContain('⚠️')
+    expect(read('a.xml')).toContain('<skipped message="Left out after a crash, so other defects may be hidden: reopen"')
+  })
+
   it('does not report a run as passed if it has known defects, and warns if they have ended it', async () => {
     const { test, finds, accept, read } = engineProject()
     const check = () => test('--baseline', 'known.json', '--junit', 'a.xml', '--summary', 'a.md')
@@ -89,7 +101,7 @@ describe('engine test --baseline', () => {
     const { status, stdout } = await check()
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^partial +differential/m)])
     expect(read('a.xml')).toContain('<skipped message="Ended early')
-    expect(read('a.md')).toContain('⚠️ engine ./mine.mjs: no new defect, but the test ended early')
+    expect(read('a.md')).toContain('⚠️ engine ./mine.mjs: no new defect, but the test is partial')
   })
 
   it('blames a known defect of an earlier run only if the operations fail there in the same way', async () => {
@@ -170,5 +182,16 @@ describe('raft test --baseline', () => {
 
     code = templateCode
     expect((await test('--baseline', 'known.json')).stdout).toContain('0 new, 0 known, 1 no longer found')
+  })
+
+  it('does not call a defect gone if its check is ignored, and keeps --ignore in the command that updates', async () => {
+    const { test, commands } = project('raft', 'test', 'my-raft.mjs', '--runs', '1', '--ignore', 'one-vote')
+    commands.runRaftJob = (_source, job) =>
+      withNodes(templateCode, (nodes) => doRaftJob(nodes, job, { monotonicMs: () => 0 }))
+    const known = ['one-vote', 'liveness'].map((symptom) => ({ title: symptom, signature: { symptom, needs: [] } }))
+    commands.files.set('known.json', Buffer.from(JSON.stringify({ finding: null, known })))
+    expect((await test('--baseline', 'known.json')).stdout).toMatch(
+      /1 no longer found.\nNo longer found: liveness\n.* --ignore one-vote --keep-going/,
+    )
   })
 })

@@ -75,9 +75,10 @@ export function resultText(
     skipped,
     tookMs,
     endedEarly,
+    leftOut = [],
   }: Omit<RunResult, 'findings'> & { readonly findings: readonly SavedFinding[] },
 ): string {
-  const verdict = findings.length > 0 ? 'FAILED' : endedEarly === true ? 'partial' : 'passed'
+  const verdict = findings.length > 0 ? 'FAILED' : endedEarly === true || leftOut.length > 0 ? 'partial' : 'passed'
   const status = skipped === undefined ? verdict : 'skipped'
   const seconds = `${(tookMs / 1000).toFixed(1)} s`
   const words = (skipped && english(skipped)) ?? `${summary}: ${counted(checks, 'check')} in ${seconds}`

@@ -37,7 +37,7 @@ export function compareEngineRun(
   run: RunName,
   result: TestResult<SavedFinding>,
 ): ComparedRun {
-  const { findings, skipped, endedEarly, notes } = result
+  const { findings, skipped, endedEarly, notes, leftOut = [] } = result
   // Of `conformance`, a note says that rules were left out.
   const isWhole = skipped === undefined && endedEarly !== true && (run !== 'conformance' || notes.length === 0)
   const signatures = findings.map((finding) => signatureOfFinding(run, finding))
@@ -48,7 +48,7 @@ export function compareEngineRun(
   return {
     result: { ...result, findings: fresh },
     known: findings.filter(({ file }) => file === ''),
-    gone: isWhole ? goneFromBaseline(baseline, run, signatures) : [],
+    gone: isWhole ? goneFromBaseline(baseline, run, signatures, leftOut) : [],
   }
 }
 

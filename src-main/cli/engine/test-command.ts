@@ -124,11 +124,15 @@ class PrintedTests {
     const own = findings.filter(({ finding }) => finding.sameAs === undefined)
     const shown = own.length > 0 ? own : findings
     const endedEarly = compared.flatMap(([run, { result }]) => (result.endedEarly === true ? run : []))
+    const leftOut = compared.flatMap(([run, { result }]) =>
+      result.leftOut?.length ? `${result.leftOut.join(', ')} in ${run}` : [],
+    )
     const notes = baselineLines(baseline, {
       fresh: shown.length,
       known: compared.flatMap(([, { known }]) => known).length,
       gone: compared.flatMap(([, { gone }]) => gone),
       endedEarly,
+      leftOut,
     })
     if (!json) await this.#world.output.write([...notes, this.#conclusion(results)].join('\n'))
     return {
@@ -137,7 +141,7 @@ class PrintedTests {
         tookMs: result.tookMs,
         outcome:
           outcomeOf(run, result) ??
-          knownOutcome(this.#compared.get(run)?.known.length ?? 0, result.endedEarly === true),
+          knownOutcome(this.#compared.get(run)?.known.length ?? 0, result.endedEarly === true, result.leftOut),
       })),
       defects: await Promise.all(
         shown.map(async ({ run, finding }) => ({
@@ -145,7 +149,7 @@ class PrintedTests {
           ...{ file: finding.file, repeat: finding.repeat, link: await linkToFinding(run, finding) },
         })),
       ),
-      ...{ notes, hasBaseline: baseline !== undefined, endedEarly: endedEarly.length > 0 },
+      ...{ notes, hasBaseline: baseline !== undefined, isPartial: endedEarly.length + leftOut.length > 0 },
     }
   }
 

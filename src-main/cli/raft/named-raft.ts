@@ -30,6 +30,10 @@ export const ignoreCheckOption: Option = {
 export const ignoredRaftChecks = (options: ParsedOptions): readonly RaftCheck[] =>
   options.choices(ignoreCheckOption.name, ignorableChecks)
 
+/** For the end of a command that ignores the same checks. */
+export const ignoreWords = (checks: readonly RaftCheck[]): string =>
+  checks.map((check) => ` --ignore ${check}`).join('')
+
 const moduleEndings = ['.mjs', '.js', '.cjs']
 
 /** A Raft as the user named it. */

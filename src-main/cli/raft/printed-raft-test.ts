@@ -20,7 +20,7 @@ import type { ReportedDefect, TestReport } from '../test-summary'
 import type { RaftDefect } from './all-raft-defects'
 import { RaftDefects } from './all-raft-defects'
 import type { NamedRaft } from './named-raft'
-import { readRaftCode, withNamedRaft } from './named-raft'
+import { ignoreWords, readRaftCode, withNamedRaft } from './named-raft'
 import { linkToRaftRecording } from './raft-run-link'
 import { minorityHint, raftRecordingJson, raftRecordingText, raftVerdictTitle } from './recording-text'
 import { readSavedRaftRuns, saveRaftRun, wasSavedFor } from './saved-raft-runs'
@@ -85,17 +85,18 @@ export class PrintedRaftTest {
 
   /** @throws SandboxError of a Raft that does not load; CANCELLED */
   async run(signal: AbortSignal): Promise<TestReport> {
-    const { raft, baseline, keepsGoing } = this.#options
+    const { raft, search, baseline, keepsGoing } = this.#options
     const outcome = await withNamedRaft(this.#world, raft, signal, (run) => this.#test(run, signal))
     const { all, endedEarly } = outcome.defects
     const known = all.filter(({ signature }) => isInBaseline(baseline, '', signature))
     const fresh: DescribedDefect[] = []
     for (const defect of all) if (!known.includes(defect)) fresh.push(await this.#described(defect))
     const signatures = all.map(({ signature }) => signature)
-    const gone = endedEarly ? [] : goneFromBaseline(baseline, '', signatures)
+    const gone = endedEarly ? [] : goneFromBaseline(baseline, '', signatures, search.rules?.ignoredChecks ?? [])
     const notes = baselineLines(baseline, {
       ...{ fresh: fresh.length, known: known.length, gone },
       endedEarly: endedEarly ? ['the search'] : [],
+      leftOut: [],
     })
     const parts = fresh.length === 0 ? [this.#passedText(outcome)] : fresh.map(({ details }) => details)
     await this.#write(outcome, [...parts, ...notes.map((note) => `${note}\n`)].join(''), {
@@ -111,7 +112,7 @@ export class PrintedRaftTest {
       if (lacks !== undefined) return { kind: 'skipped', message: `"show" lacks ${lacks}` }
       return knownOutcome(known.filter(({ recording }) => recording.violation?.check === check).length, endedEarly)
     })
-    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, endedEarly }
+    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, isPartial: endedEarly }
   }
 
   async #test(run: RunRaftJob, signal: AbortSignal): Promise<Outcome> {
@@ -190,7 +191,7 @@ export class PrintedRaftTest {
     const broken = recording.violation?.check
     // One replay cannot show that two differ.
     const file = savedFile ?? (broken === 'same-answers' ? undefined : await saveRaftRun(world, recording))
-    const ignored = (search.rules?.ignoredChecks ?? []).map((check) => ` --ignore ${check}`).join('')
+    const ignored = ignoreWords(search.rules?.ignoredChecks ?? [])
     const repeat = programCommand(
       world,
       file === undefined

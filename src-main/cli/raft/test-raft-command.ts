@@ -7,7 +7,7 @@ import { refused } from '../options'
 import { ownCodeCommand, testAtEachChange } from '../own-code'
 import { summaryOption, writeTestReports } from '../test-summary'
 import type { NamedRaft } from './named-raft'
-import { ignoreCheckOption, ignoredRaftChecks, namedRaft, raftExecOption } from './named-raft'
+import { ignoreCheckOption, ignoredRaftChecks, ignoreWords, namedRaft, raftExecOption } from './named-raft'
 import { PrintedRaftTest } from './printed-raft-test'
 import { isCourseFile, testCourseFile } from './raft-course'
 import { RAFT_FAILURES } from './saved-raft-runs'
@@ -59,7 +59,7 @@ export const testRaftCommand: Command = ownCodeCommand('Raft', {
       triesSaved: seed === undefined,
       json,
       keepsGoing: keepsGoing(options),
-      baseline: await readBaseline(world, options, 'raft', raft.testWords),
+      baseline: await readBaseline(world, options, 'raft', raft.testWords + ignoreWords(rules.ignoredChecks)),
     })
     const report = { suite: `Raft ${raft.title}`, folder: RAFT_FAILURES }
     const test = (signal: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
