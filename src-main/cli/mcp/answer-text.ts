@@ -50,10 +50,16 @@ const keylessCodes: ReadonlySet<string> = new Set<ErrorCode>([
   'SSH_FAILED',
 ])
 
+/** The command line suggests `--secret-file` here, which `mcp` does not have. */
+const NEEDS_SECRET =
+  'Only the account that runs the node may ask this, on the same machine. ' +
+  'If the user sets XDG_CONFIG_HOME, the assistant must pass that variable to this server.'
+
 /** An error of a cluster. Its message can quote a key, so without `--rows` most errors have only their code. */
 export function clusterErrorText(thrown: unknown, showsRows: boolean): string {
   const error = SandboxError.from(thrown)
   const { code, message, text, cause } = error
+  if (code === 'RPC_UNAUTHENTICATED') return `${code}: ${NEEDS_SECRET}`
   const isRefusal = code === 'INVALID_ARGUMENT' && text === undefined && cause === undefined
   const isOfFile = /^(?:DISK|SAVED_CLUSTER)_/.test(code)
   if (showsRows || isRefusal || isOfFile || keylessCodes.has(code)) return `${code}: ${oneLine(message)}`

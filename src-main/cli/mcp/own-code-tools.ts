@@ -10,10 +10,10 @@ import { EngineTests } from '../../workbench/engine-tests'
 import type { Finding, RunName } from '../../workbench/run-events'
 import { runNames } from '../../workbench/run-events'
 import type { NamedEngine } from '../engine/engine-command'
-import { findingText } from '../engine/findings'
+import { findingText, linkToFinding } from '../engine/findings'
 import { programCommand } from '../own-code'
 import type { NamedRaft } from '../raft/named-raft'
-import { readRaftCode, withNamedRaft } from '../raft/named-raft'
+import { ignoreWords, readRaftCode, withNamedRaft } from '../raft/named-raft'
 import { uncheckedRaftRules } from '../raft/printed-raft-test'
 import { isCourseFile, testCourseFile } from '../raft/raft-course'
 import { linkToRaftRecording } from '../raft/raft-run-link'
@@ -28,7 +28,7 @@ const SEARCH_SHARE = 0.4
 const MOST_PRINTED = 1_000
 
 /** `engine test`, without saving files. */
-export const engineTool = ({ spec, words }: NamedEngine) =>
+export const engineTool = ({ spec, words }: NamedEngine, { website }: AssistantSettings) =>
   assistantTool({
     name: 'test_engine',
     title: 'Test the storage engine',
@@ -82,13 +82,17 @@ export const engineTool = ({ spec, words }: NamedEngine) =>
         }
       }
       const { run, finding } = clearest
+      const link = await linkToFinding(run, finding)
       return {
         lines: [
           `FAILED: ${counted(defects.length, 'defect')}. One mistake can cause several. The clearest, from ${run}:`,
           findingText(finding),
           ...statuses,
         ],
-        next: [`To save it as a file for the Workbench: ${programCommand(world, `engine test ${words}`)}`],
+        next: [
+          ...runLink(link && linkedAddress(link), website),
+          `To save it as a file for the Workbench: ${programCommand(world, `engine test ${words}`)}`,
+        ],
       }
     },
   })
@@ -98,7 +102,7 @@ function runStatus(result: TestResult<Finding> | undefined): string {
   const [first] = result.findings
   if (first !== undefined) return `FAILED, ${english(first.title)}`
   return result.skipped === undefined
-    ? `passed ${counted(result.checks, 'check')}`
+    ? [`passed ${counted(result.checks, 'check')}.`, ...result.notes.map(english)].join(' ')
     : `skipped, ${english(result.skipped)}`
 }
 
@@ -157,8 +161,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
         }
       }
       const link = await linkToRaftRecording(raft.title, recording)
-      const ignored = ignore.map((check) => ` --ignore ${check}`).join('')
-      const again = `raft test ${raft.testWords} --seed ${String(seed + (result.found?.inRun ?? 1) - 1)}${ignored}`
+      const again = `raft test ${raft.testWords} --seed ${String(seed + (result.found?.inRun ?? 1) - 1)}${ignoreWords(ignore)}`
       return {
         lines: [
           `FAILED: ${raftVerdictTitle(recording)}. The shortest run found has ${counted(recording.steps, 'step')}:`,

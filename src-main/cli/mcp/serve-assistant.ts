@@ -33,7 +33,7 @@ export async function serveAssistant(world: CommandWorld, settings: AssistantSet
   const tools = [
     ...[doctorTool, overviewTool, compareReplicasTool, regionLogTool].map((tool) => tool(settings)),
     ...[lastHourTool(settings, hour), labTool(settings)],
-    ...(engine === undefined ? [] : [engineTool(engine)]),
+    ...(engine === undefined ? [] : [engineTool(engine, settings)]),
     ...(raft === undefined ? [] : [raftTool(raft, settings)]),
   ]
   const input = Readable.from(bytesOfLines(world.readLines()))
