@@ -78,6 +78,11 @@ describe('a file of vectors', () => {
     await expect(read('csv', 'a,b\n"[1,2]","[3,4]"')).rejects.toThrow('Name the column with the vectors "vector"')
   })
 
+  it.each(['"[1,2]"\n"[3,4]"', '7,"[1,2]",Ada\n8,"[3,4]",Bo'])(
+    'in CSV does not take its first vector for the names of the columns: %j',
+    (file) => expect(read('csv', file)).rejects.toThrow('The first line does not say where the vectors are'),
+  )
+
   const three = { ...index, dimension: 3 }
   it.each([
     ['savetxt with commas', '1.0e+00,2,3\n'],

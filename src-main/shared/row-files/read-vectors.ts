@@ -111,6 +111,8 @@ interface CsvHeader {
   readonly scalars: ReadonlyArray<readonly [name: string, at: number]>
 }
 
+const isList = (field: string): boolean => /^\s*[[{]\s*(?:[-+.\d]|np\.)/.test(field)
+
 /** @param firstRow shows which column has the vectors, if no name does */
 function headerOf(fields: CsvRecord['fields'], firstRow: CsvRecord['fields']): CsvHeader {
   const others = new Map<string, number>()
@@ -126,7 +128,8 @@ function headerOf(fields: CsvRecord['fields'], firstRow: CsvRecord['fields']): C
     return at
   }
   const id = take('id')
-  const lists = [...others].filter(([, at]) => /^\s*[[{]\s*(?:[-+.\d]|np\.)/.test(firstRow[at] ?? ''))
+  // A list in place of a name is the first vector of a file without names.
+  const lists = [...others].filter(([name, at]) => isList(firstRow[at] ?? '') && !isList(name))
   const onlyList = lists.length === 1 && !others.has('0') ? lists[0]?.[0] : undefined
   const list = take('vector') ?? (onlyList === undefined ? undefined : take(onlyList))
   const numbered: number[] = []
