@@ -1,9 +1,14 @@
 <script setup lang="ts">
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { parseVectorId } from '../../../../src-main/shared/row-files/vector-json'
+import { SandboxError } from '../../../../src-main/shared/sandbox-error'
+import { vectorIdOf } from '../../../../src-main/shared/vector-key'
 import { useApiClient } from '../../../services/api-client'
+import { textWords } from '../../../services/text-words'
 import BytesField from '../../../ui/BytesField.vue'
 import ModalDialog from '../../../ui/ModalDialog.vue'
+import TextField from '../../../ui/TextField.vue'
 import { inputOfBytes, NO_INPUT, typedOfInput } from '../../../ui/typed-bytes'
 import { useUnsavedInput } from '../../../ui/unsaved-input'
 import ChangeButtons from './ChangeButtons.vue'
@@ -12,6 +17,7 @@ import { useRegionChangeStore } from './region-change-store'
 const {
   regionId,
   hasTable,
+  hasIds,
   suggested = undefined,
 } = defineProps<{
   regionId: number
@@ -27,16 +33,32 @@ const client = useApiClient()
 const changes = useRegionChangeStore()
 const place = ref<'middle' | 'key'>('middle')
 const key = ref(NO_INPUT)
+const idProblem = ref<string>()
 useUnsavedInput(() => key.value.text, open)
 
 watch(open, (isOpen) => {
   if (!isOpen) return
   place.value = suggested === undefined ? 'middle' : 'key'
-  key.value = suggested === undefined ? NO_INPUT : inputOfBytes(suggested)
+  if (hasIds) enterId(suggested === undefined ? '' : String(vectorIdOf(suggested)))
+  else key.value = suggested === undefined ? NO_INPUT : inputOfBytes(suggested)
 })
 
+function enterId(text: string): void {
+  key.value = { form: 'text', text }
+  idProblem.value = undefined
+}
+
+function checkId(): boolean {
+  try {
+    enterId(String(parseVectorId(key.value.text.trim())))
+  } catch (thrown) {
+    idProblem.value = textWords(t, SandboxError.from(thrown).words)
+  }
+  return idProblem.value === undefined
+}
+
 function split(isStepped = false): void {
-  if (place.value === 'key' && key.value.text === '') return
+  if (place.value === 'key' && (key.value.text === '' || (hasIds && !checkId()))) return
   open.value = false
   const input = place.value === 'middle' ? { regionId } : { regionId, key: typedOfInput(key.value) }
   const failure = t('regions.change.failed.split')
@@ -56,19 +78,21 @@ function split(isStepped = false): void {
           {{ t(hasIds ? `regions.change.split.ofIds.${each}` : `regions.change.split.${each}`) }}
         </label>
       </fieldset>
+      <TextField
+        v-if="place === 'key' && hasIds"
+        :model-value="key.text"
+        :label="t('regions.change.split.ofIds.first')"
+        :hint="t('regions.change.split.ofIds.hint')"
+        :error="idProblem"
+        mono
+        required
+        @update:model-value="enterId"
+      />
       <BytesField
-        v-if="place === 'key'"
+        v-else-if="place === 'key'"
         v-model="key"
-        :label="t(hasIds ? 'regions.change.split.ofIds.first' : 'regions.change.split.first')"
-        :hint="
-          t(
-            hasIds
-              ? 'regions.change.split.ofIds.hint'
-              : hasTable
-                ? 'regions.change.split.tableHint'
-                : 'regions.change.split.storeHint',
-          )
-        "
+        :label="t('regions.change.split.first')"
+        :hint="t(hasTable ? 'regions.change.split.tableHint' : 'regions.change.split.storeHint')"
         required
       />
     </form>

@@ -1,4 +1,4 @@
-import { flushPromises, mount } from '@vue/test-utils'
+import { DOMWrapper, flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, expect, it, vi } from 'vitest'
 import type { Component } from 'vue'
 import { defineComponent, h, KeepAlive, ref } from 'vue'
@@ -7,6 +7,8 @@ import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { notice } from '../../../../src-renderer/services/notice'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import SplitDialog from '../../../../src-renderer/screens/regions/change/SplitDialog.vue'
+import { vectorKey } from '../../../../src-main/shared/vector-key'
 import RegionsScreen from '../../../../src-renderer/screens/regions/RegionsScreen.vue'
 import { someOverview, someSession, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
@@ -87,6 +89,23 @@ it('splits a region in the middle, and shows what the step waits for until it is
   await flushPromises()
   expect(screen.get('section.change').text()).toContain('Region 80001 was split')
   expect(api.calls.filter(({ procedure }) => procedure === 'regions.change')).toHaveLength(1)
+})
+
+it('shows a suggested key of a vector as its id, and splits only at a valid id', async () => {
+  api.answers.set('regions.split', () => someChange({}))
+  const props = { regionId: 80_001, hasTable: true, hasIds: true, suggested: vectorKey(0x72, 60_001, 70n), open: false }
+  await mount(SplitDialog, { props, global: { plugins: [api.plugin()] }, attachTo: document.body }).setProps({
+    open: true,
+  })
+  await flushPromises()
+  const field = new DOMWrapper(document.querySelector<HTMLInputElement>('[role=dialog] input[type=text]'))
+  expect(field.element.value).toBe('70')
+  await field.setValue('1,000')
+  await click('[role=dialog] button', /^Split$/)
+  expect(document.querySelector('[role=dialog]')?.textContent).toContain('not "1,000"')
+  await field.setValue(' 1000 ')
+  await click('[role=dialog] button', /^Split$/)
+  expect(api.calls.filter(({ procedure }) => procedure === 'regions.split')).toMatchObject([{ input: { key: '1000' } }])
 })
 
 it('keeps showing the region when its new first part comes before it', async () => {
