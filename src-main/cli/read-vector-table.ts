@@ -1,6 +1,6 @@
 import type { VectorTable } from '../client/cluster-client'
 import { isSandboxVersion } from '../client/inspection-client'
-import { areScalarsSafe } from '../client/vectors/vector-reads'
+import { areScalarsSafe, neverExpires } from '../client/vectors/vector-reads'
 import type { CommandWorld } from './command'
 import type { TableReader } from './find-table'
 import { findSqlVectors, findVectorTable } from './find-table'
@@ -17,7 +17,8 @@ const DANGER = 'a DingoDB 4.0 node crashes when it reads them for a vector that 
 const ADVICE = 'If the table has no such vectors, add --scalars'
 
 /**
- * As `findVectorTable`, but also finds the vector indexes of the SQL layer, and leaves out scalar values whose reading could crash a node.
+ * As `findVectorTable`, but also finds the vector indexes of the SQL layer, and leaves out scalar values and `table_data` whose reading
+ * could crash a node.
  *
  * @param scalars how much the command needs them: without them, it prints a note, or fails
  * @throws SandboxError INVALID_ARGUMENT if they are `needed`, and the user has not allowed reading them
@@ -32,8 +33,11 @@ export async function vectorTableToRead(
   if (name === undefined) return undefined
   const search = [reader, name, options.text('schema'), signal] as const
   const table = (await findVectorTable(...search)) ?? (await findSqlVectors(...search))
-  if (table === undefined || scalars === 'unused' || options.flag('scalars') || areScalarsSafe(table)) return table
-  if (isSandboxVersion(await reader.client().inspection.versionTag({ signal }))) return table
+  if (table === undefined || scalars === 'unused') return table
+  if (neverExpires(table) || isSandboxVersion(await reader.client().inspection.versionTag({ signal }))) {
+    return { ...table, withTableData: true }
+  }
+  if (options.flag('scalars') || areScalarsSafe(table)) return table
   if (scalars === 'needed') throw refused(`This needs the scalar values, and ${DANGER}`, ADVICE)
   output.note(`Scalar values are left out: ${DANGER}. ${ADVICE}.`)
   return { ...table, withoutScalars: true }

@@ -32,7 +32,7 @@ export async function* vectorBatches(
   if (batch.length > 0) yield batch
 }
 
-/** As JSON lines, which keep the types of the scalar values. @returns the exit status */
+/** As JSON lines, which keep all that was read. @returns the exit status */
 export async function exportVectors(
   client: ClusterClient,
   table: VectorTable,
@@ -43,6 +43,11 @@ export async function exportVectors(
   const format = options.text('format') ?? (/\.npy$/i.test(path ?? '') ? 'npy' : formatOfFile(path ?? ''))
   if ((format ?? 'json') !== 'json')
     throw refused('Vectors are exported as JSON lines', 'Name a file such as rows.jsonl')
+  if (table.withTableData !== true) {
+    world.output.note(
+      'The export has no ttl, which DingoDB does not return, and no table_data, whose reading can crash a node.',
+    )
+  }
   const file = path === undefined ? undefined : await world.openWriter(path)
   const write = (text: string) => (file ?? world.output).write(new TextEncoder().encode(text))
   let [rows, text] = [0, '']

@@ -40,6 +40,7 @@ export async function putVector(json: string | undefined, ...[client, table, opt
     throw refused(`${shortName(table)} is a vector table, so it needs a row instead of KEY and VALUE`, example)
   }
   const row = parseVectorRow(table.index, json)
+  client.vectors.check(table, row)
   await client.vectors.put(table, [row], { signal: world.signal })
   if (options.flag('json')) await world.output.write(jsonLine({ id: row.id, written: true }))
   return exitStatus.ok

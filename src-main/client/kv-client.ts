@@ -126,7 +126,7 @@ export class KvClient {
         key,
         effect: 'write',
         expiresAtMs: options.expiresAtMs,
-        request: (context) => ({ context, kv, ttl: this.#ttlOf(options) }),
+        request: (context) => ({ context, kv, ttl: requestTtl(this.#core.clock, options) }),
       },
       this.#core.deadline(options),
     )
@@ -142,7 +142,7 @@ export class KvClient {
         key,
         effect: 'conditional',
         expiresAtMs: options.expiresAtMs,
-        request: (context) => ({ context, kv, ttl: this.#ttlOf(options) }),
+        request: (context) => ({ context, kv, ttl: requestTtl(this.#core.clock, options) }),
       },
       this.#core.deadline(options),
     )
@@ -175,7 +175,12 @@ export class KvClient {
           key,
           effect: 'conditional',
           expiresAtMs: options.expiresAtMs,
-          request: (context) => ({ context, kv, expectValue: expected ?? noBytes, ttl: this.#ttlOf(options) }),
+          request: (context) => ({
+            context,
+            kv,
+            expectValue: expected ?? noBytes,
+            ttl: requestTtl(this.#core.clock, options),
+          }),
         },
         this.#core.deadline(options),
       )
@@ -241,12 +246,11 @@ export class KvClient {
     while ((await pairs.next()).done !== true) count++
     return count
   }
+}
 
-  /** For each attempt. 0 means never. */
-  #ttlOf({ ttlMs = 0, expiresAtMs }: KvWriteOptions): bigint {
-    const leftMs = expiresAtMs === undefined ? ttlMs : Math.max(1, expiresAtMs - this.#core.clock.wallTimeMs())
-    return BigInt(Math.round(leftMs))
-  }
+/** The field `ttl` of a write, for each attempt. 0 means never. */
+export function requestTtl(clock: ClientCore['clock'], { ttlMs = 0, expiresAtMs }: KvWriteOptions): bigint {
+  return BigInt(Math.round(expiresAtMs === undefined ? ttlMs : Math.max(1, expiresAtMs - clock.wallTimeMs())))
 }
 
 function checkKey(key: Uint8Array): Uint8Array {

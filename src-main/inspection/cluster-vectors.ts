@@ -12,8 +12,7 @@ import type { ClusterClient, OperationOptions, VectorTable } from '../client/clu
 import { ensureColourTable } from '../client/vectors/colour-table'
 import { firstVectors } from '../client/vectors/vector-pages'
 import type { WatchOptions } from '../client/vectors/watch-search'
-import type { VectorListOptions } from '../client/vectors/vector-reads'
-import { areScalarsSafe } from '../client/vectors/vector-reads'
+import { areScalarsSafe, neverExpires } from '../client/vectors/vector-reads'
 import { managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import { timeRequest } from './time-request'
@@ -84,8 +83,8 @@ export class ClusterVectors {
   /** With all its numbers. */
   async row(tableId: number, id: bigint): Promise<TimedVectorRow> {
     const table = await this.table(tableId)
-    const { result: row, times } = await this.#timedRead((client) => this.#row(table, id, {}, client))
-    return { row, times }
+    const { result: row, times } = await this.#timedRead((client) => this.#wholeRow(table, id, client))
+    return { row, times, isPartial: this.#isPartial(table) }
   }
 
   /**
@@ -136,27 +135,31 @@ export class ClusterVectors {
 
   /**
    * Returns what to write. Stores cannot write a vector only if it is absent, so without `replaces` it looks first.
-   * A replaced row keeps its `table_data`, except on DingoDB's nodes. It loses its `ttl`, which no call returns.
+   * A replaced row keeps the types of its scalar values, and its `table_data` and time of expiry unless it `isPartial`.
    *
-   * @throws SandboxError CLIENT_KEY_EXISTS; INVALID_ARGUMENT for a row that does not fit, and for an index of the SQL layer
+   * @throws SandboxError CLIENT_KEY_EXISTS; INVALID_ARGUMENT for a row that does not fit or has expired, for an index of the SQL layer,
+   * and for replacing a row whose scalar values are not read
    */
   async checkPut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
-    const table = await this.#toChange(tableId)
+    const table = await this.#toChange(tableId, replaces)
     const { vectors } = this.#writer()
-    const [present] = replaces ? [] : await vectors.get(table, [row.id], { idsOnly: true })
-    if (present !== undefined) {
+    const present = await this.#wholeRow(table, row.id)
+    if (present !== undefined && !replaces) {
       throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
     }
-    const values = vectorValuesOf(table.index, row.values)
-    const tableData = row.tableData ?? (replaces ? (await this.#wholeRow(table, row.id))?.tableData : undefined)
-    return { table, row: { ...row, values, tableData } }
+    // Another client may have changed them since the page read the row.
+    const { scalarTypes, tableData, expiresAtMs } = present ?? row
+    const written = { ...row, values: vectorValuesOf(table.index, row.values), scalarTypes, tableData, expiresAtMs }
+    vectors.check(table, written)
+    return { table, row: written }
   }
 
-  /** @returns the deleted row, for undo. @throws SandboxError INVALID_ARGUMENT for an index of the SQL layer */
+  /** @returns the deleted row, for undo. @throws SandboxError INVALID_ARGUMENT as {@link checkPut} for replacing it */
   async delete(tableId: number, id: bigint): Promise<TimedVectorRow> {
-    const table = await this.#toChange(tableId)
+    const table = await this.#toChange(tableId, true)
     const row = await this.#wholeRow(table, id)
-    return { row, times: row && (await this.#change(({ vectors }) => vectors.delete(table, [id]))) }
+    const times = row && (await this.#change(({ vectors }) => vectors.delete(table, [id])))
+    return { row, times, isPartial: this.#isPartial(table) }
   }
 
   /** Only the writer's clock shows whether the debugger has paused the cluster. */
@@ -173,10 +176,11 @@ export class ClusterVectors {
     return { ...listed, vectors: readsScalars ? vectors : { ...vectors, withoutScalars: true as const } }
   }
 
-  async #toChange(tableId: number): Promise<VectorTable> {
+  async #toChange(tableId: number, needsScalars: boolean): Promise<VectorTable> {
     const listed = await this.#listed(tableId)
     if (listed.source !== 'coordinator') throw managedBySql(listed)
-    return listed.vectors
+    if (!needsScalars || listed.vectors.withoutScalars !== true) return listed.vectors
+    throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.losesScalars', { table: listed.name }))
   }
 
   /** A copy for watching is outdated afterwards, also one that began during the write. */
@@ -185,13 +189,17 @@ export class ClusterVectors {
     return times
   }
 
-  /** With its `table_data`, unless reading that could crash a node. */
-  #wholeRow(table: VectorTable, id: bigint): Promise<VectorRow | undefined> {
-    return this.#row(table, id, { withTableData: !this.#isDingoDb() })
+  /** See {@link TimedVectorRow}. */
+  #isPartial(table: VectorTable): boolean {
+    return this.#isDingoDb() && !neverExpires(table)
+  }
+
+  #wholeRow(table: VectorTable, id: bigint, client?: ClusterClient): Promise<VectorRow | undefined> {
+    return this.#row(this.#isPartial(table) ? table : { ...table, withTableData: true }, id, {}, client)
   }
 
   /** A scan also finds it in a table that is partitioned by hash. */
-  async #row(table: VectorTable, id: bigint, options: VectorListOptions, client = this.#reader.client()) {
+  async #row(table: VectorTable, id: bigint, options: OperationOptions, client = this.#reader.client()) {
     return (await firstVectors(client, table, { ...options, start: id, end: id + 1n, limit: 1 }))[0]
   }
 

@@ -8,6 +8,7 @@ export type Notice =
   | {
       readonly kind: 'undo'
       readonly title: string
+      readonly text?: string | undefined
       readonly undo: () => void
       /** Why only a part was done. */
       readonly error?: SerializedSandboxError | undefined

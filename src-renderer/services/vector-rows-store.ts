@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef, watch } from 'vue'
+import type { TimedVectorRow } from '../../src-main/inspection/vector-answers'
 import type { VectorRow } from '../../src-main/shared/model/vector-row'
 import { useApiClient } from './api-client'
 import { useDataTimesStore } from './data-times-store'
@@ -8,11 +9,11 @@ import { useSessionStore } from './session-store'
 
 const PAGE_ROWS = 200
 
-function rowInput({ id, values, scalars = {}, tableData }: VectorRow) {
+function rowInput({ id, values, scalars = {}, tableData, scalarTypes, expiresAtMs }: VectorRow) {
   const cells = Object.entries(scalars).map(([key, cell]) => {
     return [key, typeof cell === 'object' && !(cell instanceof Uint8Array) ? [...cell] : cell] as const
   })
-  return { id, values: [...values], scalars: Object.fromEntries(cells), ...(tableData && { tableData }) }
+  return { id, values: [...values], scalars: Object.fromEntries(cells), tableData, scalarTypes, expiresAtMs }
 }
 
 /** The rows of the open vector table, and the selected one. */
@@ -29,7 +30,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   /** See `VectorPage`. */
   const lacksScalars = ref(false)
   /** With all its numbers. `row` is undefined if the table has none with this id. */
-  const selected = shallowRef<{ readonly id: bigint; readonly row: VectorRow | undefined }>()
+  const selected = shallowRef<{ readonly id: bigint } & Omit<TimedVectorRow, 'times'>>()
   const form = ref<'add' | 'edit'>()
   /** A watched write ends on Live, so its row is not in `rows`. */
   const hasWatchedWrite = ref(false)
@@ -62,8 +63,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     rowRequest.forget()
     if (selected.value?.id !== id) selected.value = undefined
     if (id !== undefined) {
-      await rowRequest.load(vectors.row.query({ tableId, id }), ({ row, times }) => {
-        selected.value = { id, row }
+      await rowRequest.load(vectors.row.query({ tableId, id }), ({ row, times, isPartial }) => {
+        selected.value = { id, row, isPartial }
         timed.note('read', times, String(id))
       })
     }
@@ -73,7 +74,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   /** Shows a change without reading all pages again. */
   function changed(tableId: number, id: bigint, row: VectorRow | undefined): void {
     if (listed?.tableId !== tableId) return
-    if (selected.value?.id === id) selected.value = { id, row }
+    if (selected.value?.id === id) selected.value = { ...selected.value, row }
     if (rows.value === undefined || id < (listed.from ?? 0n) || (next.value !== undefined && id >= next.value)) return
     const others = rows.value.filter((each) => each.id !== id)
     rows.value = row === undefined ? others : [...others, row].sort((one, other) => Number(one.id - other.id))
@@ -93,11 +94,11 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   /** @returns the deleted row. @throws API errors */
-  async function remove(tableId: number, id: bigint): Promise<VectorRow | undefined> {
-    const { row, times } = await vectors.delete.mutate({ tableId, id })
-    if (row !== undefined) timed.note('delete', times, String(id))
+  async function remove(tableId: number, id: bigint): Promise<TimedVectorRow> {
+    const deleted = await vectors.delete.mutate({ tableId, id })
+    if (deleted.row !== undefined) timed.note('delete', deleted.times, String(id))
     changed(tableId, id, undefined)
-    return row
+    return deleted
   }
 
   function clear(): void {

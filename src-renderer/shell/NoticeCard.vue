@@ -46,10 +46,8 @@ function undo(): void {
       <ActionButton v-if="notice.kind === 'undo'" quiet class="undo" @click="undo">{{ t('action.undo') }}</ActionButton>
       <IconButton :label="t('action.close')" :icon="X" @click="hide" />
     </header>
-    <template v-if="notice.kind === 'reason'">
-      <p v-if="notice.text" class="quiet">{{ notice.text }}</p>
-    </template>
-    <ErrorCard v-else-if="notice.error" :error="notice.error" />
+    <p v-if="notice.kind !== 'error' && notice.text" class="quiet">{{ notice.text }}</p>
+    <ErrorCard v-if="notice.kind !== 'reason' && notice.error" :error="notice.error" />
   </div>
 </template>
 

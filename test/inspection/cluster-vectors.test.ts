@@ -55,20 +55,6 @@ describe('the example', () => {
 })
 
 describe('a vector table', () => {
-  it('keeps the table_data of a row that is changed, or deleted and restored', async () => {
-    const table = await cluster.run(vectors.table(colours))
-    const tableData = { tableKey: Uint8Array.of(1), tableValue: Uint8Array.of(2) }
-    await cluster.run(cluster.client.vectors.put(table, [{ id: 900n, values: Float32Array.of(1, 2, 3), tableData }]))
-    const row = { id: 900n, values: [4, 5, 6] }
-    await cluster.run(vectors.put(colours, row, true))
-    const { row: deleted } = await cluster.run(vectors.delete(colours, 900n))
-    await cluster.run(vectors.put(colours, { ...deleted, ...row }, false))
-    expect((await cluster.run(vectors.delete(colours, 900n))).row).toMatchObject({
-      values: Float32Array.of(4, 5, 6),
-      tableData,
-    })
-  })
-
   it('gets, changes and loses a row, and is dropped', async () => {
     const tableId = (await listed())[0]?.tableId ?? 0
     const row = { id: 7n, values: Array.from({ length: 20 }, () => 1), scalars: { year: 1843n } }

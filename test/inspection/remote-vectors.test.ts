@@ -107,6 +107,28 @@ describe('a vector table of DingoDB', () => {
     expect(sent.filter(({ request }) => !JSON.stringify(request).includes('"withoutTableData":true'))).toEqual([])
   })
 
+  it('refuses to replace or delete a row whose scalar values are not read', async () => {
+    const { vectors, tableId } = await open('points')
+    await expect(cluster.run(vectors.checkPut(tableId, { id: 1n, values: [1, 2] }, true))).rejects.toThrow('would lose')
+    await expect(cluster.run(vectors.delete(tableId, 1n))).rejects.toThrow('would lose')
+  })
+
+  it('says that its rows and exports lack ttl and table_data', async () => {
+    const { vectors, tableId } = await open('points')
+    expect(await cluster.run(vectors.row(tableId, 1n))).toMatchObject({ isPartial: true })
+    expect(await command('table export points --scalars')).toMatchObject({
+      status: 0,
+      stderr: expect.stringMatching(/ttl.*table_data/),
+    })
+    expect(sent.filter(({ request }) => request['withoutTableData'] !== true)).toEqual([])
+  })
+
+  it('gets no vector with a ttl whose reading would crash a node', async () => {
+    const row = '{"id":9,"vector":[1,2],"scalars":{"a":1},"expiresAtMs":9000000000000}'
+    expect((await command(`put ${row} --table points`)).stderr).toContain('crash')
+    expect(sent).toEqual([])
+  })
+
   it('has scalar values on the command line only with --scalars', async () => {
     for (const words of ['search points --like 1', 'get 1 --table points', 'scan --table points']) {
       expect(await command(words)).toMatchObject({ status: 0, stderr: expect.stringContaining('add --scalars') })
@@ -131,6 +153,9 @@ describe('the recorded answers of DingoDB', () => {
     expect(rows).toEqual([{ id: 2n, values: Float32Array.of(2, 0), scalars: { tag: 'a' }, tableData }])
     await expect(cluster.run(vectors.delete(tableId, 2n))).rejects.toThrow('SQL')
     expect((await command('search DOCS.FEATURE --like 1')).stdout).toMatch(/\n +2 +4 /)
+    // Transactions write no ttl, so reading table_data is safe.
+    expect(await cluster.run(vectors.row(tableId, 2n))).toMatchObject({ isPartial: false })
+    expect(sent.at(-1)?.request).not.toHaveProperty('withoutTableData')
   })
 
   it('give the results of binary vectors', async () => {

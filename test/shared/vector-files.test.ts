@@ -35,7 +35,14 @@ describe('a vector as JSON', () => {
     expect(vectorRowJson(parseVectorRow(index, `{"row":${json}}`))).toBe(json)
   })
 
+  it('has a scalar value expiresAtMs unless it has "scalars"', () => {
+    expect(parseVectorRow(index, '{"id":1,"vector":[1,2],"expiresAtMs":5}').scalars).toEqual({ expiresAtMs: 5n })
+  })
+
   it.each([
+    '{"id":1,"vector":[1,2],"scalars":{},"expiresAtMs":"soon"}',
+    '{"id":1,"vector":[1,2],"scalars":{},"scalarTypes":{"a":"INT33"}}',
+    '{"id":1,"vector":[1,2],"scalars":{},"tableData":{"key":"x"}}',
     '{"id":0,"vector":[1,2]}',
     '{"id":1.5,"vector":[1,2]}',
     '{"id":1,"vector":["1",2]}',

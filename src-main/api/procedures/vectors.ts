@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { MAX_VECTOR_DIMENSION } from '../../shared/model/vector-index'
+import type { ScalarTypeName } from '../../shared/model/vector-index'
+import { isScalarTypeName, MAX_VECTOR_DIMENSION } from '../../shared/model/vector-index'
 import { MOST_SIMILAR } from '../../shared/model/vector-row'
 import { WATCH_LIMITS } from '../../shared/model/watched-search'
 import { MEBIBYTE } from '../../shared/budget'
@@ -15,10 +16,13 @@ const values = z.array(z.number()).max(MAX_VECTOR_DIMENSION)
 const name = z.string().max(8192)
 const bytes = bytesUpTo(32 * MEBIBYTE)
 const ofRow = z.strictObject({ tableId: id, id: vectorId })
+const item = z.union([scalar, z.nan(), z.literal([Infinity, -Infinity])])
 const put = ofRow.extend({
   values,
-  scalars: z.record(name, z.union([scalar, z.array(scalar).max(100_000)])),
-  /** Of a deleted row that is restored. */
+  scalars: z.record(name, z.union([item, z.array(item).max(100_000)])),
+  // These three apply if the table has no row with the id, such as after its deletion.
+  scalarTypes: z.record(name, z.custom<ScalarTypeName>(isScalarTypeName)).optional(),
+  expiresAtMs: z.int().min(1).optional(),
   tableData: z.strictObject({ tableKey: bytes, tableValue: bytes }).optional(),
   replaces: z.boolean(),
 })

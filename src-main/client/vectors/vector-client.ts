@@ -1,3 +1,4 @@
+import { groupBy } from '../../shared/collections'
 import type { NearRow, VectorRow } from '../../shared/model/vector-row'
 import { checkRowId, checkRowValues } from '../../shared/model/vector-row'
 import type { WatchedSearch } from '../../shared/model/watched-search'
@@ -13,15 +14,16 @@ import { toNumber } from '../../rpc/int64'
 import { scalarDataMessage, vectorRowMessage, vectorRowOf } from '../../rpc/messages/vector-row'
 import type { ClientCore } from '../client-core'
 import type { Deadline, OperationOptions } from '../deadline'
+import { InspectionClient, isSandboxVersion } from '../inspection-client'
 import type { CallForItems } from '../kv-client'
-import { forEachRegion } from '../kv-client'
+import { forEachRegion, requestTtl } from '../kv-client'
 import { replicasForVectors, replicasToCreate } from '../region-client'
 import type { NamedSchema } from '../table-calls'
 import { absentAs, awaitTable, creationTimeoutMs, listInSchemas, schemaIdOf, schemaNamed } from '../table-calls'
 import type { CreateTableOptions } from '../table-client'
 import { commonId } from '../table-description'
 import type { NearestOptions, VectorIdBounds, VectorListOptions } from './vector-reads'
-import { countVectors, scanVectors, searchVectors, vectorsPerCall } from './vector-reads'
+import { countVectors, omittedParts, scanVectors, searchVectors, vectorsPerCall } from './vector-reads'
 import type { VectorTable, VectorTableDescription } from './vector-table'
 import { checkVectorTable, createIndexRequest, keyOfVector, vectorTableOf } from './vector-table'
 import type { WatchOptions } from './watch-search'
@@ -105,43 +107,56 @@ export class VectorClient {
     return keyOfVector(table, id)
   }
 
-  /** The checks of {@link put} for one row, without a call. @throws SandboxError INVALID_ARGUMENT */
+  /** Checks a row for {@link put} without a call, and refuses one that has expired. @throws SandboxError INVALID_ARGUMENT */
   check(table: VectorTable, row: VectorRow): void {
     checkRowId(row.id)
     checkRowValues(table, row.values)
-    scalarDataMessage(table.index, row.scalars)
+    scalarDataMessage(table.index, row)
+    if ((row.expiresAtMs ?? Infinity) > this.#core.clock.wallTimeMs()) return
+    throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.expired'))
   }
 
   /**
-   * Adds or replaces vectors. All are checked first. Those of different regions are not written atomically, nor more than fit into one call.
+   * Adds or replaces vectors. All are checked first. Those of different regions or times of expiry are not written atomically, nor more
+   * than fit into one call.
    *
    * @throws SandboxError INVALID_ARGUMENT
    */
   async put(table: VectorTable, rows: readonly VectorRow[], options: OperationOptions = {}): Promise<void> {
     const ids = new Set<bigint>()
     const items = rows.map((row) => {
-      const { id } = row
+      const { id, expiresAtMs } = row
+      checkRowId(id)
       checkRowValues(table, row.values)
       if (ids.has(id)) throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.idTwice', { id: String(id) }))
       ids.add(id)
-      return { id, message: vectorRowMessage(table.index, row) }
+      return { id, expiresAtMs, message: vectorRowMessage(table.index, row) }
     })
-    await this.#inRegions(table, items, options, async (take, key, deadline) => {
-      await this.#core.caller.call(
-        {
-          method: IndexService.method.vectorAdd,
-          key,
-          effect: 'write',
-          stage: 'client.kvPut',
-          request: (context, route) => ({
-            context,
-            isUpdate: true,
-            vectors: take(route).map(({ message }) => message),
-          }),
-        },
-        deadline,
-      )
-    })
+    const fragile = rows.find(crashesDingoDb)
+    if (fragile !== undefined && !isSandboxVersion(await new InspectionClient(this.#core).versionTag(options))) {
+      throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.unsafeExpiry', { id: String(fragile.id) }))
+    }
+    // A request has only one ttl.
+    for (const [expiresAtMs, group] of groupBy(items, (item) => item.expiresAtMs)) {
+      await this.#inRegions(table, group, options, async (take, key, deadline) => {
+        await this.#core.caller.call(
+          {
+            method: IndexService.method.vectorAdd,
+            key,
+            effect: 'write',
+            stage: 'client.kvPut',
+            expiresAtMs,
+            request: (context, route) => ({
+              context,
+              isUpdate: true,
+              ttl: requestTtl(this.#core.clock, { expiresAtMs }),
+              vectors: take(route).map(({ message }) => message),
+            }),
+          },
+          deadline,
+        )
+      })
+    }
   }
 
   /** In the order of the ids; undefined for those without a vector. */
@@ -150,8 +165,6 @@ export class VectorClient {
     ids: readonly bigint[],
     { idsOnly = false, ...options }: OperationOptions & Pick<VectorListOptions, 'idsOnly'> = {},
   ): Promise<Array<VectorRow | undefined>> {
-    const withoutScalarData = idsOnly || table.withoutScalars === true
-    const without = { withoutVectorData: idsOnly, withoutScalarData, withoutTableData: true }
     const found = new Map<bigint, VectorRow>()
     await this.#inRegions(table, itemsOf(ids), options, async (take, key, deadline) => {
       const { response } = await this.#core.caller.call(
@@ -161,7 +174,7 @@ export class VectorClient {
           effect: 'read',
           request: (context, route) => ({
             context,
-            ...without,
+            ...omittedParts(table, idsOnly),
             vectorIds: take(route).map(({ id }) => id),
           }),
         },
@@ -246,5 +259,10 @@ export class VectorClient {
 }
 
 const idOf = ({ schemaId, indexId }: VectorTable) => ({ indexId: commonId(EntityType.INDEX, schemaId, indexId) })
+
+/** When a client reads the missing data later; see `neverExpires`. */
+const crashesDingoDb = ({ expiresAtMs, scalars = {}, tableData }: VectorRow): boolean =>
+  expiresAtMs !== undefined &&
+  (Object.keys(scalars).length === 0 || !(tableData?.tableKey.length || tableData?.tableValue.length))
 
 const itemsOf = (ids: readonly bigint[]) => [...new Set(ids)].map((id) => ({ id }))

@@ -27,8 +27,6 @@ export interface VectorListOptions extends OperationOptions, VectorIdBounds {
   readonly limit?: number | undefined
   /** Leaves out the numbers and the scalar values. */
   readonly idsOnly?: boolean | undefined
-  /** Like reading scalar values, this can crash a DingoDB node; see {@link areScalarsSafe}. */
-  readonly withTableData?: boolean | undefined
 }
 
 export interface NearestOptions extends OperationOptions {
@@ -47,12 +45,22 @@ export interface NearestOptions extends OperationOptions {
 }
 
 /**
- * A DingoDB 4.0.0 node crashes when it reads the scalar values of a vector that has a `ttl` but no scalar values. There is no
- * such vector if transactions write the table, or if its schema requires a value.
+ * Whether transactions write the table, which have no `ttl`. A DingoDB 4.0.0 node crashes when it reads the scalar values or the
+ * `table_data` of a vector that has a `ttl` but no such data.
  */
-export const areScalarsSafe = ({ index, partitions }: VectorTable): boolean =>
-  index.scalarSchema.some(({ isSpedUp }) => isSpedUp) ||
+export const neverExpires = ({ partitions }: VectorTable): boolean =>
   partitions.every(({ range }) => isTransactionalKey(range.start))
+
+/** Whether a DingoDB node survives reading the scalar values: see {@link neverExpires}. A schema can require a value. */
+export const areScalarsSafe = (table: VectorTable): boolean =>
+  table.index.scalarSchema.some(({ isSpedUp }) => isSpedUp) || neverExpires(table)
+
+/** The fields of a request that choose the parts of its vectors. */
+export const omittedParts = (table: VectorTable, idsOnly: boolean) => ({
+  withoutVectorData: idsOnly,
+  withoutScalarData: idsOnly || table.withoutScalars === true,
+  withoutTableData: idsOnly || table.withTableData !== true,
+})
 
 /** DingoDB's limit for the results of one search. */
 export const MOST_NEAREST = 4_096
@@ -211,13 +219,7 @@ export async function* scanVectors(
       const { end } = vectorIdsOf(range)
       if (first >= end) break
       const page = { vectorIdStart: first, vectorIdEnd: end - 1n, maxScanCount: BigInt(wanted) }
-      const withoutScalarData = idsOnly || table.withoutScalars === true
-      const without = {
-        withoutVectorData: idsOnly,
-        withoutScalarData,
-        withoutTableData: options.withTableData !== true,
-      }
-      const { vectors, route } = await readPage(core, key, { ...page, ...without }, options)
+      const { vectors, route } = await readPage(core, key, { ...page, ...omittedParts(table, idsOnly) }, options)
       // Each page must make progress, even if a node answers other ids.
       const rows = vectors.filter(({ id }) => id >= first && id < end).slice(0, wanted)
       yield* rows.map(vectorRowOf)

@@ -48,6 +48,8 @@ export interface VectorTable {
   readonly partitions: readonly VectorPartition[]
   /** Makes all reads and searches leave out the scalar values; see `areScalarsSafe`. */
   readonly withoutScalars?: true
+  /** Makes `get` and `scan` read `table_data`, too; see `neverExpires`. */
+  readonly withTableData?: true
 }
 
 export interface VectorPartition {

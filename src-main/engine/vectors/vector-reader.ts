@@ -132,12 +132,16 @@ export class VectorReader {
     const read = (columnFamily: string) => this.#snapshot.getMany(keys, { columnFamily, ...this.#options.cause })
     const scalars = parts.scalarData === true ? await read(vectorFamilies.scalar) : []
     const tables = parts.tableData === true ? await read(vectorFamilies.table) : []
-    return versions.map(({ key, value }, position) => ({
-      id: vectorIdOf(decodeVersionKey(key)),
-      vector: plainValue(value),
-      scalarData: plainValue(scalars[position]),
-      tableData: plainValue(tables[position]),
-    }))
+    return versions.map(({ key, value }, position) => {
+      const { value: vector, expiresAtMs } = decodeValue(value)
+      return {
+        id: vectorIdOf(decodeVersionKey(key)),
+        vector,
+        scalarData: plainValue(scalars[position]),
+        tableData: plainValue(tables[position]),
+        expiresAtMs,
+      }
+    })
   }
 }
 

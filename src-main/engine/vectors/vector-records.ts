@@ -40,6 +40,8 @@ export interface EncodedVector {
   readonly scalarData: Uint8Array
   /** A VectorTableData. */
   readonly tableData: Uint8Array
+  /** Wall time. Only reads set it; a write has one time for all its vectors. */
+  readonly expiresAtMs?: number | undefined
 }
 
 /** A stored key, with its timestamp, in one column family. */

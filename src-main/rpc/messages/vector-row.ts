@@ -1,5 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import type { VectorIndexDefinition } from '../../shared/model/vector-index'
+import { noBytes } from '../../shared/bytes'
+import type { ScalarTypeName, VectorIndexDefinition } from '../../shared/model/vector-index'
 import { isBinaryIndex } from '../../shared/model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../../shared/model/vector-row'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -9,51 +10,68 @@ import { ScalarFieldType, ValueType } from '../generated/dingodb/common_pb'
 import { enumName, enumValue } from './enums'
 
 /** A scalar value with one item is that item; any other is a list. */
-export function vectorRowOf({ id, vector, scalarData, tableData }: VectorWithId): VectorRow {
+export function vectorRowOf({ id, vector, scalarData, tableData, sandbox }: VectorWithId): VectorRow {
   const values =
     vector?.valueType === ValueType.UINT8
       ? Uint8Array.from(vector.binaryValues, (bytes) => bytes[0] ?? 0)
       : Float32Array.from(vector?.floatValues ?? [])
-  const cells = Object.entries(scalarData?.scalarData ?? {}).map(([key, { fields }]) => {
+  const types: Array<readonly [string, ScalarTypeName]> = []
+  const cells = Object.entries(scalarData?.scalarData ?? {}).map(([key, { fieldType, fields }]) => {
     const items = fields.flatMap(({ data }) => (data.case === 'intData' ? BigInt(data.value) : (data.value ?? [])))
+    if (fieldType !== typeOfItems(items)) types.push([key, enumName(ScalarFieldType, fieldType)])
     return [key, (items.length === 1 ? items[0] : undefined) ?? items] as const
   })
-  const row = { id, values, scalars: Object.fromEntries(cells) }
-  if (tableData === undefined || tableData.tableKey.length + tableData.tableValue.length === 0) return row
+  const { tableKey = noBytes, tableValue = noBytes } = tableData ?? {}
   return {
-    ...row,
-    tableData: { tableKey: Uint8Array.from(tableData.tableKey), tableValue: Uint8Array.from(tableData.tableValue) },
+    id,
+    values,
+    scalars: Object.fromEntries(cells),
+    ...(types.length > 0 && { scalarTypes: Object.fromEntries(types) }),
+    ...(sandbox > 0n && { expiresAtMs: Number(sandbox) }),
+    ...(tableKey.length + tableValue.length > 0 && {
+      tableData: { tableKey: Uint8Array.from(tableKey), tableValue: Uint8Array.from(tableValue) },
+    }),
   }
 }
 
 /**
- * The reverse of {@link vectorRowOf}. Scalar values get the types of the index's schema, or else BOOL, INT64, DOUBLE, STRING or BYTES.
+ * The reverse of {@link vectorRowOf}, without the time of expiry, which belongs to the request. Scalar values get the types of the
+ * index's schema, or those of `scalarTypes`, or else BOOL, INT64, DOUBLE, STRING or BYTES.
  *
  * @throws SandboxError INVALID_ARGUMENT for a scalar value that does not fit its type
  */
 export function vectorRowMessage(
   index: VectorIndexDefinition,
-  { id, values, scalars, tableData }: VectorRow,
+  row: VectorRow,
 ): MessageInitShape<typeof VectorWithIdSchema> {
+  const { id, values, tableData } = row
   const { dimension } = index
   const vector = isBinaryIndex(index)
     ? { dimension, valueType: ValueType.UINT8, binaryValues: Array.from(values, (byte) => Uint8Array.of(byte)) }
     : { dimension, floatValues: Array.from(values) }
-  return { id, vector, scalarData: scalarDataMessage(index, scalars), ...(tableData && { tableData }) }
+  return { id, vector, scalarData: scalarDataMessage(index, row), ...(tableData && { tableData }) }
 }
 
 /** @throws as {@link vectorRowMessage} */
-export function scalarDataMessage(index: VectorIndexDefinition, scalars: ScalarCells = {}) {
-  const cells = Object.entries(scalars).map(([key, cell]) => [key, cellMessage(index, key, cell)] as const)
+export function scalarDataMessage(
+  { scalarSchema }: VectorIndexDefinition,
+  { scalars = {}, scalarTypes = {} }: VectorRow,
+) {
+  const cells = Object.entries(scalars).map(([key, cell]) => {
+    const own = Object.hasOwn(scalarTypes, key) ? scalarTypes[key] : undefined
+    return [key, cellMessage(key, cell, scalarSchema.find((column) => column.key === key)?.type ?? own)] as const
+  })
   return { scalarData: Object.fromEntries(cells) }
 }
 
-function cellMessage({ scalarSchema }: VectorIndexDefinition, key: string, cell: ScalarCells[string]) {
+function cellMessage(key: string, cell: ScalarCells[string], declared: ScalarTypeName | undefined) {
   const items = typeof cell === 'object' && !(cell instanceof Uint8Array) ? cell : [cell]
-  const declared = scalarSchema.find((column) => column.key === key)?.type
   const fieldType = declared === undefined ? typeOfItems(items) : enumValue(ScalarFieldType, declared)
+  // The protocol does not say which field holds the items of other types, such as DECIMAL.
+  const hasOwnField = fieldType >= ScalarFieldType.BOOL && fieldType <= ScalarFieldType.DATETIME
+  const itemType = hasOwnField ? fieldType : typeOfItems(items)
   const fields = items.map((item) => {
-    const data = dataOf(fieldType, item)
+    const data = dataOf(itemType, item)
     if (data !== undefined) return { data }
     const type = enumName(ScalarFieldType, fieldType)
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.scalarValue', { key, type }))
@@ -84,7 +102,12 @@ function dataOf(type: ScalarFieldType, value: ScalarItem): ScalarField['data'] |
     return type === ScalarFieldType.STRING ? { case: 'stringData', value } : undefined
   }
   if (type === ScalarFieldType.DOUBLE) return { case: 'doubleData', value: Number(value) }
-  if (type === ScalarFieldType.FLOAT32) return { case: 'floatData', value: Math.fround(Number(value)) }
+  if (type === ScalarFieldType.FLOAT32) {
+    const rounded = Math.fround(Number(value))
+    return Number.isFinite(rounded) === Number.isFinite(Number(value))
+      ? { case: 'floatData', value: rounded }
+      : undefined
+  }
   const bits = type === ScalarFieldType.INT64 ? 64 : SMALL_INTEGER_BITS.get(type)
   if (typeof value !== 'bigint' || bits === undefined || BigInt.asIntN(bits, value) !== value) return undefined
   return bits === 64 ? { case: 'longData', value } : { case: 'intData', value: Number(value) }

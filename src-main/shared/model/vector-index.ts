@@ -18,10 +18,27 @@ export interface HnswDefinition {
   readonly maxElements: number
 }
 
+const SCALAR_TYPE_NAMES = [
+  'NONE',
+  'BOOL',
+  'INT8',
+  'INT16',
+  'INT32',
+  'INT64',
+  'FLOAT32',
+  'DOUBLE',
+  'STRING',
+  'BYTES',
+  'DATETIME',
+  'DECIMAL',
+] as const
+
 /** DingoDB's `ScalarFieldType`. */
-export type ScalarTypeName = DingoName<
-  'NONE' | 'BOOL' | `INT${8 | 16 | 32 | 64}` | 'FLOAT32' | 'DOUBLE' | 'STRING' | 'BYTES' | 'DATETIME' | 'DECIMAL'
->
+export type ScalarTypeName = DingoName<(typeof SCALAR_TYPE_NAMES)[number]>
+
+/** Accepts the number of a type that a newer DingoDB has, too. */
+export const isScalarTypeName = (name: unknown): name is ScalarTypeName =>
+  typeof name === 'string' && (/^\d{1,9}$/.test(name) || SCALAR_TYPE_NAMES.some((each) => each === name))
 
 /** A value that the vectors of an index have beside their numbers. */
 export interface ScalarColumn {

@@ -2,7 +2,7 @@ import { SandboxError } from '../sandbox-error'
 import { isVectorId, VECTOR_ID_END } from '../vector-key'
 import type { Text } from '../words/text'
 import { text } from '../words/text'
-import type { VectorIndexDefinition } from './vector-index'
+import type { ScalarTypeName, VectorIndexDefinition } from './vector-index'
 import { isBinaryIndex } from './vector-index'
 
 /** Whole numbers are `bigint`, others `number`. */
@@ -17,6 +17,10 @@ export interface VectorRow {
   /** Bytes in an index of binary vectors. Empty if they were not asked for. */
   readonly values: Float32Array | Uint8Array
   readonly scalars?: ScalarCells | undefined
+  /** The types that the scalar values do not show, such as INT32 for a whole number. The schema of the index takes precedence. */
+  readonly scalarTypes?: Readonly<Record<string, ScalarTypeName>> | undefined
+  /** Wall time in whole ms; undefined for never. DingoDB's own nodes do not return it. */
+  readonly expiresAtMs?: number | undefined
   /** DingoDB's `table_data`. Only if it was asked for, and is not empty. */
   readonly tableData?: { readonly tableKey: Uint8Array; readonly tableValue: Uint8Array } | undefined
 }

@@ -1,7 +1,7 @@
 import { ExactNumber, parseExactJson } from '../exact-json'
 import { bytesToHex, hexToBytes } from '../hex'
 import type { VectorIndexDefinition } from '../model/vector-index'
-import { isBinaryIndex } from '../model/vector-index'
+import { isBinaryIndex, isScalarTypeName } from '../model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../model/vector-row'
 import { checkRowId, checkRowValues, invalidVectorId } from '../model/vector-row'
 import { SandboxError } from '../sandbox-error'
@@ -83,7 +83,8 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof ExactNumber)
 
 /**
- * Reads what {@link vectorRowJson} writes, also inside `{"row": ...}`. Other members than `id`, `vector` and `scalars` are scalar values, too.
+ * Reads what {@link vectorRowJson} writes, also inside `{"row": ...}`. Other members than `id`, `vector` and `scalars` are scalar values, too,
+ * except those of {@link detailsOfJson} in a row that has `scalars`.
  *
  * @param defaultId for a row without an id, or a list alone
  * @throws SandboxError INVALID_ARGUMENT
@@ -97,9 +98,32 @@ export function parseVectorRow(index: VectorIndexDefinition, words: string, defa
   const word = given instanceof ExactNumber ? given.text : given
   const id = typeof word === 'string' ? parseVectorId(word) : word === undefined ? defaultId : undefined
   if (id === undefined || vector === undefined || !isRecord(scalars)) throw notARow()
-  const cells = cellsOfJson({ ...others, ...scalars })
-  return { id, values: valuesOfJson(index, vector), scalars: cells }
+  // Without `scalars`, the row is from a file of the user, whose columns can have any name.
+  const { rest, ...details } = 'scalars' in row ? detailsOfJson(others) : { rest: others }
+  return { id, values: valuesOfJson(index, vector), scalars: cellsOfJson({ ...rest, ...scalars }), ...details }
 }
+
+function detailsOfJson({ scalarTypes, tableData, expiresAtMs, ...rest }: Readonly<Record<string, unknown>>) {
+  const wrong = (member: string) => invalid(text('vectorTables.wrongDetail', { member }))
+  const details: { -readonly [Name in 'scalarTypes' | 'tableData' | 'expiresAtMs']?: VectorRow[Name] } = {}
+  if (scalarTypes !== undefined) {
+    if (!isRecord(scalarTypes) || !Object.values(scalarTypes).every(isScalarTypeName)) throw wrong('scalarTypes')
+    details.scalarTypes = scalarTypes as VectorRow['scalarTypes']
+  }
+  if (tableData !== undefined) {
+    const [tableKey, tableValue] = isRecord(tableData) ? [tableData['key'], tableData['value']].map(bytesOfJson) : []
+    if (tableKey === undefined || tableValue === undefined) throw wrong('tableData')
+    details.tableData = { tableKey, tableValue }
+  }
+  if (expiresAtMs !== undefined) {
+    details.expiresAtMs = expiresAtMs instanceof ExactNumber ? Number(expiresAtMs.text) : NaN
+    if (!Number.isSafeInteger(details.expiresAtMs)) throw wrong('expiresAtMs')
+  }
+  return { rest, ...details }
+}
+
+const bytesOfJson = (value: unknown): Uint8Array | undefined =>
+  isRecord(value) && typeof value['hex'] === 'string' ? hexToBytes(value['hex']) : undefined
 
 /** Parses the output of {@link scalarCellsJson}. @throws SandboxError INVALID_ARGUMENT */
 export function parseScalarCells(words: string): ScalarCells {
@@ -118,7 +142,9 @@ function cellsOfJson(members: Readonly<Record<string, unknown>>): ScalarCells {
 function itemOf(key: string, value: unknown): ScalarItem {
   if (typeof value === 'string' || typeof value === 'boolean') return value
   if (value instanceof ExactNumber) return numberOf(value.text)
-  const bytes = isRecord(value) && typeof value['hex'] === 'string' ? hexToBytes(value['hex']) : undefined
+  const special = isRecord(value) ? value['number'] : undefined
+  if (special === 'NaN' || special === 'Infinity' || special === '-Infinity') return Number(special)
+  const bytes = bytesOfJson(value)
   if (bytes === undefined) throw invalid(text('vectorTables.scalarType', { key }))
   return bytes
 }
@@ -150,7 +176,8 @@ export function scalarCellJson(cell: ScalarCells[string]): string {
   if (cell instanceof Uint8Array) return JSON.stringify({ hex: bytesToHex(cell) })
   if (typeof cell === 'object') return `[${cell.map(scalarCellJson).join()}]`
   if (typeof cell === 'bigint') return String(cell)
-  return typeof cell === 'number' ? JSON.stringify(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify(cell)
+  if (typeof cell !== 'number') return JSON.stringify(cell)
+  return Number.isFinite(cell) ? String(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify({ number: String(cell) })
 }
 
 /** By name, each as {@link scalarCellJson}. */
@@ -160,5 +187,11 @@ export function scalarCellsJson(cells: ScalarCells = {}): string {
 }
 
 /** On one line. The id is a string, because many parsers lose the digits of large numbers. */
-export const vectorRowJson = ({ id, values, scalars }: VectorRow): string =>
-  `{"id":"${String(id)}","vector":${vectorValuesJson(values)},"scalars":${scalarCellsJson(scalars)}}`
+export function vectorRowJson({ id, values, scalars, scalarTypes, tableData, expiresAtMs }: VectorRow): string {
+  const data = tableData && {
+    key: { hex: bytesToHex(tableData.tableKey) },
+    value: { hex: bytesToHex(tableData.tableValue) },
+  }
+  const details = JSON.stringify({ scalarTypes, tableData: data, expiresAtMs }).slice(1, -1)
+  return `{"id":"${String(id)}","vector":${vectorValuesJson(values)},"scalars":${scalarCellsJson(scalars)}${details && `,${details}`}}`
+}

@@ -53,6 +53,7 @@ export function vectorAnswerer(
       ...(!wanted.withoutVectorData && { vector: valuesAnswer(stored) }),
       ...(!wanted.withoutScalarData && { scalarData: scalarsAnswer(stored, selected, isCppSdk) }),
       ...(!wanted.withoutTableData && { tableData: storedTableDataOf(stored) }),
+      ...(stored.expiresAtMs !== undefined && { sandbox: BigInt(Math.ceil(stored.expiresAtMs)) }),
     }
   }
 }

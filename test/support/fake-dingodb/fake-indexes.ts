@@ -7,8 +7,8 @@ import { partitionRange } from '../../../src-main/client/table-description'
 import type { FakeStore } from './fake-store'
 import type { FakeRegion } from './regions'
 
-// The indexes of DingoDB 4.0.0, as its recorded answers show them. Only their regions exist: the fake has no GetIndexes and no
-// vectors, so Data and `table list` do not show them.
+// The indexes of DingoDB 4.0.0, as its recorded answers show them. Only their regions exist: no call of GetIndexes was recorded, so
+// the fake lacks it, and Data and `table list` do not show them.
 
 /** The vectors of a region, and the index of its leader. */
 export interface FakeIndex {

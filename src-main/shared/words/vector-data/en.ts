@@ -37,6 +37,7 @@ export const en = {
     noneFromText: 'All rows have lower ids.',
     selectHint: 'Select a row to see its whole vector, or to find similar ones.',
     missing: 'There is no row with this id.',
+    undoLoses: 'Undo cannot restore a time to live (ttl) or table_data, because they are not read from DingoDB.',
     findSimilar: 'Find similar',
     copy: 'Copy vector',
     colourParts: 'Lightness, green to red, and blue to yellow (L*, a*, b*).',
@@ -50,9 +51,8 @@ export const en = {
     bytesHint: '{count} byte from 0 to 255 | {count} bytes from 0 to 255, with commas or spaces between them',
     others: 'Other scalar values',
     othersHint: 'Optional, as JSON: {example}',
-    loses: 'If the row has a time to live (ttl), saving removes it: clients cannot read it.',
-    losesRemote:
-      'If the row has a time to live (ttl), saving removes it. On the nodes of DingoDB it also removes table_data, because reading that can crash them.',
+    loses:
+      "Saving removes the row's time to live (ttl) and table_data, if it has them. DingoDB does not return the ttl, and reading table_data can crash a node.",
     save: 'Save',
   },
   search: {

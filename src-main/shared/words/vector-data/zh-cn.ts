@@ -38,6 +38,7 @@ export const zhCN: Texts<typeof en> = {
     noneFromText: '所有行的 ID 都更小。',
     selectHint: '选择一行，查看完整向量或查找相似的行。',
     missing: '没有此 ID 的行。',
+    undoLoses: '撤销无法恢复存活时间（ttl）和 table_data，因为没有从 DingoDB 读取它们。',
     findSimilar: '查找相似项',
     copy: '复制向量',
     colourParts: '明度、绿到红、蓝到黄（L*、a*、b*）。',
@@ -51,9 +52,8 @@ export const zhCN: Texts<typeof en> = {
     bytesHint: '{count} 个字节（0 到 255），用逗号或空格分隔',
     others: '其他标量值',
     othersHint: '可选，JSON 格式：{example}',
-    loses: '如果此行设有存活时间（ttl），保存会将其清除：客户端无法读取它。',
-    losesRemote:
-      '如果此行设有存活时间（ttl），保存会将其清除。在 DingoDB 的节点上还会清除 table_data，因为读取它可能使节点崩溃。',
+    loses:
+      '如果此行有存活时间（ttl）或 table_data，保存会将其清除：DingoDB 不返回 ttl，而读取 table_data 可能使节点崩溃。',
     save: '保存',
   },
   search: {

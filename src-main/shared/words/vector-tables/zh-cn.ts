@@ -37,6 +37,11 @@ export const zhCN: Texts<typeof en> = {
   notANumber: '“{word}”不是数。请输入 0.5 或 -1e-3 这样的数，用逗号或空格分隔。',
   notScalars: '标量值应为 JSON 对象，每个名称都用双引号括起。',
   scalarsUnread: '未读取表 {table} 中的名称，因为这可能导致节点崩溃。请使用 ID，或在“数据”视图中允许读取。',
+  losesScalars: '未读取表 {table} 的标量值，此更改会使它们丢失。请先在“数据”视图中允许读取。',
+  expired: '该向量已过期，因此不会写入。',
+  unsafeExpiry:
+    '向量 {id} 设有过期时间，却缺少标量值或 tableData。读取它会使 DingoDB 4.0 的节点崩溃。请删除它的 expiresAtMs。',
+  wrongDetail: '此行的 "{member}" 无效。请按 "get" 输出的格式书写。',
   notARow: '“{words}”不是向量表的一行。请给出含有 "id" 和 "vector" 的 JSON 对象。',
   shortened: 'NumPy 省略了这个向量的一部分数，写成了“...”。请保存 vector.tolist() 的结果。',
   noVectorColumn:

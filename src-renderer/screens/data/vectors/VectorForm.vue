@@ -12,11 +12,13 @@ import {
   scalarCellsJson,
 } from '../../../../src-main/shared/row-files/vector-json'
 import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
+import { isDate } from '../../../../src-main/shared/timestamp'
 import { toApiError } from '../../../services/api-client'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { useSessionStore } from '../../../services/session-store'
 import { useVectorRowsStore } from '../../../services/vector-rows-store'
 import ActionButton from '../../../ui/ActionButton.vue'
+import { formatDateTime } from '../../../ui/format'
 import TextField from '../../../ui/TextField.vue'
 import { useUnsavedInput } from '../../../ui/unsaved-input'
 import ColourField from './ColourField.vue'
@@ -31,12 +33,13 @@ const emit = defineEmits<{ saved: [id: bigint]; cancel: [] }>()
 
 const EXAMPLE = '{"year": 1843}'
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const router = useRouter()
 const session = useSessionStore()
 const store = useVectorRowsStore()
 const words = useVectorWords()
-const isNew = row === undefined
+const opened = row
+const isNew = opened === undefined
 const nameKey = nameKeyOf((row ?? store.rows?.[0])?.scalars) ?? 'name'
 /** Unknown while the list has more pages. */
 const freeId = store.next === undefined ? (store.rows?.at(-1)?.id ?? 0n) + 1n : ''
@@ -67,11 +70,12 @@ async function send(write: (written: VectorRow) => Promise<void>): Promise<void>
   wasSent.value = true
   const [rowId, numbers, cells] = [id.value.value, values.value.value, others.value.value]
   if (rowId === undefined || numbers === undefined || cells === undefined || isSaving.value) return
-  const scalars = form.name === '' ? cells : { ...cells, [nameKey]: form.name }
+  const hasName = form.name !== '' || opened?.scalars?.[nameKey] === ''
+  const scalars = hasName ? { ...cells, [nameKey]: form.name } : cells
   isSaving.value = true
   error.value = undefined
   try {
-    await write({ id: rowId, values: numbers, scalars })
+    await write({ ...opened, id: rowId, values: numbers, scalars })
   } catch (thrown) {
     error.value = toApiError(thrown)
   } finally {
@@ -120,8 +124,9 @@ const watchWrite = () =>
       :hint="t('vectorData.form.othersHint', { example: EXAMPLE })"
       :error="shown(others.problem)"
     />
-    <p v-if="!isNew" class="small quiet">
-      {{ t(session.remote ? 'vectorData.form.losesRemote' : 'vectorData.form.loses') }}
+    <p v-if="!isNew && store.selected?.isPartial" class="small">{{ t('vectorData.form.loses') }}</p>
+    <p v-if="opened?.expiresAtMs !== undefined && isDate(opened.expiresAtMs)" class="small quiet">
+      {{ t('data.expires', { time: formatDateTime(opened.expiresAtMs, locale) }) }}
     </p>
     <ErrorCard v-if="error" :error />
     <div class="row wrap gap-2">

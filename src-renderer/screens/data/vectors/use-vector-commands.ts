@@ -44,12 +44,14 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
 
   async function remove(): Promise<void> {
     const { id } = store.selected ?? {}
-    const row = id === undefined ? undefined : await store.remove(tableId, id)
+    if (id === undefined) return
+    const { row, isPartial } = await store.remove(tableId, id)
     if (row === undefined) return
     deleted.value = row
     if (store.selected?.id === id) await select(undefined)
     const title = t('data.deleted.one', { key: vectorLabel(row) })
-    notice.value = { kind: 'undo', title, undo: () => void runAction(t('data.undo'), () => restore(row)) }
+    const text = isPartial ? t('vectorData.rows.undoLoses') : undefined
+    notice.value = { kind: 'undo', title, text, undo: () => void runAction(t('data.undo'), () => restore(row)) }
   }
 
   async function restore(row: VectorRow | undefined): Promise<void> {

@@ -6,6 +6,7 @@ import { colourRows } from '../../../../src-main/shared/colour-rows'
 import { COLOUR_INDEX } from '../../../../src-main/shared/colour-vector'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
+import { notice } from '../../../../src-renderer/services/notice'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
@@ -123,10 +124,34 @@ describe('the rows of a vector table', () => {
 
   it('are restored after a deletion', async () => {
     const tableData = { tableKey: Uint8Array.of(1), tableValue: Uint8Array.of(2) }
-    answer('vectors.delete', { row: { ...rows[0], tableData } })
+    const kept = { tableData, scalarTypes: { name: 'DATETIME' }, expiresAtMs: 5 }
+    answer('vectors.delete', { row: { ...rows[0], ...kept } })
     await open('/data/1?id=1')
     expect([await runCommand('data.delete'), await runCommand('data.undo')]).toEqual([true, true])
-    expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, tableData, replaces: false }])
+    expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, ...kept, replaces: false }])
+  })
+
+  it('keep an empty name and their time of expiry, without a warning', async () => {
+    const kept = { scalars: { name: '', weight: NaN }, expiresAtMs: Date.UTC(2031, 5, 5) }
+    answer('vectors.row', { row: { ...rows[0], ...kept }, isPartial: false })
+    await open('/data/1?id=1')
+    await runCommand('data.edit')
+    await flushPromises()
+    expect(screen.get('form').text()).toMatch(/Expires .*2031/)
+    expect(screen.get('form').text()).not.toContain('ttl')
+    await submit()
+    expect(asked['vectors.put']).toMatchObject([{ ...kept, replaces: true }])
+  })
+
+  it('of DingoDB say what saving and undoing cannot keep', async () => {
+    for (const procedure of ['vectors.row', 'vectors.delete']) answer(procedure, { row: rows[0], isPartial: true })
+    await open('/data/1?id=1')
+    await runCommand('data.edit')
+    await flushPromises()
+    expect(screen.get('form').text()).toMatch(/ttl.*table_data/)
+    await press('Cancel')
+    await runCommand('data.delete')
+    expect(notice.value).toMatchObject({ kind: 'undo', text: expect.stringMatching(/ttl.*table_data/) })
   })
 
   it('can be imported, as an empty table says', async () => {
