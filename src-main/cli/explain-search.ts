@@ -1,7 +1,7 @@
 // `search --explain`.
 import { counted } from '../shared/counted'
 import type { WatchedSearch, WatchedStep } from '../shared/model/watched-search'
-import { shortFloat } from '../shared/row-files/vector-json'
+import { shortFloat } from '../shared/short-float'
 import { printableLine } from '../shared/visible-text'
 import { textTable } from './shapes'
 

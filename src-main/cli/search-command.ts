@@ -1,12 +1,7 @@
 import type { ScalarCells, VectorRow } from '../shared/model/vector-row'
 import { WATCH_LIMITS } from '../shared/model/watched-search'
-import {
-  parseScalarWord,
-  parseVectorId,
-  parseVectorValues,
-  scalarCellsJson,
-  shortFloat,
-} from '../shared/row-files/vector-json'
+import { parseScalarWord, parseVectorId, parseVectorValues, scalarCellsJson } from '../shared/row-files/vector-json'
+import { shortFloat } from '../shared/short-float'
 import { SandboxError } from '../shared/sandbox-error'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import { MOST_NEAREST } from '../client/vectors/vector-reads'

@@ -104,6 +104,7 @@ describe('a vector keeps its types, table_data and time of expiry', () => {
 
   it('when put gets the output of get', async () => {
     const { stdout } = await run('get', '1', '--table', 'points')
+    expect(stdout).toContain('"weight":0.1,')
     expect(await run('put', stdout, '--table', 'points')).toMatchObject({ status: 0 })
     await expectUnchanged()
   })

@@ -3,11 +3,17 @@ import { noBytes } from '../../shared/bytes'
 import type { ScalarTypeName, VectorIndexDefinition } from '../../shared/model/vector-index'
 import { isBinaryIndex } from '../../shared/model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../../shared/model/vector-row'
+import { shortFloat } from '../../shared/short-float'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { ScalarField, VectorWithId, VectorWithIdSchema } from '../generated/dingodb/common_pb'
 import { ScalarFieldType, ValueType } from '../generated/dingodb/common_pb'
 import { enumName, enumValue } from './enums'
+
+function itemOfField({ data }: ScalarField): ScalarItem | [] {
+  if (data.case === 'intData') return BigInt(data.value)
+  return data.case === 'floatData' ? shortFloat(data.value) : (data.value ?? [])
+}
 
 /** A scalar value with one item is that item; any other is a list. */
 export function vectorRowOf({ id, vector, scalarData, tableData, sandbox }: VectorWithId): VectorRow {
@@ -17,7 +23,7 @@ export function vectorRowOf({ id, vector, scalarData, tableData, sandbox }: Vect
       : Float32Array.from(vector?.floatValues ?? [])
   const types: Array<readonly [string, ScalarTypeName]> = []
   const cells = Object.entries(scalarData?.scalarData ?? {}).map(([key, { fieldType, fields }]) => {
-    const items = fields.flatMap(({ data }) => (data.case === 'intData' ? BigInt(data.value) : (data.value ?? [])))
+    const items = fields.flatMap(itemOfField)
     if (fieldType !== typeOfItems(items)) types.push([key, enumName(ScalarFieldType, fieldType)])
     return [key, (items.length === 1 ? items[0] : undefined) ?? items] as const
   })

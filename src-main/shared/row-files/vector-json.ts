@@ -5,6 +5,7 @@ import { isBinaryIndex, isScalarTypeName } from '../model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../model/vector-row'
 import { checkRowId, checkRowValues, invalidVectorId } from '../model/vector-row'
 import { SandboxError } from '../sandbox-error'
+import { shortFloat } from '../short-float'
 import type { Text } from '../words/text'
 import { text } from '../words/text'
 import { shortWords } from './row-json'
@@ -157,15 +158,6 @@ export function parseScalarWord({ scalarSchema }: VectorIndexDefinition, key: st
   if (type === 'STRING' || type === 'DATETIME') return word
   if (/^(?:[Tt]rue|[Ff]alse)$/.test(word)) return word.toLowerCase() === 'true'
   return JSON_NUMBER.test(word) ? numberOf(word) : word
-}
-
-/** The shortest decimal number that gives the same 32 bits: 0.1 instead of 0.10000000149011612. */
-export function shortFloat(value: number): number {
-  for (let digits = 6; digits < 9; digits++) {
-    const short = Number(value.toPrecision(digits))
-    if (Math.fround(short) === value) return short
-  }
-  return Number(value.toPrecision(9))
 }
 
 /** As a list in JSON. */

@@ -1,7 +1,8 @@
 import type { VectorIndexDefinition } from '../../../../src-main/shared/model/vector-index'
 import type { ScalarCells, VectorRow } from '../../../../src-main/shared/model/vector-row'
 import { nameKeyOf } from '../../../../src-main/shared/model/vector-row'
-import { scalarCellJson, shortFloat } from '../../../../src-main/shared/row-files/vector-json'
+import { scalarCellJson } from '../../../../src-main/shared/row-files/vector-json'
+import { shortFloat } from '../../../../src-main/shared/short-float'
 
 /** A vector table, as its components need it. */
 export interface ShownVectors {

@@ -1,0 +1,8 @@
+/** The shortest decimal number that gives the same 32 bits: 0.1 instead of 0.10000000149011612. */
+export function shortFloat(value: number): number {
+  for (let digits = 6; digits < 9; digits++) {
+    const short = Number(value.toPrecision(digits))
+    if (Math.fround(short) === value) return short
+  }
+  return Number(value.toPrecision(9))
+}
