@@ -86,6 +86,24 @@ describe('the heat map of an own cluster', () => {
     expect((await map()).totals.keys.map(({ label }) => label)).toContain('3')
   })
 
+  it('does not count keys that a conflict, a lock or a condition has refused', async () => {
+    const { cluster, keys, advance, map } = await recorded()
+    const { kv, tables, transactions } = cluster.client
+    const ann = tables.keys(await cluster.run(tables.create({ name: 'accounts', namespace: 'x' }))).encode(bytes('ann'))
+    const ada = keys.encode(bytes('ada'))
+    const use = async () => {
+      const late = await transactions.begin()
+      await transactions.run((each) => each.put(ann, bytes('1')))
+      await late.put(ann, bytes('2'))
+      const insertion = () => transactions.run((each) => each.insert(ann, bytes('3')))
+      const refused = [await late.commit().catch(() => 'conflict'), await insertion().catch(() => 'exists')]
+      return [...refused, await kv.putIfAbsent(ada, bytes('1')), await kv.putIfAbsent(ada, bytes('2'))]
+    }
+    expect(await cluster.run(use())).toEqual(['conflict', 'exists', true, false])
+    await advance(2_000)
+    expect((await map()).totals.regions.map(({ count }) => count)).toEqual([1, 1])
+  })
+
   it('does not take searches for reads of the only vector that was read by its id', async () => {
     const { cluster, advance, map } = await recorded()
     const { vectors } = cluster.client

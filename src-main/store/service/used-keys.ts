@@ -20,7 +20,15 @@ interface WithKeys extends Keyed {
   readonly vectorIds?: readonly bigint[]
 }
 
-type Counter = (load: KeyLoad, range: KeyRange, request: WithKeys, response: WithKeys) => void
+/** The fields in which a response without an error says that it has refused keys. */
+interface WithRefusals extends WithKeys {
+  /** Of a prewrite, it is empty if keys exist already. */
+  readonly txnResult?: unknown
+  readonly keyState?: boolean
+  readonly keyStates?: readonly boolean[]
+}
+
+type Counter = (load: KeyLoad, range: KeyRange, request: WithKeys, response: WithRefusals) => void
 
 const keyOfVector = ({ start }: KeyRange, id: bigint) => vectorKey(start[0] ?? 0, partitionIdOf(start) ?? 0, id)
 
@@ -34,13 +42,22 @@ function countNamed(load: KeyLoad, range: KeyRange, message: WithKeys): void {
 }
 
 const countReturned: Counter = (load, range, _request, response) => countNamed(load, range, response)
+/** A client repeats a request that has met a lock, so its keys would count many times. */
+const countAccepted: Counter = (load, range, request, { txnResult }) => {
+  if (txnResult === undefined) countNamed(load, range, request)
+}
+const countSet: Counter = (load, range, { kv, kvs = [] }, { keyState, keyStates = [] }) => {
+  if (keyState === true) load.add(range, kv?.key)
+  for (const [at, { key }] of kvs.entries()) if (keyStates[at] === true) load.add(range, key)
+}
 const countOnce: Counter = (load, range) => load.add(range, undefined)
 
 /** A transaction's keys count at its prewrite. Locks, commits and clean-ups would count them again. */
 const counters: ReadonlyArray<readonly [RegExp, Counter]> = [
   [/DeleteRange$|^vectorSearch/, countOnce],
   [/^(?:kvScan(?:Begin|Continue)|txnScan$|vectorScanQuery)/, countReturned],
-  [/Get$|Put|CompareAndSet$|Delete$|^(?:txnPrewrite|vectorAdd|vectorBatchQuery)$/, countNamed],
+  [/PutIfAbsent$|CompareAndSet$/, countSet],
+  [/Get$|Put$|Delete$|^(?:txnPrewrite|vectorAdd|vectorBatchQuery)$/, countAccepted],
 ]
 
 /** Returns the function that counts the keys of a method's successful calls, for the heat map. */
