@@ -1,11 +1,15 @@
 import { useDocumentVisibility } from '@vueuse/core'
-import { computed, onActivated, onDeactivated, ref } from 'vue'
-import type { ComputedRef } from 'vue'
+import { computed, getCurrentInstance, onActivated, onDeactivated, ref } from 'vue'
+import type { ComponentInternalInstance, ComputedRef } from 'vue'
+
+const isInHiddenTab = (component: ComponentInternalInstance | null): boolean =>
+  component !== null && (component.isDeactivated || isInHiddenTab(component.parent))
 
 /** Whether the page and the component's tab are visible. Drawing and polling pause otherwise. */
 export function useInView(): ComputedRef<boolean> {
   const visibility = useDocumentVisibility()
-  const isActive = ref(true)
+  // The code or data of a component can arrive after the user has left its tab.
+  const isActive = ref(!isInHiddenTab(getCurrentInstance()))
   onActivated(() => (isActive.value = true))
   onDeactivated(() => (isActive.value = false))
   return computed(() => isActive.value && visibility.value === 'visible')
