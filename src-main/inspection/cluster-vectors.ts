@@ -143,7 +143,7 @@ export class ClusterVectors {
   async checkPut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
     const table = await this.#toChange(tableId, replaces)
     const { vectors } = this.#writer()
-    const present = await this.#wholeRow(table, row.id)
+    const present = await this.#rowToChange(table, row.id)
     if (present !== undefined && !replaces) {
       throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
     }
@@ -157,7 +157,7 @@ export class ClusterVectors {
   /** @returns the deleted row, for undo. @throws SandboxError INVALID_ARGUMENT as {@link checkPut} for replacing it */
   async delete(tableId: number, id: bigint): Promise<TimedVectorRow> {
     const table = await this.#toChange(tableId, true)
-    const row = await this.#wholeRow(table, id)
+    const row = await this.#rowToChange(table, id)
     const times = row && (await this.#change(({ vectors }) => vectors.delete(table, [id])))
     return { row, times, isPartial: this.#isPartial(table) }
   }
@@ -196,6 +196,11 @@ export class ClusterVectors {
 
   #wholeRow(table: VectorTable, id: bigint, client?: ClusterClient): Promise<VectorRow | undefined> {
     return this.#row(this.#isPartial(table) ? table : { ...table, withTableData: true }, id, {}, client)
+  }
+
+  /** It is timed because a change can fail here already. */
+  async #rowToChange(table: VectorTable, id: bigint): Promise<VectorRow | undefined> {
+    return (await this.#timedRead((client) => this.#wholeRow(table, id, client))).result
   }
 
   /** A scan also finds it in a table that is partitioned by hash. */

@@ -1,11 +1,14 @@
 import type { ClusterClient } from '../client/cluster-client'
 import { Stopwatch } from '../client/stopwatch'
 import type { RequestTimes } from '../shared/request-times'
+import type { ErrorDetail } from '../shared/sandbox-error'
+import { SandboxError } from '../shared/sandbox-error'
 
 /**
  * Runs a request of the user, and finds out where its time went.
  *
  * @param clock one that the debugger stops, if the client's does not
+ * @throws the errors of the request; with `details.times` if it has called the cluster
  */
 export async function timeRequest<Result>(
   client: ClusterClient,
@@ -14,6 +17,14 @@ export async function timeRequest<Result>(
 ): Promise<{ readonly result: Result; readonly times: RequestTimes }> {
   const stopwatch = new Stopwatch(clock)
   const timed = client.timed(stopwatch)
-  const result = await stopwatch.run(() => request(timed))
-  return { result, times: stopwatch.times }
+  try {
+    const result = await stopwatch.run(() => request(timed))
+    return { result, times: stopwatch.times }
+  } catch (thrown) {
+    if (stopwatch.calls === 0 || !SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
+    // A copy, because requests that wait for the same look-up share its error.
+    const { code, text, message, advice, cause } = thrown
+    const details = { ...thrown.details, times: stopwatch.times as unknown as ErrorDetail }
+    throw new SandboxError(code, text ?? message, { details, message, advice, cause })
+  }
 }

@@ -1,4 +1,5 @@
 import { threeFigures } from './number-format'
+import type { SerializedSandboxError } from './sandbox-error'
 import type { Sentences, Text } from './words/text'
 import { text } from './words/text'
 
@@ -60,6 +61,10 @@ export interface RequestTimes {
   /** The debugger paused the cluster meanwhile, so the times say nothing about speed. */
   readonly wasPaused: boolean
 }
+
+/** The times of a request that has failed; undefined if it was not timed, or has not reached the cluster. */
+export const timesOfError = ({ details }: SerializedSandboxError): RequestTimes | undefined =>
+  details['times'] as RequestTimes | undefined
 
 /** One piece of the bar. */
 export interface TimePart {

@@ -1,6 +1,9 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
 import type { RequestTimes } from '../../src-main/shared/request-times'
+import { timesOfError } from '../../src-main/shared/request-times'
+import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import { toApiError } from './api-client'
 import { useSessionStore } from './session-store'
 
 /** A request that the Data screen has made. */
@@ -9,6 +12,7 @@ export interface TimedRequest {
   readonly times: RequestTimes
   /** Identifies its row; undefined for the list. */
   readonly row: string | undefined
+  readonly hasFailed: boolean
 }
 type Kind = TimedRequest['kind']
 
@@ -21,27 +25,58 @@ export const useDataTimesStore = defineStore('dataTimes', () => {
   const requests = shallowRef<readonly TimedRequest[]>([])
   const chosen = ref<Kind>()
   const shown = computed(() => requests.value.find(({ kind }) => kind === chosen.value) ?? requests.value.at(-1))
+  /** Counts the tables that were opened. */
+  let opened = 0
 
   /** Keeps a request, and shows it unless the page has made it by itself. @param times undefined if nothing was measured */
-  function note(kind: Kind, times: RequestTimes | undefined, row?: string): void {
+  function note(kind: Kind, times: RequestTimes | undefined, row?: string, hasFailed = false): void {
     const before = shown.value
     const others = requests.value.filter((each) => each.kind !== kind && !(isChange(kind) && isChange(each.kind)))
-    const all = times === undefined ? others : [...others, { kind, times, row }]
+    const all = times === undefined ? others : [...others, { kind, times, row, hasFailed }]
     requests.value = all.sort((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind))
     // The page reads a row again after it has changed it, and the list also while a row is open.
     const followsChange = kind === 'read' && before !== undefined && isChange(before.kind) && before.row === row
     const isBehindRow = kind === 'list' && others.some((each) => each.kind === 'read')
-    if (times !== undefined && !followsChange && !isBehindRow) chosen.value = kind
+    if (times !== undefined && (hasFailed || !followsChange) && !isBehindRow) chosen.value = kind
+  }
+
+  /** Call it when a read has ended. Without an error, it does nothing. */
+  function noteError(kind: Kind, error: SerializedSandboxError | undefined, row?: string): void {
+    if (error !== undefined) note(kind, timesOfError(error), row, true)
+  }
+
+  /**
+   * Notes a change when it ends, unless another table is open by then.
+   *
+   * @param isDone false for an answer that refuses the change
+   * @throws the error of the request
+   */
+  async function noteChange<Answer extends { readonly times?: RequestTimes | undefined }>(
+    kind: 'write' | 'delete',
+    row: string,
+    request: Promise<Answer>,
+    isDone: (answer: Answer) => boolean = () => true,
+  ): Promise<Answer> {
+    const openedBefore = opened
+    try {
+      const answer = await request
+      if (opened === openedBefore) note(kind, answer.times, row, !isDone(answer))
+      return answer
+    } catch (thrown) {
+      if (opened === openedBefore) noteError(kind, toApiError(thrown), row)
+      throw thrown
+    }
   }
 
   /** For a row that is no longer shown. */
   const forgetRead = () => note('read', undefined)
 
   function clear(): void {
+    opened += 1
     requests.value = []
     chosen.value = undefined
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
-  return { requests, chosen, shown, note, forgetRead, clear }
+  return { requests, chosen, shown, note, noteError, noteChange, forgetRead, clear }
 })

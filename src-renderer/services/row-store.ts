@@ -79,7 +79,7 @@ export const useRowStore = defineStore('row', () => {
       shown.value = row
       timed.note('read', times, bytesToHex(key))
     })
-    if (error.value !== undefined) timed.forgetRead()
+    timed.noteError('read', error.value, bytesToHex(key))
   }
 
   /** Reads a row, and updates it in the list too. */
@@ -151,8 +151,8 @@ export const useRowStore = defineStore('row', () => {
     const selectedBefore = shownHex()
     const view = await client.keyspace.resolve.query({ key: input })
     const key = rawKey(view.bytes)
-    const { isSet, times } = await client.keyspace.compareAndSet.mutate({ key, ...wanted })
-    if (isSet) timed.note('write', times, bytesToHex(view.bytes))
+    const request = client.keyspace.compareAndSet.mutate({ key, ...wanted })
+    const { isSet } = await timed.noteChange('write', bytesToHex(view.bytes), request, (answer) => answer.isSet)
     const present = isSet ? undefined : await readPresent(key)
     await showChanged(view.bytes, selectedBefore)
     return { key: view, present }
@@ -166,14 +166,13 @@ export const useRowStore = defineStore('row', () => {
 
   /** @returns undoes the deletion, unless the row was written since or has expired */
   async function remove(key: Uint8Array): Promise<() => Promise<RestoreView['result']>> {
-    const { timestamp, times } = await client.keyspace.delete.mutate({ key: rawKey(key) })
-    timed.note('delete', times, bytesToHex(key))
+    const hex = bytesToHex(key)
+    const { timestamp } = await timed.noteChange('delete', hex, client.keyspace.delete.mutate({ key: rawKey(key) }))
     rows.remove(key)
     if (isShown(key)) clear()
     return async () => {
-      const restored = await client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
-      const { result } = restored
-      if (result === 'restored') timed.note('write', restored.times, bytesToHex(key))
+      const request = client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
+      const { result } = await timed.noteChange('write', hex, request, (answer) => answer.result === 'restored')
       // The change itself has succeeded.
       await (isShown(key) ? show(key) : read(key).catch(() => undefined))
       return result

@@ -38,6 +38,11 @@ export interface RegionRows extends RegionRange {
   readonly error: SerializedSandboxError | undefined
 }
 
+interface Scans {
+  readonly times: RequestTimes[]
+  readonly errors: SerializedSandboxError[]
+}
+
 /** A list of rows, grouped by region, that is read page by page. Regions whose leader does not answer are not read. */
 export const useRowsStore = defineStore('rows', () => {
   const client = useApiClient()
@@ -85,7 +90,7 @@ export const useRowsStore = defineStore('rows', () => {
     isLoading.value = true
     let found: readonly RegionRows[]
     let changesBefore: number
-    const scans: RequestTimes[] = []
+    const scans: Scans = { times: [], errors: [] }
     do {
       changesBefore = changes
       found = await readRows(before(), place, most, scans)
@@ -93,17 +98,18 @@ export const useRowsStore = defineStore('rows', () => {
     if (!isLatest()) return
     regions.value = found
     // Regions that are not adjacent need a scan each. The slowest one explains most of the wait.
-    const [slowest] = scans.sort((one, other) => other.totalMs - one.totalMs)
+    const [slowest] = scans.times.sort((one, other) => other.totalMs - one.totalMs)
     if (slowest !== undefined) timed.note('list', slowest)
+    timed.noteError('list', scans.errors[0])
     isLoading.value = false
   }
 
-  /** @param scans gets the times of each scan */
+  /** @param scans gets the outcome of each scan */
   async function readRows(
     before: readonly RegionRows[],
     place: number,
     most: number,
-    scans: RequestTimes[],
+    scans: Scans,
   ): Promise<readonly RegionRows[]> {
     const found = [...before]
     let missing = most
@@ -129,13 +135,15 @@ export const useRowsStore = defineStore('rows', () => {
           limit: Math.min(missing, MOST_PER_REQUEST),
         })
         addTables(page.tables)
-        scans.push(page.times)
+        scans.times.push(page.times)
         missing -= page.pairs.length
         at = addPage(found, at, last, page)
         regionsLeft -= regionCount
       } catch (thrown) {
         if (last === at) {
-          found[at] = { ...first, error: toApiError(thrown) }
+          const error = toApiError(thrown)
+          scans.errors.push(error)
+          found[at] = { ...first, error }
           at += 1
           regionsLeft -= 1
         } else isSingly = true

@@ -46,6 +46,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
       lacksScalars.value = page.lacksScalars
       timed.note('list', page.times)
     })
+    timed.noteError('list', listRequest.error.value)
   }
 
   /** Reads the first page. Keeps the old rows meanwhile. @param from the lowest id */
@@ -68,7 +69,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
         timed.note('read', times, String(id))
       })
     }
-    if (id === undefined || rowRequest.error.value !== undefined) timed.forgetRead()
+    if (id === undefined) timed.forgetRead()
+    else timed.noteError('read', rowRequest.error.value, String(id))
   }
 
   /** Shows a change without reading all pages again. */
@@ -82,8 +84,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /** @throws API errors; CLIENT_KEY_EXISTS without `replaces` */
   async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
-    const { times } = await vectors.put.mutate({ tableId, ...rowInput(row), replaces })
-    timed.note('write', times, String(row.id))
+    await timed.noteChange('write', String(row.id), vectors.put.mutate({ tableId, ...rowInput(row), replaces }))
     changed(tableId, row.id, row)
   }
 
@@ -95,8 +96,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /** @returns the deleted row. @throws API errors */
   async function remove(tableId: number, id: bigint): Promise<TimedVectorRow> {
-    const deleted = await vectors.delete.mutate({ tableId, id })
-    if (deleted.row !== undefined) timed.note('delete', deleted.times, String(id))
+    const deleted = await timed.noteChange('delete', String(id), vectors.delete.mutate({ tableId, id }))
     changed(tableId, id, undefined)
     return deleted
   }

@@ -3,6 +3,7 @@ import type { ClusterClient } from '../../src-main/client/cluster-client'
 import { timeRequest } from '../../src-main/inspection/time-request'
 import type { RequestTimes } from '../../src-main/shared/request-times'
 import { longestTimePart, timeSentence } from '../../src-main/shared/request-times'
+import { SandboxError } from '../../src-main/shared/sandbox-error'
 import { english } from '../../src-main/shared/words/text'
 import { keyOf } from '../support/raft-region'
 import { SteppedCluster } from '../support/stepped-cluster'
@@ -118,4 +119,18 @@ it('counts only the slowest of the prewrites that a transaction sends at the sam
   expect(times).toMatchObject({ calls: 4, parallelCalls: 1 })
   expect(longestTimePart(times)?.id).toBe('commit')
   expect(times.commitWaits.reduce((sum, { ms }) => sum + ms, 0)).toBeCloseTo(times.parts.commit ?? NaN)
+})
+
+it('adds the times to the error of a request that fails, and changes nothing else', async () => {
+  await slowDown('disk', { [leader]: 300, [one]: 300, [other]: 300 })
+  let original: SandboxError | undefined
+  const put = ({ kv }: ClusterClient) =>
+    kv.put(keyOf('key'), value, { timeoutMs: 100 }).catch((thrown: SandboxError) => Promise.reject((original = thrown)))
+  const error = await cluster.run(timeRequest(cluster.client, put).then(undefined, SandboxError.from))
+  expect(error).toBeInstanceOf(SandboxError)
+  const times = { totalMs: expect.closeTo(100, -1), parts: { retry: expect.closeTo(100, -1) } }
+  expect((error as SandboxError).serialize()).toMatchObject({
+    ...original!.serialize(),
+    details: { ...original!.details, times },
+  })
 })

@@ -3,7 +3,6 @@ import { useMediaQuery, watchDebounced } from '@vueuse/core'
 import { Plus, RotateCw, Timer } from '@lucide/vue'
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { KeySegment } from '../../../src-main/inspection/key-line'
 import { bytesToHex } from '../../../src-main/shared/hex'
 import { rangeContains } from '../../../src-main/shared/model/key-range'
 import { useKeyLineStore } from '../../services/key-line-store'
@@ -24,17 +23,16 @@ import { useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
 import { mayDiscardVisible } from '../../ui/unsaved-input'
 import { useDataAddress } from './data-address'
-import type { DataView } from './data-address'
 import DataTimes from './DataTimes.vue'
+import NewRow from './NewRow.vue'
 import NewTable from './new-table/NewTable.vue'
 import IncompleteTables from './IncompleteTables.vue'
-import { boundsOf, isOfSql, isTransactionalKeyView } from './key-ranges'
+import { boundsOf, isOfSql } from './key-ranges'
 import { provideDataCommands } from './data-commands'
 import KeyNames from './KeyNames.vue'
 import LockList from './LockList.vue'
 import type { MarkedRows } from './marked-rows'
 import RowDetail from './RowDetail.vue'
-import RowForm from './RowForm.vue'
 import RowsView from './RowsView.vue'
 import SelectedRows from './SelectedRows.vue'
 import StructureView from './StructureView.vue'
@@ -42,6 +40,7 @@ import TableDropdown from './TableDropdown.vue'
 import TableHeading from './TableHeading.vue'
 import TableMenu from './TableMenu.vue'
 import TryColours from './TryColours.vue'
+import { useDataViews } from './use-data-views'
 import { useMissingTable } from './use-missing-table'
 import { useRegions } from './use-regions'
 import { useRowList } from './use-row-list'
@@ -61,7 +60,7 @@ const row = useRowStore()
 const isInView = useInView()
 const isNarrow = useMediaQuery('(max-width: 1099px)')
 const address = useDataAddress()
-const { table, view: shownView, key, keyHex, regionId, openTable, change } = address
+const { table, key, keyHex, regionId, openTable, change } = address
 
 const tableId = computed(() => (typeof table.value === 'number' ? table.value : undefined))
 const regions = useRegions(() => tableId.value)
@@ -102,18 +101,7 @@ const regionOfKey = computed(() => {
   const selected = key.value
   return selected && line.segments.find((segment) => rangeContains(boundsOf(segment), selected))?.regionId
 })
-/** A saved cluster has no locks. */
-const canBeLocked = ({ startKey }: KeySegment) => !session.isSaved && isTransactionalKeyView(startKey)
-const views = computed(() => {
-  const offered: DataView[] = hasVectors.value ? ['rows', 'search'] : ['rows']
-  if (tableId.value !== undefined) offered.push('structure')
-  if (!hasVectors.value && regions.segments.value.some(canBeLocked)) offered.push('locks')
-  return offered.map((value) => ({ value, label: t(`data.view.${value}`) }))
-})
-const view = computed({
-  get: () => (shownView.value === 'search' && !hasVectors.value ? 'rows' : shownView.value),
-  set: (next) => void change({ view: next === 'rows' ? undefined : next }),
-})
+const { canBeLocked, views, view } = useDataViews(address, regions, hasVectors)
 
 const showsRows = computed(() => listed.value !== undefined && view.value === 'rows' && !isGone.value)
 /** Columns need the width while no row is selected. */
@@ -330,18 +318,15 @@ provideDataCommands({
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">
         <VectorAside v-if="vectors" :table="vectors" :can-write="canChangeTable" @close="isDrawerOpen = false" />
-        <template v-else-if="isAdding">
-          <h2 class="headline one-line">{{ t('data.addRow') }}</h2>
-          <LoadingNote v-if="hasColumns && !regions.detail.value" :text="t('data.loading')" />
-          <RowForm
-            v-else
-            :table-id
-            :columns="hasColumns ? regions.detail.value?.columns : undefined"
-            :is-transactional="tableId !== undefined && regions.segments.value.some(canBeLocked)"
-            @saved="saved"
-            @cancel="followKey"
-          />
-        </template>
+        <NewRow
+          v-else-if="isAdding"
+          :table-id
+          :regions
+          :has-columns
+          :is-transactional="tableId !== undefined && regions.segments.value.some(canBeLocked)"
+          @saved="saved"
+          @cancel="followKey"
+        />
         <SelectedRows v-else-if="selection.isSeveral.value" :rows="selection.rows.value" @close="close" />
         <RowDetail
           v-else-if="keyHex !== undefined"
@@ -354,7 +339,7 @@ provideDataCommands({
           @close="close"
         />
         <p v-else-if="!isEmpty" class="hint">{{ t('data.selectHint') }}</p>
-        <DataTimes v-if="!isAdding" />
+        <DataTimes :is-adding />
       </div>
     </template>
   </ScreenFrame>
@@ -406,9 +391,5 @@ provideDataCommands({
 
 .aside.narrow {
   padding-left: 0;
-}
-
-.aside > h2 {
-  padding-bottom: 14px;
 }
 </style>

@@ -7,15 +7,23 @@ import TimeBar from '../../services/TimeBar.vue'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 
 /** The bottom of the right column: where the time of the screen's latest requests went. */
+const { isAdding } = defineProps<{
+  /** Below the form of a new row, only a failed write is of interest. */
+  isAdding: boolean
+}>()
+
 const { t } = useI18n()
 const store = useDataTimesStore()
 const session = useSessionStore()
 const options = computed(() => store.requests.map(({ kind }) => ({ value: kind, label: t(`timeBar.request.${kind}`) })))
+const isWanted = computed(
+  () => !isAdding || store.requests.some(({ kind, hasFailed }) => kind === 'write' && hasFailed),
+)
 </script>
 
 <template>
   <!-- A file has no stores that take time. -->
-  <TimeBar v-if="store.shown && !session.neverChanges" class="data-times" :times="store.shown.times">
+  <TimeBar v-if="store.shown && isWanted && !session.neverChanges" class="data-times" :times="store.shown.times">
     <SegmentedControl
       v-if="options.length > 1"
       class="which"
@@ -25,6 +33,7 @@ const options = computed(() => store.requests.map(({ kind }) => ({ value: kind, 
       @update:model-value="store.chosen = $event"
     />
     <p v-else class="small quiet">{{ options[0]?.label }}</p>
+    <p v-if="store.shown.hasFailed" class="alarm">{{ t('timeBar.failed') }}</p>
   </TimeBar>
 </template>
 

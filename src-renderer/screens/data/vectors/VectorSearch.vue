@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { indexAnswers } from '../../../../src-main/shared/index-summary'
+import { timesOfError } from '../../../../src-main/shared/request-times'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import TimeBar from '../../../services/TimeBar.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
@@ -45,6 +46,7 @@ const { found, waitsFor, error, isLoading, run } = useVectorSearch(
 /** The results of an earlier query would look like those of a wrong one. */
 const isRefused = ref(false)
 watch([subject, count], () => (isRefused.value = false))
+const failedTimes = computed(() => error.value && timesOfError(error.value))
 const lacksDirection = computed(
   () => table.index.metric === 'cosine' && found.value?.values.every((each) => each === 0),
 )
@@ -84,7 +86,10 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
       <SearchForm :table :subject :count @search="search" @refuse="isRefused = true" />
       <p v-if="isRefused" class="quiet">{{ t('vectorData.search.hint') }}</p>
       <p v-else-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">{{ words.reason(error) }}</p>
-      <ErrorCard v-else-if="error" :error :retry="run" />
+      <template v-else-if="error">
+        <ErrorCard :error :retry="run" />
+        <TimeBar v-if="failedTimes" heading="h3" :times="failedTimes" />
+      </template>
       <div v-else-if="waitsFor" class="waiting canvas stack gap-2" role="status">
         <p class="bold">{{ t(`vectorData.search.waitsFor.${waitsFor}`) }}</p>
         <IndexList v-if="unready.length > 0" :regions :segments="unready" />

@@ -6,10 +6,11 @@ import { bytesToHex } from '../../../../src-main/shared/hex'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
-import { FakeApi } from '../../support/fake-api'
+import { apiError, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { keyBytes, segment } from '../../support/key-views'
 import { remoteSession } from '../../support/remote-session'
+import { timesOfParts } from '../../support/some-times'
 import { detail, table } from './some-tables'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
@@ -43,7 +44,85 @@ const bar = () => screen.get('aside .time-bar')
 const choices = () => screen.findAll('aside .time-bar label').map((label) => label.text())
 const chosen = () => bar().get('.chosen').text()
 
+function failsSlowly(procedure: string): void {
+  const details = { times: timesOfParts({ retry: 900 }) } as never
+  api.answers.set(procedure, () =>
+    Promise.reject(apiError({ code: 'RPC_DEADLINE_EXCEEDED', message: 'Late.', details })),
+  )
+}
+async function save(): Promise<void> {
+  await screen.get('aside form textarea').setValue('green')
+  await settled(screen.get('aside form').trigger('submit'))
+}
+
+describe('the times of a failed request', () => {
+  const failed = /This request failed.*Retries took 900 of 900 ms/s
+
+  it('are shown for a scan, until one succeeds', async () => {
+    const page = api.answers.get('keyspace.page')!
+    failsSlowly('keyspace.page')
+    await open()
+    expect(bar().text()).toMatch(failed)
+    api.answers.set('keyspace.page', page)
+    await settled(runCommand('data.reload'))
+    expect(bar().text()).not.toContain('failed')
+  })
+
+  it('are shown for the read of a row', async () => {
+    await open()
+    failsSlowly('keyspace.page')
+    await select('ada')
+    expect([chosen(), bar().text()]).toEqual(['Row read', expect.stringMatching(failed)])
+  })
+
+  it('are shown for a deletion', async () => {
+    await open()
+    await select('ada')
+    failsSlowly('keyspace.delete')
+    await settled(runCommand('data.delete'))
+    expect([chosen(), bar().text()]).toEqual(['Last delete', expect.stringMatching(failed)])
+  })
+
+  it('are shown below the form of a new row', async () => {
+    await open()
+    await settled(runCommand('data.add'))
+    expect(screen.find('.time-bar').exists()).toBe(false)
+    failsSlowly('keyspace.compareAndSet')
+    await screen.get('aside form input').setValue('eve')
+    await save()
+    expect([chosen(), bar().text()]).toEqual(['Last write', expect.stringMatching(failed)])
+  })
+
+  it.each([
+    ['has no times', () => Promise.reject(new Error('gone')), /^(?!.*Last write)/s],
+    ['finds another value', () => ({ isSet: false, times: timesOfParts({ commit: 7 }) }), /failed.*took 7/s],
+  ])('replace those of the write before if it %s', async (_how, answer, expected) => {
+    await open()
+    await select('ada')
+    await settled(runCommand('data.edit'))
+    await save()
+    api.answers.set('keyspace.compareAndSet', answer)
+    await settled(runCommand('data.edit'))
+    await screen.get('aside form textarea').setValue('red')
+    await settled(screen.get('aside form').trigger('submit'))
+    expect(bar().text()).toMatch(expected)
+  })
+})
+
 describe('the times in the right column of Data', () => {
+  it('are not those of a change that ends after another table was opened', async () => {
+    await open()
+    await select('ada')
+    let answer = (): void => undefined
+    const deleted = { timestamp: 1n, times: timesOfParts({ commit: 1 }) }
+    api.answers.set('keyspace.delete', () => new Promise((resolve) => (answer = () => resolve(deleted))))
+    const deletion = runCommand('data.delete')
+    await settled(api.router.push('/data/2'))
+    answer()
+    await settled(deletion)
+    expect(bar().text()).not.toContain('Last delete')
+  })
+
   it('follow what the user did last, and the earlier requests cost no call', async () => {
     await open()
     expect(bar().text()).toContain('List scan')
@@ -51,8 +130,7 @@ describe('the times in the right column of Data', () => {
     expect(chosen()).toBe('Row read')
 
     await settled(runCommand('data.edit'))
-    await screen.get('aside form textarea').setValue('green')
-    await settled(screen.get('aside form').trigger('submit'))
+    await save()
     expect(chosen()).toBe('Last write')
     expect(bar().text()).toContain('Commit took')
 

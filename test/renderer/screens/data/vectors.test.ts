@@ -8,7 +8,7 @@ import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { notice } from '../../../../src-renderer/services/notice'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
-import { closedSession, FakeApi } from '../../support/fake-api'
+import { apiError, closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { segment } from '../../support/key-views'
 import { timesOfParts } from '../../support/some-times'
@@ -176,6 +176,22 @@ describe('the rows of a vector table', () => {
     expect(asked['vectors.allowScalars']).toEqual([{ tableId: 1 }])
     expect(screen.find('.unread').exists()).toBe(false)
   })
+})
+
+it.each([
+  ['vectors.page', '/data/1'],
+  ['vectors.row', '/data/1?id=1'],
+  ['vectors.delete', '/data/1?id=1'],
+  ['vectors.search', '/data/1?view=search'],
+])('shows where the time went if %s fails', async (procedure, address) => {
+  const details = { times: timesOfParts({ retry: 900 }) } as never
+  api.answers.set(procedure, () =>
+    Promise.reject(apiError({ code: 'RPC_DEADLINE_EXCEEDED', message: 'Late.', details })),
+  )
+  await open(address)
+  if (procedure === 'vectors.delete') await runCommand('data.delete')
+  await flushPromises()
+  expect(screen.get('.time-bar').text()).toContain('Retries took 900 of 900 ms')
 })
 
 describe('a search', () => {

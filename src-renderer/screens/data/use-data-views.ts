@@ -1,0 +1,31 @@
+import { computed } from 'vue'
+import type { Ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { KeySegment } from '../../../src-main/inspection/key-line'
+import { useSessionStore } from '../../services/session-store'
+import type { DataView, useDataAddress } from './data-address'
+import { isTransactionalKeyView } from './key-ranges'
+import type { Regions } from './use-regions'
+
+/** The views that the open table has, and the chosen one. */
+export function useDataViews(
+  address: ReturnType<typeof useDataAddress>,
+  regions: Regions,
+  hasVectors: Readonly<Ref<boolean>>,
+) {
+  const { t } = useI18n()
+  const session = useSessionStore()
+  /** A saved cluster has no locks. */
+  const canBeLocked = ({ startKey }: KeySegment) => !session.isSaved && isTransactionalKeyView(startKey)
+  const views = computed(() => {
+    const offered: DataView[] = hasVectors.value ? ['rows', 'search'] : ['rows']
+    if (typeof address.table.value === 'number') offered.push('structure')
+    if (!hasVectors.value && regions.segments.value.some(canBeLocked)) offered.push('locks')
+    return offered.map((value) => ({ value, label: t(`data.view.${value}`) }))
+  })
+  const view = computed({
+    get: () => (address.view.value === 'search' && !hasVectors.value ? 'rows' : address.view.value),
+    set: (next) => void address.change({ view: next === 'rows' ? undefined : next }),
+  })
+  return { canBeLocked, views, view }
+}
