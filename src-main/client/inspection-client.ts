@@ -13,7 +13,7 @@ import type { CallOptions } from '../rpc/rpc-channel'
 import type { PlainFields } from '../rpc/messages/plain'
 import { messageOf } from '../rpc/messages/plain'
 import type { ClientCore, MapOptions } from './client-core'
-import { findJob, readJobs } from './read-jobs'
+import { findJob, readJobs, readJobsFrom } from './read-jobs'
 import type { OperationOptions } from './deadline'
 import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
 import { Budget, MEBIBYTE } from '../shared/budget'
@@ -148,6 +148,11 @@ export class InspectionClient {
     if (jobId === undefined) return readJobs(this.#core, finished ? MAX_FINISHED_JOBS : 0, deadline)
     const job = await findJob(this.#core, jobId, deadline)
     return job === undefined ? [] : [job]
+  }
+
+  /** The open jobs, and at most 1,000 finished ones from this id on. */
+  jobsFrom(firstId: number, options: OperationOptions = {}): Promise<readonly Job[]> {
+    return readJobsFrom(this.#core, firstId, MAX_FINISHED_JOBS, this.#core.deadline(options))
   }
 
   /** @param address announced server address, `host:port` */

@@ -35,6 +35,17 @@ export async function readJobs(core: ClientCore, finished: number, deadline: Dea
   return (await ask({ archiveStartId: newest[0] ?? 0n, archiveLimit: finished })).jobList.map(ownForm)
 }
 
+/** The open jobs, and at most `limit` finished ones from an id on. */
+export async function readJobsFrom(
+  core: ClientCore,
+  firstId: number,
+  limit: number,
+  deadline: Deadline,
+): Promise<Job[]> {
+  const request = { includeArchive: true, archiveStartId: firstId, archiveLimit: limit }
+  return (await core.ask(CoordinatorService.method.getJobList, request, deadline)).jobList.map(ownForm)
+}
+
 /** Finds a job, even one that has finished. */
 export async function findJob(core: ClientCore, jobId: number, deadline: Deadline): Promise<Job | undefined> {
   const request = { jobId, includeArchive: true, archiveLimit: 1 }

@@ -1,6 +1,7 @@
 import type { ClusterClient } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import { MAX_REGIONS_IN_ONE_ANSWER } from '../inspection/cluster-reader'
+import type { OwnChanges } from '../inspection/heat-map/heat-marks'
 import type { HeatRecording, HeatView } from '../inspection/heat-map/heat-view'
 import type { HourRecorder } from '../inspection/last-hour/hour-recorder'
 import { readRegionFacts } from '../inspection/region-facts'
@@ -13,8 +14,10 @@ const OWN_INTERVAL_MS = 1_000
 const REMOTE_INTERVAL_MS = 20_000
 const LARGE_INTERVAL_MS = 300_000
 /** Schedulers decide every five seconds. */
-const DECISIONS_TTL_MS = 2_000
+const CHANGES_TTL_MS = 2_000
 const OUTDATED_MS = 10_000
+/** As many as the coordinators keep. */
+const MOST_CHANGES = 1_000
 
 export interface ClusterHeatParts {
   readonly reader: ClusterReader
@@ -22,19 +25,23 @@ export interface ClusterHeatParts {
   readonly lastHour: Pick<HourRecorder, 'logGrowth'>
 }
 
-interface KnownDecisions {
+interface KnownChanges extends Omit<OwnChanges, 'transfers'> {
   readonly atMs: number
-  readonly decisions: HeatRecording['decisions']
+  /** All jobs before this one have finished. */
+  readonly nextJobId: number
 }
+
+const NO_CHANGES: KnownChanges = { atMs: -Infinity, nextJobId: 0, decisions: [], jobs: [] }
 
 /**
  * The heat map of the open cluster. It makes no extra calls to a remote cluster.
  *
- * Both methods throw CLUSTER_NOT_RUNNING without a cluster, and the client's errors if its regions were never read.
+ * `map` and `spot` throw CLUSTER_NOT_RUNNING without a cluster, and the client's errors if its regions were never read.
  */
 export class ClusterHeat {
   readonly #parts: ClusterHeatParts
-  readonly #decisions = new WeakMap<ClusterClient, KnownDecisions>()
+  readonly #changes = new WeakMap<ClusterClient, KnownChanges>()
+  readonly #transfers = new WeakMap<ClusterClient, OwnChanges['transfers']>()
   readonly #views = new WeakMap<ClusterClient, HeatView>()
 
   constructor(parts: ClusterHeatParts) {
@@ -44,14 +51,29 @@ export class ClusterHeat {
   async map(window: HeatWindow): Promise<HeatMap> {
     const recording = await this.#recording()
     if (recording === undefined) return this.#emptyMap(window)
-    const decisions = recording.source === 'own' ? await this.#readDecisions() : []
-    return (await this.#view()).map({ ...recording, decisions }, window)
+    const changes = recording.source === 'own' ? await this.#readChanges() : recording.changes
+    return (await this.#view()).map({ ...recording, changes }, window)
   }
 
   /** Undefined if there is no map. */
   async spot(query: HeatSpotQuery): Promise<HeatSpot | undefined> {
     const recording = await this.#recording()
     return recording && (await this.#view()).spot(recording, query)
+  }
+
+  /** Marks a transfer of which the coordinators know nothing, because the leader is asked directly. @throws as `transfer` */
+  async markTransfer(regionId: number, toStoreId: number, transfer: Promise<void>): Promise<void> {
+    const { reader } = this.#parts
+    const client = reader.client()
+    await transfer
+    const made = {
+      kind: 'transfer',
+      atMs: reader.clock.wallTimeMs(),
+      regionId,
+      toStoreId,
+      decision: undefined,
+    } as const
+    this.#transfers.set(client, [...(this.#transfers.get(client) ?? []), made].slice(-MOST_CHANGES))
   }
 
   async #view(): Promise<HeatView> {
@@ -69,30 +91,30 @@ export class ClusterHeat {
     if (columns !== undefined) {
       const known = await readRegionFacts(reader)
       const measures = ['writes', 'reads'] as const
-      return { source: 'own', measures, columns, known, usualIntervalMs: OWN_INTERVAL_MS, changes: [], decisions: [] }
+      return { source: 'own', measures, columns, known, usualIntervalMs: OWN_INTERVAL_MS, changes: [] }
     }
     const growth = lastHour.logGrowth()
     if (growth?.known === undefined) return undefined
     const { known, changes, history } = growth
     const usualIntervalMs = known.facts.length > MAX_REGIONS_IN_ONE_ANSWER ? LARGE_INTERVAL_MS : REMOTE_INTERVAL_MS
     const measures = ['entries'] as const
-    return { source: 'remote', measures, columns: history.columns, known, usualIntervalMs, changes, decisions: [] }
+    return { source: 'remote', measures, columns: history.columns, known, usualIntervalMs, changes }
   }
 
   /** A page that keeps asking gets the last ones at once, so that its map moves on while the coordinators do not answer. */
-  async #readDecisions(): Promise<HeatRecording['decisions']> {
+  async #readChanges(): Promise<OwnChanges> {
     const { reader } = this.#parts
     const [client, atMs] = [reader.client(), reader.clock.monotonicMs()]
-    const last = this.#decisions.get(client)
-    if (last !== undefined && atMs - last.atMs < DECISIONS_TTL_MS) return last.decisions
-    this.#decisions.set(client, { atMs, decisions: last?.decisions ?? [] })
-    const reading = client.scheduling
-      .read({ timeoutMs: DECISIONS_TTL_MS })
-      .then(({ decisions }) => this.#decisions.set(client, { atMs, decisions: decisions.map((each) => plainOf(each)) }))
-      // The next map tries again.
-      .catch(() => undefined)
-    if (last === undefined || atMs - last.atMs > OUTDATED_MS) await reading
-    return this.#decisions.get(client)?.decisions ?? []
+    const last = this.#changes.get(client) ?? NO_CHANGES
+    if (atMs - last.atMs >= CHANGES_TTL_MS) {
+      this.#changes.set(client, { ...last, atMs })
+      const reading = readOwnChanges(client, last)
+        .then((next) => this.#changes.set(client, { ...next, atMs }))
+        // The next map tries again.
+        .catch(() => undefined)
+      if (atMs - last.atMs > OUTDATED_MS) await reading
+    }
+    return { ...(this.#changes.get(client) ?? last), transfers: this.#transfers.get(client) ?? [] }
   }
 
   /** Also for a remote cluster before its first overview. */
@@ -108,10 +130,26 @@ export class ClusterHeat {
       measure: isComing ? 'entries' : measure,
       measures: isComing ? ['entries'] : [],
       ...{ fromMs: nowMs - spanMs, untilMs: nowMs, ageMs: undefined, intervalMs: REMOTE_INTERVAL_MS },
-      ...{ rows: [], groups: [], columns: [], cells: [], most: 0, marks: [] },
+      ...{ rows: [], endLabel: '', groups: [], columns: [], cells: [], most: 0, marks: [] },
       totals,
       judged: { fromMs: nowMs - spanMs, toMs: nowMs, isCurrent: false, totals },
       around: { wider: undefined, above: undefined, below: undefined },
     }
+  }
+}
+
+/** Reads only the jobs that may have changed since the last time. */
+async function readOwnChanges(client: ClusterClient, last: KnownChanges): Promise<Omit<KnownChanges, 'atMs'>> {
+  const options = { timeoutMs: CHANGES_TTL_MS }
+  const [{ decisions }, jobs] = await Promise.all([
+    client.scheduling.read(options),
+    client.inspection.jobsFrom(last.nextJobId, options),
+  ])
+  const openIds = jobs.flatMap(({ id, finishedAtMs }) => (finishedAtMs === undefined ? id : []))
+  const earlier = last.jobs.filter(({ id }) => id < last.nextJobId)
+  return {
+    decisions: decisions.map((each) => plainOf(each)),
+    jobs: [...earlier, ...jobs.filter(({ status }) => status === 'DONE')].slice(-MOST_CHANGES),
+    nextJobId: Math.min(...openIds, Math.max(last.nextJobId, ...jobs.map(({ id }) => id + 1))),
   }
 }

@@ -36,7 +36,7 @@ async function recorded(stores = 3) {
   await import('../../src-main/inspection/heat-map/heat-view')
   const map = (measure: HeatMeasure = 'writes', spanMs = 60_000) =>
     cluster.run(heat.map({ measure, spanMs, rows: 90, columns: 60 }))
-  return { cluster, keys, advance, map }
+  return { cluster, keys, advance, map, heat }
 }
 
 describe('the heat map of an own cluster', () => {
@@ -102,6 +102,37 @@ describe('the heat map of an own cluster', () => {
     expect(await cluster.run(use())).toEqual(['conflict', 'exists', true, false])
     await advance(2_000)
     expect((await map()).totals.regions.map(({ count }) => count)).toEqual([1, 1])
+  })
+
+  it('marks the changes that a user makes, each once and at its key', async () => {
+    const { cluster, keys, advance, map, heat } = await recorded(4)
+    const { kv, regions } = cluster.client
+    const [wait, key] = [{ wait: true }, keys.encode(bytes('t'))]
+    const marked = async (change: Promise<unknown>) => {
+      await cluster.run(change)
+      await advance(3_000)
+      // The page gets the changes of the last look at once.
+      await map()
+      await advance(1_000)
+      return map('writes', HOUR_MS)
+    }
+    const { regionId, storeIds, leaderId } = (await marked(kv.put(key, bytes('1')))).totals.regions[0]!
+    const [first = 0, second = 0] = storeIds.filter((storeId) => storeId !== leaderId)
+    const free = (await map()).totals.stores.find(({ storeId }) => !storeIds.includes(storeId))!.storeId
+    const childId = await cluster.run(regions.split(key, wait))
+    const split = await marked(regions.planTransfer(childId, first, wait))
+    expect(split.rows[split.marks[0]?.row ?? -1]?.label).toBe('t')
+    await marked(regions.merge(childId, regionId, wait))
+    await marked(heat.markTransfer(regionId, second, regions.transferLeadership(regionId, second)))
+    const { marks } = await marked(regions.setStores(regionId, [leaderId!, second, free], wait))
+    expect(marks.map((mark) => [mark.kind, mark.regionId, mark.toStoreId, mark.count, mark.decision])).toEqual([
+      ['split', regionId, undefined, 1, undefined],
+      ['transfer', childId, first, 1, undefined],
+      ['merge', childId, undefined, 1, undefined],
+      ['transfer', regionId, second, 1, undefined],
+      ['move', regionId, free, 1, undefined],
+    ])
+    expect(marks[2]?.row).toBe(marks[0]?.row)
   })
 
   it('does not take searches for reads of the only vector that was read by its id', async () => {

@@ -77,8 +77,12 @@ export const nodesRouter = router({
   /** Makes a store the leader of a region. */
   makeLeader: procedure
     .input(node.extend({ regionId: id }))
-    .mutation(({ ctx, input }) =>
-      ctx.session.running().client.regions.transferLeadership(input.regionId, input.nodeId),
+    .mutation(({ ctx, input: { regionId, nodeId } }) =>
+      ctx.heat.markTransfer(
+        regionId,
+        nodeId,
+        ctx.session.running().client.regions.transferLeadership(regionId, nodeId),
+      ),
     ),
   status: procedure.input(node).query(({ ctx, input }) => host(ctx).nodeStatus(input.nodeId)),
   disconnectLink: procedure

@@ -1,7 +1,10 @@
 import type { Decision } from '../../rpc/generated/sandbox/scheduling_pb'
 import type { Plain } from '../../rpc/messages/plain'
+import { compareBytes } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
 import type { HeatMark, HeatRow } from '../../shared/model/heat-map'
+import type { Job } from '../../shared/model/job'
+import { commandsOf } from '../../shared/model/job'
 import type { TableNames } from '../key-view'
 import { decisionView } from '../scheduling-view'
 import type { AxisPart } from './key-axis'
@@ -12,34 +15,67 @@ const MOST_MARKS = 200
 /** Changes that are closer than this share of the window would overlap. */
 const MARKS_ACROSS = 60
 
-/** Finds the keys of the schedulers' changes. Leaves out those of dropped tables. @param decisions oldest first */
-export function placeDecisions(
-  decisions: ReadonlyArray<Plain<Decision>>,
+/** A change of a region. Only splits and merges know their key. */
+export interface UnplacedChange extends Omit<PlacedChange, 'key'> {
+  readonly key?: string | undefined
+}
+
+/** The known changes of an own cluster. */
+export interface OwnChanges {
+  readonly decisions: ReadonlyArray<Plain<Decision>>
+  /** Those that have succeeded, whether a scheduler or a user began them. */
+  readonly jobs: readonly Job[]
+  /** Those that a leader was asked for directly, so they have no job. */
+  readonly transfers: readonly UnplacedChange[]
+}
+
+/** Finds the keys of the changes, oldest first. Leaves out those of dropped tables. */
+export function placeOwnChanges(
+  { decisions, jobs, transfers }: OwnChanges,
   axis: readonly AxisPart[],
   names: TableNames,
 ): PlacedChange[] {
-  const starts = new Map(decisions.length === 0 ? [] : axis.map(({ region, start }) => [region.entry.id, start]))
-  const splits = decisions.filter(({ change }) => change === 'split')
+  const byJob = new Map(jobs.map((job) => [job.id, changeOfJob(job)]))
+  for (const made of decisions) {
+    const decision = decisionView(made, names)
+    const { change: kind, regionId, atMs, toStoreId } = decision
+    const key = kind === 'split' ? bytesToHex(made.splitKey) : byJob.get(made.id)?.key
+    byJob.set(made.id, kind && { kind, atMs, key, regionId, toStoreId: toStoreId || undefined, decision })
+  }
+  const changes = [...byJob.values(), ...transfers].filter((change) => change !== undefined)
+  const starts = new Map(changes.length === 0 ? [] : axis.map(({ region, start }) => [region.entry.id, start]))
   const placed: PlacedChange[] = []
   // Newest first, so that a region which was merged since is found in its neighbour.
-  for (const made of [...decisions].reverse()) {
-    const decision = decisionView(made, names)
-    const { change: kind, regionId, targetRegionId, atMs, toStoreId } = decision
-    if (kind === undefined) continue
-    let key = kind === 'split' ? bytesToHex(made.splitKey) : starts.get(regionId)
-    if (kind === 'merge') {
-      // Schedulers only remove boundaries that they have made.
-      const split = splits.findLast((each) => each.id < made.id && isAbout(each, regionId))
-      key = split === undefined ? starts.get(targetRegionId) : bytesToHex(split.splitKey)
-      if (key !== undefined && !starts.has(regionId)) starts.set(regionId, key)
-    }
-    if (key !== undefined) placed.push({ kind, atMs, key, regionId, toStoreId: toStoreId || undefined, decision })
+  for (const change of changes.sort((left, right) => left.atMs - right.atMs).reverse()) {
+    const { kind, regionId, decision } = change
+    const key = change.key ?? starts.get(kind === 'merge' ? (decision?.targetRegionId ?? 0) : regionId)
+    if (key === undefined) continue
+    if (kind === 'merge' && !starts.has(regionId)) starts.set(regionId, key)
+    placed.push({ ...change, key })
   }
   return placed.reverse()
 }
 
-const isAbout = ({ regionId, targetRegionId }: Plain<Decision>, id: number): boolean =>
-  regionId === id || targetRegionId === id
+/** Undefined for jobs without a mark, such as one that only adds a replica. */
+function changeOfJob(job: Job): UnplacedChange | undefined {
+  const commands = commandsOf(job)
+  for (const command of commands) {
+    const made = { atMs: command.createdAtMs, regionId: command.regionId, toStoreId: undefined, decision: undefined }
+    if (command.type === 'CMD_SPLIT') return { ...made, kind: 'split', key: bytesToHex(command.key) }
+    if (command.type === 'CMD_TRANSFER_LEADER') return { ...made, kind: 'transfer', toStoreId: command.peer.storeId }
+    if (command.type === 'CMD_CREATE' && commands.some(({ type }) => type === 'CMD_DELETE')) {
+      return { ...made, kind: 'move', toStoreId: command.storeId }
+    }
+    if (command.type === 'CMD_MERGE' && command.source !== undefined) {
+      const { start, end } = command.source.range
+      // The last step checks that the target has the keys of both.
+      const both = job.steps.at(-1)?.[0]?.check?.range
+      const boundary = both !== undefined && compareBytes(both.start, start) === 0 ? end : start
+      return { ...made, kind: 'merge', regionId: command.sourceId, key: bytesToHex(boundary) }
+    }
+  }
+  return undefined
+}
 
 /** Groups the changes in a window, more coarsely until there are few enough. @param changes oldest first */
 export function heatMarks(

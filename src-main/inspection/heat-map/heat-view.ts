@@ -1,14 +1,13 @@
 import type { Clock } from '../../env'
 import { endOfTurn } from '../../env/end-of-turn'
 import { sortInSlices } from '../../env/in-slices'
-import type { Decision } from '../../rpc/generated/sandbox/scheduling_pb'
-import type { Plain } from '../../rpc/messages/plain'
 import { groupBy } from '../../shared/collections'
 import type { HeatMap, HeatMeasure, HeatSpot, HeatSpotQuery, HeatWindow } from '../../shared/model/heat-map'
 import { UNKNOWN_HEAT } from '../../shared/model/heat-map'
 import type { FactsOfMaps } from '../region-facts'
 import type { KeySample, RecordedColumn } from './heat-history'
-import { heatMarks, placeDecisions } from './heat-marks'
+import type { OwnChanges } from './heat-marks'
+import { heatMarks, placeOwnChanges } from './heat-marks'
 import type { RowLayout } from './heat-rows'
 import { keysAround, layOutRows, sampleWithin } from './heat-rows'
 import { heatTotals } from './heat-totals'
@@ -30,8 +29,7 @@ export interface HeatRecording {
   readonly known: FactsOfMaps
   /** Until there is a column. */
   readonly usualIntervalMs: number
-  readonly changes: readonly PlacedChange[]
-  readonly decisions: ReadonlyArray<Plain<Decision>>
+  readonly changes: readonly PlacedChange[] | OwnChanges
 }
 
 type ViewClock = Pick<Clock, 'atEndOfTurn' | 'wallTimeMs'>
@@ -78,12 +76,15 @@ export class HeatView {
     const recentMs = source === 'remote' && newest ? Math.max(1, newest.toMs - newest.fromMs) : RECENT_HEAT_MS
     const judged =
       window.untilMs === undefined ? await newestStretch(whole, recentMs, totalsSince) : { ...whole, isCurrent: false }
-    const changes = [...recording.changes, ...placeDecisions(recording.decisions, axis, names)]
+    const all = 'jobs' in recording.changes ? placeOwnChanges(recording.changes, axis, names) : recording.changes
+    // The coordinators also remember changes from before the cluster was opened.
+    const changes = all.filter(({ atMs }) => atMs >= (recording.columns[0]?.fromMs ?? fromMs))
     return {
       ...{ source, measure, measures, fromMs, untilMs, cells, totals, judged },
       ageMs: newest && Math.max(0, nowMs - newest.toMs),
       intervalMs: newest === undefined ? recording.usualIntervalMs : newest.toMs - newest.fromMs,
       rows: layout.rows,
+      endLabel: edgeLabel(regions.at(-1), 'end', names),
       groups: layout.groups,
       columns: joined.map(timesOf),
       most: cells.reduce((most, cell) => Math.max(most, cell), 0),

@@ -73,7 +73,7 @@ export interface HeatMark {
   readonly regionId: number
   /** The store that got the replica or the leadership. */
   readonly toStoreId: number | undefined
-  /** For `decisionSentence`. Undefined on remote clusters, which report neither the reason nor who made the change. */
+  /** For `decisionSentence`. Undefined if a user made the change, and on remote clusters, which do not report who did. */
   readonly decision: DecisionView | undefined
 }
 
@@ -152,6 +152,8 @@ export interface HeatMap {
   readonly intervalMs: number
   /** In key order. */
   readonly rows: readonly HeatRow[]
+  /** The key at which the last row ends, without the table; empty at the end of a table. */
+  readonly endLabel: string
   readonly groups: readonly HeatGroup[]
   /** Oldest first. */
   readonly columns: readonly HeatColumn[]

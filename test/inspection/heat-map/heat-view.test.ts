@@ -103,6 +103,27 @@ describe('the heat map', () => {
     expect((await world.map({ spanMs: 30_000 })).columns).toHaveLength(30)
   })
 
+  it('marks no change from before the recording, for which the map has no place', async () => {
+    const world = new HeatWorld(['m'])
+    await world.pass()
+    const change = {
+      kind: 'split',
+      key: bytesToHex(heatKey('m')),
+      regionId: 1,
+      toStoreId: 1,
+      decision: undefined,
+    } as const
+    const changes = [-30_000, 500].map((atMs) => ({ ...change, atMs }))
+    const window = { measure: 'writes', spanMs: 60_000, rows: 90, columns: 60 } as const
+    expect((await world.view.map({ ...world.recording, changes }, window)).marks).toMatchObject([{ atMs: 500 }])
+  })
+
+  it('names the key at which a zoomed map ends', async () => {
+    const world = new HeatWorld(['g', 'm'])
+    const keys = { start: bytesToHex(heatKey('g')), end: bytesToHex(heatKey('m')) }
+    expect((await world.map({ keys })).endLabel).toBe('m')
+  })
+
   it('groups thousands of changes, and counts them all', async () => {
     const world = new HeatWorld(upTo(89, 10).map(String))
     const changes = upTo(5_000).map((at) => {

@@ -72,7 +72,7 @@ export class HeatWorld {
   get recording(): HeatRecording {
     const { columns } = this.counts.history
     const known = this.#known!
-    return { source: 'own', measures: ['writes'], columns, known, usualIntervalMs: 1_000, changes: [], decisions: [] }
+    return { source: 'own', measures: ['writes'], columns, known, usualIntervalMs: 1_000, changes: [] }
   }
 
   map(window: Partial<HeatWindow> = {}) {

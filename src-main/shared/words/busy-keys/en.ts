@@ -67,9 +67,8 @@ export const en = {
   outside: 'This spot is now outside the map.',
   gone: 'No region contains these keys any more.',
   open: 'Open region {region} as it is now',
-  changes: { own: 'Changes by the schedulers', remote: 'Splits, merges and moves' },
+  changes: 'Splits, merges and moves',
   noChanges: 'None in this period.',
-  notYours: 'Splits, merges and moves that you make are not marked.',
   kind: { split: 'Split', merge: 'Merge', move: 'Replica moved', transfer: 'New leader' },
   change: {
     split: 'Region {region} was split.',

@@ -64,9 +64,8 @@ export const zhCN: Texts<typeof en> = {
   outside: '这个位置已不在图中。',
   gone: '已没有 Region 包含这些 key。',
   open: '查看 Region {region} 的现状',
-  changes: { own: '调度器所做的变更', remote: '分裂、合并与迁移' },
+  changes: '分裂、合并与迁移',
   noChanges: '这段时间内没有。',
-  notYours: '你手动发起的分裂、合并与迁移不会标出。',
   kind: { split: '分裂', merge: '合并', move: '副本迁移', transfer: '更换 leader' },
   change: {
     split: 'Region {region} 已分裂。',

@@ -8,6 +8,7 @@ import { USER_KEY_AT } from '../../../../src-main/shared/store-key'
 import { useApiClient } from '../../../services/api-client'
 import { runAction } from '../../../services/commands/run-command'
 import ActionButton from '../../../ui/ActionButton.vue'
+import { useInView } from '../../../ui/in-view'
 import { useRegionChangeStore } from '../../regions/change/region-change-store'
 import ReplicaDialog from '../../regions/change/ReplicaDialog.vue'
 import SplitDialog from '../../regions/change/SplitDialog.vue'
@@ -20,6 +21,7 @@ type Change = Extract<HeatAdvice, { region: unknown }>
 const { t } = useI18n()
 const client = useApiClient()
 const changes = useRegionChangeStore()
+const isInView = useInView()
 const change = computed(() => (advice !== undefined && 'region' in advice ? advice : undefined))
 /** The map continues to change while the dialog is open, so the dialog keeps the advice that was clicked. */
 const chosen = shallowRef<{ readonly change: Change; readonly detail: RegionDetail }>()
@@ -39,7 +41,7 @@ const open = (wanted: Change) =>
     chosen.value = { change: wanted, detail }
     // The dialogs fill their fields when they open.
     await nextTick()
-    isOpen.value = true
+    isOpen.value = isInView.value
   })
 </script>
 

@@ -17,6 +17,7 @@ import HeatVerdict from '../heat-advice/HeatVerdict.vue'
 import LoadPatterns from '../heat-advice/LoadPatterns.vue'
 import { HeatLayout } from './heat-layout'
 import { HeatMoves } from './heat-moves'
+import { isHeatZoomed } from './heat-view'
 import HeatAside from './HeatAside.vue'
 import HeatLegend from './HeatLegend.vue'
 import HeatPicture from './HeatPicture.vue'
@@ -32,9 +33,8 @@ const LEAST_WRITES = 30
 const { t, locale } = useI18n()
 const session = useSessionStore()
 const nowMs = useHostNowMs()
-const { map, top, error, load, measure, zoom, isZoomed, selected, spot, spotError, zoomTo, select } = useHeatMap(
-  () => minutes * 60_000,
-)
+const { map, top, error, load, measure, zoom, shownZoom, isZoomed, selected, spot, spotError, zoomTo, select } =
+  useHeatMap(() => minutes * 60_000)
 
 const layout = computed(() => map.value && new HeatLayout(map.value))
 const moves = computed(() => {
@@ -59,7 +59,7 @@ const buttons = computed(() => {
 })
 /** Why there is nothing to see. */
 const emptiness = computed(() => {
-  if (map.value === undefined || isZoomed.value || map.value.marks.length > 0) return undefined
+  if (map.value === undefined || isHeatZoomed(shownZoom.value) || map.value.marks.length > 0) return undefined
   const { measure: shown, totals, most, columns } = map.value
   if (shown === 'writes') return totals.count < LEAST_WRITES && !session.view?.writeLoad ? shown : undefined
   if (shown === 'entries' && columns.length === 0) return 'waiting'
@@ -79,7 +79,7 @@ const age = (ms: number) => formatAge(ms, locale.value)
         <p class="quiet">{{ t('busyKeys.question') }}</p>
         <LoadPatterns />
       </div>
-      <HeatVerdict :map :is-zoomed="zoom.keys !== undefined" />
+      <HeatVerdict :map :is-zoomed="shownZoom.keys !== undefined" />
     </header>
     <div class="map shrinkable">
       <TableTwin :label="t('busyKeys.title')">
@@ -106,7 +106,7 @@ const age = (ms: number) => formatAge(ms, locale.value)
           </div>
         </template>
         <template #picture>
-          <HeatPicture :layout :moves :top :zoom :selected @zoom="zoomTo" @select="select">
+          <HeatPicture :layout :moves :top :zoom="shownZoom" :selected @zoom="zoomTo" @select="select">
             <EmptyState
               v-if="emptiness"
               class="invitation"
@@ -123,7 +123,7 @@ const age = (ms: number) => formatAge(ms, locale.value)
       <ErrorCard v-if="error" :error :retry="load" />
       <ErrorCard v-else-if="spotError" :error="spotError" />
     </div>
-    <HeatAside :layout :selected :spot="spotError ? undefined : spot" @select="select">
+    <HeatAside :layout :selected="spot?.query" :spot="spotError ? undefined : spot?.figures" @select="select">
       <p v-if="map.source === 'remote'" class="note small">
         {{ t('busyKeys.remote', { interval: age(map.intervalMs) }) }}
         {{ map.ageMs === undefined ? '' : t('busyKeys.age', { age: age(map.ageMs) }) }}

@@ -91,7 +91,7 @@ const isOwn = computed(() => layout.map.source === 'own')
     <p class="quiet small mouse">{{ t('busyKeys.mouse') }}</p>
     <p class="quiet small touch">{{ t('busyKeys.touch') }}</p>
     <section class="stack gap-2">
-      <h3>{{ t(`busyKeys.changes.${isOwn ? 'own' : 'remote'}`) }}</h3>
+      <h3>{{ t('busyKeys.changes') }}</h3>
       <p v-if="marks.length === 0" class="quiet small">{{ t('busyKeys.noChanges') }}</p>
       <ul v-else class="changes scroll">
         <li v-for="mark in marks" :key="`${mark.kind} ${mark.atMs} ${mark.regionId}`">
@@ -101,7 +101,6 @@ const isOwn = computed(() => layout.map.source === 'own')
           </button>
         </li>
       </ul>
-      <p v-if="isOwn" class="quiet small">{{ t('busyKeys.notYours') }}</p>
     </section>
   </div>
 </template>

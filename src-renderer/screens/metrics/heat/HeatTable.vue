@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
 import { formatTime } from '../../../ui/format'
@@ -17,9 +17,9 @@ const { t, locale } = useI18n()
 const words = useHeatWords()
 const figure = (value: number) => (value >= 0 ? words.figure(value) : t('busyKeys.unknown'))
 
-const rows = computed(() => {
+const inKeyOrder = computed(() => {
   const { map } = layout
-  const inKeyOrder = map.rows.map(({ start }, row) => {
+  return map.rows.map(({ start }, row) => {
     const values = map.columns.map((_column, column) => layout.value(row, column))
     let [sum, knownMs] = [0, 0]
     for (const [column, { fromMs, toMs }] of map.columns.entries()) {
@@ -42,8 +42,20 @@ const rows = computed(() => {
       ],
     }
   })
-  return inKeyOrder.sort((one, other) => other.average - one.average)
 })
+
+/** A row that moves loses the focus, and under an even load they all change places every second. */
+const hasFocus = ref(false)
+const rows = computed<typeof inKeyOrder.value>((last = []) => {
+  const places = new Map(hasFocus.value ? last.map(({ start }, at) => [start, at]) : [])
+  const placeOf = ({ start }: { start: string }) => places.get(start) ?? places.size
+  return inKeyOrder.value.toSorted((one, other) => placeOf(one) - placeOf(other) || other.average - one.average)
+})
+
+/** A click on another row must not reorder them between its press and release. */
+function leave({ currentTarget, relatedTarget }: FocusEvent): void {
+  hasFocus.value = relatedTarget instanceof Node && (currentTarget as Node).contains(relatedTarget)
+}
 </script>
 
 <template>
@@ -57,7 +69,7 @@ const rows = computed(() => {
           <th v-for="head in HEADS" :key="head" class="quiet small" scope="col">{{ t(`busyKeys.head.${head}`) }}</th>
         </tr>
       </thead>
-      <tbody>
+      <tbody @focusin="hasFocus = true" @focusout="leave">
         <tr v-for="{ start, spot, table, keys, rest } in rows" :key="start">
           <td class="breaks">{{ table }}</td>
           <th scope="row">

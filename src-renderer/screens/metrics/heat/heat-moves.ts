@@ -1,6 +1,6 @@
 import type { HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
 import type { HeatBox, HeatLayout } from './heat-layout'
-import { keysOfRows, spotOfCell, untilOrLive } from './heat-view'
+import { keysOfRows, limitSpan, spotOfCell, untilOrLive } from './heat-view'
 import type { HeatZoom } from './heat-view'
 
 /** Each move returns the next zoom, or undefined if it leads nowhere. */
@@ -49,7 +49,7 @@ export class HeatMoves {
 
   /** Multiplies the shown time. The moment at `x` stays where it is. */
   stretch(factor: number, x: number): HeatZoom {
-    const spanMs = this.#layout.spanMs * factor
+    const spanMs = limitSpan(this.#layout.spanMs * factor)
     const untilMs = untilOrLive(this.#layout.timeAt(x) + (1 - x) * spanMs, this.#newestMs)
     return { ...this.#zoom, spanMs, untilMs }
   }
@@ -57,8 +57,9 @@ export class HeatMoves {
   /** Shows a rectangle. One that reaches the right edge stays live. */
   into({ left, right, top, bottom }: HeatBox): HeatZoom {
     const layout = this.#layout
+    const [first, last] = [layout.rowAt(top), layout.rowAt(bottom)]
     return {
-      keys: keysOfRows(layout.map, layout.rowAt(top), layout.rowAt(bottom)),
+      keys: last - first === layout.map.rows.length - 1 ? this.#zoom.keys : keysOfRows(layout.map, first, last),
       spanMs: (right - left) * layout.spanMs,
       untilMs: right > 0.97 ? this.#zoom.untilMs : layout.timeAt(right),
     }

@@ -19,7 +19,12 @@ const KEY = '((?:[0-9a-f]{2})*)'
 const TIME = '(\\d{1,15})'
 const match = (word: unknown, ...parts: readonly string[]) =>
   typeof word === 'string' ? new RegExp(`^${parts.join('-')}$`).exec(word)?.slice(1) : undefined
-const limitSpan = (spanMs: number) => Math.round(Math.min(MOST_SPAN_MS, Math.max(LEAST_SPAN_MS, spanMs)))
+
+/** The nearest time span that a map can have. */
+export const limitSpan = (spanMs: number): number => Math.round(Math.min(MOST_SPAN_MS, Math.max(LEAST_SPAN_MS, spanMs)))
+
+/** Whether the map differs from all keys in the latest period. */
+export const isHeatZoomed = (zoom: HeatZoom): boolean => Object.values(zoom).some((field) => field !== undefined)
 
 /** Ignores invalid fields. */
 export function heatZoomOf(query: LocationQuery): HeatZoom {

@@ -8,14 +8,14 @@ import { LatestRequest } from '../../../services/latest-request'
 import { useSessionStore } from '../../../services/session-store'
 import { useInView } from '../../../ui/in-view'
 import { heatScaleTop } from './heat-scale'
-import { heatZoomFields, heatZoomOf, parseSpotWord, spotWord } from './heat-view'
+import { heatZoomFields, heatZoomOf, isHeatZoomed, parseSpotWord, spotWord } from './heat-view'
 import type { HeatField, HeatZoom } from './heat-view'
 
 /** The same for all sizes of the window, so that a link shows the same rows everywhere. */
 const ROWS = 120
 const COLUMNS = 120
 
-/** Reads the map and the spot that the address asks for, and keeps the map current while it is visible. */
+/** Reads the map and the spot that the address asks for, and keeps them current while they are visible. */
 export function useHeatMap(periodMs: () => number) {
   const route = useRoute()
   const client = useApiClient()
@@ -24,7 +24,10 @@ export function useHeatMap(periodMs: () => number) {
   const change = useQueryChange<HeatField>('metrics')
   const [mapRequest, spotRequest] = [new LatestRequest(), new LatestRequest()]
   const map = shallowRef<HeatMap>()
-  const spot = shallowRef<HeatSpot>()
+  /** Of `map`. The address changes before the answer arrives. */
+  const shownZoom = shallowRef<HeatZoom>({})
+  /** With its query, for the same reason. */
+  const spot = shallowRef<{ readonly query: HeatSpotQuery; readonly figures: HeatSpot | undefined }>()
   const top = ref(1)
 
   const zoom = computed(() => heatZoomOf(route.query))
@@ -38,31 +41,36 @@ export function useHeatMap(periodMs: () => number) {
     return { measure: measure.value, keys, spanMs, untilMs, rows: ROWS, columns: COLUMNS }
   })
 
-  const load = () =>
-    mapRequest.load(client.inspection.heatMap.query(asked.value), (answer) => {
+  function load(): Promise<void> {
+    const wanted = zoom.value
+    return mapRequest.load(client.inspection.heatMap.query(asked.value), (answer) => {
       top.value = heatScaleTop(answer, map.value && top.value)
       map.value = answer
+      shownZoom.value = wanted
     })
-  watch([() => JSON.stringify(asked.value), isInView], () => void (isInView.value && load()), { immediate: true })
-  useIntervalFn(
-    () => void (isInView.value && !mapRequest.isLoading.value && zoom.value.untilMs === undefined && load()),
-    () => (session.remote === undefined ? 1_000 : 3_000),
-  )
+  }
 
-  watch(
-    () => route.query['spot'],
-    () => {
-      if (selected.value !== undefined) {
-        void spotRequest.load(client.inspection.heatSpot.query(selected.value), (answer) => (spot.value = answer))
-        return
-      }
+  function loadSpot(): void {
+    const query = selected.value
+    if (query === undefined) {
       spotRequest.forget()
       spot.value = undefined
-    },
-    { immediate: true },
-  )
+    } else
+      void spotRequest.load(client.inspection.heatSpot.query(query), (figures) => (spot.value = { query, figures }))
+  }
 
-  const isZoomed = computed(() => Object.values(zoom.value).some((field) => field !== undefined))
+  function refresh(): void {
+    if (!isInView.value) return
+    if (!mapRequest.isLoading.value && zoom.value.untilMs === undefined) void load()
+    // Its load is that of the past, but its keys can get another region.
+    if (!spotRequest.isLoading.value) loadSpot()
+  }
+
+  watch([() => JSON.stringify(asked.value), isInView], () => void (isInView.value && load()), { immediate: true })
+  watch(() => route.query['spot'], loadSpot, { immediate: true })
+  useIntervalFn(refresh, () => (session.remote === undefined ? 1_000 : 3_000))
+
+  const isZoomed = computed(() => isHeatZoomed(zoom.value))
   return {
     map,
     top,
@@ -70,6 +78,7 @@ export function useHeatMap(periodMs: () => number) {
     load,
     measure,
     zoom,
+    shownZoom,
     isZoomed,
     selected,
     spot,

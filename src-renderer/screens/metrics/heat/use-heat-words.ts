@@ -41,7 +41,9 @@ export function useHeatWords() {
     keysOfRow(map: HeatMap, row: number): string {
       const { label: from = '', isHotKey = false, regionId = 0, regionCount = 1 } = map.rows[row] ?? {}
       if (isHotKey) return t('busyKeys.oneKey', { key: from })
-      const to = groupOf(map, row) === groupOf(map, row + 1) ? (map.rows[row + 1]?.label ?? '') : ''
+      const group = groupOf(map, row)
+      const end = row === map.rows.length - 1 && group?.tableCount === 1 ? map.endLabel : ''
+      const to = group === groupOf(map, row + 1) ? (map.rows[row + 1]?.label ?? '') : end
       // Partitions by hash have no boundaries to name.
       return from === '' && to === '' ? regions(regionId, regionCount) : keysText({ from, to }, 'short')
     },

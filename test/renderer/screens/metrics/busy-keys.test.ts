@@ -1,10 +1,12 @@
 import { flushPromises, mount } from '@vue/test-utils'
-import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { HeatMap, HeatSpot } from '../../../../src-main/shared/model/heat-map'
 import BusyKeys from '../../../../src-renderer/screens/metrics/heat/BusyKeys.vue'
 import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat/heat-layout'
 import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat/heat-scale'
+import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { someHeatTotals } from '../../../support/some-heat-totals'
+import { someOverview } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
 
 const hex = (number: number) => number.toString(16).padStart(4, '0')
@@ -18,6 +20,7 @@ const someMap = (changes: Partial<HeatMap> = {}): HeatMap => ({
   ...{ source: 'own', measure: 'writes', measures: ['writes', 'reads'] },
   ...{ fromMs: 40_000, untilMs: 100_000, ageMs: 0, intervalMs: 30_000 },
   rows: rowsOf(4),
+  endLabel: '',
   groups: [{ tableName: 'people', tableCount: 1, firstRow: 0, rowCount: 4 }],
   columns: [
     { fromMs: 40_000, toMs: 70_000 },
@@ -47,6 +50,7 @@ async function open(map = someMap(), query = '') {
   await door.router.push(`/metrics?view=keys${query}`)
   const global = { plugins: [door.plugin()] }
   const screen = mount(BusyKeys, { props: { minutes: 1 }, global, attachTo: document.body })
+  onTestFinished(() => screen.unmount())
   await flushPromises()
   const cells = screen.get<HTMLElement>('[role=application]')
   vi.spyOn(cells.element, 'getBoundingClientRect').mockReturnValue(new DOMRect(0, 0, 100, 100))
@@ -70,7 +74,79 @@ async function open(map = someMap(), query = '') {
 }
 const asked = (procedure: string) => door.calls.findLast((call) => call.procedure === procedure)?.input
 
+const noAnswer = () => new Promise(() => undefined)
+
+/** Call it before `open`. @returns lets the page ask again */
+function fakePolling(): () => Promise<void> {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  return async () => {
+    vi.advanceTimersByTime(1_000)
+    await flushPromises()
+  }
+}
+
 describe('heat map', () => {
+  it('does not show the figures of a spot with the time of the next one', async () => {
+    const { screen, send } = await open(someMap(), '&spot=0002-0003-70000-100000')
+    const before = screen.get('.spot').text()
+    door.answers.set('inspection.heatSpot', noAnswer)
+    await send('keydown', { key: 'ArrowLeft' })
+    expect(asked('inspection.heatSpot')).toMatchObject({ toMs: 70_000 })
+    expect(screen.get('.spot').text()).toBe(before)
+  })
+
+  it.each(['', '&until=100000'])('offers the new region of a selected spot after a split%s', async (until) => {
+    const poll = fakePolling()
+    const { screen } = await open(someMap(), `&spot=0002-0003-70000-100000${until}`)
+    door.answers.set('inspection.heatSpot', () => ({ ...spot, regionId: 80_009 }))
+    await poll()
+    expect(screen.get('.spot').text()).toContain('Open region 80009 as it is now')
+  })
+
+  it('does not judge a part of the keys as all of them while it waits for the whole map', async () => {
+    const judged = { ...someMap().judged, totals: someHeatTotals([[900, [1, 2, 3]]], { regionCount: 4 }) }
+    const { screen, click } = await open(someMap({ judged }), '&keys=0000-0004')
+    useOverviewStore(door.pinia).receive(someOverview([]))
+    door.answers.set('inspection.heatMap', noAnswer)
+    await click('Show everything')
+    expect(screen.get('.verdict').text()).toMatch(/writes in view.*Show all keys to get advice/s)
+  })
+
+  it('zooms only in time if the dragged rectangle has all rows', async () => {
+    const { point } = await open()
+    await point('down', 50, 0)
+    await point('move', 100, 100)
+    await point('up', 100, 100)
+    expect(door.router.currentRoute.value.query).toEqual({ view: 'keys', span: '30000' })
+  })
+
+  it('does not move in time when the wheel cannot zoom in any further', async () => {
+    const { cells, send } = await open(someMap({ fromMs: 90_000 }), '&span=10000')
+    cells.element.focus()
+    await send('wheel', { shiftKey: true, deltaX: 0, deltaY: -100, deltaMode: 0, clientX: 20, clientY: 0 })
+    expect(door.router.currentRoute.value.query).toEqual({ view: 'keys', span: '10000' })
+  })
+
+  it('does not say that the last row of a zoomed map reaches the end of its table', async () => {
+    const { screen } = await open(someMap({ endLabel: 'k4' }), '&keys=0000-0004')
+    await screen.get('input[value=table]').setValue()
+    expect(screen.findAll('tbody th').map((keys) => keys.text())).toContain('k3 to k4')
+  })
+
+  it('keeps the order of the table while it has the focus', async () => {
+    const poll = fakePolling()
+    const { screen } = await open()
+    await screen.get('input[value=table]').setValue()
+    const first = screen.get('tbody button')
+    await first.trigger('focusin')
+    door.answers.set('inspection.heatMap', () => someMap({ cells: [90, 90, 0, 0, 7, 7, 1, 1] }))
+    await poll()
+    expect(screen.get('tbody tr').text()).toMatch(/R80003\s*7/)
+    await first.trigger('focusout')
+    expect(screen.get('tbody tr').text()).toContain('R80001')
+  })
+
   it('shows the figures of a clicked spot, and opens its region', async () => {
     const { screen, point, click } = await open()
     await point('down', 80, 60)
@@ -144,7 +220,7 @@ describe('heat map', () => {
     const rows = screen.findAll('tbody tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))
     expect(rows.map((row) => row.slice(1, 6))).toEqual([
       ['k2 to k3', 'R80003', '80', '50', '80'],
-      [expect.stringContaining('k3'), 'R80004', '1', '1', '1'],
+      ['from k3', 'R80004', '1', '1', '1'],
       ['before k1', 'R80001', '0', '0', '0'],
       ['k1 to k2', 'R80002', 'Unknown', 'Unknown', 'Unknown'],
     ])
@@ -160,13 +236,12 @@ describe('heat map', () => {
     expect(screen.get('.changes').text()).toContain('Region 80003 was split.')
   })
 
-  it('explains a selected mark, and says whose changes are marked', async () => {
+  it('explains a selected mark', async () => {
     const marks = [
       { kind: 'split', atMs: 80_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
     ] as const
     const { screen } = await open(someMap({ marks }), '&spot=0002-0003-70000-100000')
     expect(screen.get('.spot').text()).toContain('Region 80003 was split.')
-    expect(screen.text()).toContain('Changes by the schedulers')
   })
 
   it('says when the selected spot has left the map', async () => {

@@ -1,7 +1,9 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
 import { beforeEach, expect, it } from 'vitest'
+import { h, KeepAlive, ref } from 'vue'
 import type { HeatMap, HeatTotals } from '../../../../src-main/shared/model/heat-map'
+import AdviceButton from '../../../../src-renderer/screens/metrics/heat-advice/AdviceButton.vue'
 import HeatVerdict from '../../../../src-renderer/screens/metrics/heat-advice/HeatVerdict.vue'
 import LoadPatterns from '../../../../src-renderer/screens/metrics/heat-advice/LoadPatterns.vue'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
@@ -81,6 +83,22 @@ it('opens the split at the key that halves the load, and keeps it while the map 
     regionId: 80_001,
     key: { hex: '616461' },
   })
+})
+
+it('opens no dialog over another screen', async () => {
+  let answer = (): void => undefined
+  const detail = someDetail({}, [someFields()])
+  api.answers.set('inspection.regionDetail', () => new Promise((resolve) => (answer = () => resolve(detail))))
+  const isShown = ref(true)
+  const advice = { kind: 'split', region: hotRange.regions[0]! } as const
+  const page = () => h(KeepAlive, isShown.value ? h(AdviceButton, { advice }) : h('p'))
+  shown = mount(page, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  await click('Split …')
+  isShown.value = false
+  await flushPromises()
+  answer()
+  await flushPromises()
+  expect(document.querySelector('[role=dialog]')).toBeNull()
 })
 
 it('does not promise that a split helps a remote cluster, and offers no change while that is read-only', async () => {
