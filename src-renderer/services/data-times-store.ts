@@ -37,7 +37,8 @@ export const useDataTimesStore = defineStore('dataTimes', () => {
     // The page reads a row again after it has changed it, and the list also while a row is open.
     const followsChange = kind === 'read' && before !== undefined && isChange(before.kind) && before.row === row
     const isBehindRow = kind === 'list' && others.some((each) => each.kind === 'read')
-    if (times !== undefined && (hasFailed || !followsChange) && !isBehindRow) chosen.value = kind
+    const hidesFailure = kind === 'list' && before?.hasFailed === true
+    if (times !== undefined && (hasFailed || !followsChange) && !isBehindRow && !hidesFailure) chosen.value = kind
   }
 
   /** Call it when a read has ended. Without an error, it does nothing. */

@@ -90,6 +90,8 @@ describe('the times of a failed request', () => {
     failsSlowly('keyspace.compareAndSet')
     await screen.get('aside form input').setValue('eve')
     await save()
+    // The page also does that by itself, for instance when a region has a leader again.
+    await settled(runCommand('data.reload'))
     expect([chosen(), bar().text()]).toEqual(['Last write', expect.stringMatching(failed)])
   })
 
