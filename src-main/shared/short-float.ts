@@ -1,6 +1,8 @@
 /** The shortest decimal number that gives the same 32 bits: 0.1 instead of 0.10000000149011612. */
 export function shortFloat(value: number): number {
-  for (let digits = 6; digits < 9; digits++) {
+  if (value === 0) return value
+  // Only the tiniest numbers, which have fewer bits, can be shorter than their six digits without trailing zeros.
+  for (let digits = Math.abs(value) < 2 ** -126 ? 1 : 6; digits < 9; digits++) {
     const short = Number(value.toPrecision(digits))
     if (Math.fround(short) === value) return short
   }

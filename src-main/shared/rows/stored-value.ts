@@ -1,4 +1,5 @@
 import { hexToBytes } from '../hex'
+import { shortFloat } from '../short-float'
 import type { ScalarValue } from './cells'
 import { decimalText, isDecimal } from './decimals'
 import { dateText, parseDate, parseTime, parseTimestamp, timestampText, timeText } from './moments'
@@ -40,16 +41,6 @@ export function shownValue(
     default:
       return value
   }
-}
-
-/** The shortest number that rounds to the same 32 bits: 1.1, not 1.100000023841858. */
-function shortFloat(value: number): number {
-  if (!Number.isFinite(value) || value === 0) return value
-  for (let digits = 1; digits < 9; digits += 1) {
-    const short = Number(value.toPrecision(digits))
-    if (Math.fround(short) === value) return short
-  }
-  return value
 }
 
 /** Accepts a value or its text. Undefined if the type does not have it. */
