@@ -15,7 +15,7 @@ export const shortName = (table: Pick<CatalogueTable, 'schema' | 'name'>): strin
   table.schema === DEFAULT_SCHEMA ? table.name : fullName(table)
 
 /** Where commands look for tables. */
-export type TableReader = Pick<ClusterReader, 'catalogue' | 'client'>
+export type TableReader = Pick<ClusterReader, 'catalogue' | 'client'> & Partial<Pick<ClusterReader, 'maps'>>
 
 type Search = readonly [reader: TableReader, name: string, schema: string | undefined, signal: AbortSignal]
 
@@ -58,7 +58,14 @@ export async function findVectorTable(...[reader, name, schema, signal]: Search)
 
 /** As {@link findTable}, for a vector index of the SQL layer. Undefined for other names. */
 export async function findSqlVectors(...search: Search): Promise<VectorTable | undefined> {
-  const { exact, similar } = await tablesNamed(...search)
+  const [reader, , , signal] = search
+  let found = await tablesNamed(...search)
+  if (found.exact === undefined && found.similar.length === 0 && !found.hasSqlTables && reader.maps !== undefined) {
+    // Without a list of the SQL layer, its indexes can only be found in the region map.
+    await unlessInterrupted(reader.maps(), signal)
+    found = await tablesNamed(...search)
+  }
+  const { exact, similar } = found
   return (exact ?? (similar.length === 1 ? similar[0] : undefined))?.vectors
 }
 
@@ -98,5 +105,5 @@ async function tablesNamed(...[reader, name, schema, signal]: Search) {
   }
   const details = { table: name, ...(schema !== undefined && { schema }) }
   const missing = new SandboxError('CLIENT_NOT_FOUND', `There is no table ${wanted}. ${advice}`, { details })
-  return { exact, similar, missing }
+  return { exact, similar, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }
 }

@@ -6,7 +6,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import { MOST_NEAREST } from '../client/vectors/vector-reads'
 import type { Command } from './command'
-import { exitStatus, jsonLine, unlessInterrupted } from './command'
+import { exitStatus, jsonLine } from './command'
 import { requireOwnCluster, withClient } from './connection'
 import { explainedSearchText } from './explain-search'
 import { findTable, shortName } from './find-table'
@@ -52,9 +52,7 @@ export const searchCommand: Command = {
     if (efSearch !== undefined && options.flag('connection')) throw refused('--ef cannot be combined with --connection')
     // DingoDB's own nodes keep efSearch for later searches, so the guard counts it as a change.
     return withClient(world, options, efSearch === undefined ? 'reads' : 'writes', async (client, { reader }) => {
-      const find = () => vectorTableToRead(reader, name, options.flag('where') ? 'needed' : 'printed', options, world)
-      // Indexes that are in no table list can only be found in the region map.
-      const table = (await find()) ?? (await unlessInterrupted(reader.maps(), signal).then(find))
+      const table = await vectorTableToRead(reader, name, options.flag('where') ? 'needed' : 'printed', options, world)
       if (table === undefined) {
         const other = await findTable(reader, name, options.text('schema'), signal)
         throw refused(`${shortName(other)} is not a vector table`, 'Create one with "table create NAME --vector N"')

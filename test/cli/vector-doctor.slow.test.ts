@@ -9,6 +9,7 @@ import { openSavedCluster } from '../../src-main/inspection/saved-cluster/open-s
 import { saveCluster } from '../../src-main/inspection/saved-cluster/save-cluster'
 import { RegionMetricsSchema } from '../../src-main/rpc/generated/dingodb/common_pb'
 import { reportedIndexOf } from '../../src-main/rpc/messages/index-state'
+import { partitionRange } from '../../src-main/client/table-description'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 import type { FakeIndex } from '../support/fake-dingodb/fake-indexes'
 import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
@@ -69,6 +70,17 @@ describe('a cluster of DingoDB with index nodes', () => {
     expect(replicas.map(({ index }) => index?.state)).toEqual(['ready', 'absent', 'absent'])
     expect(differing).toEqual([])
   })
+
+  it.each(['search hs2 --vector [1,2]', 'get 1 --table hs2', 'scan --table hs2', 'table export hs2'])(
+    'finds an index that is in no list of tables for "%s"',
+    async (command) => {
+      const { cluster, run } = await clusterWith()
+      for (const id of cluster.regions.keys()) if (id !== VECTOR_REGION_ID) cluster.regions.delete(id)
+      Object.assign(cluster.region(VECTOR_REGION_ID), { range: partitionRange('t', 60_041) })
+      // The fake does not answer it.
+      expect(await run(command)).toContain('/dingodb.pb.index.IndexService/')
+    },
+  )
 
   it.each<[string, Partial<FakeIndex>]>([
     ['deleted vectors', {}],
