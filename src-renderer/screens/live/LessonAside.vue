@@ -1,17 +1,16 @@
 <script setup lang="ts">
-import { ChevronRight, CodeXml, Link } from '@lucide/vue'
+import { ChevronRight } from '@lucide/vue'
 import { computed, onDeactivated } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LessonPart, LessonProgress } from '../../../src-main/lessons/lesson'
 import { labChallenges } from '../../../src-main/shared/lab-challenges'
 import { useApiClient } from '../../services/api-client'
-import { onWebsite } from '../../services/commands/platform'
-import { runAction, runCommand } from '../../services/commands/run-command'
+import { runAction } from '../../services/commands/run-command'
 import { errorWords } from '../../services/error-words'
 import { useLessonStore } from '../../services/lesson-store'
 import { useAddStoresText, useLessonText, useOpenChallenge, useStartLesson } from '../../services/lessons'
+import ShareButtons from '../../services/ShareButtons.vue'
 import ActionButton from '../../ui/ActionButton.vue'
-import IconButton from '../../ui/IconButton.vue'
 import { useLessonSteps } from './use-lesson-steps'
 
 /** A lesson in four parts. The cluster shows whether a guess was right. */
@@ -73,10 +72,7 @@ onDeactivated(() => {
   <div class="lesson column">
     <header class="row spread quiet">
       <span class="grow">{{ count === 0 ? '' : t('live.lesson.number', { number: progress.number, count }) }}</span>
-      <template v-if="onWebsite()">
-        <IconButton :label="t('lab.copyLink')" :icon="Link" @click="runCommand('view.copyLink')" />
-        <IconButton :label="t('sharing.copyEmbed')" :icon="CodeXml" @click="runCommand('view.copyEmbed')" />
-      </template>
+      <ShareButtons />
       <ActionButton quiet :disabled="isAsking" @click="ask(() => lessons.stop.mutate())">{{
         t(progress.state === 'done' || progress.state === 'failed' ? 'live.lesson.close' : 'live.lesson.end')
       }}</ActionButton>

@@ -72,6 +72,7 @@ describe('the embed code', () => {
       '?embed&theme=auto#/data/colours/watch?like=teal&step=5',
       'A vector search, step by step',
     ])
+    expect((await embedded('/data/60001?view=search&like=teal'))[0]).toMatch(/#\/data\/colours\/watch\?like=teal$/)
     const lesson = { lessonId: 'catch-up', picture: 'stores', title: { en: 'Catch up' } }
     useLessonStore(api.pinia).receive(lesson as unknown as LessonProgress)
     expect(await embedded('/live')).toEqual(['?embed&theme=auto#/learn?lesson=catch-up', 'Catch up'])

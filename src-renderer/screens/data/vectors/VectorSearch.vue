@@ -6,6 +6,7 @@ import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { indexAnswers } from '../../../../src-main/shared/index-summary'
 import { timesOfError } from '../../../../src-main/shared/request-times'
 import ErrorCard from '../../../services/ErrorCard.vue'
+import ShareButtons from '../../../services/ShareButtons.vue'
 import TimeBar from '../../../services/TimeBar.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
@@ -104,6 +105,7 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
         <header class="row wrap gap-2">
           <ColourSwatch v-if="isColourTable(table)" :values="found.values" />
           <h3 class="grow one-line heavy" aria-live="polite">{{ heading }}</h3>
+          <ShareButtons v-if="isColourTable(table)" />
           <ActionButton primary @click="watchIt">{{ t('watchSearch.title') }}</ActionButton>
         </header>
         <p v-if="lacksDirection" class="alarm" role="alert">{{ t('vectorData.search.noDirection') }}</p>

@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
-import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { TableNode } from '../../../../src-main/inspection/table-answers'
 import { colourRows } from '../../../../src-main/shared/colour-rows'
 import { COLOUR_INDEX } from '../../../../src-main/shared/colour-vector'
@@ -224,6 +224,14 @@ describe('a search', () => {
     await open('/data/1?view=search&vector=0,0,0')
     expect(screen.text()).toContain('has no direction')
     expect(screen.get('.similar').text()).not.toMatch(/Name|77.*77/)
+  })
+
+  it('offers its link and its embed code beside the results, on the website', async () => {
+    delete document.documentElement.dataset['served']
+    onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
+    await open('/data/1?view=search&like=aliceblue')
+    const labels = screen.findAll('section > header [aria-label]').map((each) => each.attributes('aria-label'))
+    expect(labels).toEqual(expect.arrayContaining(['Copy link', 'Copy embed code']))
   })
 
   it('says why it waits, and is repeated', async () => {
