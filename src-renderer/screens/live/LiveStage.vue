@@ -12,6 +12,7 @@ import StageMessage from './StageMessage.vue'
 import StoreCard from './StoreCard.vue'
 import { logColumns } from './log-columns'
 import {
+  hasRoomForText,
   layOutCompactStage,
   layOutFittedStage,
   layOutStage,
@@ -102,14 +103,18 @@ const shownLinks = computed(() =>
     return from === undefined || to === undefined ? [] : [{ ...link, ...shapeOf.value(from, to) }]
   }),
 )
-const shownMessages = computed(() =>
-  messages.flatMap((message) => {
+const shownMessages = computed(() => {
+  const placed = messages.flatMap((message) => {
     const [from, to] = [placeOf(message.from), placeOf(message.to)]
     if (from === undefined || to === undefined) return []
     const { path, at } = shapeOf.value(from, to, message.lane)
     return [{ ...message, path, at: at(message.share), colour: colourOf(message.from) }]
-  }),
-)
+  })
+  // With full rows, all messages share the space between them.
+  if (places.value[0]?.linkSide === undefined) return placed
+  const points = placed.map(({ at }) => at)
+  return placed.map((message) => (hasRoomForText(message.at, points) ? message : { ...message, text: '' }))
+})
 /** Messages have the colour of their sender. */
 const colourOf = (storeId: number) =>
   storeHue(stores.find((store) => store.storeId === storeId)?.card.ordinal ?? 1).line

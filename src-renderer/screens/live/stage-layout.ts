@@ -11,6 +11,8 @@ export interface Box extends Point {
   readonly hasCorners?: boolean
   /** Links between rows are so flat that two messages fit only side by side, in the middle. */
   readonly hasFlatLinks?: boolean
+  /** Its row is full, so all links leave on this side. */
+  readonly linkSide?: 'top' | 'bottom'
 }
 
 export interface StoreBox extends Box {
@@ -105,26 +107,34 @@ export function layOutStage(storeIds: readonly number[], available: StageSize): 
 }
 
 /** The minimum sizes of a stage that shrinks instead of scrolling. Rows are `rowHeight` apart. */
-const FITTED = { width: 580, card: 208, margin: 10, rowHeight: 170, closeRowHeight: 142 }
+const FITTED = { width: 580, card: 208, narrowCard: 180, margin: 10, rowHeight: 170 }
 
-/** As {@link layOutStage}, but the whole picture is visible, however small the space is. */
+/**
+ * As {@link layOutStage}, but the whole picture is visible, however small the space is. It has at most two rows, because a
+ * third one would make the text too small.
+ */
 export function layOutFittedStage(storeIds: readonly number[], available: StageSize): StageLayout {
   const usual = layOutStage(storeIds, available)
   if (available.width === 0 || (available.width >= FITTED.width && available.height >= usual.leastHeight)) return usual
-  const rows = 1 + Math.ceil((storeIds.length - 1) / 2)
-  const card = { width: FITTED.card, height: CARD.smallHeight, hasFlatLinks: true }
-  const oneRow = card.height + 2 * FITTED.margin
-  const leastHeight = oneRow + (rows - 1) * (rows > 2 ? FITTED.closeRowHeight : FITTED.rowHeight)
-  const scale = Math.min(1, available.width / FITTED.width, available.height / leastHeight)
-  const width = Math.min(available.width / scale, FITTED.width + FITTED.card)
-  const height = Math.min(available.height / scale, Math.max(WIDE.height, leastHeight))
-  const you = { ...YOU, x: FITTED.margin, y: ABOVE_YOU }
-  const places = storeIds.map((storeId, at) => {
-    // The last of three rows is narrower, so that its links to the top remain visible.
-    const margin = rows === 3 && at > 2 ? (width - MOST_GAP) / 2 - card.width : FITTED.margin
-    const top = Math.max((width - card.width) / 2, you.x + you.width + WIDE.wantedGap)
-    const x = at === 0 ? top : at % 2 === 1 ? margin : width - margin - card.width
-    return { storeId, ...card, x, y: FITTED.margin + (Math.ceil(at / 2) * (height - oneRow)) / Math.max(1, rows - 1) }
+  const { margin } = FITTED
+  // The user's card takes the first place of the upper row.
+  const columns = Math.max(2, Math.ceil((storeIds.length + 1) / 2))
+  const above = Math.max(1, storeIds.length - columns)
+  const leastWidth = Math.max(FITTED.width, columns * (FITTED.narrowCard + margin) + margin)
+  const leastHeight = CARD.smallHeight + 2 * margin + (storeIds.length > 1 ? FITTED.rowHeight : 0)
+  const scale = Math.min(1, available.width / leastWidth, available.height / leastHeight)
+  const width = Math.min(available.width / scale, leastWidth + FITTED.card)
+  const height = Math.min(available.height / scale, WIDE.height)
+  const cardWidth = Math.min(FITTED.card, (width - margin) / columns - margin)
+  const card = { width: cardWidth, height: CARD.smallHeight, hasFlatLinks: true }
+  const you = { ...YOU, x: margin, y: ABOVE_YOU }
+  const xOf = (column: number) => margin + (column * (width - 2 * margin - cardWidth)) / (columns - 1)
+  const places = storeIds.map((storeId, at): StoreBox => {
+    const isUpper = at < above
+    const place = isUpper
+      ? { x: columns === 2 ? Math.max(xOf(0.5), you.x + you.width + WIDE.wantedGap) : xOf(at + 1), y: margin }
+      : { x: xOf(at - above), y: height - margin - card.height }
+    return { storeId, ...card, ...place, ...(columns > 2 && { linkSide: isUpper ? 'bottom' : 'top' }) }
   })
   return { width, height, leastHeight, scale, places, you }
 }
@@ -164,10 +174,10 @@ export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
   if (isAbove && from.hasCorners === true) return shapeOf(corner(from, to, lane), 0.3)
   if (isAbove && from.hasFlatLinks === true && lane !== 0) return shapeOf(vertical(from, to, lane), 0.5)
   const gap = Math.abs(from.x - to.x) - from.width
-  const isClose = !isAbove && gap <= TIGHT.gap
+  const isClose = !isAbove && (gap <= TIGHT.gap || from.linkSide !== undefined)
   // Only large cards have room above them.
   const beside = gap < MESSAGE_WIDTH && from.width >= LEAST_LARGE ? above : horizontal
-  const curve = isAbove ? vertical : isClose ? below : beside
+  const curve = isAbove ? vertical : isClose ? around : beside
   const [start, end, firstTurn, secondTurn] = curve(from, to, lane)
   // Between cards that are side by side, a message would cover the nearer one. Small cards have no room for it either.
   const away = isAbove
@@ -177,11 +187,21 @@ export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
   return shapeOf([start, end, firstTurn, secondTurn], nearest)
 }
 
+/** Of a message with a short text. */
+const LABEL = { width: 110, height: 28 }
+
+/** Whether the text of a message would cover no other message. @param all the places of all messages */
+export const hasRoomForText = (own: Point, all: readonly Point[]): boolean =>
+  all.every(
+    (other) => other === own || Math.abs(other.x - own.x) >= LABEL.width || Math.abs(other.y - own.y) >= LABEL.height,
+  )
+
 /** Between the cards of neighbouring rows. */
 const LEAST_OVERLAP = 100
 
 /** A straight link, for many nodes whose curves would cross each other and the cards. @param lane as of {@link linkBetween} */
 export function straightLink(from: Box, to: Box, lane = 0): LinkShape {
+  if (from.linkSide !== undefined) return linkBetween(from, to, lane)
   const overlap = from.width - Math.abs(from.x - to.x)
   const [across, down] = [to.x - from.x, to.y - from.y]
   const isStacked = overlap >= LEAST_OVERLAP && Math.abs(down) < 2 * from.height
@@ -258,16 +278,23 @@ function above(from: Box, to: Box, lane: number): Curve {
   return [start, end, { x: start.x, y }, { x: end.x, y }]
 }
 
-function below(from: Box, to: Box, lane: number): Curve {
-  const y = from.y + from.height
+/** Below the cards, unless their links leave at the top. */
+function around(from: Box, to: Box, lane: number): Curve {
+  const isUp = from.linkSide === 'top'
+  const y = isUp ? from.y : from.y + from.height
   const [start, end] = [from, to].map(({ x, width }) => ({ x: x + width / 2, y })) as [Point, Point]
-  const bend = 32 + lane * 8
+  const bend = (32 + lane * 8) * (isUp ? -1 : 1)
   return [start, end, { x: start.x, y: y + bend }, { x: end.x, y: y + bend }]
 }
 
 /** From the user's card to a store. */
-export function pathFromYou(you: Box, { x, y, width, height }: Box): string {
+export function pathFromYou(you: Box, { x, y, width, height, linkSide }: Box): string {
   const right = you.x + you.width
+  // Another card is in between.
+  if (linkSide === 'bottom' && x > right + width) {
+    const [from, to, bottom] = [right - 22, x + width * 0.12, y + height]
+    return `M${from} ${you.y + you.height}C${from} ${bottom + 44} ${to} ${bottom + 44} ${to} ${bottom}`
+  }
   if (x > right && y < you.y) return `M${right} ${y + height / 2}H${x - 4}`
   const end = { x: x + width * 0.25, y }
   const start =

@@ -23,7 +23,7 @@ const transaction = useTransaction(region)
 watch(region.regionId, (id) => live.watchRegion(id), { immediate: true })
 
 /** In px: the minimum width at which the rows of a transaction are side by side. */
-const TRANSACTION_WIDTH = 780
+const TRANSACTION_WIDTH = 640
 const roomSize = useElementSize(useTemplateRef<HTMLElement>('room'))
 const wholeSize = useElementSize(useTemplateRef<HTMLElement>('whole'))
 const fitted = computed(() => {
@@ -78,8 +78,69 @@ div.ranges {
   }
 }
 
+/* Denser than on Live, so that the text shrinks less. Without a container, the rows stay side by side. */
 .transaction :deep(.picture) {
   min-height: 0;
+  padding: 6px 8px;
+  container-type: normal;
+}
+
+.transaction :deep(ol) {
+  grid-template-columns: repeat(auto-fit, minmax(260px, 1fr));
+  column-gap: 32px;
+  margin-top: 10px;
+}
+
+.transaction :deep(.you)::before {
+  top: 34px;
+}
+
+.transaction :deep(.you)::after {
+  top: 92px;
+}
+
+.transaction :deep(.second) {
+  top: 6px;
+  right: 8px;
+  width: calc(50% - 24px);
+}
+
+.transaction :deep(.two .you) {
+  margin-left: 0;
+}
+
+.transaction :deep(.two .you)::before {
+  display: none;
+}
+
+.transaction :deep(.amounts) {
+  gap: 6px;
+  font-size: 18px;
+}
+
+.transaction :deep(.pointing)::before {
+  width: 24px;
+}
+
+.transaction :deep(.pointing)::after {
+  right: calc(100% + 20px);
+}
+
+.transaction :deep(a) {
+  padding: 6px 10px;
+}
+
+.transaction :deep(header :is(svg.rigid, .label)) {
+  display: none;
+}
+
+.transaction :deep(table) {
+  margin-top: 0;
+}
+
+.transaction :deep(:is(th, td)) {
+  height: 22px;
+  padding: 0 8px;
 }
 
 .room {

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import {
+  hasRoomForText,
   layOutFittedStage,
   layOutStage,
   linkBetween,
   storesBeside,
+  straightLink,
 } from '../../../../src-renderer/screens/live/stage-layout'
+import type { Point } from '../../../../src-renderer/screens/live/stage-layout'
 
 const ids = (count: number) => Array.from({ length: count }, (_none, at) => at + 1)
 
@@ -13,7 +16,7 @@ describe('the stage', () => {
     [390, 560, 1100].map((height) => ({ width, height })),
   )
 
-  it.each([1, 3, 4, 5])('shows all of %i stores in a small frame', (count) => {
+  it.each([1, 3, 4, 5, 7])('shows all of %i stores in a small frame', (count) => {
     for (const available of [
       { width: 464, height: 180 },
       { width: 464, height: 266 },
@@ -33,6 +36,28 @@ describe('the stage', () => {
         expect(covered).toEqual([])
       }
     }
+  })
+
+  it.each([4, 5])('shows %i stores as large as three in the smallest frame, with no link behind a card', (count) => {
+    const available = { width: 464, height: 264 }
+    const { places, scale } = layOutFittedStage(ids(count), available)
+    expect(scale).toBe(layOutFittedStage(ids(3), available).scale)
+    const pairs = places.flatMap((from) => places.filter((to) => to !== from).map((to) => [from, to] as const))
+    for (const shape of [linkBetween, straightLink]) {
+      const points = pairs.flatMap(([from, to]) => [0, 0.5, 1].map((share) => shape(from, to).at(share)))
+      const isBehind = ({ x, y }: Point) =>
+        places.some((card) => x > card.x && x < card.x + card.width && y > card.y && y < card.y + card.height)
+      expect(points.filter(isBehind)).toEqual([])
+    }
+  })
+
+  it('has room for the text of a message only away from other messages', () => {
+    const points = [
+      { x: 100, y: 160 },
+      { x: 300, y: 160 },
+      { x: 350, y: 170 },
+    ]
+    expect(points.map((each) => hasRoomForText(each, points))).toEqual([true, false, false])
   })
 
   it.each([1, 3, 4, 5, 7, 9])('places %i stores without overlap, whatever the size of the window', (count) => {
