@@ -36,6 +36,8 @@ interface ActiveLesson {
   readonly visit: Visit
   readonly place: LessonPlace
   readonly stopping: AbortController
+  /** The steps before it do not wait for the user. */
+  readonly firstStep: number
   progress: LessonProgress
   /** Ends the waiting for the user. */
   proceed: () => void
@@ -82,9 +84,10 @@ export class LessonRunner {
 
   /**
    * Stops the current lesson first. Then the new one repairs the cluster, and adds the stores that it needs.
+   * @param firstStep it performs the earlier steps without waiting
    * @throws SandboxError LESSON_NOT_FOUND, LESSON_SYNTAX, CLUSTER_NOT_RUNNING
    */
-  async start(lessonId: string): Promise<void> {
+  async start(lessonId: string, firstStep = 1): Promise<void> {
     const lesson = await this.#read(lessonId)
     await this.#cleaning
     // Another call may start one meanwhile.
@@ -92,7 +95,7 @@ export class LessonRunner {
     const stopping = new AbortController()
     const { visit, place } = this.#enter(lesson, stopping.signal)
     const active: ActiveLesson = {
-      ...{ lesson, visit, place, stopping },
+      ...{ lesson, visit, place, stopping, firstStep },
       progress: firstProgressOf(lesson),
       proceed: () => undefined,
       stopWatching: visit.watch(),
@@ -124,7 +127,7 @@ export class LessonRunner {
         advice: text('error.known.LESSON_NOT_WAITING.next'),
       })
     }
-    this.#change(active, { state: 'working' })
+    this.#change(active, { state: 'working', step: active.progress.step + 1 })
     active.proceed()
   }
 
@@ -221,6 +224,8 @@ export class LessonRunner {
   /** Meanwhile, requests stay paused only if a page is open. */
   async #waitForUser(active: ActiveLesson, action: LessonText | undefined): Promise<void> {
     checkWanted(active)
+    const { step } = active.progress
+    if (step < active.firstStep) return this.#change(active, { step: step + 1 })
     active.stopWatching()
     await new Promise<void>((resolve) => {
       active.proceed = resolve
@@ -272,6 +277,7 @@ const filled = ({ text, answers, because }: LessonQuestion, place: LessonPlace):
 const firstProgressOf = ({ lessonId, number, title, about, lab, picture }: Lesson): LessonProgress => ({
   ...{ lessonId, number, title, lab, picture },
   part: 'see',
+  step: 1,
   say: about,
   question: undefined,
   action: undefined,

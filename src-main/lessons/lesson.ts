@@ -94,6 +94,8 @@ export interface LessonProgress {
   readonly lab: string | undefined
   readonly picture: LessonPicture
   readonly part: LessonPart
+  /** From 1. Each `lessons.next` begins another step. */
+  readonly step: number
   /** Of the Lab; undefined on the open cluster. */
   readonly position: LabPosition | undefined
   /** The text that the user reads now. */

@@ -61,7 +61,7 @@ export const colourSearchParameters = Object.keys(colourSearchForms)
 
 /** The screens that links can open, with their parameters. */
 const screens = new Map<string, Readonly<Record<string, RegExp>>>([
-  ['learn', { lesson: /^[a-z0-9-]{1,64}$/ }],
+  ['learn', { lesson: /^[a-z0-9-]{1,64}$/, step: /^[1-9]\d?$/ }],
   ['learn/raft', { step: /^[1-9]$/ }],
   ['lab', labForms],
   [COLOUR_SEARCH_PATH.slice(1), colourSearchForms],

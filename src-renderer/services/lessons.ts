@@ -61,14 +61,14 @@ export const screenOfLesson = (lesson: Pick<LessonSummary, 'picture'> | undefine
   routeOfPicture[lesson?.picture ?? 'stores']
 
 /** Shows the screen with its picture. A notice says why one does not start. */
-export function useStartLesson(): (lessonId: string) => Promise<boolean> {
+export function useStartLesson(): (lessonId: string, step?: number) => Promise<boolean> {
   const { t } = useI18n()
   const { lessons } = useApiClient()
   const router = useRouter()
   const store = useLessonStore()
-  return (lessonId) =>
+  return (lessonId, step) =>
     runAction(t('learn.lessons'), async () => {
-      await lessons.start.mutate({ lessonId })
+      await lessons.start.mutate({ lessonId, step })
       await router.push({ name: screenOfLesson(store.lessons.find((lesson) => lesson.lessonId === lessonId)) })
     })
 }

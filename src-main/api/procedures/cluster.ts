@@ -121,7 +121,10 @@ export const writeLoadRouter = router({
 export const lessonsRouter = router({
   list: procedure.query(({ ctx }) => ctx.lessons.list()),
   progress: procedure.query(({ ctx }) => ctx.lessons.progress),
-  start: procedure.input(z.strictObject({ lessonId })).mutation(({ ctx, input }) => ctx.lessons.start(input.lessonId)),
+  /** With `step`, it performs the earlier steps without waiting. */
+  start: procedure
+    .input(z.strictObject({ lessonId, step: z.int().min(1).optional() }))
+    .mutation(({ ctx, input }) => ctx.lessons.start(input.lessonId, input.step)),
   next: procedure.mutation(({ ctx }) => ctx.lessons.next()),
   stop: procedure.mutation(({ ctx }) => ctx.lessons.stop()),
 })

@@ -7,6 +7,7 @@ import type { LessonSummary } from '../../../src-main/lessons/lesson'
 import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
 import { text as textOf } from '../../../src-main/shared/words/text'
+import { idInAddress } from '../../services/address-number'
 import { toApiError } from '../../services/api-client'
 import { onWebsite } from '../../services/commands/platform'
 import { runAction, runCommand } from '../../services/commands/run-command'
@@ -54,6 +55,7 @@ const text = computed(() => {
 })
 /** By `?lesson=choose-a-leader`. Only a click starts it, because lessons change the cluster. */
 const linked = computed(() => lessons.lessons.find(({ lessonId }) => lessonId === route.query['lesson']))
+const linkedStep = computed(() => linked.value && idInAddress(route.query['step']))
 const linkError = computed(() => {
   const { lesson } = route.query
   if (lesson === undefined || lessons.lessons.length === 0 || linked.value !== undefined) return undefined
@@ -69,7 +71,10 @@ const nextLesson = computed(() => {
   const isOffered = linked.value !== undefined || lessons.lessons.some(isDone)
   return phase.value === 'running' && isOffered ? next.value : undefined
 })
-const nextText = computed(() => nextLesson.value && t('learn.next', { lesson: lessonText(nextLesson.value.title) }))
+const nextText = computed(() => {
+  const lesson = nextLesson.value && lessonText(nextLesson.value.title)
+  return lesson && t((linkedStep.value ?? 1) > 1 ? 'learn.resume' : 'learn.next', { lesson })
+})
 const isWebsite = onWebsite()
 const last = computed(() => workspaces.recent?.find(({ state }) => state === 'usable'))
 
@@ -120,7 +125,7 @@ const write = () => run(async () => router.push({ name: 'live', query: { trace: 
           }}</ActionButton>
         </div>
         <div v-else class="actions flex gap-2 wrap">
-          <ActionButton v-if="nextLesson" primary large @click="startLesson(nextLesson.lessonId)">{{
+          <ActionButton v-if="nextLesson" primary large @click="startLesson(nextLesson.lessonId, linkedStep)">{{
             addStoresText(nextLesson) ?? nextText
           }}</ActionButton>
           <ActionButton

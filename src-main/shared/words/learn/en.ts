@@ -9,6 +9,7 @@ export const en = {
   write: 'Write a row, step by step',
   killLeader: 'Kill the leader',
   next: 'Next lesson: {lesson}',
+  resume: 'Continue the lesson: {lesson}',
   lookAround: 'Look around',
   newCluster: 'New cluster',
   lessons: 'Short lessons',

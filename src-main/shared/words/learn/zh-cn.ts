@@ -12,6 +12,7 @@ export const zhCN: Texts<typeof en> = {
   write: '单步写入一行',
   killLeader: '终止 leader',
   next: '下一课：{lesson}',
+  resume: '继续本课：{lesson}',
   lookAround: '随便看看',
   newCluster: '新建集群',
   lessons: '短课',

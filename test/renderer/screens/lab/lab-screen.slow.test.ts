@@ -570,6 +570,7 @@ describe('lab screen', () => {
     const position = { branch: 'main', event: 20 }
     api.answers.set('lessons.list', () => [])
     const progress: LessonProgress = {
+      step: 1,
       ...{
         lessonId: 'x',
         number: 13,

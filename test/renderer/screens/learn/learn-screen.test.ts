@@ -2,6 +2,7 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { effectScope } from 'vue'
 import type { ReplicaMoment } from '../../../../src-main/inspection/live-region'
+import { linkedAddress } from '../../../../src-main/shared/links'
 import { SandboxError } from '../../../../src-main/shared/sandbox-error'
 import { text as textOf } from '../../../../src-main/shared/words/text'
 import LearnScreen from '../../../../src-renderer/screens/learn/LearnScreen.vue'
@@ -75,6 +76,20 @@ describe('first screen', () => {
     await flushPromises()
     expect(page.text()).toContain('There is no lesson nosuch.')
     expect(page.get('.hero button').text()).toBe('Write a row, step by step')
+  })
+
+  it('continues the lesson of a link at its step', async () => {
+    api.answers.set('lessons.list', () => [lesson])
+    api.answers.set('lessons.start', () => undefined)
+    await api.router.push(linkedAddress('https://a.example/#/learn?lesson=one-write&step=3') ?? '')
+    const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running' })
+    await flushPromises()
+    expect(page.get('.hero button').text()).toBe('Continue the lesson: One write')
+    await page.get('.hero button').trigger('click')
+    await flushPromises()
+    const start = api.calls.find(({ procedure }) => procedure === 'lessons.start')
+    expect(start?.input).toEqual({ lessonId: 'one-write', step: 3 })
   })
 
   it('starts a lesson with a click anywhere on its card, and has one button for it', async () => {
