@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { ExternalLink } from '@lucide/vue'
-import { computed } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
@@ -14,17 +14,33 @@ const { text = undefined, error = undefined } = defineProps<{
   text?: string | undefined
   /** Replaces the text. */
   error?: SerializedSandboxError | undefined
-  /** For a paragraph instead of a headline. */
-  isLong?: boolean
 }>()
 
 const { t } = useI18n()
 const route = useRoute()
 const link = computed(() => `${window.location.pathname}#${route.fullPath}`)
+const isTabBlocked = ref(false)
+watch(
+  () => text,
+  () => (isTabBlocked.value = false),
+)
 const failure = computed(() => {
+  if (isTabBlocked.value) return t('inFrame.noTab')
   const shown = error ?? (notice.value?.kind === 'error' ? notice.value.error : undefined)
   return shown && errorWords(t, shown).why
 })
+
+/** If the sandbox forbids tabs, a plain link does nothing. With `noopener`, `open` would return null in any case. */
+function openTab(): void {
+  let tab: Window | null = null
+  try {
+    tab = window.open(link.value)
+  } catch {
+    // Firefox throws instead.
+  }
+  if (tab !== null) tab.opener = null
+  isTabBlocked.value = tab === null
+}
 </script>
 
 <template>
@@ -34,7 +50,7 @@ const failure = computed(() => {
       <slot v-else-if="text !== undefined" />
     </div>
     <p v-if="failure" class="text alarm breaks copyable" role="alert">{{ failure }}</p>
-    <p v-else class="text breaks copyable" :class="isLong ? 'long' : 'medium'" aria-live="polite">{{ text }}</p>
+    <p v-else class="text medium breaks copyable" aria-live="polite">{{ text }}</p>
     <footer class="row wrap gap-1 rigid">
       <slot name="buttons" />
       <a
@@ -43,6 +59,7 @@ const failure = computed(() => {
         target="_blank"
         rel="noopener"
         :title="t('inFrame.openHint')"
+        @click.exact.prevent="openTab"
       >
         {{ t('inFrame.open') }}<ExternalLink :size="12" aria-hidden="true" />
       </a>
@@ -76,11 +93,6 @@ const failure = computed(() => {
   padding: 0 4px;
   font-size: clamp(14px, 2.2vmin + 5px, 19px);
   line-height: 1.3;
-}
-
-.long {
-  min-height: 3.9em;
-  font-size: clamp(13px, 1.6vmin + 6px, 17px);
 }
 
 a {

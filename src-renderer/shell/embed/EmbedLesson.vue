@@ -1,9 +1,13 @@
 <script setup lang="ts">
+import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRoute } from 'vue-router'
+import { useRoute, useRouter } from 'vue-router'
+import type { LessonProgress } from '../../../src-main/lessons/lesson'
+import { idInAddress } from '../../services/address-number'
 import { useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'
 import { useLessonStore } from '../../services/lesson-store'
+import { useLiveStore } from '../../services/live-store'
 import EmbedFrame from './EmbedFrame.vue'
 import EmbedLessonSteps from './EmbedLessonSteps.vue'
 import EmbedUnknown from './EmbedUnknown.vue'
@@ -13,20 +17,35 @@ import { useEmbedProgram } from './use-embed-program'
 const { t } = useI18n()
 const client = useApiClient()
 const lesson = useLessonStore()
+const live = useLiveStore()
 const { connected, openCluster } = useEmbedProgram()
-const lessonId = String(useRoute().query['lesson'] ?? '')
+const router = useRouter()
+const { query } = useRoute()
+const lessonId = String(query['lesson'] ?? '')
+const firstStep = idInAddress(query['step']) ?? 1
+/**
+ * That of the shown moment, because elections are in slow motion. It stays while the lesson starts again, so that the
+ * buttons keep the focus.
+ */
+const progress = computed<LessonProgress | undefined>(
+  (last) => (lesson.onLive && live.shown?.lesson) ?? lesson.progress ?? last,
+)
+watch(
+  () => progress.value?.step,
+  (step) => router.replace({ query: { lesson: lessonId, step } }),
+)
 
 async function start(): Promise<void> {
   await Promise.all([connected, lesson.loadList()])
   const found = lesson.lessons.find((each) => each.lessonId === lessonId)
   if (found !== undefined && found.lab === undefined) await openCluster()
-  await client.lessons.start.mutate({ lessonId })
+  await client.lessons.start.mutate({ lessonId, step: firstStep })
 }
 if (lessonId !== '') void runAction(t('learn.lessons'), start)
 </script>
 
 <template>
-  <EmbedLessonSteps v-if="lesson.progress" :progress="lesson.progress" />
+  <EmbedLessonSteps v-if="progress" :progress :first-step />
   <EmbedUnknown v-else-if="lessonId === ''" />
   <EmbedFrame v-else />
 </template>

@@ -1,16 +1,18 @@
 <script setup lang="ts">
-import { ChevronRight } from '@lucide/vue'
-import { computed, defineAsyncComponent } from 'vue'
+import { ChevronLeft, ChevronRight } from '@lucide/vue'
+import { computed, defineAsyncComponent, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LessonProgress } from '../../../src-main/lessons/lesson'
 import { useLessonSteps } from '../../screens/live/use-lesson-steps'
 import { useApiClient } from '../../services/api-client'
 import { useLessonText } from '../../services/lessons'
+import { useLiveStore } from '../../services/live-store'
 import ActionButton from '../../ui/ActionButton.vue'
+import { captionsOf } from './captions'
 import EmbedFrame from './EmbedFrame.vue'
 
-/** A lesson that has started. The answers of a question take the place of its button. */
-const { progress } = defineProps<{ progress: LessonProgress }>()
+/** A lesson that has started, one sentence at a time. The answers of a question take the place of its button. */
+const { progress, firstStep } = defineProps<{ progress: LessonProgress; firstStep: number }>()
 
 const onLive = defineAsyncComponent(() => import('./EmbedLessonLive.vue'))
 const pictures = {
@@ -24,61 +26,114 @@ const pictures = {
 
 const { t } = useI18n()
 const { lessons } = useApiClient()
+const live = useLiveStore()
 const textOf = useLessonText()
 const { guess, isAsking, isReady, answer, proceed, ask } = useLessonSteps(
   () => progress,
-  () => true,
+  () => live.isNow,
 )
 const question = computed(() => (guess.value === undefined ? progress.question : undefined))
 const isOver = computed(() => progress.state === 'done' || progress.state === 'failed')
-const text = computed(() => {
-  const say = textOf(progress.say)
-  if (question.value !== undefined) return t('sentences', { first: say, second: textOf(question.value.text) })
-  if (guess.value === undefined) return say
-  const first = t(guess.value.isRight ? 'live.lesson.right' : 'live.lesson.seeForYourself')
-  return t('sentences', { first, second: textOf(guess.value.because) })
+const captions = computed(() => {
+  const verdict = t(guess.value?.isRight === true ? 'live.lesson.right' : 'live.lesson.seeForYourself')
+  return [
+    ...(guess.value ? captionsOf(t('sentences', { first: verdict, second: textOf(guess.value.because) })) : []),
+    ...captionsOf(textOf(progress.say)),
+    ...(question.value ? [textOf(question.value.text)] : []),
+  ]
 })
+const at = ref(0)
+const isLast = computed(() => at.value >= captions.value.length - 1)
+/** While the lesson hurries to a step: the caption with which that step opens. */
+const replay = ref<'first' | 'last' | undefined>(firstStep > 1 && progress.state === 'working' ? 'first' : undefined)
+watch([() => captions.value.join(), () => progress], ([text, { state }], [before]) => {
+  if (text !== before) at.value = 0
+  if (replay.value === undefined || state === 'working') return
+  at.value = replay.value === 'last' ? captions.value.length - 1 : 0
+  replay.value = undefined
+})
+
+const answers = computed(() => (isLast.value && !replay.value ? question.value : undefined)) // The elections on the way need no slow motion.
+watch(
+  () => replay.value !== undefined && !live.isNow,
+  (isBehind) => isBehind && live.show(undefined),
+)
+
 const label = computed(() => {
-  if (guess.value === undefined && isOver.value) return t('live.lesson.again')
-  return guess.value === undefined && progress.action ? textOf(progress.action) : t('live.lesson.continue')
+  if (isLast.value && isOver.value) return t('live.lesson.again')
+  return isLast.value && progress.action ? textOf(progress.action) : t('live.lesson.continue')
 })
-const canGoOn = computed(() => !isAsking.value && (isOver.value || isReady.value))
+const isResting = computed(() => !isAsking.value && (isOver.value || isReady.value))
+const canGoOn = computed(() => !replay.value && (!isLast.value || isResting.value))
+const canGoBack = computed(() => !replay.value && (at.value > 0 || (progress.step > 1 && isResting.value)))
+
+function restart(step: number, caption: 'first' | 'last'): void {
+  replay.value = caption
+  void ask(() => lessons.start.mutate({ lessonId: progress.lessonId, step }))
+}
 
 function goOn(): void {
   if (!canGoOn.value) return
-  // There is no room for the reason of an answer and the next text together.
-  if (guess.value !== undefined) guess.value = undefined
-  else void ask(isOver.value ? () => lessons.start.mutate({ lessonId: progress.lessonId }) : proceed)
+  if (!isLast.value) at.value += 1
+  else if (isOver.value) restart(1, 'first')
+  else void ask(proceed)
 }
+
+/** A cluster cannot go back, so the lesson starts again. */
+function goBack(): void {
+  if (!canGoBack.value) return
+  if (at.value > 0) at.value -= 1
+  else restart(progress.step - 1, 'last')
+}
+
+const onward = useTemplateRef<HTMLElement>('onward')
+watch(
+  () => answers.value === undefined,
+  async () => {
+    if (onward.value?.contains(document.activeElement) !== true) return
+    await nextTick()
+    onward.value.querySelector('button')?.focus({ preventScroll: true })
+  },
+)
 </script>
 
 <template>
-  <EmbedFrame :text :error="progress.error" is-long>
+  <EmbedFrame :text="replay ? t('inFrame.loading') : captions[at]" :error="progress.error">
     <component :is="pictures[progress.picture]" v-if="pictures[progress.picture]" />
-    <template v-if="question" #buttons>
-      <ActionButton
-        v-for="{ text: choice, isRight } in question.answers"
-        :key="choice.en"
-        class="answer"
-        :disabled="!isReady"
-        @click="answer(isRight, question.because)"
-      >
-        {{ textOf(choice) }}
+    <template #buttons>
+      <ActionButton :aria-label="t('live.back')" :aria-disabled="!canGoBack" @click="goBack">
+        <ChevronLeft :size="14" aria-hidden="true" />{{ answers ? '' : t('live.back') }}
       </ActionButton>
-    </template>
-    <template v-else #buttons>
-      <ActionButton primary :aria-disabled="!canGoOn" @click="goOn">
-        {{ label }}<ChevronRight :size="14" aria-hidden="true" />
-      </ActionButton>
+      <span ref="onward" class="onward">
+        <template v-if="answers">
+          <ActionButton
+            v-for="{ text: choice, isRight } in answers.answers"
+            :key="choice.en"
+            class="answer"
+            :aria-disabled="!isReady"
+            @click="isReady && answer(isRight, answers.because)"
+          >
+            {{ textOf(choice) }}
+          </ActionButton>
+        </template>
+        <ActionButton v-else primary :aria-disabled="!canGoOn" @click="goOn">
+          {{ label }}<ChevronRight :size="14" aria-hidden="true" />
+        </ActionButton>
+      </span>
     </template>
   </EmbedFrame>
 </template>
 
 <style scoped>
+.onward {
+  display: contents;
+}
+
 button.answer {
   height: auto;
   min-height: 28px;
-  padding: 2px 10px;
+  padding: 2px 8px;
+  font-size: clamp(12px, 2.5vw, 14px);
   text-align: left;
   white-space: normal;
 }
