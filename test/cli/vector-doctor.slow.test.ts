@@ -76,7 +76,7 @@ describe('a cluster of DingoDB with index nodes', () => {
     async (command) => {
       const { cluster, run } = await clusterWith()
       for (const id of cluster.regions.keys()) if (id !== VECTOR_REGION_ID) cluster.regions.delete(id)
-      Object.assign(cluster.region(VECTOR_REGION_ID), { range: partitionRange('t', 60_041) })
+      Object.assign(cluster.region(VECTOR_REGION_ID), { range: partitionRange('x', 60_041) })
       // The fake does not answer it.
       expect(await run(command)).toContain('/dingodb.pb.index.IndexService/')
     },
