@@ -79,10 +79,12 @@ export class HeatView {
     const all = 'jobs' in recording.changes ? placeOwnChanges(recording.changes, axis, names) : recording.changes
     // The coordinators also remember changes from before the cluster was opened.
     const changes = all.filter(({ atMs }) => atMs >= (recording.columns[0]?.fromMs ?? fromMs))
+    // The newest column may span a pause.
+    const widthsMs = recording.columns.slice(-3).map((column) => column.toMs - column.fromMs)
     return {
       ...{ source, measure, measures, fromMs, untilMs, cells, totals, judged },
       ageMs: newest && Math.max(0, nowMs - newest.toMs),
-      intervalMs: newest === undefined ? recording.usualIntervalMs : newest.toMs - newest.fromMs,
+      intervalMs: newest === undefined ? recording.usualIntervalMs : Math.min(...widthsMs),
       rows: layout.rows,
       endLabel: edgeLabel(regions.at(-1), 'end', names),
       groups: layout.groups,

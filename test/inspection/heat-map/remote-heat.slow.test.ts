@@ -27,7 +27,7 @@ async function loaded() {
     }
   }
   const map = () => heat.map({ measure: 'writes', spanMs: 300_000, rows: 100, columns: 100 })
-  return { cluster, calls, hot, heat, look, map }
+  return { clock, cluster, calls, hot, heat, look, map }
 }
 
 function cellsOf({ rows, columns, cells }: HeatMap, regionId: number) {
@@ -67,6 +67,14 @@ describe('the heat map of a remote cluster', () => {
     expect(shown.most).toBeLessThan(150)
     expect(cellsOf(shown, 99_000).at(-1)).toBe(0)
     expect(cellsOf(shown, hot.id).at(-1)).toBeCloseTo(100, -1)
+  })
+
+  it('does not take a pause for the interval of its figures', async () => {
+    const { clock, look, map } = await loaded()
+    await look(8)
+    await clock.advance(120_000)
+    await look(1)
+    expect((await map()).intervalMs).toBeLessThan(30_000)
   })
 
   it('does not call the regions of a dead store idle', async () => {
