@@ -1,5 +1,6 @@
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import type { KvWriteOptions } from '../client/kv-client'
+import { PASSING_ERRORS } from '../client/region-creations'
 import { Op } from '../rpc/generated/dingodb/store_pb'
 import { compareBytes } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'
@@ -109,13 +110,19 @@ export function restoreRow(
   })
 }
 
-/** When the key expires: wall time in ms; null: never; undefined if the cluster does not report it. */
+/**
+ * When the key expires: wall time in ms; null: never; undefined if the cluster does not report it.
+ *
+ * @throws SandboxError RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED, CLIENT_TIMED_OUT
+ */
 export async function readKeyExpiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
   if (isTransactionalKey(key)) return null
   try {
     const [newest] = await client.kv.versions(key, 1)
     return newest && (isDate(newest.expiresAtMs ?? Infinity) ? newest.expiresAtMs : null)
-  } catch {
+  } catch (thrown) {
+    // The next write might succeed, and would remove the expiry.
+    if (PASSING_ERRORS.has(SandboxError.from(thrown).code)) throw thrown
     // Some stores do not support this. Reading and writing the value report other problems.
     return undefined
   }

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { SandboxError } from '../../src-main/shared/sandbox-error'
 import { dingoError } from '../../src-main/rpc/dingo-error'
 import { DumpRegionResponse_ValueFlag as Flag } from '../../src-main/rpc/generated/dingodb/debug_pb'
@@ -279,6 +279,14 @@ describe('pages of pairs', () => {
     expect(await keyspace.compareAndSet(raw('w-b'), bytes('other'), bytes(next))).toMatchObject({ isSet: false })
     expect(await keyspace.compareAndSet(raw('w-b'), bytes(old), bytes(next))).toMatchObject({ isSet: true })
     expect(text(cluster.pairs.get('w-b'))).toBe(next)
+  })
+
+  it('does not replace a value whose expiry it could not read just now', async () => {
+    const { cluster, client, keyspace } = withRegions()
+    cluster.pairs.set('w-b', bytes('old'))
+    vi.spyOn(client.kv, 'versions').mockRejectedValue(new SandboxError('CLIENT_TIMED_OUT', 'There was no leader.'))
+    await expect(keyspace.compareAndSet(raw('w-b'), bytes('old'), bytes('new'))).rejects.toThrow('no leader')
+    expect(text(cluster.pairs.get('w-b'))).toBe('old')
   })
 
   it('reads the largest values completely', async () => {
