@@ -194,7 +194,7 @@ export class LessonRun implements LessonPlace {
       case 'resume':
         return this.resume()
       case 'kill STORE':
-        // The picture must not show an answer of a store that is down.
+        // The next text is no longer about that search.
         this.#colours.scene = {}
         return cluster.end(first as StoreRole, 'kill')
       case 'stop STORE':

@@ -14,6 +14,7 @@ import { useSessionStore } from '../../services/session-store'
 import { shortenedValue, useLiveWords } from './live-words'
 import { valueIn } from './read-answer'
 import type { StageCall, StageRequest } from './stage-view'
+import { isRunningIn } from './use-stage'
 
 type Call = RequestCall<StageEvent>
 
@@ -108,6 +109,10 @@ export function useClientView() {
     }
   }
 
+  /** An arrow would say that a store which is down by now still answers. */
+  const answeredBy = (storeId: number, answer: StageCall['answer']): readonly StageCall[] =>
+    live.shown !== undefined && isRunningIn(live.shown, storeId) ? [{ storeId, answer }] : []
+
   /** The client of a lesson, while no request is traced. */
   function untraced(): StageRequest | undefined {
     const { read, searched } = scene.value ?? {}
@@ -119,7 +124,7 @@ export function useClientView() {
         text: t('vectorLessons.search'),
         swatch: colour,
         state: found === undefined ? t('vectorLessons.notReady') : t('vectorLessons.found', { name: found }),
-        calls: [{ storeId, answer }],
+        calls: answeredBy(storeId, answer),
       }
     }
     if (read === undefined) {
@@ -136,7 +141,7 @@ export function useClientView() {
     return {
       text: `${t('live.read')} ${row}`,
       state: t('live.client.unproved', { store: nameOf(storeId) }),
-      calls: [{ storeId, answer: { share: 1, text: rowText(row, value), isRefusal: false } }],
+      calls: answeredBy(storeId, { share: 1, text: rowText(row, value), isRefusal: false }),
     }
   }
 

@@ -162,6 +162,18 @@ describe('after a fault', () => {
     expect(page.view.messages.value.map(({ to }) => to)).toEqual([third])
   })
 
+  it.each([
+    { searched: { storeId: first, colour: '#55aa44', found: 'forestgreen' } },
+    { read: { storeId: first, row: 'ada', value: 'old' } },
+  ])("draws no answer to a lesson's request from a store that is down: %j", async (scene) => {
+    useLessonStore().receive({ picture: 'stores', scene } as never)
+    await report(first, { role: 'leader' })
+    expect(page.view.request.value?.calls).toMatchObject([{ storeId: first }])
+    useSessionStore().receive(someSession({ [first]: 'killed' }))
+    await vi.advanceTimersByTimeAsync(100)
+    expect(page.view.request.value?.calls).toEqual([])
+  })
+
   it('keeps the entry that only the killed leader had, and does not mark its replacement', async () => {
     const ended = (traceId: string, more: object) => {
       const request = { summary: { traceId, state: 'unknown', key: 'lesson/ada' }, stages: [], replicas: {} }
