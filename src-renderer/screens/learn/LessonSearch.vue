@@ -1,8 +1,7 @@
 <script setup lang="ts">
-import { computed, ref, watch } from 'vue'
+import { computed, onBeforeUnmount, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RankedVector, RecordedSearch } from '../../../src-main/shared/model/watched-search'
-import { provideCommands } from '../../services/commands/command-registry'
 import NearestTable from '../data/watch/NearestTable.vue'
 import { momentsOfSearch } from '../data/watch/search-moments'
 import SearchPicture from '../data/watch/SearchPicture.vue'
@@ -27,22 +26,10 @@ const at = ref(0)
 watch([() => search, () => isCompared], () => (at.value = isCompared ? last.value : 0), { immediate: true })
 const isWalking = computed(() => hasSteps && !isCompared && at.value < last.value - 1)
 watch(isWalking, (now) => emit('walk', now), { immediate: true })
+onBeforeUnmount(() => emit('walk', false))
 const moment = computed(() => moments.value[at.value])
 const named = (vectors: readonly RankedVector[]) =>
   vectors.flatMap(({ id }) => search.drawn.find((each) => each.id === id) ?? [])
-
-provideCommands([
-  {
-    id: 'tracing.over',
-    title: () => t('live.next'),
-    group: 'run',
-    keys: ['F10'],
-    browserKeys: ['F10', 'Alt+F10'],
-    unavailable: () =>
-      !hasSteps ? t('vectorLessons.guessFirst') : at.value < last.value ? undefined : words.say('lastStep'),
-    run: () => void (at.value += 1),
-  },
-])
 </script>
 
 <template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref, watch } from 'vue'
+import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import ErrorCard from '../../services/ErrorCard.vue'
@@ -19,10 +19,9 @@ const lesson = useLessonStore()
 const isInView = useInView()
 const isDrawerOpen = ref(false)
 const isWalking = ref(false)
-const hasSteps = computed(() => lesson.onSearch?.part === 'do' || lesson.onSearch?.part === 'keep')
 openForLesson(isDrawerOpen, () => lesson.onSearch)
 
-const { watched, search, error, record } = useLessonSearch(() => isInView.value)
+const { watched, search, note, error, record } = useLessonSearch(() => isInView.value)
 
 const isWithoutLesson = () => isInView.value && lesson.onSearch === undefined
 watch(
@@ -44,10 +43,10 @@ watch(
         v-else-if="watched && search"
         :search
         :is-compared="watched.isCompared"
-        :has-steps
+        :has-steps="!lesson.isGuessing"
         @walk="isWalking = $event"
       />
-      <LoadingNote v-else-if="lesson.onSearch?.state !== 'failed'" :text="t('vectorLessons.preparing')" />
+      <LoadingNote v-else-if="note" :text="note" />
     </div>
     <template v-if="lesson.onSearch" #aside
       ><LessonAside :progress="lesson.onSearch" :is-secondary="isWalking"

@@ -1,10 +1,12 @@
-import { computed } from 'vue'
+import { computed, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { vectorOfColour } from '../../../src-main/shared/colour-vector'
 import { useLessonStore } from '../../services/lesson-store'
 import { useWatchedSearch } from '../data/watch/use-watched-search'
 
-/** Records the search that the lesson shows now. */
+/** Records the search that the lesson shows now. `note` says why there is no record yet; it is undefined if none will come. */
 export function useLessonSearch(isInView: () => boolean) {
+  const { t } = useI18n()
   const lesson = useLessonStore()
   const watched = computed(() => lesson.onSearch?.scene?.watch)
   const input = computed(() => {
@@ -12,5 +14,16 @@ export function useLessonSearch(isInView: () => boolean) {
     const { tableId, colour, count, efSearch } = watched.value
     return { tableId, like: { values: [...(vectorOfColour(colour) ?? [])] }, count, efSearch }
   })
-  return { watched, ...useWatchedSearch(() => input.value, isInView) }
+  const { search, waiting, error, record } = useWatchedSearch(() => input.value, isInView)
+  // The last record would contradict the lesson's next text.
+  watch(
+    () => watched.value?.efSearch,
+    () => (search.value = undefined),
+  )
+  const note = computed(() => {
+    if (waiting.value !== undefined) return t(`vectorData.search.waitsFor.${waiting.value.waitsFor}`)
+    if (watched.value !== undefined) return t('watchSearch.loading')
+    return lesson.onSearch?.state === 'failed' ? undefined : t('vectorLessons.preparing')
+  })
+  return { watched, search, note, error, record }
 }

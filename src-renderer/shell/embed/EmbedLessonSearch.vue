@@ -1,13 +1,22 @@
 <script setup lang="ts">
 import { useLessonSearch } from '../../screens/learn/use-lesson-search'
+import ErrorCard from '../../services/ErrorCard.vue'
 import { useLessonStore } from '../../services/lesson-store'
+import LoadingNote from '../../ui/LoadingNote.vue'
 import EmbedLessonWalk from './EmbedLessonWalk.vue'
 
 /** The picture of a lesson about a search. */
 const lesson = useLessonStore()
-const { watched, search } = useLessonSearch(() => true)
+const { watched, search, note, error, record } = useLessonSearch(() => true)
 </script>
 
 <template>
-  <EmbedLessonWalk v-if="watched && search" :search :is-compared="watched.isCompared" :has-steps="!lesson.isGuessing" />
+  <ErrorCard v-if="error" :error :retry="record" />
+  <EmbedLessonWalk
+    v-else-if="watched && search"
+    :search
+    :is-compared="watched.isCompared"
+    :has-steps="!lesson.isGuessing"
+  />
+  <LoadingNote v-else-if="note" :text="note" />
 </template>

@@ -6,6 +6,5 @@ export const en = {
   byIndex: 'With the index: {number} compared',
   byAll: 'Without it: all {number} compared',
   task: 'Which colours are most like yours?',
-  guessFirst: 'The steps come after your guess.',
   preparing: 'Writing 139 colours …',
 } as const

@@ -2,6 +2,7 @@
 import { ChevronLeft } from '@lucide/vue'
 import { computed, nextTick, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { provideCommands } from '../../../services/commands/command-registry'
 import ActionButton from '../../../ui/ActionButton.vue'
 import StepHeader from '../../live/StepHeader.vue'
 import type { SearchMoment } from './search-moments'
@@ -34,6 +35,18 @@ async function go(to: number): Promise<void> {
   if (to > answerAt.value) back.value?.$el.focus({ preventScroll: true })
   else if (to === 0 || to === answerAt.value) next.value?.$el.focus({ preventScroll: true })
 }
+
+provideCommands([
+  {
+    id: 'tracing.over',
+    title: () => t('live.next'),
+    group: 'run',
+    keys: ['F10'],
+    browserKeys: ['F10', 'Alt+F10'],
+    unavailable: () => (at.value <= answerAt.value ? undefined : words.say('lastStep')),
+    run: () => void (at.value += 1),
+  },
+])
 </script>
 
 <template>

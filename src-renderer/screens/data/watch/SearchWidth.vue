@@ -10,6 +10,8 @@ const { search, words } = defineProps<{
   words: WatchWords
   /** Whether the exact answer is known to the user yet. */
   isChecked: boolean
+  /** The cluster ignores `efSearch`, so there is no slider. */
+  isFixed: boolean
 }>()
 const emit = defineEmits<{ change: [efSearch: number] }>()
 
@@ -54,7 +56,7 @@ const bars = computed(() => {
 
 <template>
   <div class="width flex wrap">
-    <div v-if="search.efSearch !== undefined" class="stack gap-1">
+    <div v-if="search.efSearch !== undefined && !isFixed" class="stack gap-1">
       <label class="bold" :for="id">{{ words.say('width') }}</label>
       <div class="row gap-2 quiet">
         {{ words.say('narrow') }}

@@ -3,7 +3,6 @@ import { onKeyStroke, useMediaQuery } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { WatchedSearch } from '../../../../src-main/shared/model/watched-search'
-import { provideCommands } from '../../../services/commands/command-registry'
 import { useKeyLineStore } from '../../../services/key-line-store'
 import { NARROW } from '../../../services/narrow'
 import { useNodeControlStore } from '../../../services/node-control-store'
@@ -120,17 +119,6 @@ onMounted(() => {
   root.value?.querySelector<HTMLElement>('header .primary')?.focus({ preventScroll: true })
 })
 
-provideCommands([
-  {
-    id: 'tracing.over',
-    title: () => t('live.next'),
-    group: 'run',
-    keys: ['F10'],
-    browserKeys: ['F10', 'Alt+F10'],
-    unavailable: () => (at.value < last.value ? undefined : words.say('lastStep')),
-    run: () => void (at.value += 1),
-  },
-])
 onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
   const isHere = target === document.body || (target as Element).closest('.player header') !== null
   if (isInView.value && isHere && !altKey && !metaKey) at.value += key === 'ArrowLeft' ? -1 : 1
@@ -170,6 +158,7 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
             :search
             :words
             :is-checked="at === last"
+            :is-fixed="session.remote?.lab !== undefined"
             @change="address.change({ ef: String($event) })"
           >
             <button v-if="offersMiss" class="link medium" type="button" @click="showMiss">

@@ -1,39 +1,71 @@
 import { flushPromises, mount } from '@vue/test-utils'
-import { expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
+import type { Component } from 'vue'
 import type { LessonProgress, LessonWatch } from '../../../../src-main/lessons/lesson'
+import { SandboxError } from '../../../../src-main/shared/sandbox-error'
 import SearchLessonScreen from '../../../../src-renderer/screens/learn/SearchLessonScreen.vue'
+import { findCommand } from '../../../../src-renderer/services/commands/command-registry'
 import { useLessonStore } from '../../../../src-renderer/services/lesson-store'
+import EmbedLessonSearch from '../../../../src-renderer/shell/embed/EmbedLessonSearch.vue'
 import { FakeApi } from '../../support/fake-api'
 import { colourSearch } from '../data/watch/some-searches'
 
 const same = (text: string) => ({ en: text, zh: text })
 
-function progressOf(isCompared: boolean): LessonProgress {
-  const watch: LessonWatch = { tableId: 1, colour: '#dddd55', count: 5, efSearch: 5, isCompared }
+function progressOf(changed: Partial<LessonWatch> = {}): LessonProgress {
+  const watch: LessonWatch = { tableId: 1, colour: '#dddd55', count: 5, efSearch: 5, isCompared: false, ...changed }
   const texts = { title: same('Find'), say: same('Look.') }
-  return { ...texts, picture: 'search', part: 'do', state: 'waiting', scene: { watch } } as LessonProgress
+  return {
+    ...texts,
+    lessonId: 'find',
+    picture: 'search',
+    part: 'do',
+    state: 'waiting',
+    scene: { watch },
+  } as LessonProgress
 }
 
-it('shows the search of a lesson, compares it with all when the lesson says so, and leads to Learn afterwards', async () => {
-  const api = new FakeApi()
+let api: FakeApi
+beforeEach(() => {
+  api = new FakeApi()
   api.answers.set('lessons.list', () => [])
-  api.answers.set('lessons.progress', () => progressOf(false))
+  api.answers.set('lessons.progress', () => progressOf())
   api.answers.set('vectors.watch', (asked: { like: { values: number[] }; count: number; efSearch: number }) =>
     colourSearch(asked.like.values, asked.count, asked.efSearch),
   )
+})
+
+async function open(shown: Component = SearchLessonScreen) {
   await api.router.push('/learn/search')
-  const screen = mount(SearchLessonScreen, { global: { plugins: [api.plugin()] } })
+  const screen = mount(shown, { global: { plugins: [api.plugin()] } })
   await flushPromises()
-  const store = useLessonStore(api.pinia)
+  return screen
+}
+
+function receive(progress: LessonProgress | undefined): Promise<unknown> {
+  useLessonStore(api.pinia).receive(progress)
+  return flushPromises()
+}
+
+function failSearches(): void {
+  api.answers.set('vectors.watch', () => {
+    throw new SandboxError('RPC_FAILED', 'The store is gone.')
+  })
+}
+
+it('shows the search of a lesson, compares it with all when the lesson says so, and leads to Learn afterwards', async () => {
+  const screen = await open()
   expect(screen.text()).toContain('step 1 of')
   expect(screen.findAll('button.primary').map((each) => each.text())).toEqual(['Next stepF10'])
-
-  store.receive({ ...progressOf(false), part: 'guess' })
+  await findCommand('tracing.over')?.run()
   await flushPromises()
+  expect(screen.text()).toContain('step 2 of')
+
+  await receive({ ...progressOf(), part: 'guess' })
   expect(screen.text()).not.toContain('compared')
+  expect(findCommand('tracing.over')).toBeUndefined()
 
-  store.receive(progressOf(true))
-  await flushPromises()
+  await receive(progressOf({ isCompared: true }))
   expect(screen.get('.headline').text()).toBe('The search missed yellowgreen')
   expect(screen.findAll('caption').map((each) => each.text())).toEqual([
     'With the index: 31 compared',
@@ -41,7 +73,34 @@ it('shows the search of a lesson, compares it with all when the lesson says so, 
   ])
 
   api.answers.set('lessons.progress', () => undefined)
-  store.receive(undefined)
+  await receive(undefined)
   await expect.poll(() => api.router.currentRoute.value.path).toBe('/learn')
-  screen.unmount()
+})
+
+it('does not show the narrow search beside the text about the wide one', async () => {
+  const screen = await open()
+  await receive(progressOf({ isCompared: true }))
+  api.answers.set('vectors.watch', () => new Promise(() => undefined))
+  await receive(progressOf({ isCompared: true, efSearch: 10 }))
+  expect(screen.get('.lesson-search').text()).toBe('Recording the search …')
+})
+
+it('says why its search has to wait', async () => {
+  api.answers.set('vectors.watch', () => ({ waitsFor: 'leader' }))
+  const screen = await open()
+  expect(screen.get('.lesson-search').text()).toContain('no reachable leader')
+})
+
+it("makes the lesson's button the main one when the picture is gone", async () => {
+  const screen = await open()
+  failSearches()
+  await receive(progressOf({ colour: '#55aa44' }))
+  expect(screen.findAll('.lesson button.primary')).toHaveLength(1)
+})
+
+it('says in an iframe why the search has failed', async () => {
+  failSearches()
+  const screen = await open(EmbedLessonSearch)
+  await receive(progressOf())
+  expect(screen.text()).toContain('The store is gone.')
 })

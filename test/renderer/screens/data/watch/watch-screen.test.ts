@@ -116,6 +116,13 @@ describe('Watch it search', () => {
     await expect.poll(() => api.router.currentRoute.value.query).toEqual({ colour: '5aaa46', view: 'search' })
   })
 
+  it('offers no other width in a cluster of the Lab, which would ignore it', async () => {
+    api.session = { ...closedSession, remote: { lab: { branch: 'main', event: 7 } } as never }
+    await open('/data/2/watch?vector=1,2,3&step=all')
+    expect(screen.text()).toContain('finds 5 of 5')
+    expect(screen.find('input[type=range]').exists()).toBe(false)
+  })
+
   it('sets apart the vectors that are not on the level of the step', async () => {
     await open('/data/1/watch?colour=5aaa46&step=3')
     expect(screen.findAll('svg g.below')).toHaveLength(139 - 35)
