@@ -30,7 +30,15 @@ export const simulated = lessons
   .map(({ lessonId }) => lessonId)
 
 /** {@link Classroom.state} without rows of the user. */
-export const sound = { down: [], cutLinks: [], isFrozen: false, paused: [], breakpoints: [], rows: [] }
+export const sound = {
+  down: [],
+  cutLinks: [],
+  isFrozen: false,
+  paused: [],
+  breakpoints: [],
+  rows: [],
+  vectorTables: [],
+}
 
 /** Contains these files only. */
 export async function lessonDisk(
@@ -122,6 +130,7 @@ export class Classroom {
       paused: controller.state.pauses,
       breakpoints: controller.state.breakpoints,
       rows: await this.cluster.run(Promise.all(rows)),
+      vectorTables: (await this.cluster.run(client.vectors.list())).map(({ name }) => name),
     }
   }
 }

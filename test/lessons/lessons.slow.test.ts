@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { LessonText } from '../../src-main/lessons/lesson'
 import { lessonParts } from '../../src-main/lessons/lesson'
 import type { Lesson } from '../../src-main/lessons/lesson-file'
+import { LESSON_COLOUR_TABLE, vectorOfColour } from '../../src-main/shared/colour-vector'
 import { LessonCheck, textsOf as claimedTextsOf } from '../renderer/claims/live/lesson-check'
 import { Classroom, lessons, simulated, sound } from './classroom'
 import { searchLessonClaims, SearchTruth } from './search-lesson-claims'
@@ -32,16 +33,27 @@ describe('lessons', () => {
     expect(await room.cluster.run(client.regions.list())).toEqual([])
   })
 
-  it('says only what is true about the searches of find-what-is-similar', async () => {
+  it('says only what is true about the searches of find-what-is-similar, also with a rebuilt index', async () => {
     const lesson = lessons.find(({ picture }) => picture === 'search')!
     const room = await Classroom.open({ coordinators: 1, stores: 1 })
+    const { cluster } = room
+    const { host, client } = cluster
     await room.start(lesson.lessonId)
-    await room.finish()
     const texts = new LessonCheck()
-    for (const progress of room.told) {
-      const watch = progress?.scene?.watch
-      if (progress === undefined || watch === undefined || progress.state === 'working') continue
-      texts.check(lesson, searchLessonClaims[lesson.lessonId]!, [progress], new SearchTruth(watch), 'one store')
+    let truth: SearchTruth | undefined
+    for (;;) {
+      const progress = await room.settle()
+      const watch = progress.scene!.watch!
+      const table = await cluster.run(client.vectors.table(LESSON_COLOUR_TABLE))
+      const record = await cluster.run(client.vectors.watch(table, vectorOfColour(watch.colour)!, watch))
+      truth = new SearchTruth(watch, record, truth)
+      texts.check(lesson, searchLessonClaims[lesson.lessonId]!, [progress], truth, 'one store')
+      if (progress.state !== 'waiting') break
+      if (progress.part === 'guess') {
+        await cluster.run(host.killNode(host.nodes().find(({ role }) => role === 'store')!.nodeId))
+        await cluster.run(host.repairAll())
+      }
+      room.runner.next()
     }
     expect([...texts.falsehoods.values()]).toEqual([])
     expect([...texts.met].sort()).toEqual(claimedTextsOf(lesson).toSorted())
