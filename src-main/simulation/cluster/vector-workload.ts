@@ -72,17 +72,18 @@ export class VectorWorkload {
   }
 
   /**
-   * Writes `count` vectors with ascending ids and points, as far as there are ids.
+   * Writes `count` vectors with ascending ids and points.
    *
    * @param point undefined deletes them
-   * @throws SandboxError as the client does
+   * @throws SandboxError INVALID_ARGUMENT, and as the client does
    */
   async write(path: string, count: number, point: number | undefined): Promise<void> {
     const [name, key] = splitPath(path)
     const { table, history, confirmed } = this.#named(name)
-    if (!isId(key)) throw new SandboxError('INVALID_ARGUMENT', `The ids of vectors are 1 to ${String(MOST_VECTORS)}.`)
-    const first = Number(key)
-    const ids = Array.from({ length: Math.min(count, MOST_VECTORS - first + 1) }, (_, at) => first + at)
+    const ids = Array.from({ length: count }, (_, at) => Number(key) + at)
+    if (!isId(key) || !isId(String(ids.at(-1)))) {
+      throw new SandboxError('INVALID_ARGUMENT', `The ids of vectors are 1 to ${String(MOST_VECTORS)}.`)
+    }
     const points = new Map(ids.map((id, at) => [id, point === undefined ? undefined : point + at]))
     const { clients, log } = this.#options
     const { client, name: asker } = clients.next()

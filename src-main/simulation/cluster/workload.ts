@@ -136,7 +136,10 @@ export class Workload {
 
   /** @returns the error, if it failed */
   async drop(name: string): Promise<SandboxError | undefined> {
-    if (this.vectors.has(name)) return this.vectors.drop(name).then(() => undefined)
+    if (this.vectors.has(name)) {
+      this.#tables.delete(name)
+      return this.vectors.drop(name).then(() => undefined)
+    }
     const used = this.#tables.get(name)
     if (used === undefined) return noSuchTable(name)
     this.#tables.delete(name)

@@ -42,6 +42,14 @@ it('names branches that begin with the same action differently', async () => {
   expect((await labels('zh-CN')).slice(1, 3)).toEqual(['终止 S1', '终止 S1（2）'])
 })
 
+it('names all vectors of a write', async () => {
+  const names = ['put-vector v/3 at 7', 'put-vector v/3 at 7 5', 'delete-vector v/3 1', 'delete-vector v/3 2']
+  const { tab } = await open(names.map((name) => branch(name)))
+  expect(tab.findAll('strong').map((each) => each.text())).toEqual([
+    ...['write the vector 3', 'write vectors 3–7', 'delete the vector 3', 'delete vectors 3–4'],
+  ])
+})
+
 it('names all actions of runs in the language of the user', async () => {
   const names = actionForms.map((form) => form.replace('FATE', 'lost'))
   const { tab } = await open(
