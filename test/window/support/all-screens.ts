@@ -13,7 +13,7 @@ export interface ShownScreen {
   readonly address: string | ((table: PeopleTable, id: string) => string | Promise<string>)
   /** A selector that matches only when the content is loaded. */
   readonly ready: string
-  readonly during?: 'a paused put' | 'the colours' | 'a lesson'
+  readonly during?: 'a paused put' | 'the colours' | 'a lesson' | 'the search lesson'
 }
 
 const rows = '[role=grid] [role=row] >> nth=1'
@@ -92,6 +92,7 @@ export const screens: readonly ShownScreen[] = [
     ready: '.answers button, header > [aria-expanded=false]',
     during: 'a lesson',
   },
+  { name: 'learn-search', address: '/learn/search', ready: '.player table', during: 'the search lesson' },
 ]
 
 /** Shows one screen after the other. @param look is called when the content is loaded */
@@ -122,9 +123,13 @@ export async function visitScreens(
     const state = async () => (await api.tables.jobs.query()).find((job) => job.jobId === jobId)?.state
     await until('the colours are deleted', async () => (await state()) === 'done')
   }
-  if (isWanted('a lesson')) {
-    await startLesson(api)
-    await visitAll('a lesson')
+  for (const [during, lessonId, clicks] of [
+    ['a lesson', 'one-write', 1],
+    ['the search lesson', 'find-what-is-similar', 4],
+  ] as const) {
+    if (!isWanted(during)) continue
+    await startLesson(api, lessonId, clicks)
+    await visitAll(during)
     await api.lessons.stop.mutate()
   }
 }
@@ -153,14 +158,13 @@ export async function pausePut(api: Api, { tableId }: PeopleTable): Promise<stri
   return traceId
 }
 
-/** Starts the first lesson, up to its question. */
-async function startLesson(api: Api): Promise<void> {
-  const waitsIn = (part: string) => async () => {
-    const progress = await api.lessons.progress.query()
-    return progress?.part === part && progress.state === 'waiting'
+/** Starts a lesson, and continues it this many times. */
+async function startLesson(api: Api, lessonId: string, clicks: number): Promise<void> {
+  const waits = () => until('the lesson waits', async () => (await api.lessons.progress.query())?.state === 'waiting')
+  await api.lessons.start.mutate({ lessonId })
+  await waits()
+  for (let click = 0; click < clicks; click++) {
+    await api.lessons.next.mutate()
+    await waits()
   }
-  await api.lessons.start.mutate({ lessonId: 'one-write' })
-  await until('the lesson has shown a write', waitsIn('see'))
-  await api.lessons.next.mutate()
-  await until('the lesson asks its question', waitsIn('guess'))
 }
