@@ -98,6 +98,8 @@ const requests = {
     count === 1 ? text('story.request.delete', { key }) : text('story.request.deleteVectors', { key, vectors: count }),
   'search NAME for VECTORS near POINT': (table, count, point) =>
     text('story.request.search', { table, count, point: String(point) }),
+  'search NAME for VECTORS odd near POINT': (table, count, point) =>
+    text('story.request.searchOdd', { table, count, point: String(point) }),
   'drop NAME': (table) => text('story.request.drop', { table }),
   'append VALUE to KEY and KEY': (value, key, other) => text('story.request.append', { value, key, other }),
   'append VALUE to KEY and KEY for COUNT calls': (value, key, other, count) =>

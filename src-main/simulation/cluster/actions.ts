@@ -52,6 +52,8 @@ export const actionForms = [
   'delete-vector KEY VECTORS?',
   /** For the nearest vectors. */
   'search NAME for VECTORS near POINT',
+  /** With a filter: only among the vectors whose point is odd. */
+  'search NAME for VECTORS odd near POINT',
   'drop NAME',
   /** The client of the next request stops as a whole at its first such call, or at number COUNT. Its time limits pass meanwhile. */
   'pause-client for MS MOMENT CALL COUNT?',

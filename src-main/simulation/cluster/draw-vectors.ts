@@ -61,7 +61,10 @@ export class VectorSource {
 
   #search(): Action {
     const k = this.#random.pick([1, 5, MOST_VECTORS, MOST_VECTORS])
-    return action('search NAME for VECTORS near POINT', TABLE, String(k), this.#point())
+    const form = this.#random.chance(0.4)
+      ? 'search NAME for VECTORS odd near POINT'
+      : 'search NAME for VECTORS near POINT'
+    return action(form, TABLE, String(k), this.#point())
   }
 
   #point(): string {

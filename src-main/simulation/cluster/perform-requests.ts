@@ -72,6 +72,8 @@ export function requestPerformers(workload: Workload) {
     'put-vector KEY at POINT VECTORS?': (path, point, count = 1) => workload.vectors.write(path, count, point),
     'delete-vector KEY VECTORS?': (path, count = 1) => workload.vectors.write(path, count, undefined),
     'search NAME for VECTORS near POINT': (name, k, point) => workload.vectors.search(name, { k, point }),
+    'search NAME for VECTORS odd near POINT': (name, k, point) =>
+      workload.vectors.search(name, { k, point, onlyOdd: true }),
     'drop NAME': (name) => workload.drop(name),
     'pause-client for MS MOMENT CALL COUNT?': stopNext('pause'),
     'suspend-client for MS MOMENT CALL COUNT?': stopNext('suspend'),

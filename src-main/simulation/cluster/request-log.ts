@@ -10,7 +10,7 @@ export interface LoggedRequest {
   /** `append` and `read` are transactions. */
   readonly kind:
     | ('get' | 'get-past' | 'put' | 'put-if' | 'delete' | 'scan' | 'delete-range' | 'append' | 'read')
-    | ('put-vector' | 'put-vectors' | 'delete-vector' | 'delete-vectors' | 'search')
+    | ('put-vector' | 'put-vectors' | 'delete-vector' | 'delete-vectors' | 'search' | 'search-odd')
   /** Without its table. Of a range, the table. Of vectors, their ids, such as `3–7`. Of a search, its query. */
   readonly key: string
   /** The value that it writes, or that a `get` has found: null for nothing. Of a scan or search, the number of results. */

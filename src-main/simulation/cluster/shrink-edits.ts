@@ -171,6 +171,7 @@ export function plainerActions({ form, values }: Action): readonly Action[] {
     'vector-table NAME INDEX REGIONS?': values.length > 2 ? [action(form, first, second)] : [],
     'put-vector KEY at POINT VECTORS?': values.length > 2 ? [action(form, first, second)] : [],
     'delete-vector KEY VECTORS?': values.length > 1 ? [action(form, first)] : [],
+    'search NAME for VECTORS odd near POINT': [action('search NAME for VECTORS near POINT', ...values)],
     'put KEY VALUE if VALUE': [action('put KEY VALUE', first, second)],
     'get-many KEY and KEY and KEY': values.map((key) => action('get KEY', key)),
     'insert KEY VALUE': [action('put KEY VALUE', first, second)],

@@ -16,6 +16,8 @@ interface VectorWrite {
 export interface PointSearch {
   readonly point: number
   readonly k: number
+  /** Only among the vectors whose point is odd. */
+  readonly onlyOdd?: boolean
 }
 
 /** A result of a search. `point` is the number that came with it. */
@@ -59,10 +61,12 @@ export class VectorHistory {
   }
 
   /** Call it when a search begins. @returns a function that checks its answer */
-  search({ point, k }: PointSearch): (found: readonly FoundPoint[]) => ImpossibleResult | undefined {
+  search({ point, k, onlyOdd = false }: PointSearch): (found: readonly FoundPoint[]) => ImpossibleResult | undefined {
     const calledAt = ++this.#position
     const distanceOf = (write: VectorWrite) =>
-      write.point === undefined ? Infinity : Math.fround((write.point - point) ** 2)
+      write.point === undefined || (onlyOdd && write.point % 2 === 0)
+        ? Infinity
+        : Math.fround((write.point - point) ** 2)
     return (found) => {
       const endedAt = ++this.#position
       const seen = new Set<number>()

@@ -95,7 +95,10 @@ export class VectorWorkload {
         : log.begin(asker, `${verb}-vectors`, `${key}–${String(ids.at(-1))}`)
     const write = history.write(points)
     try {
-      const rows = [...points].map(([id, value = 0]) => ({ id: BigInt(id), values: Float32Array.of(value) }))
+      const rows = [...points].map(([id, value = 0]) => ({
+        ...{ id: BigInt(id), values: Float32Array.of(value) },
+        scalars: { isOdd: value % 2 === 1 },
+      }))
       await (point === undefined ? vectors.delete(table, ids.map(BigInt)) : vectors.put(table, rows))
       write.confirmed()
       log.answered(request)
@@ -116,9 +119,11 @@ export class VectorWorkload {
     const { table, history, confirmed } = this.#named(name)
     const { client, name: asker } = clients.next()
     const check = history.search(search)
+    const kind = search.onlyOdd === true ? 'search-odd' : 'search'
+    const where = kind === 'search-odd' ? { isOdd: true } : undefined
     // With a place for every vector, HNSW misses none.
-    const options = { count: search.k, efSearch: MOST_VECTORS, timeoutMs }
-    const request = log.begin(asker, 'search', vectorText(search.point))
+    const options = { count: search.k, efSearch: MOST_VECTORS, where, timeoutMs }
+    const request = log.begin(asker, kind, vectorText(search.point))
     let rows: readonly NearRow[]
     try {
       rows = await client.vectors.search(table, Float32Array.of(search.point), options)
@@ -136,7 +141,11 @@ export class VectorWorkload {
       const missed = confirmed.get(impossible.id)
       if (missed !== undefined && (missed.endedAt ?? Infinity) <= request.askedAt) missed.mark = 'missed'
       const said = { client: asker, table: name, point: String(search.point), reason: impossible.reason }
-      report('vector-search', text('violations.vectorSearch', said), `${name}/${key}`)
+      report(
+        'vector-search',
+        text(where ? 'violations.vectorSearchOdd' : 'violations.vectorSearch', said),
+        `${name}/${key}`,
+      )
     }
     return answer
   }

@@ -222,7 +222,8 @@ export function useLabStage(source: () => StageSource) {
     const { answer, failure } = action
     const [verb = '', ...words] = action.text.split(' ')
     // The card would cut off the query.
-    const text = verb === 'search' ? t('requestBars.ask.search', { key: `[${String(words.at(-1))}]` }) : action.text
+    const search = words[3] === 'odd' ? 'search-odd' : 'search'
+    const text = verb === 'search' ? t(`requestBars.ask.${search}`, { key: `[${String(words.at(-1))}]` }) : action.text
     const leaderId = stage.leader.value?.storeId
     const calls: readonly StageCall[] = leaderId === undefined ? [] : [{ storeId: leaderId }]
     if (failure !== undefined && failure.event <= event.value) {

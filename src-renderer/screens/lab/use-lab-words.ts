@@ -129,8 +129,11 @@ export function useLabWords() {
   /** A request in words, with its value and condition. @param text such as `put people/ada 1 if ""`, or only `put people/ada` */
   function requestText(text: string): string {
     const [verb, path, value, , condition] = wordsOf(text)
-    // As in `search colours for 5 near 10`.
-    if (verb === 'search') return t('labRequests.searchNear', { table: path, point: wordsOf(text).at(-1) })
+    // As in `search colours for 5 odd near 10`.
+    if (verb === 'search') {
+      const id = condition === 'odd' ? 'labRequests.searchOddNear' : 'labRequests.searchNear'
+      return t(id, { table: path, point: wordsOf(text).at(-1) })
+    }
     if (verb !== 'put' || value === undefined) return actionLabel(text)
     const write = t('lab.writeValue', { value: value || '""', key: rowOf(path) })
     if (condition === undefined) return write

@@ -11,7 +11,7 @@ it('finds the bug long-leases within the first seeds', async () => {
 })
 
 it('finds the bug lost-vectors with a load of vectors, and the text of the run repeats it exactly', async () => {
-  const found = await simulateCluster('1', 4_000, { bug: 'lost-vectors' })
+  const found = await simulateCluster('2', 4_000, { bug: 'lost-vectors' })
   expect(found.violation?.check).toBe('vector-search')
   const again = await replayRun(parseRun(formatRun(found.run)))
   expect([again.traceHash, again.violation?.message]).toEqual([found.traceHash, found.violation?.message])

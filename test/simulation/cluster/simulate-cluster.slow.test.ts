@@ -30,10 +30,10 @@ test('a cluster is repaired while a starting node waits for its disk, and its li
 })
 
 test('searches for vectors find what is committed, also while the vectors are overwritten', async () => {
-  // With this seed, a search once had the distance of an old value beside the new one.
-  const { run, violation } = await simulateCluster('7', 4_000, { focus: 'vectors' })
+  // With this seed, a vector stops passing the filter of a search that has already read it.
+  const { run, violation } = await simulateCluster('2', 4_000, { focus: 'vectors' })
   expect(violation).toBeUndefined()
-  expect(formatRun(run)).toContain('search vectors')
+  expect(formatRun(run)).toMatch(/search vectors for \d+ odd /)
 })
 
 test('a replay says between which events its course begins to differ from the recorded one', async () => {

@@ -54,6 +54,18 @@ it('accepts a write without an answer at any later time, but never a refused one
   expect(begin(1)([1, 11])).toBeUndefined()
 })
 
+it('accepts from a filtered search only the nearest vectors that pass', () => {
+  const { history, write } = written()
+  write(3, 21).confirmed()
+  const answer = (...points: Array<[number, number]>) =>
+    history.search({ point: 0, k: 1, onlyOdd: true })(
+      points.map(([id, point]) => ({ id, point, distance: point ** 2 })),
+    )
+  expect(answer([3, 21])).toBeUndefined()
+  expect(answer([1, 10])?.reason.id).toBe('violations.vectorWrong')
+  expect(answer()?.reason.id).toBe('violations.vectorMissing')
+})
+
 it('refuses the distance of one version with the numbers of another', () => {
   const { history, write } = written()
   write(1, 11)

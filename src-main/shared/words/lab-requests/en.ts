@@ -6,6 +6,7 @@ export const en = {
   nothing: 'nothing found',
   notSent: 'none, because the row had no value then',
   searchNear: 'search {table} near [{point}]',
+  searchOddNear: 'search {table} for odd vectors near [{point}]',
   testVectors: 'Test vector tables, without a planted bug',
   vectors: 'Vectors',
   oneNumber: 'Each vector of this table is a single number.',

@@ -25,6 +25,7 @@ export const en = {
     'delete-vector': 'delete vector {key}',
     'delete-vectors': 'delete vectors {key}',
     search: 'search near {key}',
+    'search-odd': 'search odd near {key}',
   },
   found: '{request} → {value}',
   nothing: 'nothing',

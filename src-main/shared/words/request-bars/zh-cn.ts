@@ -27,6 +27,7 @@ export const zhCN: Texts<typeof en> = {
     'delete-vector': '删除向量 {key}',
     'delete-vectors': '删除向量 {key}',
     search: '搜索 {key} 附近的向量',
+    'search-odd': '搜索 {key} 附近的奇数向量',
   },
   found: '{request} → {value}',
   nothing: '不存在',

@@ -69,6 +69,8 @@ export const en = {
     deleteVectors: 'A client deletes {vectors} vectors, starting at {key}.',
     search:
       'A client searches {table} for the vector nearest to [{point}]. | A client searches {table} for the {count} vectors nearest to [{point}].',
+    searchOdd:
+      'A client searches {table} for the odd vector nearest to [{point}]. | A client searches {table} for the {count} odd vectors nearest to [{point}].',
     readAll: 'A transaction reads all of {table}.',
     drop: 'A client deletes the table {table}.',
     clientPauses: 'The next client pauses for {ms} ms {place}.',

@@ -68,6 +68,7 @@ export const zhCN: Texts<typeof en> = {
     putVectors: '客户端从 {key} 起写入 {vectors} 个向量，第一个是 [{point}]。',
     deleteVectors: '客户端从 {key} 起删除 {vectors} 个向量。',
     search: '客户端在 {table} 中搜索离 [{point}] 最近的 {count} 个向量。',
+    searchOdd: '客户端在 {table} 中搜索离 [{point}] 最近的 {count} 个奇数向量。',
     readAll: '事务读取整张表 {table}。',
     drop: '客户端删除表 {table}。',
     clientPauses: '下一个客户端{place}暂停 {ms} 毫秒。',

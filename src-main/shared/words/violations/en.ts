@@ -75,6 +75,7 @@ export const en = {
     'At event {event}, {store} gave {client} a wrong answer for region {region}: {operation}, although {write} was confirmed at event {since}.',
   scanOrder: 'A scan of {client} returned the key {key} twice, out of order, or outside of its range.',
   vectorSearch: 'A search of {client} in {table} near [{point}] got an impossible answer: {reason}',
+  vectorSearchOdd: 'A search of {client} in {table} for odd vectors near [{point}] got an impossible answer: {reason}',
   vectorOrder: 'it has the vector {id} twice, out of order, or beyond its limit.',
   vectorWrong: 'it has the vector {id} as [{point}] at distance {distance}, which no write explains at that time.',
   vectorMissing: 'it lacks the vector {id}, which was written before and is among the nearest.',

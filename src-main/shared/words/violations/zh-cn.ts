@@ -61,6 +61,7 @@ export const zhCN: Texts<typeof en> = {
     '在事件 {event}，{store} 为 Region {region} 给了 {client} 错误的结果：{operation}，但 {write} 在事件 {since} 已确认。',
   scanOrder: '{client} 的扫描返回的 key {key} 重复、顺序错误或超出范围。',
   vectorSearch: '{client} 在 {table} 中搜索 [{point}] 附近的向量，得到了不可能的结果：{reason}',
+  vectorSearchOdd: '{client} 在 {table} 中搜索 [{point}] 附近的奇数向量，得到了不可能的结果：{reason}',
   vectorOrder: '向量 {id} 重复、顺序错误或超出数量上限。',
   vectorWrong: '向量 {id} 的值为 [{point}]、距离为 {distance}，当时没有任何写入能解释它。',
   vectorMissing: '缺少向量 {id}，它此前已写入，且属于最近的向量。',

@@ -99,7 +99,7 @@ function simulatedText({ kind, key, value, outcome, wrongRow }: LoggedRequest): 
   if (wrongRow?.value === null) return found(text('requestBars.noRow', { key: shown(wrongRow.key) }))
   if (wrongRow) return found(text('requestBars.row', { key: shown(wrongRow.key), value: shown(wrongRow.value) }))
   if (typeof value === 'number') {
-    return found(text(kind === 'search' ? 'requestBars.vectors' : 'requestBars.rows', { count: value }))
+    return found(text(kind.startsWith('search') ? 'requestBars.vectors' : 'requestBars.rows', { count: value }))
   }
   return kind === 'get' || kind === 'get-past' ? found(word) : request
 }

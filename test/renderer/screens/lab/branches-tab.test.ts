@@ -50,6 +50,11 @@ it('names all vectors of a write', async () => {
   ])
 })
 
+it('names the filter of a search', async () => {
+  const { tab } = await open([branch('search v for 3 odd near 7')])
+  expect(tab.get('strong').text()).toBe('search v for odd vectors near [7]')
+})
+
 it('names all actions of runs in the language of the user', async () => {
   const names = actionForms.map((form) => form.replace('FATE', 'lost'))
   const { tab } = await open(

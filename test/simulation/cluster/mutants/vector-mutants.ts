@@ -13,7 +13,8 @@ cluster 1+3
 @0/5700ms search v for 2 near 1
 @0/5800ms put-vector v/1 at 50
 @0/5900ms search v for 9 near 1
-@0/6000ms finish`
+@0/5950ms search v for 3 odd near 1
+@0/6100ms finish`
 
 /** Changes each index of a store once, before it answers its first request. */
 function changeIndexes({ vectorIndexes }: StoreNode, change: (index: RegionIndex) => void): void {
@@ -46,6 +47,16 @@ export const vectorMutants: readonly ClusterMutant[] = [
           index.written = () => index.writes.end([])
           return search(...request)
         })
+      })
+    }),
+  },
+  {
+    name: 'an index ignores the filter of a search',
+    caughtBy: ['vector-search'],
+    actions,
+    plant: inStore((store) => {
+      changeIndexes(store, (index) => {
+        replaceMethod(index, 'search', (search) => (epoch, wanted) => search(epoch, { ...wanted, filter: undefined }))
       })
     }),
   },
