@@ -1,4 +1,4 @@
-import { shallowReactive, watch } from 'vue'
+import { ref, shallowReactive, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { SessionView } from '../../src-main/session/session-view'
 import { useSessionStore } from '../services/session-store'
@@ -7,6 +7,11 @@ import type { Screen } from './screens'
 
 /** The last address of each screen, which includes its selection. */
 const addresses = shallowReactive(new Map<Screen['name'], string>())
+
+/** Pages that take the place of their screen, whose path is the match: a watched search, and the course. */
+const SUBPAGE = /^\/data\/\d+(?=\/watch$)|^\/learn(?=\/raft$)/
+/** Set while such a page is shown. */
+const parentPath = ref<string>()
 
 /** Undefined unless a cluster is open. In the Lab, all events are of the same cluster. */
 function openCluster(view: SessionView | undefined): string | number | undefined {
@@ -25,6 +30,7 @@ export function useLastAddresses(): void {
   watch(
     () => route.fullPath,
     (address) => {
+      parentPath.value = SUBPAGE.exec(route.path)?.[0]
       const screen = screenOf(route.path)
       // A link opens its lesson only once. An old address of the Lab would replace the run that is open by then.
       if (screen === undefined || route.query['lesson'] !== undefined) return
@@ -48,5 +54,6 @@ export function useLastAddresses(): void {
 
 /** Where a click on the screen in the sidebar leads. */
 export function lastAddressOf(name: Screen['name']): string {
+  if (parentPath.value !== undefined && screenOf(parentPath.value)?.name === name) return parentPath.value
   return addresses.get(name) ?? `/${name}`
 }
