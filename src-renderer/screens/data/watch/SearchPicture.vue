@@ -46,7 +46,8 @@ const dots = computed(() => {
   const all = Array.from(layout.value.dots, ([id, { x, y }]) => {
     const role = scene.value.roles.get(id) ?? 'pale'
     // The row that is searched for is the query, so its links lead to the centre.
-    return { id, ...(words.isQuery(id) ? layout.value.centre : { x, y }), role, radius: radiusOf(role) }
+    if (words.isQuery(id)) return { id, ...layout.value.centre, role, radius: radiusOf('query') }
+    return { id, x, y, role, radius: radiusOf(role) }
   })
   // Larger ones are drawn later, on top.
   return new Map(all.sort((a, b) => a.radius - b.radius).map((dot) => [dot.id, dot]))

@@ -42,14 +42,14 @@ const bars = computed(() => {
   const wanted = exact.answer.length
   const bar = (label: string, work: number, missed: number) => ({
     label,
-    share: `${String((100 * work) / Math.max(1, comparedCount, exact.distanceCount))}%`,
+    share: `${String((100 * work) / Math.max(1, comparedCount, words.allCount()))}%`,
     work: words.say('comparedLegend', { number: words.count(work) }),
     finds: words.say('finds', { number: wanted - missed, wanted }),
     missed,
   })
   return [
     bar(words.say('thisSearch'), comparedCount, exact.missed.length),
-    bar(words.say('checkPhase'), exact.distanceCount, 0),
+    bar(words.say('checkPhase'), words.allCount(), 0),
   ]
 })
 </script>

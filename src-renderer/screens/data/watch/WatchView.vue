@@ -98,7 +98,7 @@ const suggestions = computed(() => {
   const items: MenuItem[] = []
   const storeId = leader.value?.storeId
   if (at.value < last.value) {
-    const label = words.say('compareAll', { number: words.count(search.exact.distanceCount) })
+    const label = words.say('compareAll', { number: words.count(words.allCount()) })
     items.push({ id: 'data', label, run: () => (at.value = last.value) })
   } else {
     // Otherwise Kill would move up, under the pointer.

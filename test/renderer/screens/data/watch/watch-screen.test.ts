@@ -173,6 +173,26 @@ describe('Watch it search', () => {
     expect(screen.findAll('svg .dot')).toHaveLength(7)
   })
 
+  it('counts the row that it searches for among all, although the exact search skips it', async () => {
+    const search = randomSearch(8, { metric: 'l2', dimension: 3, hnsw: { nlinks: 4, efConstruction: 8 } })
+    answerWith(() => ({ ...search, exact: { ...search.exact, distanceCount: 7 }, like: { id: search.answer[0]?.id } }))
+    await open('/data/2/watch?like=1')
+    await press('Compare with all 8')
+    expect(screen.findAll('.width dd.quiet').map((each) => each.text().split(' ')[0])).toEqual(['8', '8'])
+  })
+
+  it('ends the arrows to the row that it searches for outside the mark of the query', async () => {
+    const search = colourSearch([63, -43, 43])
+    answerWith(() => ({ ...search, like: { id: search.answer[0]?.id } }))
+    await open('/data/2/watch?like=1&step=all')
+    const centre = screen.get('svg .ring').attributes()
+    const gaps = screen.findAll('svg .arrow').map((arrow) => {
+      const [x = 0, y = 0] = (arrow.attributes('d')?.split('L')[1] ?? '').split(' ').map(Number)
+      return Math.hypot(x - Number(centre['cx']), y - Number(centre['cy']))
+    })
+    expect(Math.min(...gaps)).toBeGreaterThan(Number(screen.get('svg .query').attributes('r')) + 2)
+  })
+
   it('watches another region of the table from its first step', async () => {
     const regions = [100, 200].map((regionId) => ({ regionId, storeId: 20_002, inAnswer: regionId === 100 ? 5 : 0 }))
     answerWith(({ like }) => colourSearch(like.values), { kind: 'leader', regionId: 100, storeId: 20_002, regions })
