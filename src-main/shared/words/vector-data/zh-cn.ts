@@ -66,7 +66,7 @@ export const zhCN: Texts<typeof en> = {
     run: '搜索',
     running: '正在搜索…',
     hint: '搜索会找出向量与你的向量最接近的行。',
-    like: '最接近：{subject}',
+    like: '与“{subject}”最接近',
     yourColour: '你的颜色',
     yourNumbers: '你的数值',
     likeThis: '查找与 {subject} 相似的行',

@@ -87,6 +87,7 @@ watchDebounced(
 <template>
   <div
     class="search-form stack gap-2"
+    :class="{ beside: isColourTable(table) }"
     role="search"
     :aria-label="t('vectorData.search.title')"
     @keydown.enter.exact="sendFromField"
@@ -156,5 +157,26 @@ h3 {
 /* Beside the controls, below their labels. */
 button {
   margin-top: 22px;
+}
+
+/* The picker opens below its field. At the left edge, it would cover the colours that follow it. */
+@media (min-width: 700px) {
+  .beside {
+    grid-template-columns: auto minmax(0, 1fr);
+    column-gap: var(--space-3);
+  }
+
+  .beside h3 {
+    grid-column: 1 / -1;
+  }
+
+  .beside .segmented {
+    align-self: start;
+    margin-top: 22px;
+  }
+
+  .beside .wide {
+    flex-basis: 160px;
+  }
 }
 </style>
