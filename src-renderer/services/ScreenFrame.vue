@@ -135,6 +135,18 @@ aside {
   padding: 6px 24px 20px 0;
 }
 
+/* Otherwise the scrollbar touches the text of the right column. */
+@media (min-width: 920px), (orientation: landscape) {
+  .content:not(:last-child)::-webkit-scrollbar {
+    width: 24px;
+  }
+
+  .content:not(:last-child)::-webkit-scrollbar-thumb:vertical {
+    border-right-width: 15px;
+    border-radius: 6px 18px 18px 6px / 6px;
+  }
+}
+
 @media (min-width: 1800px) {
   aside {
     width: max(var(--aside), 360px);
