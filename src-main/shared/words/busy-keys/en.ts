@@ -21,7 +21,7 @@ export const en = {
   unknown: 'Unknown',
   noTable: 'No table',
   oneKey: 'one key: {key}',
-  regions: '{count} regions',
+  regions: 'R{region} and {count} more',
   busiestOf: 'the busiest of {count} regions',
   moreTables: '{table} and {count} more table | {table} and {count} more tables',
   move: {

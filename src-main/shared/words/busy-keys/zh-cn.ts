@@ -19,7 +19,7 @@ export const zhCN: Texts<typeof en> = {
   unknown: '未知',
   noTable: '不属于表',
   oneKey: '单个 key：{key}',
-  regions: '{count} 个 Region',
+  regions: 'R{region} 和另外 {count} 个',
   busiestOf: '{count} 个 Region 中最繁忙的一个',
   moreTables: '{table} 及另外 {count} 张表',
   move: {

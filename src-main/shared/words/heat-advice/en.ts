@@ -12,6 +12,7 @@ export const en = {
     single: 'All {what} go to the only region: {place}.',
     unnamed: '{share} of all {what} go to {count} of {all} regions.',
   },
+  noFigures: 'There are no figures for this period yet.',
   half: 'Half',
   place: {
     key: '{table}, key {key}',

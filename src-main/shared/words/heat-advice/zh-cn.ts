@@ -14,6 +14,7 @@ export const zhCN: Texts<typeof en> = {
     single: '所有{what}都落在唯一的 Region 上：{place}。',
     unnamed: '{share}的{what}集中在 {all} 个 Region 中的 {count} 个。',
   },
+  noFigures: '这段时间还没有数据。',
   half: '一半',
   place: {
     key: '{table}，key {key}',

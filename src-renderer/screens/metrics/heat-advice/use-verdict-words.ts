@@ -25,8 +25,9 @@ export function useHeatVerdictWords() {
     return formatList([...names.slice(0, MOST_NAMES), ...more], locale.value)
   }
 
-  function finding({ judged: { totals }, measure }: HeatMap, isZoomed: boolean): string {
+  function finding({ judged: { totals }, measure, source, columns }: HeatMap, isZoomed: boolean): string {
     const found = heatFinding(totals)
+    if (found.kind === 'too-little' && source === 'remote' && columns.length === 0) return t('heatAdvice.noFigures')
     const what = t(`heatAdvice.what.${measure}`)
     const common = {
       what: isZoomed ? t('heatAdvice.inView', { what }) : what,

@@ -175,7 +175,7 @@ const age = (ms: number) => formatAge(ms, locale.value)
   justify-content: center;
 }
 
-@media (max-width: 1099px) {
+@media (max-width: 959px) {
   .busy-keys {
     grid-template-columns: minmax(0, 1fr);
   }

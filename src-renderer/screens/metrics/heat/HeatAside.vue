@@ -161,14 +161,22 @@ li button:hover {
   display: none;
 }
 
-/* Below the map, a phone would not show what a tap has selected. */
-@media (max-width: 599px) {
+/* Below the map, the selection would be out of view. The newest columns, on the right, stay free. */
+@media (max-width: 959px) {
   .spot {
     position: fixed;
     z-index: 2;
-    inset: auto var(--space-2) var(--space-2);
+    inset: auto auto var(--space-5) 72px;
+    width: 264px;
     background: var(--color-raised);
     box-shadow: var(--shadow-raised);
+  }
+}
+
+@media (max-width: 599px) {
+  .spot {
+    inset: auto var(--space-2) var(--space-2);
+    width: auto;
   }
 }
 

@@ -38,7 +38,7 @@ const kinds = computed(() => [...new Set(map.marks.map(({ kind }) => kind))].sor
 
 .scale {
   width: 180px;
-  padding-top: 10px;
+  padding-top: 12px;
   background: linear-gradient(
       to right,
       var(--color-heat-1),

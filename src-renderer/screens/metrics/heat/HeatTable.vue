@@ -85,6 +85,8 @@ function leave({ currentTarget, relatedTarget }: FocusEvent): void {
 <style scoped>
 .rows {
   height: clamp(324px, 100vh - 346px, 924px);
+  margin-top: var(--space-2);
+  padding-right: var(--space-2);
 }
 
 table {
@@ -98,7 +100,15 @@ tr {
 }
 
 thead :nth-child(-n + 3) {
-  width: 21%;
+  width: 19%;
+}
+
+thead :nth-child(2) {
+  width: 25%;
+}
+
+thead :last-child {
+  width: 88px;
 }
 
 tr > :nth-child(-n + 3) {

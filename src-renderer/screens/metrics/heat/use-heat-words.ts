@@ -16,7 +16,7 @@ export function useHeatWords() {
   const nameOf = (group: HeatGroup | undefined) =>
     group === undefined || group.tableName === '' ? t('busyKeys.noTable') : group.tableName
   const regions = (regionId: number, count: number) =>
-    count > 1 ? t('busyKeys.regions', { count: figure(count) }) : `R${regionId}`
+    count > 1 ? t('busyKeys.regions', { region: regionId, count: figure(count - 1) }) : `R${regionId}`
 
   return {
     figure,

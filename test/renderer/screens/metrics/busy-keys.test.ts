@@ -259,6 +259,13 @@ describe('heat map', () => {
     expect(second?.[0]).toBe('people and 1 more table')
   })
 
+  it('tells rows apart that have several regions and no keys to name', async () => {
+    const rows = rowsOf(4).map((row) => ({ ...row, label: '', regionCount: 3 }))
+    const { screen } = await open(someMap({ rows }))
+    await screen.get('input[value=table]').setValue()
+    expect(screen.findAll('tbody th').map((cell) => cell.text())).toContain('R80002 and 2 more')
+  })
+
   it('labels rows without a first key with their regions', () => {
     const rows = rowsOf(4).map((row) => ({ ...row, label: '' }))
     expect(new HeatLayout(someMap({ rows })).labels(400).map(({ text }) => text)).toContain('R80002')

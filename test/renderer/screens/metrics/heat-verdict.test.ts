@@ -74,6 +74,11 @@ it('says where half of the writes go, and opens the transfer that helps', async 
   expect(api.calls.find(({ procedure }) => procedure === 'nodes.makeLeader')?.input).toMatchObject({ nodeId: 20_003 })
 })
 
+it('does not call a remote cluster quiet before its first figures', async () => {
+  const given = { session: remoteSession(), source: 'remote', measure: 'entries' }
+  expect(await show(someHeatTotals([]), given)).toContain('There are no figures for this period yet.')
+})
+
 it('opens the split at the key that halves the load, and keeps it while the map changes', async () => {
   expect(await show(hotRange)).toMatch(/Split region 80001 at ada.*stay on the same stores/s)
   await click('Split …')
