@@ -149,9 +149,9 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     const { effect, ...words } = holding > 0 ? wordsOf('locks-hold-gc', holding) : wordsOf('old-locks', holders.length)
     const since = t('overview.lockedSince', { time: dateTime(holders[0]?.startedAtMs ?? 0) })
     const rows = holders.flatMap((holder) => holder.rows.map(({ key }) => key.text))
-    const named = rows.length > MOST_ROWS ? [...rows.slice(0, MOST_ROWS), '…'] : rows
+    const named = rows.slice(0, MOST_ROWS).join(', ') + (rows.length > MOST_ROWS ? ', …' : '.')
     const link = { label: t('overview.locks'), address: '/data/all?view=locks' }
-    return [{ ...words, tone: 'note', about: 'regions', effect: `${named.join(', ')}. ${since} ${effect}`, link }]
+    return [{ ...words, tone: 'note', about: 'regions', effect: `${named} ${since} ${effect}`, link }]
   }
 
   return computed(() => {

@@ -171,7 +171,7 @@ function refresh(): void {
           comparedLink
         }}</RouterLink>
       </p>
-      <p class="compared">
+      <p v-if="!comparison.comparison?.oldLocks.length" class="compared">
         <template v-if="session.isSaved">{{ t('savedCluster.noLocks') }}</template>
         <RouterLink v-else to="/data/all?view=locks">{{ t('overview.locks') }}</RouterLink>
       </p>

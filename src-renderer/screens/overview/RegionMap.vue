@@ -274,11 +274,12 @@ function onKey(event: KeyboardEvent): void {
   position: absolute;
   font-size: max(11.5px, var(--text-least));
   line-height: 16px;
+  word-spacing: 3px;
 }
 
 .labels strong {
-  padding-right: 3px;
   color: var(--color-text);
+  word-spacing: normal;
 }
 
 .squares i {
@@ -306,7 +307,7 @@ figcaption i {
 }
 
 .healthy {
-  background: color-mix(in srgb, var(--color-accent) 26%, var(--color-canvas));
+  background: var(--color-term-1);
 }
 
 .degraded {

@@ -11,6 +11,8 @@ import { formatCount } from '../../ui/format'
 const { stores } = defineProps<{ stores: readonly StoreView[] }>()
 const selectedId = defineModel<number | undefined>('selected', { required: true })
 
+const NODE_KINDS: Readonly<Record<string, string>> = { NODE_TYPE_INDEX: 'index', NODE_TYPE_DOCUMENT: 'document' }
+
 const { t, locale } = useI18n()
 const router = useRouter()
 const heartbeatAge = useHeartbeatAge()
@@ -25,6 +27,7 @@ const rows = computed(() =>
     return {
       storeId: store.storeId,
       address: store.serverAddress,
+      kind: NODE_KINDS[store.type ?? ''],
       isNormal,
       answers: store.answers,
       leads:
@@ -88,6 +91,7 @@ function onKey(event: KeyboardEvent, at: number): void {
           <td class="address quiet">
             <span class="mono">{{ row.address }}</span>
             <strong v-if="!row.answers" class="medium">{{ t('overview.stores.silent') }}</strong>
+            <span v-if="row.kind" class="kind small">{{ t(`overview.stores.kind.${row.kind}`) }}</span>
           </td>
           <td>
             <span class="figure leads">{{ row.leads }}</span
@@ -181,7 +185,8 @@ tr:focus-visible {
   text-align: end;
 }
 
-.address strong {
+.address strong,
+.kind {
   margin-left: var(--space-2);
 }
 

@@ -13,6 +13,7 @@ export const en = {
     unknown: 'unknown',
     never: 'never',
     silent: 'no answer',
+    kind: { index: 'index node', document: 'document node' },
   },
   storeCount: '{count} store | {count} stores',
   regions: '{count} region | {count} regions',

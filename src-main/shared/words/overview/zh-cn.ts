@@ -16,6 +16,7 @@ export const zhCN: Texts<typeof en> = {
     unknown: '未知',
     never: '从未收到',
     silent: '无应答',
+    kind: { index: '索引节点', document: '文档节点' },
   },
   storeCount: '{count} 个 Store',
   regions: '{count} 个 Region',

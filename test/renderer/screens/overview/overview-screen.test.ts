@@ -222,6 +222,25 @@ describe('screen Overview', () => {
     expect(item.get('a').attributes('href')).toBe('/data/all?view=locks')
   })
 
+  it('links to the locks only once, and ends a shortened list of rows with one ellipsis', async () => {
+    const rows = ['a', 'b', 'c', 'd'].map((key) => ({ key: keyView(keyBytes(100, key)), regionId: 100 }))
+    const oldLocks = [{ startTs: 5n, startedAtMs: 1, rows } as unknown as OldLockHolder]
+    const { page } = await open(healthy, undefined, () => ({ ...agreed, oldLocks }))
+    expect(page.findAll('a[href="/data/all?view=locks"]')).toHaveLength(1)
+    expect(page.get('aside li').text()).toContain(', … Locked since')
+  })
+
+  it('marks index and document nodes, which cannot lead the regions of the other stores', async () => {
+    const { api, page } = await open(healthy)
+    const overview = someOverview([])
+    const types = [{}, { type: 'NODE_TYPE_INDEX' }, { type: 'NODE_TYPE_DOCUMENT' }]
+    const stores = overview.stores.map((store, at) => ({ ...store, ...types[at] }))
+    useOverviewStore(api.pinia).receive({ ...overview, stores })
+    await flushPromises()
+    const marks = page.findAll('tbody tr').map((row) => /(index|document) node/.exec(row.text())?.[0])
+    expect(marks).toEqual([undefined, 'index node', 'document node'])
+  })
+
   it('asks no store of a large cluster by itself, and does not call its replicas healthy', async () => {
     const { api, page } = await open({ ...healthy, regionCount: 100_000 }, undefined, () => ({
       ...agreed,
