@@ -18,7 +18,7 @@ const name = useId()
 
 <template>
   <fieldset>
-    <legend class="quiet">{{ label }}</legend>
+    <legend class="quiet small">{{ label }}</legend>
     <div class="choices stack gap-2">
       <label
         v-for="choice in choices"

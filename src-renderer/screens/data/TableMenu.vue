@@ -125,8 +125,11 @@ a:hover {
   font-weight: 500;
 }
 
+/* Without the line, a schema looks like a table: SQL names both in capitals. */
 h2 {
-  padding: var(--space-3) 10px 2px;
+  margin: 0 10px;
+  padding: var(--space-3) 0 2px;
+  border-bottom: 1px solid var(--color-line);
   font-weight: 500;
   text-overflow: ellipsis;
 }

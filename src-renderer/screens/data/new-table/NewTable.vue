@@ -165,6 +165,10 @@ form.sql {
   }
 }
 
+.segmented {
+  justify-self: start;
+}
+
 .example {
   padding: var(--space-3) var(--space-4);
 }

@@ -74,6 +74,7 @@ const keysOf = ({ hashOf, from, to }: PreviewRegion) =>
   grid-template-columns: repeat(auto-fit, minmax(104px, 1fr));
   gap: 2px;
   max-height: 220px;
+  margin-top: var(--space-2);
 }
 
 li {
