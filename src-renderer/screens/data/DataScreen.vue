@@ -339,7 +339,7 @@ provideDataCommands({
           @close="close"
         />
         <p v-else-if="!isEmpty" class="hint">{{ t('data.selectHint') }}</p>
-        <DataTimes :is-adding />
+        <DataTimes :is-adding="isAdding || ofVectors.isAdding.value" />
       </div>
     </template>
   </ScreenFrame>

@@ -48,5 +48,6 @@ export function useVectorTable(
     const count = words.vectors(counted.value.count)
     return t('data.summary', { rows: counted.value.isExact ? count : t('data.about', { count }), regions: inRegions })
   })
-  return { table, isExpected, counted, about }
+  const isAdding = computed(() => table.value !== undefined && store.form === 'add')
+  return { table, isExpected, counted, about, isAdding }
 }

@@ -194,6 +194,14 @@ it.each([
   expect(screen.get('.time-bar').text()).toContain('Retries took 900 of 900 ms')
 })
 
+it('shows no time of the list below the form of a new vector', async () => {
+  api.answers.set('vectors.page', () => ({ rows: [], lacksScalars: false, times: timesOfParts({ read: 2 }) }))
+  await open('/data/1')
+  expect(screen.find('.time-bar').exists()).toBe(true)
+  await press('Add row')
+  expect(screen.find('.time-bar').exists()).toBe(false)
+})
+
 describe('a search', () => {
   it('says what is wrong with the numbers of a link, and follows the address', async () => {
     await open('/data/1?view=search&vector=1,x,3&count=7')
