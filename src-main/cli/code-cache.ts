@@ -51,8 +51,8 @@ export function useCodeCache(folder: string): void {
   }
   // By then, V8 has also compiled the functions that the command called.
   process.once('exit', (status) => {
-    // Commands of one kind load the same chunks. One that has failed may have run little of them.
-    const kind = createHash('sha1').update([status === 0, ...loaded.keys()].join())
+    // Commands of one kind load the same chunks, a shell in any order. One that has failed may have run little of them.
+    const kind = createHash('sha1').update([status === 0, ...loaded.keys()].sort().join())
     const mark = join(cacheFolder, `${kind.digest('hex')}.seen`)
     const isNew = !existsSync(mark)
     const unsaved = [...loaded].filter(([, { script }]) => isNew || script.cachedDataRejected !== false)

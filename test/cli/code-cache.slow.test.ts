@@ -49,6 +49,20 @@ it('adds the functions of each kind of command to the chunks that an earlier one
   expect(bytes()).toBeGreaterThan(before + 50_000)
 })
 
+it('saves nothing if the same chunks are loaded in another order, as in a shell', () => {
+  const { folder, cache, run } = install()
+  const [first, second] = [join(folder, 'first-12345678.cjs'), join(folder, 'second-12345678.cjs')]
+  for (const path of [first, second]) writeFileSync(path, '')
+  const runAndLoad = (...paths: string[]) => {
+    const preload = join(folder, 'load.js')
+    writeFileSync(preload, `process.once('exit', () => ${JSON.stringify(paths)}.forEach((path) => require(path)))`)
+    run(['--require', preload])
+    return pathsIn(cache).map((path) => [path, statSync(path).mtimeMs])
+  }
+  const saved = runAndLoad(first, second)
+  expect(runAndLoad(second, first)).toEqual(saved)
+})
+
 it('runs a chunk that was edited without a change of its length', () => {
   const { folder, run } = install()
   expect(run()).toContain('the table of the keys')
