@@ -9,7 +9,8 @@ const { join } = require('node:path')
 
 const args = process.argv.slice(2)
 const [first] = args
-const isOption = first?.startsWith('--') && first !== '--help' && first !== '--version'
+// Node 12 must be able to parse this file, so it has no `?.`.
+const isOption = first !== undefined && first.startsWith('--') && first !== '--help' && first !== '--version'
 // Names of files and links have one of these characters, those of commands have none.
 const opensScreens = first === undefined || isOption || /[.:/\\]/.test(first)
 

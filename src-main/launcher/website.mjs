@@ -8,12 +8,14 @@ if (process.argv.includes('--help') || process.argv.includes('-h')) {
   process.exit(0)
 }
 
-const [{ buildWhenStale }, { serveWebsite }] = await Promise.all([import('./build.mjs'), import('./serve-website.mjs')])
-try {
-  await buildWhenStale()
-  const { address } = await serveWebsite()
-  console.log(`Open ${address} in a browser. The cluster runs in its tab. Ctrl+C ends the file server.`)
-} catch (thrown) {
-  console.error(thrown instanceof Error ? thrown.stack : thrown)
-  process.exitCode = 1
-}
+// Node 12 must be able to parse this file, so it has no top-level `await`.
+Promise.all([import('./build.mjs'), import('./serve-website.mjs')])
+  .then(async ([{ buildWhenStale }, { serveWebsite }]) => {
+    await buildWhenStale()
+    const { address } = await serveWebsite()
+    console.log(`Open ${address} in a browser. The cluster runs in its tab. Ctrl+C ends the file server.`)
+  })
+  .catch((error) => {
+    console.error(error.stack)
+    process.exitCode = 1
+  })
