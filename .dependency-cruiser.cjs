@@ -168,7 +168,7 @@ const entryPoints = [
   '^src-main/own-raft/process/raft-process\\.ts$',
   '^src-renderer/shell/main\\.ts$',
   '^src-renderer/public/frame-notice\\.js$',
-  '^src-main/(cli/dingo-sandbox\\.cjs|launcher/(start|generate|website)\\.mjs)$',
+  '^src-main/(cli/dingo-sandbox\\.[cm]js|launcher/(start|generate|website)\\.mjs)$',
 ]
 
 module.exports = {
