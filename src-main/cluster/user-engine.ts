@@ -29,10 +29,10 @@ export const EXECUTABLE = 'exec:'
 
 /** @param text the path of a module, or `exec:` and a command */
 export const userEngineFrom = (text: string): UserEngine =>
-  text.startsWith(EXECUTABLE) ? { command: wordsOf(text.slice(EXECUTABLE.length)) } : { module: resolve(text) }
+  text.startsWith(EXECUTABLE) ? { command: wordsOfCommand(text.slice(EXECUTABLE.length)) } : { module: resolve(text) }
 
 /** Quotes keep spaces together, as in a shell. */
-const wordsOf = (command: string): readonly string[] =>
+export const wordsOfCommand = (command: string): readonly string[] =>
   [...command.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g)].map(([word]) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'))
 
 /** Absolute paths. The files of a command are its words with a slash or dot. */

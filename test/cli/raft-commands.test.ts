@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { RaftSource } from '../../src-main/own-raft/process/run-raft-job'
 import type { RaftJob } from '../../src-main/own-raft/raft-job'
 import { doRaftJob } from '../../src-main/own-raft/raft-job'
+import { linkedAddress, unpackLinked } from '../../src-main/shared/links'
 import { SandboxError } from '../../src-main/shared/sandbox-error'
 import { classicMistakes } from '../own-raft/classic-mistakes'
 import { changedCode, templateCode, withNodes } from '../own-raft/template'
@@ -228,6 +229,16 @@ describe('raft test', () => {
       expect((await commandLine('').raft('test', ...args)).status).toBe(2)
     },
   )
+
+  it.each([
+    ['python3 /home/me/mine.py --data /tmp/x', 'mine.py'],
+    ['node -e "serve(1 / 2)"', 'node'],
+  ])('names the command %s in its link %s', async (command, title) => {
+    const { raft, read } = commandLine(sendsFirst)
+    await raft('test', '--exec', command, '--summary', 'a.md')
+    const [, run = ''] = linkedAddress(read('a.md'))?.split('run=') ?? []
+    expect(JSON.parse(await unpackLinked(run))).toMatchObject({ title })
+  })
 
   it('tests again after a change', async () => {
     const { commands, test, write } = commandLine(sendsFirst)

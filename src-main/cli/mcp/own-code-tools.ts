@@ -160,7 +160,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
           next: ['A longer search can find rarer defects.'],
         }
       }
-      const link = await linkToRaftRecording(raft.title, recording)
+      const link = await linkToRaftRecording(raft.name, recording)
       const again = `raft test ${raft.testWords} --seed ${String(seed + (result.found?.inRun ?? 1) - 1)}${ignoreWords(ignore)}`
       return {
         lines: [

@@ -1,8 +1,9 @@
 import { extname, resolve } from 'node:path'
-import { codeFilesOf, EXECUTABLE, userEngineFrom } from '../../cluster/user-engine'
+import { codeFilesOf, wordsOfCommand } from '../../cluster/user-engine'
 import { PYTHON, raftCompilers } from '../../own-raft/process/raft-languages'
 import type { RaftSource } from '../../own-raft/process/run-raft-job'
 import type { RunRaftJob } from '../../own-raft/raft-runner'
+import { nameOfCommand, withoutFolders } from '../../shared/command-name'
 import type { RaftCheck } from '../../shared/raft-checks'
 import { raftChecks } from '../../shared/raft-checks'
 import { textOfFile } from '../../shared/file-kind'
@@ -40,6 +41,8 @@ const moduleEndings = ['.mjs', '.js', '.cjs']
 export interface NamedRaft {
   /** The file or command, as it was typed. */
   readonly title: string
+  /** Without folders and code, for links. */
+  readonly name: string
   /** A file that is not yet built has a compiler. */
   readonly source: RaftSource | { readonly compiler: (executable: string) => readonly string[] }
   /** Absolute paths, for watching and for quoting lines of code. */
@@ -53,11 +56,12 @@ export interface NamedRaft {
 export function namedRaft(file: string, command: string | undefined): NamedRaft {
   if (command !== undefined) {
     if (command.trim() === '') throw refused('--exec needs a command')
-    const [source, words] = [userEngineFrom(EXECUTABLE + command), `--exec ${quoted(command)}`]
+    const [source, words] = [{ command: wordsOfCommand(command) }, `--exec ${quoted(command)}`]
     // A command such as `go run .` names no file: its code is in the working directory.
     const files = codeFilesOf(source).filter((path) => path !== resolve())
     return {
       title: command,
+      name: nameOfCommand(source.command),
       source,
       files: files.length > 0 ? files : [resolve('*')],
       testWords: words,
@@ -65,7 +69,13 @@ export function namedRaft(file: string, command: string | undefined): NamedRaft 
     }
   }
   const [path, ending] = [resolve(file), extname(file)]
-  const named = { title: file, files: [path], testWords: quoted(file), replayWords: `--raft ${quoted(file)}` }
+  const named = {
+    title: file,
+    name: withoutFolders(file),
+    files: [path],
+    testWords: quoted(file),
+    replayWords: `--raft ${quoted(file)}`,
+  }
   const compiler = raftCompilers[ending]
   if (compiler !== undefined) return { ...named, source: { compiler: (executable) => compiler(path, executable) } }
   if (ending === '.py') return { ...named, source: { command: [PYTHON, path] } }
@@ -108,14 +118,13 @@ function markNotLoaded(thrown: unknown): never {
 export type CodeAtPlace = (place: string) => string | undefined
 
 export async function readRaftCode(world: CommandWorld, { files }: NamedRaft): Promise<CodeAtPlace> {
-  const nameOf = (path: string) => path.replace(/^.*[/\\]/, '')
   const linesByName = new Map<string, readonly string[]>()
   for (const file of files.filter((path) => /\.(?:[cm]?js|py|go|rs)$/.test(path))) {
     const bytes = await world.readFile(file).catch(() => new Uint8Array())
-    linesByName.set(nameOf(file), textOfFile(bytes).split('\n'))
+    linesByName.set(withoutFolders(file), textOfFile(bytes).split('\n'))
   }
   return (place) => {
     const [, file = '', line] = /^(.*):(\d+)$/.exec(place) ?? []
-    return linesByName.get(nameOf(file))?.[Number(line) - 1]?.trim() || undefined
+    return linesByName.get(withoutFolders(file))?.[Number(line) - 1]?.trim() || undefined
   }
 }

@@ -211,7 +211,7 @@ export class PrintedRaftTest {
       raftRecordingText(recording, await readRaftCode(world, raft)) + minorityHint(recording),
       `${next}:\n${repeat}\n`,
     ].join('\n')
-    const link = await linkToRaftRecording(raft.title, recording)
+    const link = await linkToRaftRecording(raft.name, recording)
     const json = { ...raftRecordingJson(recording), file: file ?? null, repeat, signature }
     return { check: broken, title, details, file, repeat, link, json }
   }

@@ -19,6 +19,6 @@ export async function linkToRaftRecording(title: string, recording: RaftRecordin
     ...{ ...recording, moments: moments.map(readable), requests: requests.map(readable) },
     ...{ violation: violation && readable({ ...violation, output: undefined }), advice: advice && readable(advice) },
   }
-  const run = await packLinked(JSON.stringify({ title: title.replace(/^.*[/\\]/, ''), recording: linked }))
+  const run = await packLinked(JSON.stringify({ title, recording: linked }))
   return run === undefined ? undefined : linkToPage(`${RAFT_RUN_PATH}?run=${run}`)
 }

@@ -4,8 +4,12 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { familiesToOpen, systemColumnFamily } from '../column-family'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
+import type { EngineModule } from './storage-engine'
 
 const RECORD = 'engine.json'
+
+/** An engine that also owns the directories that were recorded under its former names. */
+export type RenamedEngineModule = EngineModule & { readonly formerNames?: readonly string[] }
 
 /** The directory of a user's engine: its data in `data`, and a record of its name and column families. */
 export class EngineDirectory {
@@ -25,7 +29,7 @@ export class EngineDirectory {
   static async open(
     disk: Disk,
     path: string,
-    engine: string,
+    { name: engine, formerNames = [] }: RenamedEngineModule,
     columnFamilies: readonly string[],
   ): Promise<EngineDirectory> {
     const wanted = familiesToOpen(columnFamilies)
@@ -33,7 +37,7 @@ export class EngineDirectory {
     await makeDurableDirectory(disk, directory)
     const lock = await lockDirectory(disk, path, engine)
     try {
-      const known = await readRecord(disk, path, engine)
+      const known = await readRecord(disk, path, engine, formerNames)
       const all = [...new Set([...wanted, ...known])]
       if (all.length > known.length) {
         const record = { engine, columnFamilies: all.filter((name) => name !== systemColumnFamily) }
@@ -63,7 +67,12 @@ async function lockDirectory(disk: Disk, path: string, engine: string): Promise<
   }
 }
 
-async function readRecord(disk: Disk, path: string, engine: string): Promise<readonly string[]> {
+async function readRecord(
+  disk: Disk,
+  path: string,
+  engine: string,
+  formerNames: readonly string[],
+): Promise<readonly string[]> {
   const file = `${path}/${RECORD}`
   if ((await disk.status(file)) === undefined) return []
   const refuse = (reason: Text, cause?: unknown) =>
@@ -76,7 +85,7 @@ async function readRecord(disk: Disk, path: string, engine: string): Promise<rea
   } catch (cause) {
     throw refuse(text('engines.damagedRecord', { file: RECORD }), cause)
   }
-  if (record.engine !== engine) {
+  if (![engine, ...formerNames].some((name) => name === record.engine)) {
     throw refuse(text('engines.otherData', { name: String(record.engine) }))
   }
   return [systemColumnFamily, ...(record.columnFamilies as readonly string[])]

@@ -1,3 +1,4 @@
+import { withoutFolders } from '../../shared/command-name'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { EngineModule } from './storage-engine'
 import { text } from '../../shared/words/text'
@@ -39,5 +40,5 @@ function placeIn(path: string, thrown: unknown): string {
   // Firefox has `lineNumber`, Safari `line`.
   const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
   const line = error.line ?? error.lineNumber ?? Number.parseInt(error.stack?.split(`${path}:`)[1] ?? '')
-  return line > 0 ? ` (${path.replace(/^.*[/\\]/, '')}:${String(line)})` : ''
+  return line > 0 ? ` (${withoutFolders(path)}:${String(line)})` : ''
 }

@@ -42,7 +42,7 @@ export async function openModuleEngine(
 ): Promise<ModuleRawEngine> {
   const { disk, settings = {}, observed = {}, onAnswer } = options
   const { name } = module
-  const place = await EngineDirectory.open(disk, options.directory, name, options.columnFamilies ?? [])
+  const place = await EngineDirectory.open(disk, options.directory, module, options.columnFamilies ?? [])
   const { directory, columnFamilies } = place
   try {
     const opened: unknown = await module.open({ directory, columnFamilies, disk, settings })

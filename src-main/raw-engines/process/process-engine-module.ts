@@ -1,6 +1,8 @@
 import { SandboxError } from '../../shared/sandbox-error'
 import { noBytes } from '../../shared/bytes'
-import type { EngineCapabilities, EngineModule, StorageEngine } from '../module/storage-engine'
+import { nameOfCommand, withoutFolders } from '../../shared/command-name'
+import type { RenamedEngineModule } from '../module/engine-directory'
+import type { EngineCapabilities, StorageEngine } from '../module/storage-engine'
 import { EngineProcess } from './engine-process'
 import type { FrameReader } from './frames'
 import { FrameWriter } from './frames'
@@ -9,14 +11,14 @@ import { text } from '../../shared/words/text'
 
 const PROTOCOL_VERSION = 1
 const NOW = 0
-const interpreters = /^(?:python|node|java|ruby|perl|bash|sh|env)[\d.]*(?:\.exe)?$/
 
 /** An executable that speaks the protocol of docs/engine-protocol.md. Each opening starts a process. */
-export function processEngineModule(command: readonly string[]): EngineModule {
-  const files = command.filter((word) => !word.startsWith('-')).map((word) => word.replace(/^.*[/\\]/, ''))
-  const name = files.find((file) => !interpreters.test(file)) ?? files[0] ?? ''
+export function processEngineModule(command: readonly string[]): RenamedEngineModule {
+  const name = nameOfCommand(command)
   return {
     name,
+    // Version 1.0 could take any word for the name.
+    formerNames: command.map(withoutFolders),
     async open({ directory, columnFamilies, settings }) {
       const engine = new EngineProcess(name, command)
       try {

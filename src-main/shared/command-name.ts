@@ -1,0 +1,35 @@
+interface Interpreter {
+  readonly name: RegExp
+  /** Options that give the code itself, instead of a file. */
+  readonly code?: RegExp
+  /** Options whose value is the next word. */
+  readonly withValue?: RegExp
+}
+
+const interpreters: readonly Interpreter[] = [
+  { name: /^node$/, code: /^(?:-e|-p|-pe|--eval|--print)(?:=|$)/, withValue: /^(?:-r|--require|--import|--loader)$/ },
+  { name: /^python$/, code: /^-[a-zA-Z]*c$/, withValue: /^-[WX]$/ },
+  { name: /^java$/, withValue: /^(?:-cp|-classpath|--class-path|-p|--module-path)$/ },
+  { name: /^(?:ruby|perl)$/, code: /^-[a-z]*e$/, withValue: /^-[Ir]$/ },
+  { name: /^(?:bash|sh)$/, code: /^-[a-z]*c$/ },
+  { name: /^env$/, withValue: /^-[uC]$/ },
+]
+
+/** The last part of a path, in the notation of any system. */
+export const withoutFolders = (path: string): string => path.replace(/^.*[/\\]/, '')
+
+/**
+ * A short name for the program that a command runs, without folders and code: `mine.py` for `python3 -u src/mine.py`,
+ * and `node` for `node -e CODE`.
+ */
+export function nameOfCommand([executable = '', ...args]: readonly string[]): string {
+  const own = withoutFolders(executable)
+  const interpreter = interpreters.find(({ name }) => name.test(own.replace(/[\d.]*(?:\.exe)?$/, '')))
+  if (interpreter === undefined) return own
+  for (const [at, word] of args.entries()) {
+    if (interpreter.code?.test(word) === true) break
+    const isSetting = /^(?:-|\w+=)/.test(word) || interpreter.withValue?.test(args[at - 1] ?? '') === true
+    if (!isSetting) return nameOfCommand(args.slice(at))
+  }
+  return own
+}
