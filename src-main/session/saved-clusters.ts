@@ -1,4 +1,3 @@
-import type { ClusterClient } from '../client/cluster-client'
 import type { Clock, Random } from '../env'
 import type { HourRecorder } from '../inspection/last-hour/hour-recorder'
 import { openSavedCluster } from '../inspection/saved-cluster/open-saved-cluster'
@@ -8,7 +7,7 @@ import { SAVED_CLUSTER_SUFFIX } from '../inspection/saved-cluster/saved-file'
 import { SandboxError } from '../shared/sandbox-error'
 import { wallTimeText } from '../shared/timestamp'
 import { text } from '../shared/words/text'
-import type { RemoteClusterView, ShownCluster } from './connections/connection'
+import { pastCluster } from './connections/past-cluster'
 import { versionOf } from './connections/reach-cluster'
 import type { Session } from './session'
 
@@ -47,48 +46,12 @@ export class SavedClusters {
     const { client, savedAtMs, name, versionTag, lastHour } = openSavedCluster(file, this.#parts)
     if (lastHour !== undefined) this.#parts.lastHour.restore(client, lastHour)
     await this.#parts.session.show(
-      new SavedCluster(client, {
-        connectionId: '',
-        name,
-        colour: 'grey',
-        version: versionOf(versionTag),
-        isReadOnly: true,
-        timeZone: undefined,
-        state: 'connected',
-        error: undefined,
-        savedAtMs,
+      pastCluster({
+        client,
+        view: { connectionId: '', name, colour: 'grey', version: versionOf(versionTag), savedAtMs },
+        answersInspection: false,
+        refusal: { reason: text('sessionErrors.savedIsReadOnly'), advice: text('error.known.NOT_SAVED.next') },
       }),
     )
-  }
-}
-
-class SavedCluster implements ShownCluster {
-  readonly client: ClusterClient
-  readonly view: RemoteClusterView
-  readonly answersInspection = false
-
-  constructor(client: ClusterClient, view: RemoteClusterView) {
-    this.client = client
-    this.view = view
-  }
-
-  readonly onChange = (): (() => void) => () => undefined
-
-  check(): Promise<boolean> {
-    return Promise.resolve(true)
-  }
-
-  allowWriting(): void {
-    throw new SandboxError('CLIENT_READ_ONLY', text('sessionErrors.savedIsReadOnly'), {
-      advice: text('error.known.NOT_SAVED.next'),
-    })
-  }
-
-  readOnly(): void {
-    // It always is.
-  }
-
-  close(): Promise<void> {
-    return this.client.close()
   }
 }

@@ -5,9 +5,9 @@ import type { Clock, Random } from '../../env'
 import type { NodeQuestion } from '../../lab/lab-calls'
 import type { BranchRecording, LabPosition } from '../../lab/lab-view'
 import type { CallOptions, RpcChannel, RpcChannels } from '../../rpc/rpc-channel'
-import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import type { RemoteClusterView, ShownCluster } from '../connections/connection'
+import type { ShownCluster } from '../connections/connection'
+import { pastCluster } from '../connections/past-cluster'
 
 export interface LabClusterParts {
   readonly clock: Clock
@@ -19,49 +19,23 @@ export interface LabClusterParts {
 }
 
 /** A simulated cluster at one position. It is read-only: only the Lab screen can change the past, in a new branch. */
-export class LabCluster implements ShownCluster {
-  readonly client: ClusterClient
-  readonly view: RemoteClusterView
-  readonly answersInspection = true
-
-  constructor({ clock, random, position, recording, ask }: LabClusterParts) {
-    const { coordinators, epochMs, timesMs, firstEvent } = recording
-    const channels = new LabChannels(position, ask)
-    this.client = new ClusterClient({ clock, random, channels, coordinators, readOnly: true })
-    this.view = {
+export function clusterAtPosition({ clock, random, position, recording, ask }: LabClusterParts): ShownCluster {
+  const { coordinators, epochMs, timesMs, firstEvent } = recording
+  const channels = new LabChannels(position, ask)
+  return pastCluster({
+    client: new ClusterClient({ clock, random, channels, coordinators, readOnly: true }),
+    view: {
       connectionId: `lab ${position.branch} ${String(position.event)}`,
       name: 'Lab',
       colour: 'violet',
       version: undefined,
-      isReadOnly: true,
-      timeZone: undefined,
-      state: 'connected',
-      error: undefined,
       // The clock is stopped there.
       savedAtMs: Math.floor(epochMs + (timesMs[position.event - firstEvent] ?? 0)),
       lab: position,
-    }
-  }
-
-  readonly onChange = (): (() => void) => () => undefined
-
-  check(): Promise<boolean> {
-    return Promise.resolve(true)
-  }
-
-  allowWriting(): void {
-    throw new SandboxError('CLIENT_READ_ONLY', text('sessionErrors.noPastChange'), {
-      advice: text('advice.changeInLab'),
-    })
-  }
-
-  readOnly(): void {
-    // It always is.
-  }
-
-  close(): Promise<void> {
-    return this.client.close()
-  }
+    },
+    answersInspection: true,
+    refusal: { reason: text('sessionErrors.noPastChange'), advice: text('advice.changeInLab') },
+  })
 }
 
 class LabChannels implements RpcChannels {

@@ -13,7 +13,7 @@ import type { PlantedBugName } from '../../simulation/cluster/planted-bugs'
 import type { ProgramResources } from '../machine'
 import type { Session } from '../session'
 import { CurrentSearch } from './current-search'
-import { LabCluster } from './lab-cluster'
+import { clusterAtPosition } from './lab-cluster'
 import type { LabExample, LabTarget, LabView, RunTitle } from './lab-state'
 import { runFingerprintOf, KnownLinks, withoutActionHashes, withRecordedViolation } from './run-links'
 import type { StartLabThread } from '../../lab/lab-thread'
@@ -254,7 +254,7 @@ export class Lab {
     // The user may look elsewhere meanwhile.
     if (look !== this.#lastLook) return
     const ask = (question: NodeQuestion) => this.#thread.call('ask', question)
-    await session.showInFront(new LabCluster({ clock, random, position, recording, ask }))
+    await session.showInFront(clusterAtPosition({ clock, random, position, recording, ask }))
   }
 
   /** Shows the open cluster again. */
