@@ -5,7 +5,7 @@ import type { EngineJob } from '../workbench/process/engine-job'
 import type { EngineRunner, EngineWork as Work } from '../workbench/process/run-engine-work'
 import type { ProcessEvent, TestedEngineView } from '../workbench/run-events'
 import type { EngineWorkMessage, MessageFromEngine } from './messages'
-import { startFrameWorker, valuesOfStream } from './start-frame-worker'
+import { startFrameWorker } from './start-frame-worker'
 
 export interface EngineRunnerParts {
   readonly clock: Clock
@@ -55,30 +55,14 @@ function start(
   work: EngineWorkMessage,
   onOutput: (text: string) => void,
 ): JobProcess {
-  const { port, kill } = startFrameWorker(frame)
-  port.postMessage(work)
-  let finish: (status: string) => void = () => undefined
-  const ended = new Promise<string>((resolve) => (finish = resolve))
-  const events = new ReadableStream<ProcessEvent>({
-    start(stream) {
-      port.onmessage = ({ data }: MessageEvent<MessageFromEngine>) => {
-        if (data.kind === 'event') stream.enqueue(data.event)
-        else if (data.kind === 'printed') onOutput(data.text)
-        else finish(data.status)
-      }
-      void ended.then(() => {
-        port.close()
-        stream.close()
-      })
+  const { post, ...worker } = startFrameWorker<ProcessEvent>(
+    frame,
+    ({ data }: MessageEvent<MessageFromEngine>, emit, finish) => {
+      if (data.kind === 'event') emit(data.event)
+      else if (data.kind === 'printed') onOutput(data.text)
+      else finish(data.status)
     },
-  })
-  return {
-    events: valuesOfStream(events),
-    proceed: () => port.postMessage(null),
-    kill: () => {
-      kill()
-      finish('SIGKILL')
-    },
-    ended,
-  }
+  )
+  post(work)
+  return { ...worker, proceed: () => post(null) }
 }

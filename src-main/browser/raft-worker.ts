@@ -9,7 +9,7 @@ import { superviseRaftJob } from '../own-raft/supervise-raft-job'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { RaftWorkerRole, TypedRaft, TypedRaftEvent, TypedRaftJob } from './raft-messages'
-import { startFrameWorker, valuesOfStream } from './start-frame-worker'
+import { startFrameWorker } from './start-frame-worker'
 
 // Runs in the frame that src-renderer/public/engine-frame.html describes. The first message is its port. One such worker
 // supervises: it runs no code of the user, and starts another one for each job.
@@ -57,27 +57,9 @@ async function supervise(starts: MessagePort, { raft, job, port }: TypedRaftJob)
 }
 
 function start(starts: MessagePort, role: RaftWorkerRole): RaftJobProcess {
-  const { port, kill } = startFrameWorker(starts)
-  port.postMessage(role)
-  let finish: (status: string) => void = () => undefined
-  const ended = new Promise<string>((resolve) => (finish = resolve))
-  const events = new ReadableStream<RaftJobEvent>({
-    start(stream) {
-      port.onmessage = ({ data }: MessageEvent<RaftJobEvent>) => stream.enqueue(data)
-      void ended.then(() => {
-        port.onmessage = null
-        port.close()
-        stream.close()
-      })
-    },
-  })
-  return {
-    ...{ events: valuesOfStream(events), ended },
-    kill: () => {
-      kill()
-      finish('SIGKILL')
-    },
-  }
+  const worker = startFrameWorker<RaftJobEvent>(starts, ({ data }: MessageEvent<RaftJobEvent>, emit) => emit(data))
+  worker.post(role)
+  return worker
 }
 
 const addressOf = (code: string) => URL.createObjectURL(new Blob([code], { type: 'text/javascript' }))

@@ -1,15 +1,42 @@
 import type { EngineStart } from './messages'
 
-/** Asks the frame of src-renderer/public/engine-frame.html for a new worker. @returns the worker's port, and what ends it */
-export function startFrameWorker(frame: Pick<MessagePort, 'postMessage'>) {
+/**
+ * Asks the frame of src-renderer/public/engine-frame.html for a new worker.
+ *
+ * @param receive turns the worker's messages into `events`, or into the status of `ended`
+ */
+export function startFrameWorker<Event>(
+  frame: Pick<MessagePort, 'postMessage'>,
+  receive: (message: MessageEvent, emit: (event: Event) => void, finish: (status: string) => void) => void,
+) {
   const [{ port1: port, port2: worker }, { port1: killer, port2: end }] = [new MessageChannel(), new MessageChannel()]
   const message: EngineStart = { worker, end }
   frame.postMessage(message, [worker, end])
-  return { port, kill: () => killer.postMessage('end') }
+  let finish: (status: string) => void = () => undefined
+  const ended = new Promise<string>((resolve) => (finish = resolve))
+  const events = new ReadableStream<Event>({
+    start(stream) {
+      port.onmessage = (received) => receive(received, (event) => stream.enqueue(event), finish)
+      void ended.then(() => {
+        port.onmessage = null
+        port.close()
+        stream.close()
+      })
+    },
+  })
+  return {
+    post: (data: unknown) => port.postMessage(data),
+    events: valuesOfStream(events),
+    ended,
+    kill: () => {
+      killer.postMessage('end')
+      finish('SIGKILL')
+    },
+  }
 }
 
 /** Not all browsers can iterate over a stream. */
-export async function* valuesOfStream<Value>(stream: ReadableStream<Value>): AsyncGenerator<Value> {
+async function* valuesOfStream<Value>(stream: ReadableStream<Value>): AsyncGenerator<Value> {
   const reader = stream.getReader()
   for (;;) {
     const { done, value } = await reader.read()
