@@ -3,23 +3,19 @@ import { markCovered } from '../../shared/coverage-points'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Env } from '../../env'
-import { joinPath } from '../../env'
 import type { TraceProbe } from '../../tracing/trace-probe'
 import { noProbe } from '../../tracing/trace-probe'
 import type { RaftEvent } from '../core/model/event'
 import type { NodeId } from '../core/model/node-id'
 import type { RaftStatus } from '../core/status'
-import { inspectRecords } from '../log/log-inspection'
 import type { StoredReplica, StoreLogOptions } from '../log/store-log'
-import { StoreLog } from '../log/store-log'
 import type { RaftTransport } from '../transport/raft-transport'
 import { Campaigns } from './campaigns'
 import { HeartbeatBatches } from './heartbeat-batches'
 import { leaseLengthMs } from './lease-clock'
-import { GROUP_START } from './node-recovery'
+import { RaftFiles } from './raft-files'
 import { RaftNode } from './raft-node'
 import type { RaftNodeOptions, RaftSettings } from './raft-node-options'
-import type { ReadRecord } from './replication-tracer'
 import { ReplicationTracer } from './replication-tracer'
 import { TickSchedule, Ticker } from './ticks'
 
@@ -93,6 +89,7 @@ export class RaftNodeManager {
   readonly #changing = new Set<number>()
   /** Members that may have promised a lease since the manager was created. */
   readonly #opened = new Set<number>()
+  readonly #files: RaftFiles
   readonly #ticker: Ticker
   readonly #ticks: TickSchedule
   readonly #heartbeats: HeartbeatBatches
@@ -111,13 +108,22 @@ export class RaftNodeManager {
   readonly onRemoved = this.#removals.event
   /** The replicas that are stored but not open. The code that keeps them sets this field. */
   closed: ClosedNodes | undefined
-  /** Undefined until a region needs it. */
-  #log: Promise<StoreLog> | undefined
   #closing: Promise<void> | undefined
 
   /** Starts to listen on the transport. */
   constructor(options: RaftNodeManagerOptions) {
     this.#options = options
+    this.#files = new RaftFiles(options.directory, {
+      ...options.log,
+      disk: options.env.disk,
+      onFailure: (error) => {
+        markCovered('a failed write stops all replicas of a store')
+        for (const node of [...this.#nodes.values()]) node.fail(error)
+      },
+      onWarning: (error) => {
+        options.onWarning(0, error)
+      },
+    })
     const { tickMs, electionTimeoutMs, heartbeatMs } = options.timing ?? STORE_TIMING
     const ticks = (ms: number) => Math.max(1, Math.round(ms / tickMs))
     const electionTicks = Math.max(ticks(electionTimeoutMs), ticks(heartbeatMs) + 1)
@@ -198,7 +204,7 @@ export class RaftNodeManager {
     return this.#exclusively(regionId, async () => {
       const { env, transport, probe = noProbe, instrument, onFailure, onWarning } = this.#options
       const appliedIndex = stateMachine.applied.last.index
-      const storeLog = await this.#openLog()
+      const storeLog = await this.#files.openLog()
       const log = await storeLog.openRegion(regionId, appliedIndex)
       await onStep?.('raft.initPeer')
       const mayOweLease = this.#opened.has(regionId) || this.#mayOweLeases()
@@ -208,8 +214,8 @@ export class RaftNodeManager {
         env,
         transport,
         log,
-        snapshotDirectory: this.#snapshotDirectory(regionId),
-        tracer: new ReplicationTracer(probe, regionId, transport.nodeId, env.clock, this.#readRecord),
+        snapshotDirectory: this.#files.snapshotDirectory(regionId),
+        tracer: new ReplicationTracer(probe, regionId, transport.nodeId, env.clock, this.#files.readRecord),
         settings: { ...this.#settings, mayOweLease, ...group.settings },
         heartbeats: this.#heartbeats,
         campaigns: this.#campaigns,
@@ -273,7 +279,7 @@ export class RaftNodeManager {
         this.#changes.fire(regionId)
       })
       if (!options.deleteFiles) return
-      await this.#deleteFiles(regionId)
+      await this.#files.remove(regionId)
       this.#removals.fire(regionId)
     })
   }
@@ -281,7 +287,7 @@ export class RaftNodeManager {
   /** Deletes leftovers of an interrupted removal. @throws SandboxError RAFT_NODE_EXISTS, DISK_* */
   async removeFiles(regionId: number): Promise<void> {
     if (this.#nodes.has(regionId)) throw nodeExists(regionId)
-    await this.#exclusively(regionId, () => this.#deleteFiles(regionId))
+    await this.#exclusively(regionId, () => this.#files.remove(regionId))
   }
 
   /**
@@ -290,27 +296,18 @@ export class RaftNodeManager {
    * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
    */
   async removeUnused(regionIds: ReadonlySet<number>): Promise<void> {
-    const { disk } = this.#options.env
-    const snapshots = joinPath(this.#options.directory, 'snapshot')
-    const found = new Set(
-      (await disk.status(snapshots)) === undefined ? [] : (await disk.list(snapshots)).map(({ name }) => Number(name)),
-    )
-    for (const { regionId, hardState, positions } of (await this.#openLog()).replicas) {
-      const isUsed = hardState.term > GROUP_START.term || positions.lastIndex > GROUP_START.index
-      if (isUsed) found.delete(regionId)
-      else found.add(regionId)
-    }
+    const found = await this.#files.unusedRegions()
     for (const regionId of found) if (!regionIds.has(regionId)) await this.removeFiles(regionId)
   }
 
   /** Includes regions without a node. @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_* */
   async storedReplicas(): Promise<readonly StoredReplica[]> {
-    return [...(await this.#openLog()).replicas]
+    return [...(await this.#files.openLog()).replicas]
   }
 
   /** Shared by all regions. */
   get logDirectory(): string {
-    return joinPath(this.#options.directory, 'raft')
+    return this.#files.logDirectory
   }
 
   /** @throws SandboxError of the first log that could not be closed */
@@ -322,10 +319,7 @@ export class RaftNodeManager {
   async #close(): Promise<void> {
     this.#ticker.stop()
     const stops = await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()))
-    // If the log could not be opened or written, its replicas have already reported the error.
-    const log = await this.#log?.catch(() => undefined)
-    if (log !== undefined)
-      stops.push(...(await Promise.allSettled([log.failure === undefined ? log.close() : closeFailed(log)])))
+    stops.push(...(await Promise.allSettled([this.#files.close()])))
     const failed = stops.find((stop) => stop.status === 'rejected')
     if (failed !== undefined) throw SandboxError.from(failed.reason)
   }
@@ -346,61 +340,7 @@ export class RaftNodeManager {
       this.#changing.delete(regionId)
     }
   }
-
-  /** Opens the log once, and again after a failed write. */
-  async #openLog(): Promise<StoreLog> {
-    const before = this.#log
-    const log = await before?.catch(() => undefined)
-    if (log !== undefined && log.failure === undefined) return log
-    // Otherwise, another call has opened it meanwhile.
-    if (this.#log === before) this.#log = this.#readLog(log)
-    return this.#log as Promise<StoreLog>
-  }
-
-  async #readLog(failed: StoreLog | undefined): Promise<StoreLog> {
-    if (failed !== undefined) await closeFailed(failed)
-    const { env, log, onWarning } = this.#options
-    return StoreLog.open({
-      ...log,
-      ...{ disk: env.disk, directory: this.logDirectory },
-      onFailure: (error) => {
-        markCovered('a failed write stops all replicas of a store')
-        for (const node of [...this.#nodes.values()]) node.fail(error)
-      },
-      onWarning: (error) => {
-        onWarning(0, error)
-      },
-    })
-  }
-
-  readonly #readRecord: ReadRecord = async ({ segment, offset }) => {
-    try {
-      const { records } = await inspectRecords(this.#options.env.disk, this.logDirectory, segment, offset, 1)
-      return records[0]?.bytes
-    } catch (error) {
-      // The segment was removed meanwhile.
-      if (SandboxError.is(error, 'DISK_NOT_FOUND')) return undefined
-      throw error
-    }
-  }
-
-  /** Durable: after a power loss, deleted files must not reappear. */
-  async #deleteFiles(regionId: number): Promise<void> {
-    const { disk } = this.#options.env
-    await (await this.#openLog()).remove(regionId)
-    const path = this.#snapshotDirectory(regionId)
-    if ((await disk.status(path)) === undefined) return
-    await disk.remove(path)
-    await disk.syncDirectory(path.slice(0, path.lastIndexOf('/')))
-  }
-
-  #snapshotDirectory(regionId: number): string {
-    return joinPath(this.#options.directory, `snapshot/${String(regionId)}`)
-  }
 }
-
-/** Its replicas have already reported the error. */
-const closeFailed = (log: StoreLog): Promise<void> => log.close().catch(() => undefined)
 
 function nodeExists(regionId: number): SandboxError {
   return new SandboxError('RAFT_NODE_EXISTS', text('storeErrors.exists', { region: regionId }), {
