@@ -2,12 +2,13 @@ import type { RequestTimes } from '../../shared/request-times'
 import { inOrder, criticalPath } from '../../shared/trace-order'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import type { Clock, Random, Timer } from '../../env'
+import type { Clock, Random } from '../../env'
 import type { Freezer } from '../../env/freezable-clock'
 import { newTraceId, TraceAgent } from '../trace-agent'
 import type { AgentCommand, AgentConnection, AgentReport, StepTarget } from '../agent-messages'
 import { remainingStops } from '../agent-messages'
 import { advanceRequest } from './advance-request'
+import { AttachedDebuggers } from './attached-debuggers'
 import type { RequestTrace } from '../trace-probe'
 import type { ComposedRequest, TracingControl, TracingState, TraceView, StageNews } from '../tracing-views'
 import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from '../breakpoint'
@@ -42,8 +43,6 @@ export interface TraceControllerOptions {
   readonly limits?: Partial<TraceLimits>
 }
 
-/** For a page that reloads or reconnects. */
-const DETACH_GRACE_MS = 5_000
 const CLIENT = 0
 
 /**
@@ -54,6 +53,7 @@ export class TraceController implements TracingControl {
   readonly #options: TraceControllerOptions
   readonly #store: TraceStore
   readonly #breakpoints = new BreakpointList()
+  readonly #debuggers: AttachedDebuggers
   readonly #nodes: ControlledNodes
   readonly #client: TraceAgent
   readonly #publisher: TracePublisher
@@ -63,9 +63,6 @@ export class TraceController implements TracingControl {
   #rule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
   #stops: readonly StepTarget[] = []
   #stopsAll = false
-  #debuggers = 0
-  #isAttached = false
-  #detachTimer: Timer | undefined
   #isClosed = false
 
   constructor(options: TraceControllerOptions) {
@@ -81,6 +78,7 @@ export class TraceController implements TracingControl {
     })
     this.onState = this.#publisher.onState
     this.onStages = this.#publisher.onStages
+    this.#debuggers = new AttachedDebuggers(clock, (hasAny) => void (hasAny ? this.#configure() : this.continueAll()))
     this.#nodes = new ControlledNodes(clock)
     this.#client = new TraceAgent({
       nodeId: CLIENT,
@@ -154,24 +152,7 @@ export class TraceController implements TracingControl {
 
   /** Attaches a debugger. @returns detaches it */
   watch(): () => void {
-    this.#debuggers += 1
-    this.#detachTimer?.cancel()
-    this.#detachTimer = undefined
-    if (!this.#isAttached) {
-      this.#isAttached = true
-      void this.#configure()
-    }
-    let isOver = false
-    return () => {
-      if (isOver) return
-      isOver = true
-      this.#debuggers -= 1
-      if (this.#debuggers > 0 || this.#isClosed) return
-      this.#detachTimer = this.#options.clock.setTimer(DETACH_GRACE_MS, () => {
-        this.#isAttached = false
-        void this.continueAll()
-      })
-    }
+    return this.#debuggers.attach()
   }
 
   trace(traceId: string): TraceView {
@@ -340,7 +321,7 @@ export class TraceController implements TracingControl {
     // A node that hangs may not have resumed.
     this.#nodes.setFrozen(false)
     this.#isClosed = true
-    this.#detachTimer?.cancel()
+    this.#debuggers.close()
     this.#client.detach()
     this.#store.clear()
     this.#publisher.close()
@@ -352,16 +333,17 @@ export class TraceController implements TracingControl {
   }
 
   #configuration(): AgentCommand {
+    const isAttached = this.#debuggers.hasAny
     return {
       kind: 'configure',
       // Disabled, not removed, so that nodes keep their hit counts.
-      breakpoints: this.#isAttached
+      breakpoints: isAttached
         ? this.#breakpoints.all
         : this.#breakpoints.all.map((breakpoint) => ({ ...breakpoint, isEnabled: false })),
       rule: this.#rule,
       mode: this.#mode,
-      stops: this.#isAttached ? this.#stops : [],
-      stopsAll: this.#isAttached && this.#stopsAll,
+      stops: isAttached ? this.#stops : [],
+      stopsAll: isAttached && this.#stopsAll,
     }
   }
 
