@@ -3,11 +3,11 @@ import { useElementSize } from '@vueuse/core'
 import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
-import ContextMenu from '../../ui/ContextMenu.vue'
 import { useOneTabStop } from '../../ui/move-focus'
 import { storeHue } from '../../ui/store-hue'
 import HeartbeatMark from './HeartbeatMark.vue'
 import StageClient from './StageClient.vue'
+import StageLinkMenu from './StageLinkMenu.vue'
 import StageMessage from './StageMessage.vue'
 import StoreCard from './StoreCard.vue'
 import { logColumns } from './log-columns'
@@ -165,15 +165,6 @@ function endLine(): void {
   if (group.value.length > 0) emit('split', group.value)
   line.value = undefined
 }
-
-/** A link opens its context menu by a click, too. */
-function openMenu(event: MouseEvent | KeyboardEvent): void {
-  const link = event.currentTarget as Element
-  const { left, top, width: across, height: down } = link.getBoundingClientRect()
-  const middle = { clientX: left + across / 2, clientY: top + down / 2 }
-  const { clientX, clientY } = event instanceof MouseEvent ? event : middle
-  link.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true, cancelable: true, clientX, clientY }))
-}
 </script>
 
 <template>
@@ -222,28 +213,13 @@ function openMenu(event: MouseEvent | KeyboardEvent): void {
             <line v-if="line" class="cut" :x1="line[0].x" :y1="line[0].y" :x2="line[1].x" :y2="line[1].y" />
           </svg>
           <!-- Not in the picture, where Vue would create the menu as invisible SVG elements. -->
-          <ContextMenu
+          <StageLinkMenu
             v-for="link in isReadOnly ? [] : shownLinks"
             :key="`${link.from}-${link.to}`"
-            :label="link.label"
-            :items="link.actions"
-          >
-            <svg class="hit-area" :width="layout.width" :height="layout.height">
-              <path
-                class="link-hit"
-                :d="link.path"
-                role="button"
-                tabindex="0"
-                aria-haspopup="menu"
-                :aria-label="link.label"
-                @click="openMenu"
-                @keydown.enter.prevent="openMenu"
-                @keydown.space.prevent="openMenu"
-              >
-                <title>{{ link.label }}</title>
-              </path>
-            </svg>
-          </ContextMenu>
+            :link="link"
+            :width="layout.width"
+            :height="layout.height"
+          />
           <HeartbeatMark
             v-for="{ from, to, link, count, isAsleep } in shownHeartbeats"
             :key="`${from}-${to}`"
@@ -370,30 +346,6 @@ svg {
   stroke-dasharray: 2 10;
   stroke-opacity: 0.7;
   stroke-width: 3;
-}
-
-/* The trigger of a menu has its own style. */
-.hit-area {
-  pointer-events: none !important;
-}
-
-.link-hit {
-  fill: none;
-  pointer-events: stroke;
-  stroke: transparent;
-  stroke-width: 22;
-}
-
-@media (pointer: coarse) {
-  .link-hit {
-    stroke-width: 40;
-  }
-}
-
-.link-hit:focus-visible {
-  outline: none;
-  stroke: var(--color-accent);
-  stroke-opacity: 0.4;
 }
 
 .card {
