@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isChange } from '../../../src-main/shared/change-steps'
 import { isRead, phasesOf } from '../../../src-main/shared/request-steps'
+import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import { useLessonStore } from '../../services/lesson-store'
 import { openForLesson } from '../../services/lessons'
@@ -199,11 +200,8 @@ const regions = computed(() =>
 
 provideCommands([
   {
-    id: 'tracing.over',
+    ...nextStepCommand,
     title: () => t('live.next'),
-    group: 'run',
-    keys: ['F10'],
-    browserKeys: ['F10', 'Alt+F10'],
     unavailable: () => (request.isPaused.value || !live.isNow ? undefined : t('tracing.reason.nothingHeld')),
     run: step,
   },

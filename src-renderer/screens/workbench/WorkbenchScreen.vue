@@ -4,6 +4,7 @@ import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTempla
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { onWebsite } from '../../services/commands/platform'
+import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import { runAction } from '../../services/commands/run-command'
 import type { TextValue } from '../../../src-main/shared/words/text'
@@ -140,11 +141,8 @@ const engines = computed<readonly MenuItem[]>(() =>
 provideCommands(
   [
     {
-      id: 'tracing.over',
+      ...nextStepCommand,
       title: () => t('workbench.stepThrough'),
-      group: 'run',
-      keys: ['F10'],
-      browserKeys: ['F10', 'Alt+F10'],
       run: nextStep,
     },
   ],

@@ -20,3 +20,11 @@ export interface PageCommand {
   readonly unavailable?: () => string | undefined
   readonly run: () => void | Promise<void>
 }
+
+/** The command of a screen that has steps of its own. It takes the place and the keys of the debugger's "Step over". */
+export const nextStepCommand = {
+  id: 'tracing.over',
+  group: 'run',
+  keys: ['F10'],
+  browserKeys: ['F10', 'Alt+F10'],
+} as const satisfies Partial<PageCommand>

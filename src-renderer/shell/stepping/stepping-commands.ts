@@ -7,6 +7,7 @@ import { useSteppingActions } from '../../services/tracing-control'
 import { useTracingStore } from '../../services/tracing-store'
 import { useSessionStore } from '../../services/session-store'
 import type { PageCommand, KeyBinding } from '../../services/commands/command'
+import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import { usePausedOperation } from './paused-operation'
 
@@ -14,7 +15,7 @@ import { usePausedOperation } from './paused-operation'
 const DEFAULT_DELAY_MS = 1000
 
 const steps = [
-  ['over', 'over', ['F10'], ['F10', 'Alt+F10']],
+  ['over', 'over', nextStepCommand.keys, nextStepCommand.browserKeys],
   ['into', 'into', ['F11'], ['F11', 'Alt+F11']],
   ['out', 'out', ['Shift+F11'], ['Shift+F11', 'Alt+Shift+F11']],
   ['toCommit', 'to-commit', [], []],

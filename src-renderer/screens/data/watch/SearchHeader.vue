@@ -2,6 +2,7 @@
 import { ChevronLeft } from '@lucide/vue'
 import { computed, nextTick, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { nextStepCommand } from '../../../services/commands/command'
 import { provideCommands } from '../../../services/commands/command-registry'
 import ActionButton from '../../../ui/ActionButton.vue'
 import StepHeader from '../../live/StepHeader.vue'
@@ -38,11 +39,8 @@ async function go(to: number): Promise<void> {
 
 provideCommands([
   {
-    id: 'tracing.over',
+    ...nextStepCommand,
     title: () => t('live.next'),
-    group: 'run',
-    keys: ['F10'],
-    browserKeys: ['F10', 'Alt+F10'],
     unavailable: () => (at.value <= answerAt.value ? undefined : words.say('lastStep')),
     run: () => void (at.value += 1),
   },
