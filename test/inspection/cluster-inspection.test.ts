@@ -15,22 +15,13 @@ import { requireCapabilityOfAll } from '../support/capabilities'
 import { RealCluster } from '../cluster/real-cluster'
 import { keyOf } from '../support/raft-region'
 import { TestCluster } from '../support/test-cluster'
+import { anyRegion } from './support/all-regions'
 
 const cluster = await TestCluster.start({ coordinators: 3, stores: 3 })
 const { client, env, host } = cluster
 const reader = new ClusterReader(() => client, env.clock)
 const overviews = new OverviewReader(reader)
-const everything: RegionRowsQuery = {
-  text: '',
-  concerns: [],
-  tableId: undefined,
-  storeId: undefined,
-  sortBy: 'regionId',
-  descending: false,
-  groupBy: 'none',
-  offset: 0,
-  limit: 100,
-}
+const everything: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 100 }
 let regionId = 0
 
 describe('inspection of a cluster', () => {

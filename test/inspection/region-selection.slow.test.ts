@@ -19,6 +19,7 @@ import type { RegionRowsQuery } from '../../src-main/inspection/region-rows'
 import { RegionRowsReader } from '../../src-main/inspection/region-rows'
 import { countingClock } from '../rpc/support/counting-clock'
 import { noCoordinators, reportsOfLeaders } from './support/maps'
+import { anyRegion } from './support/all-regions'
 
 const STORES = [20_001, 20_002, 20_003]
 
@@ -94,17 +95,7 @@ function mapsOf(count: number, sketch: (index: number) => Sketch, away: readonly
   }
 }
 
-const query: RegionRowsQuery = {
-  text: '',
-  concerns: [],
-  tableId: undefined,
-  storeId: undefined,
-  sortBy: 'regionId',
-  descending: false,
-  groupBy: 'none',
-  offset: 0,
-  limit: 1000,
-}
+const query: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 1000 }
 const atOnce = { atEndOfTurn: queueMicrotask }
 const pageOf = (maps: ClusterMaps, changes: Partial<RegionRowsQuery> = {}) =>
   new RegionRowsReader(atOnce).page(maps, { ...query, ...changes })

@@ -22,6 +22,7 @@ import { STORE_IDS } from './server-of-regions'
 import { withServer } from './server-thread'
 import { ThreadStretches } from './thread-stretches'
 import type { RemoteCluster } from '../../../src-main/session/connections/remote-cluster'
+import { anyRegion } from '../../inspection/support/all-regions'
 
 const env = hostEnv()
 
@@ -91,17 +92,7 @@ async function measureDistant(place: DistantCluster) {
   return [...rows, { look: 'distant: in the end', keptMiB }]
 }
 
-const firstPage: RegionRowsQuery = {
-  text: '',
-  concerns: [],
-  tableId: undefined,
-  storeId: undefined,
-  sortBy: 'regionId',
-  descending: false,
-  groupBy: 'none',
-  offset: 0,
-  limit: 100,
-}
+const firstPage: RegionRowsQuery = { ...anyRegion, offset: 0, limit: 100 }
 
 async function measure(client: ClusterClient) {
   const reader = new ClusterReader(() => client, env.clock)

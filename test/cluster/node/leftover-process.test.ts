@@ -11,6 +11,7 @@ import { simulatedEnv } from '../../../src-main/env/simulated'
 import { createHoldingNode, endLeftoverProcess } from '../../../src-main/cluster/node/leftover-process'
 import type { NodeConfig } from '../../../src-main/cluster/node/node-config'
 import type { RunnableNode } from '../../../src-main/cluster/node/runnable-node'
+import { silentListener } from './silent-listener'
 
 let env: Env
 let clock: SimulatedClock
@@ -114,14 +115,7 @@ describe.runIf(process.platform === 'linux')('lock files that another account ma
 describe('createHoldingNode', () => {
   const config = { name: 'store-1', directory: '/w/store-1' } as NodeConfig
   const phases = { engineMs: 1, nodeMs: 2, serveMs: 3 }
-  const listener = {
-    onFailure: () => undefined,
-    onWarning: () => undefined,
-    onShutdown: () => undefined,
-    onStoreRequest: () => Promise.resolve(undefined),
-    onTrace: () => undefined,
-    onLeaderChanges: () => undefined,
-  }
+  const listener = silentListener
 
   it('locks the folder of a node before it opens anything, until everything is closed', async () => {
     const isHeld = () =>

@@ -23,6 +23,7 @@ import type { NodeConfig } from '../../../src-main/cluster/node/node-config'
 import { parseNodeConfig } from '../../../src-main/cluster/node/node-config'
 import { createRealNode } from '../../../src-main/cluster/node/real-node'
 import { freePorts } from '../../support/free-ports'
+import { silentListener } from './silent-listener'
 
 let root: string
 let env: Env
@@ -32,16 +33,7 @@ let node: RunnableNode
 let shutdowns = 0
 
 const ignore = () => undefined
-const listener = {
-  ...{
-    onFailure: ignore,
-    onStoreRequest: () => Promise.resolve(undefined),
-    onWarning: ignore,
-    onTrace: ignore,
-    onLeaderChanges: ignore,
-  },
-  onShutdown: () => (shutdowns += 1),
-}
+const listener = { ...silentListener, onShutdown: () => (shutdowns += 1) }
 
 beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), 'dingo-access-'))

@@ -19,22 +19,14 @@ import { StepService } from '../../../src-main/rpc/generated/sandbox/step_pb'
 import { GrpcChannels } from '../../../src-main/rpc/grpc/grpc-channels'
 import { openGrpcStream } from '../../../src-main/rpc/grpc/grpc-stream'
 import { freePorts } from '../../support/free-ports'
+import { silentListener } from './silent-listener'
 
 const NODE = '127.0.0.2'
 /** The node takes callers from this address for other machines. */
 const OTHER_MACHINE = '127.0.0.3'
 const env = realEnv()
 const ignore = () => undefined
-const listener = {
-  ...{
-    onFailure: ignore,
-    onStoreRequest: () => Promise.resolve(undefined),
-    onWarning: ignore,
-    onTrace: ignore,
-    onLeaderChanges: ignore,
-    onShutdown: ignore,
-  },
-}
+const listener = silentListener
 
 let directory: string
 let node: RunnableNode

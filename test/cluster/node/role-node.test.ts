@@ -8,6 +8,7 @@ import type { NodeConfig } from '../../../src-main/cluster/node/node-config'
 import { DEFAULT_NODE_SETTINGS } from '../../../src-main/cluster/node/node-settings'
 import type { RoleNodeParts } from '../../../src-main/cluster/node/role-node'
 import { COLUMN_FAMILIES, createRoleNode } from '../../../src-main/cluster/node/role-node'
+import { silentListener } from './silent-listener'
 
 const endpoint = { host: '127.0.0.1', port: 22_001 }
 const coordinator = { nodeId: 22_001, name: 'coordinator-1', server: endpoint, raft: endpoint }
@@ -30,14 +31,7 @@ async function settingsOfGroup(readMode: ReadMode) {
   const node = createRoleNode({
     ...{ env, config, raftManager, probe: noProbe, network: { addresses: {} } as RoleNodeParts['network'] },
     rawEngine: await RawMemEngine.open({ columnFamilies: COLUMN_FAMILIES.coordinator }),
-    listener: {
-      onFailure: () => undefined,
-      onWarning: () => undefined,
-      onShutdown: () => undefined,
-      onStoreRequest: () => Promise.reject(unreached),
-      onTrace: () => undefined,
-      onLeaderChanges: () => undefined,
-    },
+    listener: { ...silentListener, onStoreRequest: () => Promise.reject(unreached) },
   })
   await expect(node.start()).rejects.toBe(unreached)
   return opened

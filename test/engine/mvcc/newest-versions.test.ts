@@ -7,6 +7,7 @@ import { MvccStore } from '../../../src-main/engine/mvcc/mvcc-store'
 import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engine'
 import { encodeWrite, transactionFamilies } from '../../../src-main/engine/transactions/transaction-records'
 import { Op, WriteInfoSchema } from '../../../src-main/rpc/generated/dingodb/store_pb'
+import { watchPages } from '../../raw-engines/support/watch-pages'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 const text = (value: Uint8Array) => new TextDecoder().decode(value)
@@ -19,18 +20,10 @@ let read = { entries: 0, valueBytes: 0 }
 
 beforeEach(async () => {
   rawEngine = await RawMemEngine.open({ columnFamilies: Object.values(transactionFamilies) })
-  const iterate = rawEngine.iterate.bind(rawEngine)
-  rawEngine.iterate = (options) => {
-    const walk = iterate(options)
-    const nextPage = walk.nextPage.bind(walk)
-    walk.nextPage = async () => {
-      const page = await nextPage()
-      read.entries += page.length
-      for (const { value } of page) read.valueBytes += value.length
-      return page
-    }
-    return walk
-  }
+  watchPages(rawEngine, (page) => {
+    read.entries += page.length
+    for (const { value } of page) read.valueBytes += value.length
+  })
   store = new MvccStore(rawEngine)
 })
 afterEach(() => rawEngine.close())

@@ -5,21 +5,11 @@ import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/inspecti
 import { apiClientKey } from '../../../src-renderer/services/api-client'
 import type { ApiClient } from '../../../src-renderer/services/api-client'
 import { useRegionRowsStore } from '../../../src-renderer/services/region-rows-store'
-import type { RegionCriteria } from '../../../src-renderer/services/region-rows-store'
 import { createPinia } from 'pinia'
 import { useSessionStore } from '../../../src-renderer/services/session-store'
 import { apiError, closedSession } from '../support/fake-api'
 import { somePage, someRegion } from '../screens/regions/some-regions'
-
-const all: RegionCriteria = {
-  text: '',
-  concerns: [],
-  tableId: undefined,
-  storeId: undefined,
-  sortBy: 'regionId',
-  descending: false,
-  groupBy: 'none',
-}
+import { anyRegion as all } from '../../inspection/support/all-regions'
 
 interface Question {
   readonly query: RegionRowsQuery

@@ -17,6 +17,7 @@ import { ClusterKeyspaceViews } from '../../../src-main/inspection/keyspace'
 import { readJob } from '../../../src-main/inspection/read-job'
 import type { RpcChannels } from '../../../src-main/rpc/rpc-channel'
 import { SimulatedCluster } from '../../../src-main/simulation/cluster/simulated-cluster'
+import { anyRegion } from '../../inspection/support/all-regions'
 
 const NONE = new Uint8Array(0)
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -46,10 +47,7 @@ interface Place {
 }
 
 const keyIn = ({ tableId }: Place) => ({ kind: 'table', tableId, text: 'a' }) as const
-const allRows = {
-  ...{ text: '', concerns: [], tableId: undefined, storeId: undefined, offset: 0, limit: 100 },
-  ...({ sortBy: 'regionId', descending: false, groupBy: 'none' } as const),
-}
+const allRows = { ...anyRegion, offset: 0, limit: 100 }
 
 const views: readonly View[] = [
   ({ overviews }) => overviews.read(),

@@ -9,6 +9,7 @@ import type { StoreContext } from '../../../src-main/store/store-node-options'
 import { TestTimestamps } from '../../engine/support/test-timestamps'
 import { testRegion, TestRegions } from '../service/support/test-region'
 import type { TestRegion } from '../service/support/test-region'
+import { watchPages } from '../../raw-engines/support/watch-pages'
 
 const STORE_ID = 20_001
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -21,17 +22,9 @@ afterEach(() => rawEngine?.close())
 async function setUp() {
   rawEngine = await RawMemEngine.open({ columnFamilies: ['meta'] })
   const counted = { bytes: 0 }
-  const iterate = rawEngine.iterate.bind(rawEngine)
-  rawEngine.iterate = (options) => {
-    const walk = iterate(options)
-    const nextPage = walk.nextPage.bind(walk)
-    walk.nextPage = async () => {
-      const page = await nextPage()
-      for (const { key, value } of page) counted.bytes += key.length + value.length
-      return page
-    }
-    return walk
-  }
+  watchPages(rawEngine, (page) => {
+    for (const { key, value } of page) counted.bytes += key.length + value.length
+  })
   const clock = new SimulatedClock()
   const timestamps = new TestTimestamps(() => clock.wallTimeMs())
   const engine = new MemEngine({ env: { clock }, rawEngine, storeId: STORE_ID, timestamps })

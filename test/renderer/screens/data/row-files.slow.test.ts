@@ -2,8 +2,6 @@ import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { bytesToHex } from '../../../../src-main/shared/hex'
-import type { RowColumn } from '../../../../src-main/shared/rows/row-columns'
-import { parseSqlType } from '../../../../src-main/shared/rows/row-columns'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { notice } from '../../../../src-renderer/services/notice'
@@ -13,16 +11,8 @@ import { apiError, closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { pair, segment } from '../../support/key-views'
 import { savedFiles } from '../../support/saved-files'
-import { detail, table } from './some-tables'
+import { column, detail, table } from './some-tables'
 
-const column = (name: string, type: string, keyPosition?: number): RowColumn => ({
-  name,
-  ...parseSqlType(type),
-  nullable: keyPosition === undefined,
-  keyPosition,
-  isHidden: false,
-  defaultValue: undefined,
-})
 const columns = [column('id', 'BIGINT', 0), column('item', 'VARCHAR'), column('seen', 'TIMESTAMP')]
 
 let api: FakeApi

@@ -2,27 +2,17 @@ import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { bytesToHex } from '../../../../src-main/shared/hex'
-import type { RowColumn } from '../../../../src-main/shared/rows/row-columns'
-import { parseSqlType } from '../../../../src-main/shared/rows/row-columns'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { apiError, closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { segment } from '../../support/key-views'
-import { detail, table } from './some-tables'
+import { column, detail, table } from './some-tables'
 import { text } from '../../../../src-main/shared/words/text'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 
-const column = (name: string, type: string, keyPosition?: number): RowColumn => ({
-  name,
-  ...parseSqlType(type),
-  nullable: keyPosition === undefined,
-  keyPosition,
-  isHidden: false,
-  defaultValue: undefined,
-})
 const columns = [column('item', 'VARCHAR(40)'), column('id', 'BIGINT', 0), column('paid', 'BOOLEAN')]
 
 let api: FakeApi

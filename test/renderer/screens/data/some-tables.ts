@@ -1,4 +1,6 @@
 import type { TableDetail, TableNode } from '../../../../src-main/inspection/table-answers'
+import type { RowColumn } from '../../../../src-main/shared/rows/row-columns'
+import { parseSqlType } from '../../../../src-main/shared/rows/row-columns'
 import { keyBytes, keyView, segment } from '../../support/key-views'
 
 export const table = (tableId: number, name = `t${tableId}`): TableNode => ({
@@ -38,4 +40,13 @@ export const detail = (tableId: number): TableDetail => ({
   isTransactional: false,
   example: keyView(keyBytes(100, '42')),
   json: '{"name":"users"}',
+})
+
+export const column = (name: string, type: string, keyPosition?: number): RowColumn => ({
+  name,
+  ...parseSqlType(type),
+  nullable: keyPosition === undefined,
+  keyPosition,
+  isHidden: false,
+  defaultValue: undefined,
 })

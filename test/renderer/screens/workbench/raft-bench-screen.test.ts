@@ -11,19 +11,13 @@ import { useRaftBenchStore } from '../../../../src-renderer/services/raft-bench-
 import { useRaftRunStore } from '../../../../src-renderer/services/raft-run-store'
 import { classicMistakes } from '../../../own-raft/classic-mistakes'
 import { changedCode, templateCode, withNodes } from '../../../own-raft/template'
+import { twoLeadersRun } from '../../../own-raft/two-leaders'
 import { FakeApi } from '../../support/fake-api'
 
 const raft = { raftId: 'example-mjs', title: 'my-raft.mjs', language: 'JavaScript', location: '/r', hasCode: true }
 const votesFirst = changedCode(classicMistakes['answers a vote before it is saved'])
 /** Stands in for the search, which would take too long. */
-const FOUND_RUN = `raft run
-S1 timer election
-S1 -> S3 ask-vote {"term":1,"lastIndex":0,"lastTerm":0}  power cut after 2 outputs
-S3 start
-S2 timer election
-S3 -> S1 vote {"term":1,"granted":true}
-S2 -> S3 ask-vote {"term":1,"lastIndex":0,"lastTerm":0}
-S3 -> S2 vote {"term":1,"granted":true}`
+const FOUND_RUN = twoLeadersRun
 
 let api: FakeApi
 let view: RaftBenchView
