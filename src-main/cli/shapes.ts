@@ -77,17 +77,19 @@ function keyText(key: Uint8Array, names: TableNames): string {
   return `${keyViewOf(shown, names).text}${shown.length < key.length ? '…' : ''}`
 }
 
+/** Chinese characters take two. So does a Korean syllable, but the library would count each of its letters. */
+const columnsOf = (text: string): number => stringWidth(text.normalize())
+
 /** Right-aligns numbers. */
 export function textTable(headings: readonly string[], texts: ReadonlyArray<readonly string[]>): string {
   // Before they are measured.
   const rows = texts.map((row) => row.map(printableLine))
   const columns = headings.map((heading, column) => {
     const cells = rows.map((row) => row[column] ?? '')
-    // Chinese characters take two columns.
-    const width = Math.max(...[heading, ...cells].map((cell) => stringWidth(cell)))
+    const width = Math.max(...[heading, ...cells].map(columnsOf))
     const isNumeric = cells.length > 0 && cells.every((cell) => /^[\d.,-]+$/.test(cell))
     return (cell: string) => {
-      const space = ' '.repeat(width - stringWidth(cell))
+      const space = ' '.repeat(width - columnsOf(cell))
       return isNumeric ? space + cell : cell + space
     }
   })

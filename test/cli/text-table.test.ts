@@ -22,3 +22,8 @@ it('aligns columns with Chinese characters, which are two columns wide', () => {
   )
   expect(table.split('\n')).toEqual(['NAME    ROWS', '人名       1', 'people    12'])
 })
+
+it('gives a Korean syllable two columns, also if it is stored as its letters', () => {
+  const name = '한'.normalize('NFD')
+  expect(textTable(['NAME', 'ROWS'], [[name, '1']]).split('\n')[1]).toBe(`${name}       1`)
+})
