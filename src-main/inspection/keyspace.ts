@@ -225,7 +225,12 @@ export class ClusterKeyspaceViews {
   /** When the key expires: wall time in ms; null: never; undefined if the cluster does not report it. */
   async expiry(input: KeyInput): Promise<number | null | undefined> {
     const client = this.#client()
-    return readKeyExpiry(client, await keyOfInput(input, this.#reader))
+    return this.#expiry(client, await keyOfInput(input, this.#reader))
+  }
+
+  /** Timed only for its error: without a leader, an edit already fails here. */
+  async #expiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
+    return (await timeRequest(client, (timed) => readKeyExpiry(timed, key))).result
   }
 
   /** @returns the timestamp that identifies the deletion for {@link restore} */
@@ -269,7 +274,7 @@ export class ClusterKeyspaceViews {
     const { client, key } = await this.#toWrite(input)
     const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
     // It is not part of the write, and stores report no times for it.
-    const atMs = expiresAtMs ?? (keepsExpiry ? await readKeyExpiry(client, key) : undefined)
+    const atMs = expiresAtMs ?? (keepsExpiry ? await this.#expiry(client, key) : undefined)
     const options = { ttlMs: timeToLiveMs ?? undefined, expiresAtMs: atMs ?? undefined }
     const { result, tookMs, times } = await this.#timed(client, (timed) =>
       replacePair(timed, key, expected, value, options),

@@ -1,6 +1,9 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { ClusterClient } from '../../src-main/client/cluster-client'
+import { ClusterReader } from '../../src-main/inspection/cluster-reader'
+import { ClusterKeyspaceViews } from '../../src-main/inspection/keyspace'
 import { timeRequest } from '../../src-main/inspection/time-request'
+import { bytesToHex } from '../../src-main/shared/hex'
 import type { RequestTimes } from '../../src-main/shared/request-times'
 import { longestTimePart, timeSentence } from '../../src-main/shared/request-times'
 import { SandboxError } from '../../src-main/shared/sandbox-error'
@@ -133,4 +136,14 @@ it('adds the times to the error of a request that fails, and changes nothing els
     ...original!.serialize(),
     details: { ...original!.details, times },
   })
+})
+
+it('adds the times to the error of an edit, and of a read of the expiry, if no store answers', async () => {
+  const keyspace = new ClusterKeyspaceViews(new ClusterReader(() => cluster.client, cluster.env.clock))
+  const key = { kind: 'raw', hex: bytesToHex(keyOf('key')) } as const
+  for (const store of [leader, one, other]) await cluster.run(cluster.host.killNode(store))
+  const requests = [keyspace.compareAndSet(key, value, value), keyspace.expiry(key)]
+  const errors = await cluster.run(Promise.all(requests.map((each) => each.then(undefined, SandboxError.from))))
+  const failed = { code: 'CLIENT_TIMED_OUT', details: { times: { totalMs: expect.closeTo(10_000, -3) } } }
+  expect(errors).toMatchObject([failed, failed])
 })

@@ -1,4 +1,5 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { KvClient } from '../../src-main/client/kv-client'
 import { SandboxError } from '../../src-main/shared/sandbox-error'
 import { dingoError } from '../../src-main/rpc/dingo-error'
 import { DumpRegionResponse_ValueFlag as Flag } from '../../src-main/rpc/generated/dingodb/debug_pb'
@@ -282,9 +283,11 @@ describe('pages of pairs', () => {
   })
 
   it('does not replace a value whose expiry it could not read just now', async () => {
-    const { cluster, client, keyspace } = withRegions()
+    const { cluster, keyspace } = withRegions()
     cluster.pairs.set('w-b', bytes('old'))
-    vi.spyOn(client.kv, 'versions').mockRejectedValue(new SandboxError('CLIENT_TIMED_OUT', 'There was no leader.'))
+    const versions = vi.spyOn(KvClient.prototype, 'versions')
+    onTestFinished(() => versions.mockRestore())
+    versions.mockRejectedValue(new SandboxError('CLIENT_TIMED_OUT', 'There was no leader.'))
     await expect(keyspace.compareAndSet(raw('w-b'), bytes('old'), bytes('new'))).rejects.toThrow('no leader')
     expect(text(cluster.pairs.get('w-b'))).toBe('old')
   })
