@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useDataTimesStore } from '../../services/data-times-store'
 import { useSessionStore } from '../../services/session-store'
@@ -8,7 +8,7 @@ import SegmentedControl from '../../ui/SegmentedControl.vue'
 
 /** The bottom of the right column: where the time of the screen's latest requests went. */
 const { isAdding } = defineProps<{
-  /** Below the form of a new row, only a failed write is of interest. */
+  /** Below the form of a new row, only a failed write of that form is shown. */
   isAdding: boolean
 }>()
 
@@ -16,8 +16,14 @@ const { t } = useI18n()
 const store = useDataTimesStore()
 const session = useSessionStore()
 const options = computed(() => store.requests.map(({ kind }) => ({ value: kind, label: t(`timeBar.request.${kind}`) })))
+const failedWrite = computed(() => store.requests.find(({ kind, hasFailed }) => kind === 'write' && hasFailed))
+const failedEarlier = shallowRef(failedWrite.value)
+watch(
+  () => isAdding,
+  () => (failedEarlier.value = failedWrite.value),
+)
 const isWanted = computed(
-  () => !isAdding || store.requests.some(({ kind, hasFailed }) => kind === 'write' && hasFailed),
+  () => !isAdding || (failedWrite.value !== undefined && failedWrite.value !== failedEarlier.value),
 )
 </script>
 

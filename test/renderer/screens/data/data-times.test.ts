@@ -95,6 +95,18 @@ describe('the times of a failed request', () => {
     expect([chosen(), bar().text()]).toEqual(['Last write', expect.stringMatching(failed)])
   })
 
+  it('are not shown below the form of a row that is added later', async () => {
+    await open()
+    await select('ada')
+    failsSlowly('keyspace.compareAndSet')
+    await settled(runCommand('data.edit'))
+    await save()
+    await screen.get('aside form textarea').setValue('blue')
+    await settled(screen.get('aside form').trigger('keydown', { key: 'Escape' }))
+    await settled(runCommand('data.add'))
+    expect([screen.get('aside h2').text(), screen.find('.time-bar').exists()]).toEqual(['Add row', false])
+  })
+
   it.each([
     ['has no times', () => Promise.reject(new Error('gone')), /^(?!.*Last write)/s],
     ['finds another value', () => ({ isSet: false, times: timesOfParts({ commit: 7 }) }), /failed.*took 7/s],
