@@ -35,6 +35,8 @@ const { guess, isAsking, isReady, answer, proceed, ask } = useLessonSteps(
 const question = computed(() => (guess.value === undefined ? progress.question : undefined))
 const isOver = computed(() => progress.state === 'done' || progress.state === 'failed')
 const captions = computed(() => {
+  // The error replaces the text, so there are no sentences to click through.
+  if (progress.state === 'failed') return ['']
   const verdict = t(guess.value?.isRight === true ? 'live.lesson.right' : 'live.lesson.seeForYourself')
   return [
     ...(guess.value ? captionsOf(t('sentences', { first: verdict, second: textOf(guess.value.because) })) : []),

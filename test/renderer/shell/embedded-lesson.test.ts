@@ -1,6 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { LessonProgress } from '../../../src-main/lessons/lesson'
+import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import { useLessonStore } from '../../../src-renderer/services/lesson-store'
 import { useLiveStore } from '../../../src-renderer/services/live-store'
 import type { Moment } from '../../../src-renderer/services/moment'
@@ -91,6 +92,13 @@ describe('an embedded lesson', () => {
     live.show(1)
     await click('Continue')
     expect([text(), inputs('lessons.next').length]).toEqual(['They vote.', 0])
+  })
+
+  it('offers to start again as soon as it has failed', async () => {
+    const error = new SandboxError('CLIENT_TIMED_OUT', 'Late.').serialize()
+    const { click, inputs } = await open('/learn?lesson=a&step=2', { step: 2, state: 'failed', error })
+    await click('Start again')
+    expect(inputs('lessons.start').at(-1)).toEqual({ lessonId: 'a', step: 1 })
   })
 
   it('keeps the focus among its buttons when answers come and go', async () => {
