@@ -129,7 +129,7 @@ export interface BaselineComparison {
   readonly gone: readonly string[]
   /** The searches that could not continue after a defect. */
   readonly endedEarly: readonly string[]
-  /** For each search that has left out operations, such as `scan, flush in volume`. */
+  /** One entry for each search that skipped operations, such as `scan, flush in volume`. */
   readonly leftOut: readonly string[]
 }
 

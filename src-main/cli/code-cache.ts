@@ -51,7 +51,7 @@ export function useCodeCache(folder: string): void {
   }
   // By then, V8 has also compiled the functions that the command called.
   process.once('exit', (status) => {
-    // Commands of one kind load the same chunks, a shell in any order. One that has failed may have run little of them.
+    // Commands of one kind load the same chunks, a shell in any order. A failed command may have run only a small part of them.
     const kind = createHash('sha1').update([status === 0, ...loaded.keys()].sort().join())
     const mark = join(cacheFolder, `${kind.digest('hex')}.seen`)
     const isNew = !existsSync(mark)
@@ -72,7 +72,7 @@ function readCode(path: string, source: Buffer): Buffer | undefined {
   }
 }
 
-/** @param mark an empty file in the folder of the cache, which is written last */
+/** @param mark the path of an empty marker file in the cache folder; it is written last */
 function save(folder: string, mark: string, chunks: ReadonlyMap<string, Chunk>): void {
   const cacheFolder = dirname(mark)
   // Other commands may read the files meanwhile.

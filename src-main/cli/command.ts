@@ -128,7 +128,7 @@ export async function printResult(
   return exitStatus.ok
 }
 
-/** The error for Ctrl+C, if there is nothing more to say. */
+/** The error for Ctrl+C when there are no details to report. */
 export const commandInterrupted = (): SandboxError => new SandboxError('CANCELLED', 'The command was interrupted.')
 
 /** For work that takes no signal. @throws SandboxError CANCELLED, and then ignores the result */

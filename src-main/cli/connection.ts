@@ -122,7 +122,7 @@ async function runWithClient<Result>(
   }
 }
 
-/** Whether an error only names the call or wait that was cancelled. Others say what may have been changed. */
+/** Whether an error only names the call or wait that was cancelled. Other errors say what may have changed. */
 function isBareCancellation(thrown: unknown): boolean {
   if (!SandboxError.is(thrown, 'CANCELLED')) return false
   const { text: said, cause } = thrown

@@ -61,7 +61,7 @@ export async function findSqlVectors(...search: Search): Promise<VectorTable | u
   const [reader, , , signal] = search
   let found = await tablesNamed(...search)
   if (found.exact === undefined && found.similar.length === 0 && !found.hasSqlTables && reader.maps !== undefined) {
-    // Without a list of the SQL layer, its indexes can only be found in the region map.
+    // Without the SQL layer's list of tables, its indexes can only be found in the region map.
     await unlessInterrupted(reader.maps(), signal)
     found = await tablesNamed(...search)
   }

@@ -32,7 +32,7 @@ export async function* vectorBatches(
   if (batch.length > 0) yield batch
 }
 
-/** As JSON lines, which keep all that was read. @returns the exit status */
+/** Writes JSON lines, which keep every field that was read. @returns the exit status */
 export async function exportVectors(
   client: ClusterClient,
   table: VectorTable,
@@ -45,7 +45,7 @@ export async function exportVectors(
     throw refused('Vectors are exported as JSON lines', 'Name a file such as rows.jsonl')
   if (table.withTableData !== true) {
     world.output.note(
-      'The export has no ttl, which DingoDB does not return, and no table_data, whose reading can crash a node.',
+      'The export has no ttl and no table_data. DingoDB does not return the ttl, and reading table_data can crash a node.',
     )
   }
   const file = path === undefined ? undefined : await world.openWriter(path)

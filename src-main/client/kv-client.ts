@@ -248,7 +248,7 @@ export class KvClient {
   }
 }
 
-/** The field `ttl` of a write, for each attempt. 0 means never. */
+/** The `ttl` of a write, computed for each attempt. 0 means no expiry. */
 export function requestTtl(clock: ClientCore['clock'], { ttlMs = 0, expiresAtMs }: KvWriteOptions): bigint {
   return BigInt(Math.round(expiresAtMs === undefined ? ttlMs : Math.max(1, expiresAtMs - clock.wallTimeMs())))
 }

@@ -198,7 +198,7 @@ export class ClusterVectors {
     return this.#row(this.#isPartial(table) ? table : { ...table, withTableData: true }, id, {}, client)
   }
 
-  /** It is timed because a change can fail here already. */
+  /** Timed only for its error: without a leader, a change already fails here. */
   async #rowToChange(table: VectorTable, id: bigint): Promise<VectorRow | undefined> {
     return (await this.#timedRead((client) => this.#wholeRow(table, id, client))).result
   }

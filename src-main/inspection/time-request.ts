@@ -22,7 +22,7 @@ export async function timeRequest<Result>(
     return { result, times: stopwatch.times }
   } catch (thrown) {
     if (stopwatch.calls === 0 || !SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
-    // A copy, because requests that wait for the same look-up share its error.
+    // Copy the error, because requests that wait for the same look-up share its error.
     const { code, text, message, advice, cause } = thrown
     const details = { ...thrown.details, times: stopwatch.times as unknown as ErrorDetail }
     throw new SandboxError(code, text ?? message, { details, message, advice, cause })

@@ -20,7 +20,7 @@ export interface TimedVectorRow {
   readonly row: VectorRow | undefined
   /** Undefined if there was nothing to delete. */
   readonly times: RequestTimes | undefined
-  /** Whether the row may have a `ttl` and `table_data` that were not read: DingoDB never returns the first, and can crash on the second. */
+  /** Whether the row may have a `ttl` and `table_data` that were not read: DingoDB never returns `ttl`, and reading `table_data` can crash it. */
   readonly isPartial: boolean
 }
 

@@ -60,7 +60,7 @@ function withLazyDescriptors(code, proto) {
     .replace(/fileDesc\("[^"]*"/, `lazyFileDesc('${lines.join('\\n')}'`)
 }
 
-/** They would add 100 kB to each command. @param {object} message */
+/** Empty lists would add 100 kB to each command. @param {object} message */
 const withoutEmptyLists = (message) =>
   Object.fromEntries(Object.entries(message).filter(([, value]) => !Array.isArray(value) || value.length > 0))
 
@@ -68,7 +68,7 @@ const withoutEmptyLists = (message) =>
 function plainValue(key, value) {
   if (key === '$typeName') return undefined
   if (value?.$typeName !== 'google.protobuf.FieldDescriptorProto') return value
-  // With the names of their properties, the fields would be twice as long.
+  // With property names, the fields would be twice as long.
   const { name, number, label, type, ...rest } = value
   delete rest.$typeName
   return [name, number, label, type, ...(Object.keys(rest).length > 0 ? [rest] : [])]

@@ -84,7 +84,7 @@ export class LessonRunner {
 
   /**
    * Stops the current lesson first. Then the new one repairs the cluster, and adds the stores that it needs.
-   * @param firstStep it performs the earlier steps without waiting
+   * @param firstStep earlier steps run without waiting for the user
    * @throws SandboxError LESSON_NOT_FOUND, LESSON_SYNTAX, CLUSTER_NOT_RUNNING
    */
   async start(lessonId: string, firstStep = 1): Promise<void> {

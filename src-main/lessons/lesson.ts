@@ -94,7 +94,7 @@ export interface LessonProgress {
   readonly lab: string | undefined
   readonly picture: LessonPicture
   readonly part: LessonPart
-  /** From 1. Each `lessons.next` begins another step. */
+  /** Starts at 1. Each `lessons.next` begins the next step. */
   readonly step: number
   /** Of the Lab; undefined on the open cluster. */
   readonly position: LabPosition | undefined

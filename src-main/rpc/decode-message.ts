@@ -187,7 +187,7 @@ export class ElementCounter {
 
 const known = new WeakMap<DescMessage, NestedFields>()
 
-/** Only at their first use: most of the types that an answer could contain are not in it, and describing them takes time. */
+/** Describes the fields on first use: that takes time, and a response contains few of its possible types. */
 function nestedFieldsOf(schema: DescMessage): NestedFields {
   let fields: Fields | undefined
   const nested = known.get(schema) ?? (() => (fields ??= fieldsOf(schema)))

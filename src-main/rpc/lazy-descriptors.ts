@@ -17,7 +17,7 @@ type ShortField = readonly [name: string, number: number, label: number, type: n
 
 interface Source {
   readonly file: DescFile
-  /** Has no messages, enums and services. */
+  /** Has no messages, enums or services. */
   readonly head: FileDescriptorProto
   readonly lines: readonly string[]
 }

@@ -61,7 +61,7 @@ export class ClusterHeat {
     return recording && (await this.#view()).spot(recording, query)
   }
 
-  /** Marks a transfer of which the coordinators know nothing, because the leader is asked directly. @throws as `transfer` */
+  /** Marks a transfer that bypasses the coordinators. @throws the errors of `transfer` */
   async markTransfer(regionId: number, toStoreId: number, transfer: Promise<void>): Promise<void> {
     const { reader } = this.#parts
     const client = reader.client()

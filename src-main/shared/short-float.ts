@@ -1,7 +1,7 @@
 /** The shortest decimal number that gives the same 32 bits: 0.1 instead of 0.10000000149011612. */
 export function shortFloat(value: number): number {
   if (value === 0) return value
-  // Only the tiniest numbers, which have fewer bits, can be shorter than their six digits without trailing zeros.
+  // Six digits without trailing zeros are already the shortest form, except for subnormal numbers.
   for (let digits = Math.abs(value) < 2 ** -126 ? 1 : 6; digits < 9; digits++) {
     const short = Number(value.toPrecision(digits))
     if (Math.fround(short) === value) return short

@@ -27,7 +27,7 @@ export async function runPastCrashes(
       // This run has no seeds to continue with.
       const hasStopped = run === 'resources' && findings.length > 0
       const endedEarly = crashed !== undefined || isFull || hasStopped
-      // A rule that is left out hides no other.
+      // Skipping a rule does not hide the defects of other rules.
       return { ...result, findings, checks, tookMs, endedEarly, leftOut: run === 'conformance' ? [] : avoided }
     }
     avoided.push(cause)

@@ -176,7 +176,7 @@ export interface RunResult {
   readonly tookMs: number
   /** It should have continued after its defects, but could not. */
   readonly endedEarly?: boolean
-  /** The kinds of operations that it has left out after a crash. */
+  /** The kinds of operations that the run skipped after a crash. */
   readonly leftOut?: readonly string[]
 }
 

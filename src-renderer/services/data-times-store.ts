@@ -25,7 +25,7 @@ export const useDataTimesStore = defineStore('dataTimes', () => {
   const requests = shallowRef<readonly TimedRequest[]>([])
   const chosen = ref<Kind>()
   const shown = computed(() => requests.value.find(({ kind }) => kind === chosen.value) ?? requests.value.at(-1))
-  /** Counts the tables that were opened. */
+  /** Increases whenever another table is opened. */
   let opened = 0
 
   /** Keeps a request, and shows it unless the page has made it by itself. @param times undefined if nothing was measured */
@@ -41,7 +41,7 @@ export const useDataTimesStore = defineStore('dataTimes', () => {
     if (times !== undefined && (hasFailed || !followsChange) && !isBehindRow && !hidesFailure) chosen.value = kind
   }
 
-  /** Call it when a read has ended. Without an error, it does nothing. */
+  /** Notes a request if it has failed. */
   function noteError(kind: Kind, error: SerializedSandboxError | undefined, row?: string): void {
     if (error !== undefined) note(kind, timesOfError(error), row, true)
   }

@@ -8,7 +8,7 @@ import type { Screen } from './screens'
 /** The last address of each screen, which includes its selection. */
 const addresses = shallowReactive(new Map<Screen['name'], string>())
 
-/** Pages that take the place of their screen, whose path is the match: a watched search, and the course. */
+/** Pages that replace their screen: a watched search, and the course. The match is the path of that screen. */
 const SUBPAGE = /^\/data\/\d+(?=\/watch$)|^\/learn(?=\/raft$)/
 /** Set while such a page is shown. */
 const parentPath = ref<string>()

@@ -123,7 +123,7 @@ describe('a vector table of DingoDB', () => {
     expect(sent.filter(({ request }) => request['withoutTableData'] !== true)).toEqual([])
   })
 
-  it('gets no vector with a ttl whose reading would crash a node', async () => {
+  it('refuses a vector with a ttl if reading it would crash a node', async () => {
     const row = '{"id":9,"vector":[1,2],"scalars":{"a":1},"expiresAtMs":9000000000000}'
     expect((await command(`put ${row} --table points`)).stderr).toContain('crash')
     expect(sent).toEqual([])

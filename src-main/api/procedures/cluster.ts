@@ -121,7 +121,7 @@ export const writeLoadRouter = router({
 export const lessonsRouter = router({
   list: procedure.query(({ ctx }) => ctx.lessons.list()),
   progress: procedure.query(({ ctx }) => ctx.lessons.progress),
-  /** With `step`, it performs the earlier steps without waiting. */
+  /** Starts at `step`, and runs the earlier steps without waiting. */
   start: procedure
     .input(z.strictObject({ lessonId, step: z.int().min(1).optional() }))
     .mutation(({ ctx, input }) => ctx.lessons.start(input.lessonId, input.step)),

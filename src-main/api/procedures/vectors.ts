@@ -20,7 +20,7 @@ const item = z.union([scalar, z.nan(), z.literal([Infinity, -Infinity])])
 const put = ofRow.extend({
   values,
   scalars: z.record(name, z.union([item, z.array(item).max(100_000)])),
-  // These three apply if the table has no row with the id, such as after its deletion.
+  // These three apply only if the row does not exist, as when a deletion is undone.
   scalarTypes: z.record(name, z.custom<ScalarTypeName>(isScalarTypeName)).optional(),
   expiresAtMs: z.int().min(1).optional(),
   tableData: z.strictObject({ tableKey: bytes, tableValue: bytes }).optional(),

@@ -4,7 +4,7 @@ import { refused } from '../options'
 
 // The scripts never evaluate the answer of the program, because it has names from a cluster. answer-shell.ts describes it.
 
-/** With that variable, Node first reads certificates for up to 100 ms. Completion needs none. */
+/** With NODE_EXTRA_CA_CERTS, Node spends up to 100 ms reading certificates. Completion needs none. */
 const ask = `NODE_EXTRA_CA_CERTS= dingo-sandbox ${COMPLETE}`
 
 const bash = `_dingo_sandbox() {

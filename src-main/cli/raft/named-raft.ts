@@ -31,7 +31,7 @@ export const ignoreCheckOption: Option = {
 export const ignoredRaftChecks = (options: ParsedOptions): readonly RaftCheck[] =>
   options.choices(ignoreCheckOption.name, ignorableChecks)
 
-/** For the end of a command that ignores the same checks. */
+/** The `--ignore` options for these checks, to append to a command. */
 export const ignoreWords = (checks: readonly RaftCheck[]): string =>
   checks.map((check) => ` --ignore ${check}`).join('')
 

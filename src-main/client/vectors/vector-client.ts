@@ -117,8 +117,8 @@ export class VectorClient {
   }
 
   /**
-   * Adds or replaces vectors. All are checked first. Those of different regions or times of expiry are not written atomically, nor more
-   * than fit into one call.
+   * Adds or replaces vectors. All are checked first. The write is atomic only if they have the same region and expiry time, and
+   * fit into one call.
    *
    * @throws SandboxError INVALID_ARGUMENT
    */
@@ -260,7 +260,7 @@ export class VectorClient {
 
 const idOf = ({ schemaId, indexId }: VectorTable) => ({ indexId: commonId(EntityType.INDEX, schemaId, indexId) })
 
-/** When a client reads the missing data later; see `neverExpires`. */
+/** Whether a later read of the row's missing data would crash a DingoDB node; see `neverExpires`. */
 const crashesDingoDb = ({ expiresAtMs, scalars = {}, tableData }: VectorRow): boolean =>
   expiresAtMs !== undefined &&
   (Object.keys(scalars).length === 0 || !(tableData?.tableKey.length || tableData?.tableValue.length))

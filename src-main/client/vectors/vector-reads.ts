@@ -45,7 +45,7 @@ export interface NearestOptions extends OperationOptions {
 }
 
 /**
- * Whether transactions write the table, which have no `ttl`. A DingoDB 4.0.0 node crashes when it reads the scalar values or the
+ * Whether the table is transactional, so its vectors have no `ttl`. A DingoDB 4.0.0 node crashes when it reads the scalar values or the
  * `table_data` of a vector that has a `ttl` but no such data.
  */
 export const neverExpires = ({ partitions }: VectorTable): boolean =>
@@ -55,7 +55,7 @@ export const neverExpires = ({ partitions }: VectorTable): boolean =>
 export const areScalarsSafe = (table: VectorTable): boolean =>
   table.index.scalarSchema.some(({ isSpedUp }) => isSpedUp) || neverExpires(table)
 
-/** The fields of a request that choose the parts of its vectors. */
+/** The request fields that select which parts of a vector are returned. */
 export const omittedParts = (table: VectorTable, idsOnly: boolean) => ({
   withoutVectorData: idsOnly,
   withoutScalarData: idsOnly || table.withoutScalars === true,

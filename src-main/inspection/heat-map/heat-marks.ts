@@ -20,12 +20,12 @@ export interface UnplacedChange extends Omit<PlacedChange, 'key'> {
   readonly key?: string | undefined
 }
 
-/** The known changes of an own cluster. */
+/** The known changes of a cluster that this program runs. */
 export interface OwnChanges {
   readonly decisions: ReadonlyArray<Plain<Decision>>
-  /** Those that have succeeded, whether a scheduler or a user began them. */
+  /** Successful jobs, started by a scheduler or a user. */
   readonly jobs: readonly Job[]
-  /** Those that a leader was asked for directly, so they have no job. */
+  /** Transfers that were requested directly from a leader, so they have no job. */
   readonly transfers: readonly UnplacedChange[]
 }
 

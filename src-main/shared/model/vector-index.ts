@@ -36,7 +36,7 @@ const SCALAR_TYPE_NAMES = [
 /** DingoDB's `ScalarFieldType`. */
 export type ScalarTypeName = DingoName<(typeof SCALAR_TYPE_NAMES)[number]>
 
-/** Accepts the number of a type that a newer DingoDB has, too. */
+/** Also accepts a number, for types that a newer DingoDB may add. */
 export const isScalarTypeName = (name: unknown): name is ScalarTypeName =>
   typeof name === 'string' && (/^\d{1,9}$/.test(name) || SCALAR_TYPE_NAMES.some((each) => each === name))
 

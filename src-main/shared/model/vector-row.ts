@@ -17,7 +17,7 @@ export interface VectorRow {
   /** Bytes in an index of binary vectors. Empty if they were not asked for. */
   readonly values: Float32Array | Uint8Array
   readonly scalars?: ScalarCells | undefined
-  /** The types that the scalar values do not show, such as INT32 for a whole number. The schema of the index takes precedence. */
+  /** Types that cannot be inferred from the scalar values, such as INT32 for a whole number. The schema of the index takes precedence. */
   readonly scalarTypes?: Readonly<Record<string, ScalarTypeName>> | undefined
   /** Wall time in whole ms; undefined for never. DingoDB's own nodes do not return it. */
   readonly expiresAtMs?: number | undefined

@@ -128,7 +128,7 @@ function headerOf(fields: CsvRecord['fields'], firstRow: CsvRecord['fields']): C
     return at
   }
   const id = take('id')
-  // A list in place of a name is the first vector of a file without names.
+  // A list instead of a column name means that the file has no header line.
   const lists = [...others].filter(([name, at]) => isList(firstRow[at] ?? '') && !isList(name))
   const onlyList = lists.length === 1 && !others.has('0') ? lists[0]?.[0] : undefined
   const list = take('vector') ?? (onlyList === undefined ? undefined : take(onlyList))

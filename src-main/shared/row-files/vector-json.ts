@@ -99,7 +99,7 @@ export function parseVectorRow(index: VectorIndexDefinition, words: string, defa
   const word = given instanceof ExactNumber ? given.text : given
   const id = typeof word === 'string' ? parseVectorId(word) : word === undefined ? defaultId : undefined
   if (id === undefined || vector === undefined || !isRecord(scalars)) throw notARow()
-  // Without `scalars`, the row is from a file of the user, whose columns can have any name.
+  // Without `scalars`, the row is from the user's own file, whose columns can have any name.
   const { rest, ...details } = 'scalars' in row ? detailsOfJson(others) : { rest: others }
   return { id, values: valuesOfJson(index, vector), scalars: cellsOfJson({ ...rest, ...scalars }), ...details }
 }

@@ -82,7 +82,7 @@ export class VectorWorkload {
     const { table, history, confirmed } = this.#named(name)
     const ids = Array.from({ length: count }, (_, at) => Number(key) + at)
     if (!isId(key) || !isId(String(ids.at(-1)))) {
-      throw new SandboxError('INVALID_ARGUMENT', `The ids of vectors are 1 to ${String(MOST_VECTORS)}.`)
+      throw new SandboxError('INVALID_ARGUMENT', `Vector ids must be from 1 to ${String(MOST_VECTORS)}.`)
     }
     const points = new Map(ids.map((id, at) => [id, point === undefined ? undefined : point + at]))
     const { clients, log } = this.#options

@@ -22,7 +22,7 @@ interface WithKeys extends Keyed {
 
 /** The fields in which a response without an error says that it has refused keys. */
 interface WithRefusals extends WithKeys {
-  /** Of a prewrite, it is empty if keys exist already. */
+  /** For a prewrite, it is empty if keys already exist. */
   readonly txnResult?: unknown
   readonly keyState?: boolean
   readonly keyStates?: readonly boolean[]

@@ -4,7 +4,7 @@ import { vectorOfColour } from '../../../src-main/shared/colour-vector'
 import { useLessonStore } from '../../services/lesson-store'
 import { useWatchedSearch } from '../data/watch/use-watched-search'
 
-/** Records the search that the lesson shows now. `note` says why there is no record yet; it is undefined if none will come. */
+/** Records the search that the lesson shows now. `note` says why there is no record yet; it is undefined if the lesson failed before its search. */
 export function useLessonSearch(isInView: () => boolean) {
   const { t } = useI18n()
   const lesson = useLessonStore()

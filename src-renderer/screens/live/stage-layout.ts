@@ -187,7 +187,7 @@ export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
   return shapeOf([start, end, firstTurn, secondTurn], nearest)
 }
 
-/** Of a message with a short text. */
+/** The size of a message with a short text. */
 const LABEL = { width: 110, height: 28 }
 
 /** Whether the text of a message would cover no other message. @param all the places of all messages */

@@ -109,7 +109,7 @@ export function useClientView() {
     }
   }
 
-  /** An arrow would say that a store which is down by now still answers. */
+  /** Draws no arrow from a store that has since gone down. */
   const answeredBy = (storeId: number, answer: StageCall['answer']): readonly StageCall[] =>
     live.shown !== undefined && isRunningIn(live.shown, storeId) ? [{ storeId, answer }] : []
 

@@ -30,7 +30,7 @@ const failure = computed(() => {
   return shown && errorWords(t, shown).why
 })
 
-/** If the sandbox forbids tabs, a plain link does nothing. With `noopener`, `open` would return null in any case. */
+/** If the sandbox forbids tabs, a plain link fails silently. `noopener` would make `open` always return null. */
 function openTab(): void {
   let tab: Window | null = null
   try {

@@ -24,8 +24,8 @@ const { query } = useRoute()
 const lessonId = String(query['lesson'] ?? '')
 const firstStep = idInAddress(query['step']) ?? 1
 /**
- * That of the shown moment, because elections are in slow motion. It stays while the lesson starts again, so that the
- * buttons keep the focus.
+ * The progress at the shown moment, because elections play in slow motion. The last value stays during a restart, so that
+ * the buttons keep the focus.
  */
 const progress = computed<LessonProgress | undefined>(
   (last) => (lesson.onLive && live.shown?.lesson) ?? lesson.progress ?? last,

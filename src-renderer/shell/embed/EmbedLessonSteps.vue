@@ -46,7 +46,7 @@ const captions = computed(() => {
 })
 const at = ref(0)
 const isLast = computed(() => at.value >= captions.value.length - 1)
-/** While the lesson hurries to a step: the caption with which that step opens. */
+/** Set while the lesson replays its earlier steps: the caption to show afterwards. */
 const replay = ref<'first' | 'last' | undefined>(firstStep > 1 && progress.state === 'working' ? 'first' : undefined)
 watch([() => captions.value.join(), () => progress], ([text, { state }], [before]) => {
   if (text !== before) at.value = 0
@@ -55,7 +55,8 @@ watch([() => captions.value.join(), () => progress], ([text, { state }], [before
   replay.value = undefined
 })
 
-const answers = computed(() => (isLast.value && !replay.value ? question.value : undefined)) // The elections on the way need no slow motion.
+const answers = computed(() => (isLast.value && !replay.value ? question.value : undefined))
+// Skip the slow motion of elections during a replay.
 watch(
   () => replay.value !== undefined && !live.isNow,
   (isBehind) => isBehind && live.show(undefined),
@@ -65,23 +66,23 @@ const label = computed(() => {
   if (isLast.value && isOver.value) return t('live.lesson.again')
   return isLast.value && progress.action ? textOf(progress.action) : t('live.lesson.continue')
 })
-const isResting = computed(() => !isAsking.value && (isOver.value || isReady.value))
-const canGoOn = computed(() => !replay.value && (!isLast.value || isResting.value))
-const canGoBack = computed(() => !replay.value && (at.value > 0 || (progress.step > 1 && isResting.value)))
+const isIdle = computed(() => !isAsking.value && (isOver.value || isReady.value))
+const canContinue = computed(() => !replay.value && (!isLast.value || isIdle.value))
+const canGoBack = computed(() => !replay.value && (at.value > 0 || (progress.step > 1 && isIdle.value)))
 
 function restart(step: number, caption: 'first' | 'last'): void {
   replay.value = caption
   void ask(() => lessons.start.mutate({ lessonId: progress.lessonId, step }))
 }
 
-function goOn(): void {
-  if (!canGoOn.value) return
+function goForward(): void {
+  if (!canContinue.value) return
   if (!isLast.value) at.value += 1
   else if (isOver.value) restart(1, 'first')
   else void ask(proceed)
 }
 
-/** A cluster cannot go back, so the lesson starts again. */
+/** A cluster cannot be rewound, so the lesson restarts. */
 function goBack(): void {
   if (!canGoBack.value) return
   if (at.value > 0) at.value -= 1
@@ -118,7 +119,7 @@ watch(
             {{ textOf(choice) }}
           </ActionButton>
         </template>
-        <ActionButton v-else primary :aria-disabled="!canGoOn" @click="goOn">
+        <ActionButton v-else primary :aria-disabled="!canContinue" @click="goForward">
           {{ label }}<ChevronRight :size="14" aria-hidden="true" />
         </ActionButton>
       </span>

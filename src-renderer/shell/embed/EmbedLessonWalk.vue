@@ -6,7 +6,7 @@ import { useWatchWords } from '../../screens/data/watch/watch-words'
 import EmbedSearchPicture from './EmbedSearchPicture.vue'
 import EmbedSteps from './EmbedSteps.vue'
 
-/** The search of a lesson. Its buttons are above the picture, apart from those of the lesson. */
+/** The search of a lesson. Its buttons are above the picture, separate from those of the lesson. */
 const { search, isCompared } = defineProps<{ search: RecordedSearch; isCompared: boolean; hasSteps: boolean }>()
 
 const words = useWatchWords(() => ({ search, isColours: true }))

@@ -1,4 +1,4 @@
-/** The letters that fit into one line of the smallest frame. */
+/** The number of characters that fit into one line of the smallest frame. */
 const LINE = 64
 
 /** Chinese characters are twice as wide. */

@@ -83,7 +83,7 @@ describe('an embedded lesson', () => {
     expect(text()).toBe(first)
   })
 
-  it('does not tell the result while the picture still shows the election', async () => {
+  it('does not reveal the result while the picture still shows the election', async () => {
     const { text, click, inputs, pinia } = await open('/learn?lesson=a', { step: 4, say: same('S2 leads.') })
     const lesson = useLessonStore(pinia).progress
     const live = useLiveStore(pinia)

@@ -3,7 +3,7 @@ export const en = {
   open: 'Open in the sandbox',
   openHint: 'Opens DingoDB Store Sandbox in a new tab',
   noTab:
-    'No tab could open. Right-click the link. If this is your page, add allow-popups to the sandbox of the iframe.',
+    'The new tab was blocked. Right-click the link to open it. If this is your page, add allow-popups to the sandbox of the iframe.',
   toStart: 'Go to the start',
   step: 'Step {step} of {count}',
   loading: 'Loading …',

@@ -41,10 +41,10 @@ export const en = {
     'The names of the table {table} are not read, because that can crash a node. Use an id, or allow it under Rows.',
   losesScalars:
     'The scalar values of the table {table} are not read, so this change would lose them. Allow reading them under Rows.',
-  expired: 'The vector has expired, so it is not written.',
+  expired: 'The vector has expired, so it was not written.',
   unsafeExpiry:
-    'Vector {id} expires, but lacks scalar values or tableData. Reading it would crash a DingoDB 4.0 node. Remove its expiresAtMs.',
-  wrongDetail: '"{member}" of this row is not valid. Write it as "get" prints it.',
+    'Vector {id} has an expiry time, but lacks scalar values or tableData. Reading it would crash a DingoDB 4.0 node. Remove its expiresAtMs.',
+  wrongDetail: '"{member}" in this row is not valid. Use the format that "get" prints.',
   notARow: '"{words}" is not a row of a vector table. Give a JSON object with "id" and "vector".',
   shortened: 'NumPy has left out numbers of this vector and written "..." instead. Save it as vector.tolist().',
   noVectorColumn:

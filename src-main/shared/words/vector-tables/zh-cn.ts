@@ -38,7 +38,7 @@ export const zhCN: Texts<typeof en> = {
   notScalars: '标量值应为 JSON 对象，每个名称都用双引号括起。',
   scalarsUnread: '未读取表 {table} 中的名称，因为这可能导致节点崩溃。请使用 ID，或在“数据”视图中允许读取。',
   losesScalars: '未读取表 {table} 的标量值，此更改会使它们丢失。请先在“数据”视图中允许读取。',
-  expired: '该向量已过期，因此不会写入。',
+  expired: '该向量已过期，因此没有写入。',
   unsafeExpiry:
     '向量 {id} 设有过期时间，却缺少标量值或 tableData。读取它会使 DingoDB 4.0 的节点崩溃。请删除它的 expiresAtMs。',
   wrongDetail: '此行的 "{member}" 无效。请按 "get" 输出的格式书写。',

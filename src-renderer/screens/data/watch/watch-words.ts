@@ -170,7 +170,7 @@ export function useWatchWords(shown: () => ShownSearch) {
     about: (step: number, steps: number) =>
       say(shown().like ? 'about' : 'aboutYours', { amount: amount(search.value.count), step, steps }),
     trueNearest: () => say(isPart() ? 'trueNearestInRegion' : 'trueNearest'),
-    /** The vectors of "Compare with all". It skips the row that is searched for, which the search and the levels count. */
+    /** The vectors of "Compare with all". That search skips the query row, but the index search and the levels count it. */
     allCount: () =>
       Math.min(total(), search.value.exact.distanceCount + Number(byId.value.has(shown().like?.id ?? ''))),
     isQuery: (id: string) => id === shown().like?.id,

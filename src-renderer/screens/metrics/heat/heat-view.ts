@@ -23,7 +23,7 @@ const match = (word: unknown, ...parts: readonly string[]) =>
 /** The nearest time span that a map can have. */
 export const limitSpan = (spanMs: number): number => Math.round(Math.min(MOST_SPAN_MS, Math.max(LEAST_SPAN_MS, spanMs)))
 
-/** Whether the map differs from all keys in the latest period. */
+/** Whether the map shows anything other than all keys in the latest period. */
 export const isHeatZoomed = (zoom: HeatZoom): boolean => Object.values(zoom).some((field) => field !== undefined)
 
 /** Ignores invalid fields. */

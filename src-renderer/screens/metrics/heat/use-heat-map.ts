@@ -24,9 +24,9 @@ export function useHeatMap(periodMs: () => number) {
   const change = useQueryChange<HeatField>('metrics')
   const [mapRequest, spotRequest] = [new LatestRequest(), new LatestRequest()]
   const map = shallowRef<HeatMap>()
-  /** Of `map`. The address changes before the answer arrives. */
+  /** The zoom of `map`. It lags behind the address until the response arrives. */
   const shownZoom = shallowRef<HeatZoom>({})
-  /** With its query, for the same reason. */
+  /** Includes its query, which lags in the same way. */
   const spot = shallowRef<{ readonly query: HeatSpotQuery; readonly figures: HeatSpot | undefined }>()
   const top = ref(1)
 
@@ -62,7 +62,7 @@ export function useHeatMap(periodMs: () => number) {
   function refresh(): void {
     if (!isInView.value) return
     if (!mapRequest.isLoading.value && zoom.value.untilMs === undefined) void load()
-    // Its load is that of the past, but its keys can get another region.
+    // A spot's load is fixed, but its keys can move to another region.
     if (!spotRequest.isLoading.value) loadSpot()
   }
 

@@ -131,7 +131,7 @@ describe('the rows of a vector table', () => {
     expect(asked['vectors.put']).toMatchObject([{ id: 1n, scalars: { name: 'aliceblue' }, ...kept, replaces: false }])
   })
 
-  it('keep an empty name and their time of expiry, without a warning', async () => {
+  it('keep an empty name and their expiry time, without a warning', async () => {
     const kept = { scalars: { name: '', weight: NaN }, expiresAtMs: Date.UTC(2031, 5, 5) }
     answer('vectors.row', { row: { ...rows[0], ...kept }, isPartial: false })
     await open('/data/1?id=1')
