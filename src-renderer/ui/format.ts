@@ -30,11 +30,10 @@ export function formatSeconds(durationMs: number, locale: string): string {
   return durationMs < 59_950 ? `${decimal(durationMs / 1000, locale, 1)} s` : formatDurationMs(durationMs, locale)
 }
 
-/** `12 sec`, `3 min`: how long ago something was. */
+/** `12 s`, `3 min`: how long ago something was. */
 export function formatAge(ageMs: number, locale: string): string {
   const seconds = Math.max(0, Math.round(ageMs / 1000))
-  const [value, unit] = seconds < 60 ? [seconds, 'second'] : [Math.floor(seconds / 60), 'minute']
-  return new Intl.NumberFormat(locale, { style: 'unit', unit, unitDisplay: 'short' }).format(value)
+  return seconds < 60 ? `${seconds} s` : `${decimal(Math.floor(seconds / 60), locale, 0)} min`
 }
 
 /** Instead of a time that no clock can show. */

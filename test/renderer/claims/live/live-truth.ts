@@ -276,7 +276,7 @@ export const storesIn = (list: unknown): readonly number[] => (String(list).matc
 export const areSame = (one: readonly unknown[], other: readonly unknown[]): boolean =>
   one.length === other.length && one.every((each) => other.includes(each))
 
-/** @param time as the screen writes it, such as `16.8 ms` or `3 sec` */
+/** @param time as the screen writes it, such as `16.8 ms` or `3 s` */
 export function isAbout(time: unknown, trueMs: number, toleranceMs: number): boolean {
   const [amount = '', unit] = String(time).replace(',', '').split(/\s/)
   return Math.abs(Number(amount) * (unit === 'ms' ? 1 : unit === 'min' ? 60_000 : 1000) - trueMs) <= toleranceMs

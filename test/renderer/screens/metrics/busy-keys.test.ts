@@ -231,7 +231,7 @@ describe('heat map', () => {
       { kind: 'split', atMs: 70_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
     ] as const
     const { screen } = await open(someMap({ source: 'remote', measure: 'entries', ageMs: 120_000, marks }))
-    expect(screen.get('.note').text()).toMatch(/a batch of writes is one entry.*every 30 sec.*2 min old/s)
+    expect(screen.get('.note').text()).toMatch(/a batch of writes is one entry.*every 30 s,.*2 min old/s)
     expect(screen.find('input[value=reads]').exists()).toBe(false)
     expect(screen.get('.changes').text()).toContain('Region 80003 was split.')
   })
