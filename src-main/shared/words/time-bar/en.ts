@@ -8,7 +8,7 @@ export const en = {
   engineNote: 'These steps can overlap, so they are not part of the bar.',
   which: 'Request',
   request: { write: 'Last write', delete: 'Last delete', read: 'Row read', list: 'List scan' },
-  failed: 'This request failed.',
+  failed: 'This request ended with an error.',
   notNeeded: 'The commit did not wait for the slow disk or link: a majority of the stores was enough.',
   realTime: 'Measured in real time. The animation may be slower.',
   writeAtFullSpeed: 'Time a write at full speed',

@@ -56,7 +56,7 @@ async function save(): Promise<void> {
 }
 
 describe('the times of a failed request', () => {
-  const failed = /This request failed.*Retries took 900 of 900 ms/s
+  const failed = /This request ended with an error.*Retries took 900 of 900 ms/s
 
   it('are shown for a scan, until one succeeds', async () => {
     const page = api.answers.get('keyspace.page')!
@@ -65,7 +65,7 @@ describe('the times of a failed request', () => {
     expect(bar().text()).toMatch(failed)
     api.answers.set('keyspace.page', page)
     await settled(runCommand('data.reload'))
-    expect(bar().text()).not.toContain('failed')
+    expect(bar().text()).not.toContain('ended with an error')
   })
 
   it('are shown for the read of a row', async () => {
@@ -109,7 +109,7 @@ describe('the times of a failed request', () => {
 
   it.each([
     ['has no times', () => Promise.reject(new Error('gone')), /^(?!.*Last write)/s],
-    ['finds another value', () => ({ isSet: false, times: timesOfParts({ commit: 7 }) }), /failed.*took 7/s],
+    ['finds another value', () => ({ isSet: false, times: timesOfParts({ commit: 7 }) }), /an error.*took 7/s],
   ])('replace those of the write before if it %s', async (_how, answer, expected) => {
     await open()
     await select('ada')
