@@ -5,11 +5,11 @@ import type { RegionRowsPage, RegionRowsQuery } from '../../../src-main/inspecti
 import { apiClientKey } from '../../../src-renderer/services/api-client'
 import type { ApiClient } from '../../../src-renderer/services/api-client'
 import { useRegionRowsStore } from '../../../src-renderer/services/region-rows-store'
-import { createPinia } from 'pinia'
 import { useSessionStore } from '../../../src-renderer/services/session-store'
 import { apiError, closedSession } from '../support/fake-api'
 import { somePage, someRegion } from '../screens/regions/some-regions'
 import { anyRegion as all } from '../../inspection/support/all-regions'
+import { createTestPinia } from '../support/test-pinia'
 
 interface Question {
   readonly query: RegionRowsQuery
@@ -36,7 +36,7 @@ beforeEach(() => {
     },
   } as unknown as ApiClient
   const app = createApp({})
-  app.use(createPinia())
+  app.use(createTestPinia())
   app.provide(apiClientKey, client)
   rows = app.runWithContext(() => useRegionRowsStore())
   rows.watch()

@@ -1,8 +1,9 @@
 import { disableAutoUnmount, enableAutoUnmount } from '@vue/test-utils'
-import { disposePinia, getActivePinia, setActivePinia } from 'pinia'
+import { getActivePinia, setActivePinia } from 'pinia'
 import { afterAll, afterEach } from 'vitest'
 import { hovered } from '../../../src-renderer/services/hover-card'
 import { notice } from '../../../src-renderer/services/notice'
+import { disposeTestPinia } from './test-pinia'
 
 // Runs before each test file. Many files share a page and its modules, so each test must leave them as they were.
 document.documentElement.dataset['served'] = ''
@@ -11,7 +12,7 @@ enableAutoUnmount(afterEach)
 afterEach(() => {
   for (const shown of [hovered, notice]) shown.value = undefined
   const pinia = getActivePinia()
-  if (pinia !== undefined) disposePinia(pinia)
+  if (pinia !== undefined) disposeTestPinia(pinia)
   setActivePinia(undefined)
 })
 afterAll(() => {

@@ -1,6 +1,5 @@
 import { TRPCClientError } from '@trpc/client'
 import type { Pinia } from 'pinia'
-import { createPinia, disposePinia } from 'pinia'
 import { onTestFinished } from 'vitest'
 import type { App } from 'vue'
 import { createMemoryHistory, createRouter } from 'vue-router'
@@ -14,6 +13,7 @@ import type { Preferences } from '../../../src-main/session/preferences'
 import type { SessionView } from '../../../src-main/session/session-view'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
 import { closedSession } from '../../support/closed-session'
+import { createTestPinia, disposeTestPinia } from './test-pinia'
 
 export const someInfo: SystemInfo = {
   program: { title: 'DingoDB Store Sandbox', version: '0.1.0' },
@@ -134,17 +134,16 @@ export class FakeApi {
     ],
   })
 
-  /** The app of an earlier test may set its own stores as active. */
+  /** The stores of the last app that has used {@link plugin}. */
   pinia: Pinia | undefined
 
   /** Provides everything that screens need. */
   plugin(language: Language = 'en', translator = createTranslator(language)) {
     return {
       install: (app: App) => {
-        const pinia = createPinia()
+        const pinia = createTestPinia()
         this.pinia = pinia
-        // Its stores may hold typed text, which would keep the page of the next test open.
-        onTestFinished(() => disposePinia(pinia))
+        onTestFinished(() => disposeTestPinia(pinia))
         app.use(pinia)
         app.use(this.router)
         app.use(translator)

@@ -1,5 +1,4 @@
 import { flushPromises } from '@vue/test-utils'
-import { createPinia, disposePinia } from 'pinia'
 import { vi } from 'vitest'
 import { h, watch } from 'vue'
 import type { LessonProgress } from '../../../../src-main/lessons/lesson'
@@ -22,6 +21,7 @@ import type { ProgramProcess } from './program-process'
 import type { LivePlace, ShownSentence } from './read-screen'
 import { readScreen } from './read-screen'
 import type { PageCall, ProgramAnswer } from './simulated-program'
+import { createTestPinia, disposeTestPinia } from '../../support/test-pinia'
 
 /** The contents of the screen over a period of time. Times are events of the truth. */
 export interface Screen {
@@ -49,7 +49,7 @@ export class LivePage {
   readonly router = new FakeApi().router
   readonly client = new Proxy({}, { get: (_none, name) => this.#procedures(String(name)) }) as ApiClient
   readonly #program: ProgramProcess
-  readonly #pinia = createPinia()
+  readonly #pinia = createTestPinia()
   readonly #translator = createTranslator('en')
   readonly #sentences = new Sentences(this.#translator)
   readonly #calls: PageCall[] = []
@@ -81,7 +81,7 @@ export class LivePage {
 
   close(): void {
     this.#screen.light.close()
-    disposePinia(this.#pinia)
+    disposeTestPinia(this.#pinia)
     vi.useRealTimers()
   }
 
