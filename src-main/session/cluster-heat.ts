@@ -16,7 +16,7 @@ const LARGE_INTERVAL_MS = 300_000
 /** Schedulers decide every five seconds. */
 const CHANGES_TTL_MS = 2_000
 const OUTDATED_MS = 10_000
-/** As many as the coordinators keep. */
+/** The coordinators keep the same number. */
 const MOST_CHANGES = 1_000
 
 export interface ClusterHeatParts {

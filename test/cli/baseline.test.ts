@@ -151,7 +151,7 @@ describe('engine test --summary', () => {
 })
 
 describe('the output of engine test', () => {
-  it('has no commands for GitHub Actions, whatever the engine says', async () => {
+  it('has no commands for GitHub Actions, even if the engine prints some', async () => {
     const { test, finds } = engineProject()
     const details = ['::stop-commands::x', 'a\r ::error file=a::b', 'see ##[add-mask]FAILED']
     finds(() => [{ title: 'Broken', details }])

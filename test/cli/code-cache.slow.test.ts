@@ -72,7 +72,7 @@ it('runs a chunk that was edited without a change of its length', () => {
   expect(run()).toContain('THE TABLE OF THE KEYS')
 })
 
-it.skipIf(process.platform === 'win32')('lets no other account change the cache, whatever the umask', () => {
+it.skipIf(process.platform === 'win32')('lets no other account change the cache, even with an open umask', () => {
   const { folder, cache, run } = install()
   const preload = join(folder, 'umask.js')
   writeFileSync(preload, 'process.umask(0)')

@@ -116,7 +116,7 @@ describe('mcp', () => {
     expect(mostOpen).toBe(4 + 1)
   })
 
-  it('tells the run that a search in the Lab has found, with a link', async () => {
+  it('describes the run that a search in the Lab has found, with a link', async () => {
     const line = new CommandLine()
     const actions = ['3000ms table people', '5000ms put people/ada 1 if ""', '5100ms get people/ada', '5200ms finish']
     const run = ['dingo-lab 1\nseed 1\ncluster 1+3\nbug double-writes', ...actions].join('\n@0/')

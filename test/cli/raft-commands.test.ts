@@ -216,7 +216,7 @@ describe('raft test', () => {
     expect(done).toEqual([`go build -o built ${resolve('x.go')}`, 'removed'])
   })
 
-  it('ends with 3 if the Raft does not load, and tells CI', async () => {
+  it('ends with 3 if the Raft does not load, and reports it to CI', async () => {
     const { commands, test, read } = commandLine('')
     commands.runRaftJob = () => Promise.reject(new SandboxError('INVALID_ARGUMENT', 'Cannot load it.'))
     expect((await test('--junit', 'out.xml')).status).toBe(3)

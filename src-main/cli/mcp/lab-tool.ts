@@ -41,7 +41,7 @@ export const labTool = ({ website }: AssistantSettings) =>
         .enum(Object.keys(bugs) as PlantedBugName[])
         .optional()
         .describe(`A bug to plant. ${bugList.join('; ')}`),
-      focus: z.enum(focuses).optional().describe('What the runs mainly test. Default: each in turn'),
+      focus: z.enum(focuses).optional().describe('The main subject of the runs. Default: each in turn'),
       seed: z.int().min(0).max(1e12).default(1).describe('The first seed. The same seed gives the same run'),
       seconds: z.int().min(1).max(300).default(40).describe('The time limit for searching and shortening together'),
     },

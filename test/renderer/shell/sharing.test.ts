@@ -49,7 +49,7 @@ async function embedded(address: string) {
 }
 
 describe('the embed code', () => {
-  it('is one lazy iframe with the address of the website, whatever its title contains', () => {
+  it('is one lazy iframe with the address of the website, with any title', () => {
     const title = '"><script>&amp;'
     const frame = frameOf(embedCode('https://a.example/x/?utm=1#/live', '/lab?run=a&region=1&copy=2', title))
     expect(frame.getAttribute('src')).toBe('https://a.example/x/?embed&theme=auto#/lab?run=a&region=1&copy=2')

@@ -37,7 +37,7 @@ export class FakeNode {
   stoppedAtMs: number | undefined
   /** Refuses as many calls with EREQUEST_FULL. */
   refusals = 0
-  /** What it answers to `GET /brpc_metrics` over gRPC's port; `crash`: it closes the connection. */
+  /** Its answer to `GET /brpc_metrics` over gRPC's port; `crash`: it closes the connection. */
   metricsPage: () => FakePage | 'crash' = () => ({ status: 200, text: brpcMetricsOf(this) })
   /** What GetNodeInfo returns, as if another node answered here. */
   identity: { readonly id: number; readonly role: ClusterRole }

@@ -19,7 +19,7 @@ type Values = Readonly<Record<string, string | number>>
 /** The sentences, names and colours of a search. */
 export type WatchWords = ReturnType<typeof useWatchWords>
 
-/** Enough digits to tell two distances apart, and at least `fewest`. */
+/** Enough digits to distinguish two distances, and at least `fewest`. */
 function digitsFor(a: number, b: number, fewest: number): number {
   let digits = fewest
   while (digits < 9 && a !== b && a.toPrecision(digits) === b.toPrecision(digits)) digits++

@@ -124,7 +124,7 @@ export class HeatLayout {
     return { tables: tables.length > MOST_LINES ? [] : tables, regions: regions.length > MOST_LINES ? [] : regions }
   }
 
-  /** As many as fit: busy tables, large tables, small ones, the starts of regions, and then other keys. */
+  /** Fills the space in this order: busy tables, large tables, small ones, the starts of regions, and then other keys. */
   labels(heightPx: number): readonly HeatLabel[] {
     const { rows, groups } = this.map
     const chosen: HeatLabel[] = []

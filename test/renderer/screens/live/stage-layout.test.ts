@@ -60,7 +60,7 @@ describe('the stage', () => {
     expect(points.map((each) => hasRoomForText(each, points))).toEqual([true, false, false])
   })
 
-  it.each([1, 3, 4, 5, 7, 9])('places %i stores without overlap, whatever the size of the window', (count) => {
+  it.each([1, 3, 4, 5, 7, 9])('places %i stores without overlap in windows of any size', (count) => {
     for (const available of sizes) {
       const { places, ...stage } = layOutStage(ids(count), available)
       for (const [at, { x, y, width, height }] of places.entries()) {

@@ -259,7 +259,7 @@ describe('heat map', () => {
     expect(second?.[0]).toBe('people and 1 more table')
   })
 
-  it('tells rows apart that have several regions and no keys to name', async () => {
+  it('distinguishes rows that have several regions and no keys to name', async () => {
     const rows = rowsOf(4).map((row) => ({ ...row, label: '', regionCount: 3 }))
     const { screen } = await open(someMap({ rows }))
     await screen.get('input[value=table]').setValue()

@@ -16,7 +16,7 @@ import { FakeApi } from '../../support/fake-api'
 
 const raft = { raftId: 'example-mjs', title: 'my-raft.mjs', language: 'JavaScript', location: '/r', hasCode: true }
 const votesFirst = changedCode(classicMistakes['answers a vote before it is saved'])
-/** Stands in for the search, which would take too long. */
+/** Replaces the search, which would take too long. */
 const FOUND_RUN = twoLeadersRun
 
 let api: FakeApi
