@@ -19,7 +19,7 @@ export const zhCN: Texts<typeof en> = {
   next: '下一步',
   finish: '运行到结束',
   toNow: '回到现在',
-  ago: '{time}前',
+  ago: '{time} 前',
   lookingBack: '你正在回看。集群本身没有改变。',
   moments: '时刻',
   clickMark: '点击标记可再次查看该时刻',
