@@ -127,7 +127,10 @@ describe('completion', () => {
     const SCRIPT = (await new CommandLine().run('completion', shell)).stdout
     const PATH = [folder, dirname(process.execPath), process.env['PATH']].join(delimiter)
     const args = [...(shell === 'fish' ? ['--no-config'] : []), '-c', trial]
-    const printed = execFileSync(shell, args, { cwd: folder, env: { PATH, HOME: folder, SCRIPT }, encoding: 'utf8' })
+    // Reading certificates would delay Node, so the script must clear their variable.
+    writeFileSync(join(folder, 'check.cjs'), 'if (process.env.NODE_EXTRA_CA_CERTS) process.exit(1)')
+    const env = { PATH, HOME: folder, SCRIPT, NODE_EXTRA_CA_CERTS: 'any.pem', NODE_OPTIONS: '--require ./check.cjs' }
+    const printed = execFileSync(shell, args, { cwd: folder, env, encoding: 'utf8' })
     expect(printed.trim().split(/\s+/)).toEqual(['memory', 'my-engine.mjs'])
   })
 
