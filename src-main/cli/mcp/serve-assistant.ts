@@ -4,6 +4,7 @@ import { McpServer } from '@modelcontextprotocol/server'
 import { serveStdio, StdioServerTransport } from '@modelcontextprotocol/server/stdio'
 import { z } from 'zod'
 import { program } from '../../cluster/program'
+import { Slots } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { CommandWorld, Output } from '../command'
 import { errorLine } from '../command'
@@ -88,34 +89,12 @@ const instructions = ({ showsRows, engine, raft }: AssistantSettings): string =>
     ...(raft === undefined ? ['To test a Raft, the user must start this server with --raft FILE.'] : []),
   ].join('\n')
 
-/** Runs a limited number of calls at a time, in the order of their arrival. */
-class CallQueue {
-  readonly #waiting: Array<() => void> = []
-  #free: number
-
-  constructor(most: number) {
-    this.#free = most
-  }
-
-  async run<Result>(work: () => Promise<Result>): Promise<Result> {
-    if (this.#free > 0) this.#free -= 1
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    try {
-      return await work()
-    } finally {
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#free += 1
-      else next()
-    }
-  }
-}
-
 /** Gives each call its turn, time limit, progress and cancellation. */
 class ToolCalls {
   readonly #world: CommandWorld
   readonly #settings: AssistantSettings
-  readonly #questions = new CallQueue(MOST_CLUSTER_CALLS)
-  readonly #searches = new CallQueue(1)
+  readonly #questions = new Slots(MOST_CLUSTER_CALLS)
+  readonly #searches = new Slots(1)
 
   constructor(world: CommandWorld, settings: AssistantSettings) {
     this.#world = world
