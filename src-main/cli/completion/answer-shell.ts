@@ -1,11 +1,9 @@
 import type { CommandWorld } from '../command'
-import { exitStatus, unlessInterrupted } from '../command'
+import { exitStatus } from '../command'
 import { screenOptions } from '../help'
 import type { Candidate, NameLookup, NameQuestion, WordCompletion } from './complete-words'
 import { completeArguments, completeWords } from './complete-words'
 
-/** Enough for a cluster on another continent. An address at which nothing listens fails at once. */
-const MOST_WAIT_MS = 1_000
 /** Bash's COMP_TYPE when it only lists the candidates. */
 const BASH_LISTS = '63'
 const BASH_LIST_COLUMNS = 78
@@ -55,17 +53,9 @@ async function lookUp(question: NameQuestion, world: CommandWorld): Promise<read
     const saved = await world.savedConnections()
     return saved.map(({ name, coordinators }) => ({ word: name, description: coordinators.join(', ') }))
   }
-  const [{ withClient }, { clusterNames }] = await Promise.all([import('../connection'), import('./cluster-names')])
-  const late = new AbortController()
-  const timer = world.clock.setTimer(MOST_WAIT_MS, () => {
-    late.abort()
-  })
-  const { signal } = late
-  const output = { write: () => Promise.resolve(), note: () => undefined, progress: () => undefined }
+  const { lookUpNames } = await import('./look-up-names')
   // Without `access`, a connection through SSH fails before it could ask for a password.
-  const quiet = { ...world, output, signal, access: undefined }
-  const names = withClient(quiet, question.options, 'reads', (_, { reader }) => clusterNames(reader, question, signal))
-  return unlessInterrupted(unlessInterrupted(names, signal), world.signal).finally(() => timer.cancel())
+  return lookUpNames({ ...world, access: undefined }, question.options, question)
 }
 
 /** A line that may end in the middle of a word. */

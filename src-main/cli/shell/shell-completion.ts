@@ -1,9 +1,7 @@
 import type { CommandWorld } from '../command'
-import { unlessInterrupted } from '../command'
-import { clusterNames } from '../completion/cluster-names'
 import type { NameLookup } from '../completion/complete-words'
 import { completeWords } from '../completion/complete-words'
-import { withClient } from '../connection'
+import { lookUpNames } from '../completion/look-up-names'
 import type { ParsedOptions } from '../options'
 import { ourLine, ourWords, watchPrefix } from './other-tools'
 import type { ShellDefaults } from './shell-defaults'
@@ -11,9 +9,6 @@ import { clusterChoices } from './shell-defaults'
 import { shellCommandNames } from './shell-help'
 import type { LineCompleter } from './shell-world'
 import { typedWords } from './typed-words'
-
-/** The user cannot type meanwhile. */
-const LOOKUP_TIMEOUT_MS = 1_000
 
 /** Completes the last word of a line, in the shell's cluster and table. */
 export async function completeLine(
@@ -68,14 +63,5 @@ const lookUpIn =
   (options: ParsedOptions, world: CommandWorld): NameLookup =>
   async (question) => {
     if (clusterChoices.some((choice) => question.options.flag(choice))) return []
-    const late = new AbortController()
-    const { signal } = late
-    const timer = world.clock.setTimer(LOOKUP_TIMEOUT_MS, () => {
-      late.abort()
-    })
-    const output = { write: () => Promise.resolve(), note: () => undefined, progress: () => undefined }
-    const names = withClient({ ...world, output, signal }, options, 'reads', (_client, { reader }) =>
-      clusterNames(reader, question, signal),
-    )
-    return unlessInterrupted(names, signal).finally(() => timer.cancel())
+    return lookUpNames(world, options, question)
   }

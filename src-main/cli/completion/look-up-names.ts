@@ -1,0 +1,30 @@
+import type { CommandWorld } from '../command'
+import { unlessInterrupted } from '../command'
+import { withClient } from '../connection'
+import type { ParsedOptions } from '../options'
+import { clusterNames } from './cluster-names'
+import type { Candidate, NameQuestion } from './complete-words'
+
+/** Enough for a cluster on another continent. The user cannot type meanwhile. */
+const MOST_WAIT_MS = 1_000
+
+/**
+ * Asks a cluster for the names that Tab offers, and prints nothing.
+ *
+ * @param options they name the cluster
+ * @throws SandboxError CANCELLED after one second, and the errors of the client
+ */
+export function lookUpNames(
+  world: CommandWorld,
+  options: ParsedOptions,
+  question: NameQuestion,
+): Promise<readonly Candidate[]> {
+  const late = new AbortController()
+  const { signal } = late
+  const timer = world.clock.setTimer(MOST_WAIT_MS, () => late.abort())
+  const output = { write: () => Promise.resolve(), note: () => undefined, progress: () => undefined }
+  const names = withClient({ ...world, output, signal }, options, 'reads', (_client, { reader }) =>
+    clusterNames(reader, question, signal),
+  )
+  return unlessInterrupted(unlessInterrupted(names, signal), world.signal).finally(() => timer.cancel())
+}
