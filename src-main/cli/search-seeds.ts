@@ -1,3 +1,4 @@
+import { minOf } from '../shared/collections'
 import type { SeedOptions, TriedSeed } from '../lab/lab-calls'
 import { LabThread } from '../lab/lab-thread'
 import type { CommandWorld } from './command'
@@ -50,7 +51,7 @@ export async function searchSeeds(
   if (signal.aborted) stop()
   try {
     await Promise.all(threads.map(trySeeds))
-    return found.get(Math.min(...found.keys()))
+    return found.get(minOf(found.keys()))
   } finally {
     signal.removeEventListener('abort', stop)
     await close()

@@ -1,4 +1,5 @@
 import stringWidth from 'fast-string-width'
+import { maxOf } from '../shared/collections'
 import type { Store } from '../shared/model/store'
 import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { addressOf } from '../client/cluster-client'
@@ -86,7 +87,7 @@ export function textTable(headings: readonly string[], texts: ReadonlyArray<read
   const rows = texts.map((row) => row.map(printableLine))
   const columns = headings.map((heading, column) => {
     const cells = rows.map((row) => row[column] ?? '')
-    const width = Math.max(...[heading, ...cells].map(columnsOf))
+    const width = maxOf([heading, ...cells].map(columnsOf))
     const isNumeric = cells.length > 0 && cells.every((cell) => /^[\d.,-]+$/.test(cell))
     return (cell: string) => {
       const space = ' '.repeat(width - columnsOf(cell))

@@ -1,3 +1,4 @@
+import { maxOf } from '../shared/collections'
 import { counted } from '../shared/counted'
 import { SandboxError } from '../shared/sandbox-error'
 import type { CommandWorld } from './command'
@@ -137,6 +138,11 @@ const plain = (text: string): string =>
 
 /** Its fence is longer than any in the text. */
 function codeBlock(text: string, language = 'text'): string {
-  const fence = '`'.repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1)
+  const fence = '`'.repeat(
+    maxOf(
+      (text.match(/`+/g) ?? []).map(({ length }) => length),
+      2,
+    ) + 1,
+  )
   return `${fence}${language}\n${withoutControls(text)}\n${fence}`
 }

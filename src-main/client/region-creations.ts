@@ -1,4 +1,5 @@
 import { backOffMs } from '../shared/back-off'
+import { maxOf } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Text } from '../shared/words/text'
 import { text } from '../shared/words/text'
@@ -247,7 +248,7 @@ const takesReplicas = ({ state, inState }: Store): boolean => state === 'STORE_N
 
 /** All timestamps are from the coordinators' clock. */
 function mayMoreRegister(stores: readonly Store[]): boolean {
-  const newestMs = Math.max(...stores.map(({ createdAtMs }) => createdAtMs))
-  const lastSeenMs = Math.max(...stores.map(({ lastSeenAtMs }) => lastSeenAtMs))
+  const newestMs = maxOf(stores.map(({ createdAtMs }) => createdAtMs))
+  const lastSeenMs = maxOf(stores.map(({ lastSeenAtMs }) => lastSeenAtMs))
   return stores.length === 0 || (newestMs > 0 && lastSeenMs - newestMs < SETTLED_AFTER_MS)
 }

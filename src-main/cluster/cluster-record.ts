@@ -1,3 +1,4 @@
+import { maxOf } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { Disk } from '../env'
@@ -43,7 +44,7 @@ export function nextStoreId({ topology, removedStores }: ClusterRecord): number 
     throw new SandboxError('STORE_LIMIT', full, { advice: text('advice.removeStore') })
   }
   const grown = { ...topology, stores: topology.stores + 1 }
-  return Math.max(...topologyNodes(grown, removedStores).map(({ nodeId, role }) => (role === 'store' ? nodeId : 0)))
+  return maxOf(topologyNodes(grown, removedStores).map(({ nodeId, role }) => (role === 'store' ? nodeId : 0)))
 }
 
 export function withoutStore(record: ClusterRecord, storeId: number): ClusterRecord {

@@ -1,3 +1,4 @@
+import { pushAll } from '../shared/collections'
 import { isLoopback } from '../shared/host-port'
 import { nodeNameOf } from '../shared/node-number'
 import { SerialQueue } from '../shared/queues'
@@ -132,7 +133,7 @@ export async function openClusterWorkspace(
         options.host === undefined && stored !== undefined && !isLoopback(stored.host) ? stored.host : undefined,
       async chooseAgain() {
         const changes = await choose()
-        portChanges.push(...changes)
+        pushAll(portChanges, changes)
         return changes
       },
       async addStore() {

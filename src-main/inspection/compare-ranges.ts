@@ -1,5 +1,5 @@
 import { compareBytes } from '../shared/bytes'
-import { lowerBound } from '../shared/collections'
+import { lowerBound, pushAll } from '../shared/collections'
 import type { KeyRange } from '../shared/model/key-range'
 import { isEmptyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
@@ -37,7 +37,7 @@ export async function compareRanges(
     addUnlisted(partitions, region, names)
   })
   await inSlices([...partitions.values()], clock, (partition) => {
-    found.push(...holesIn(partition, ordered, names))
+    pushAll(found, holesIn(partition, ordered, names))
   })
   return found
 }

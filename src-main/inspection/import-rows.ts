@@ -1,3 +1,4 @@
+import { pushAll } from '../shared/collections'
 import { bytesToHex } from '../shared/hex'
 import { KeyedQueue } from '../shared/queues'
 import type { FileRow } from '../shared/row-files/read-rows'
@@ -61,7 +62,7 @@ export async function importRows(
     const existing = isTransactionalKey(firstKey)
       ? await writeTogether(client, placed, replaces, options)
       : await writeEach(client, names, placed, replaces, options)
-    refused.push(...existing)
+    pushAll(refused, existing)
   }
   return refused.sort((one, other) => one.line - other.line)
 }
@@ -104,7 +105,7 @@ async function writeTogether(
   }
   // The store does not say which row it refuses.
   const refused: RefusedRow[] = []
-  for (const row of rows) refused.push(...(await writeTogether(client, [row], replaces, options)))
+  for (const row of rows) pushAll(refused, await writeTogether(client, [row], replaces, options))
   return refused
 }
 

@@ -12,7 +12,7 @@ const VALUE = 's'.charCodeAt(0)
 const META_MARK = 'm'.charCodeAt(0)
 
 const metaKey = (partitionId: number, ...rest: readonly number[]) =>
-  Uint8Array.of('t'.charCodeAt(0), ...new Uint8Array(PARTITION_BYTES - 1), partitionId, ...rest)
+  Uint8Array.from(['t'.charCodeAt(0), ...new Uint8Array(PARTITION_BYTES - 1), partitionId, ...rest])
 
 /** Tenants, schemas, tables and indexes. */
 export const DEFINITIONS: KeyRange = { start: metaKey(0), end: metaKey(1) }

@@ -55,7 +55,7 @@ export class LabRun {
   readonly #changes = new Emitter<LabRunView>()
   /** When a recording progresses or ends, and when the branches change. */
   readonly onChange = this.#changes.event
-  readonly #branches: OpenBranch[] = []
+  #branches: OpenBranch[] = []
   /** Also of removed branches, so that a name always means the same. */
   readonly #names = new Set<string>()
   readonly #cache = new ReplayCache()
@@ -193,7 +193,7 @@ export class LabRun {
     if (branch.parent === undefined) throw new SandboxError('INVALID_ARGUMENT', 'The run itself cannot be removed.')
     const isGone = (each: OpenBranch | undefined): boolean =>
       each !== undefined && (each === branch || isGone(each.parent))
-    this.#branches.splice(0, Infinity, ...this.#branches.filter((each) => !isGone(each)))
+    this.#branches = this.#branches.filter((each) => !isGone(each))
     this.#changes.fire(this.view)
   }
 

@@ -1,3 +1,4 @@
+import { minOf } from '../shared/collections'
 import type { RunAction } from '../simulation/cluster/run-file'
 import type { LabReplay } from './lab-replay'
 
@@ -51,7 +52,7 @@ export class ReplayCache<Replay extends Pick<LabReplay, 'event' | 'canReach'> = 
   #leastNeeded(): Replay {
     const inOrder = this.#replays.toSorted((one, other) => one.event - other.event)
     const distances = inOrder.map(({ event }, place) => event - (inOrder[place - 1]?.event ?? 0))
-    return inOrder[distances.indexOf(Math.min(...distances))] as Replay
+    return inOrder[distances.indexOf(minOf(distances))] as Replay
   }
 
   #nearest(plan: readonly RunAction[], event: number): Replay | undefined {

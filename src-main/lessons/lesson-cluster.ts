@@ -311,7 +311,7 @@ export class LessonCluster {
 
   async #regionOf(row: string) {
     const start = this.keyOf(row)
-    const [region] = await this.#parts.client.regions.scan({ start, end: Uint8Array.of(...start, 0) })
+    const [region] = await this.#parts.client.regions.scan({ start, end: Uint8Array.from([...start, 0]) })
     return region
   }
 

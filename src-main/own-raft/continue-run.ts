@@ -1,3 +1,4 @@
+import { maxOf } from '../shared/collections'
 import type { RaftNodes } from './node-interface'
 import type { RaftRun } from './raft-run'
 import { RaftTimeline } from './raft-timeline'
@@ -45,7 +46,7 @@ export async function continueRaftRun(
   // A timer with a random time is an election timeout: if that passes in peace, nothing more will happen. Ticks give no such hint.
   const timers = raft.names.flatMap((name) => [...raft.node(name).timers.values()])
   const hasTimeouts = timers.some(({ leastMs, mostMs }) => leastMs < mostMs)
-  const longestMs = hasTimeouts ? Math.max(...timers.map(({ mostMs }) => mostMs)) : LONGEST_MS
+  const longestMs = hasTimeouts ? maxOf(timers.map(({ mostMs }) => mostMs)) : LONGEST_MS
   let [hasHappened, busySteps] = [false, 0]
   raft.observers.add(({ hasChanged, outputs, sent }) => {
     hasHappened ||= hasChanged || outputs.some(({ type }) => type === 'reply' || type === 'save')

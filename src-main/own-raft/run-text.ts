@@ -1,3 +1,4 @@
+import { maxOf, pushAll } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { ClientCommand } from './node-interface'
@@ -93,7 +94,11 @@ export function parseRaftRun(runText: string): RaftRun {
       throw new SandboxError('RUN_FILE_INVALID', text('ownRaft.badLine', { number, line: quotedValue(line) }))
     } else if (run.steps.length + Number(times) > MOST_STEPS) {
       throw new SandboxError('RUN_FILE_INVALID', text('ownRaft.tooLong', { most: MOST_STEPS }))
-    } else run.steps.push(...Array.from({ length: Number(times) }, () => ({ ...step })))
+    } else
+      pushAll(
+        run.steps,
+        Array.from({ length: Number(times) }, () => ({ ...step })),
+      )
   }
   return run
 }
@@ -123,7 +128,7 @@ function readCommand(words: string, ids: Set<number>): ClientCommand | undefined
   const [, given, op, ...quoted] =
     /^(?:(\d{1,9}) )?(get|put|append) ("(?:[^"\\]|\\.)*")(?: ("(?:[^"\\]|\\.)*"))?$/.exec(words) ?? []
   const [key, value] = quoted.map((word) => parsedOrUndefined(word ?? '') as string | undefined)
-  const id = given === undefined ? Math.max(0, ...ids) + 1 : Number(given)
+  const id = given === undefined ? maxOf(ids, 0) + 1 : Number(given)
   if (key === undefined || (op === 'get') !== (value === undefined) || ids.has(id)) return undefined
   ids.add(id)
   return { id, op: op as ClientCommand['op'], key, ...(value !== undefined && { value }) }

@@ -1,3 +1,4 @@
+import { pushAll } from '../shared/collections'
 import type { SeededRandom } from '../env/seeded-random'
 import type { RandomChoices } from './random-choices'
 import { changesNode } from './random-choices'
@@ -115,7 +116,7 @@ export class SceneRun {
 
   #follow(taken: TakenStep | undefined): TakenStep | undefined {
     if (taken === undefined) return undefined
-    this.#inFlight.push(...taken.sent)
+    pushAll(this.#inFlight, taken.sent)
     if (changesNode(taken) && taken.step.kind !== 'start') this.#changesLeft -= 1
     return taken
   }

@@ -1,3 +1,4 @@
+import { pushAll } from '../shared/collections'
 import { messageVerdict } from '../shared/message-verdict'
 import type { TextValue } from '../shared/words/text'
 import { text } from '../shared/words/text'
@@ -58,7 +59,7 @@ export function shownChanges(node: string, before: ShownState, after: ShownState
   else if (role === 'follower' && before.role === 'candidate' && !hasVoted) changes.push(text('ownRaft.does.follows'))
   if (hasVoted) changes.push(text('ownRaft.does.votes', { votedFor, term }))
   const { log: oldLog = [], commitIndex: oldCommit = 0 } = before
-  changes.push(...logChanges(oldLog, log))
+  pushAll(changes, logChanges(oldLog, log))
   if (commitIndex > oldCommit)
     changes.push(text('ownRaft.does.commits', { entries: entries(oldCommit + 1, commitIndex) }))
   return changes
@@ -157,7 +158,7 @@ function stepWithoutCut(
   const [only] = effects.length === 1 && typeof effects[0] === 'object' && 'id' in effects[0] ? [effects[0].id] : []
   const { term = 0 } = after
   if (step.kind === 'timer' && only === 'ownRaft.does.campaigns') return text('ownRaft.step.timesOut', { node, term })
-  if (effects.length === 0) effects.push(...sendEffects(taken))
+  if (effects.length === 0) pushAll(effects, sendEffects(taken))
   if (step.kind === 'timer') return withEffects(text('ownRaft.step.timer', { node, name: step.name }), effects)
   const { from } = step
   const message = isNo(step) ? text('ownRaft.step.no') : messageText(step.label)

@@ -6,6 +6,7 @@ import type { HeatRecording, HeatView } from '../inspection/heat-map/heat-view'
 import type { HourRecorder } from '../inspection/last-hour/hour-recorder'
 import { readRegionFacts } from '../inspection/region-facts'
 import { plainOf } from '../rpc/messages/plain'
+import { maxOf, minOf } from '../shared/collections'
 import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '../shared/model/heat-map'
 import type { ClusterMetricsRecorder } from './cluster-metrics-recorder'
 
@@ -150,6 +151,12 @@ async function readOwnChanges(client: ClusterClient, last: KnownChanges): Promis
   return {
     decisions: decisions.map((each) => plainOf(each)),
     jobs: [...earlier, ...jobs.filter(({ status }) => status === 'DONE')].slice(-MOST_CHANGES),
-    nextJobId: Math.min(...openIds, Math.max(last.nextJobId, ...jobs.map(({ id }) => id + 1))),
+    nextJobId: minOf([
+      ...openIds,
+      maxOf(
+        jobs.map(({ id }) => id + 1),
+        last.nextJobId,
+      ),
+    ]),
   }
 }

@@ -57,3 +57,24 @@ export const firstIf =
   <Item>(comesFirst: (item: Item) => boolean) =>
   (left: Item, right: Item): number =>
     Number(comesFirst(right)) - Number(comesFirst(left))
+
+// A call takes only about 120,000 arguments, so lists must not be spread into `Math.max`, `Math.min` or `push`.
+
+/** Returns the greatest number of a list of any length, but at least `atLeast`. */
+export function maxOf(numbers: Iterable<number>, atLeast = -Infinity): number {
+  let greatest = atLeast
+  for (const number of numbers) greatest = Math.max(greatest, number)
+  return greatest
+}
+
+/** Returns the smallest number of a list of any length, but at most `atMost`. */
+export function minOf(numbers: Iterable<number>, atMost = Infinity): number {
+  let smallest = atMost
+  for (const number of numbers) smallest = Math.min(smallest, number)
+  return smallest
+}
+
+/** Appends the items of another list, which may have any length. */
+export function pushAll<Item>(list: Item[], items: Iterable<NoInfer<Item>>): void {
+  for (const item of items) list.push(item)
+}

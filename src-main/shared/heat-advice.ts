@@ -1,3 +1,4 @@
+import { minOf } from './collections'
 import { heatFinding, heatOf } from './heat-finding'
 import { hexToBytes } from './hex'
 import type { BusyRegion, HeatMeasure, HeatTotals } from './model/heat-map'
@@ -115,9 +116,9 @@ function usefulHandovers(
         .filter(({ storeId, count }) => count + 1.5 * region.count <= from.count && limits.canServe(storeId, region))
         .map((to) => ({ region, to, peak: Math.max(from.count - region.count, to.count + region.count) })),
     )
-  const best = Math.min(...useful.map(({ peak }) => peak))
+  const best = minOf(useful.map(({ peak }) => peak))
   const rank = ({ peak }: { peak: number }) => Math.max(peak, best + (from.count - best) * AS_GOOD_WITHIN)
-  const least = Math.min(...useful.map(({ to }) => to.count))
+  const least = minOf(useful.map(({ to }) => to.count))
   const busyness = ({ count }: StoreHeat) => Math.max(count, least + (from.count * AS_GOOD_WITHIN) / 2)
   return useful
     .sort(

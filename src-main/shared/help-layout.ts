@@ -1,3 +1,5 @@
+import { maxOf } from './collections'
+
 /** Help texts fit in a standard terminal. */
 const HELP_COLUMNS = 80
 /** After a longer name, the explanation begins on the next line. */
@@ -39,7 +41,10 @@ export function helpParagraphs(text: string): string {
 
 /** Names, with their explanations in a second column. */
 export function helpColumns(rows: ReadonlyArray<readonly [name: string, explanation: string]>): string {
-  const width = Math.max(0, ...rows.map(([name]) => name.length).filter((length) => length <= WIDEST_NAME))
+  const width = maxOf(
+    rows.map(([name]) => name.length).filter((length) => length <= WIDEST_NAME),
+    0,
+  )
   const lead = (name: string) => `  ${name.padEnd(width)}  `
   return rows
     .map(([name, text]) =>

@@ -1,3 +1,5 @@
+import { minOf } from './collections'
+
 /** Lines of the user's code. */
 export interface SourceExcerpt {
   /** The one that matters, from 1. */
@@ -13,6 +15,6 @@ const LINES_AFTER = 5
 export function sourceExcerpt(lines: readonly string[], line: number, before: number): SourceExcerpt {
   const first = Math.max(1, line - before)
   const shown = lines.slice(first - 1, line + LINES_AFTER - before)
-  const indent = Math.min(...shown.filter((each) => each.trim() !== '').map((each) => each.search(/\S/)))
+  const indent = minOf(shown.filter((each) => each.trim() !== '').map((each) => each.search(/\S/)))
   return { line, first, lines: shown.map((each) => each.slice(indent, indent + 120)) }
 }

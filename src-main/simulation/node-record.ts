@@ -1,3 +1,4 @@
+import { maxOf } from '../shared/collections'
 import type { ConfState } from '../raft/core/model/conf-state'
 import { NO_MEMBERS } from '../raft/core/model/conf-state'
 import type { HardState } from '../raft/core/log/storage'
@@ -53,7 +54,10 @@ export class NodeRecord {
 
   /** Also on disks that were lost; 0 if there was none. */
   get greatestDurableIndex(): number {
-    return Math.max(this.durableLastIndex, ...this.#lostLogs.map(({ savedIndex }) => savedIndex))
+    return maxOf(
+      this.#lostLogs.map(({ savedIndex }) => savedIndex),
+      this.durableLastIndex,
+    )
   }
 
   /** 0 if there is none. */

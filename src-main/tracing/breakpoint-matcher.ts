@@ -128,7 +128,8 @@ function factsOf(moment: StageMoment): StageFacts {
     region: moment.regionId,
     operation: moment.operation,
     get key() {
-      return moment.key === undefined ? undefined : String.fromCharCode(...moment.key.subarray(0, 1024))
+      if (moment.key === undefined) return undefined
+      return Array.from(moment.key.subarray(0, 1024), (byte) => String.fromCharCode(byte)).join('')
     },
     index: moment.index,
     term: moment.term,

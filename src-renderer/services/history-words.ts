@@ -2,6 +2,7 @@ import { useI18n } from 'vue-i18n'
 import type { ComposerTranslation } from 'vue-i18n'
 import type { HistoryEvent } from '../../src-main/session/cluster-history'
 import { formatDurationMs, formatList } from '../ui/format'
+import { maxOf } from '../../src-main/shared/collections'
 import type { Messages } from '../../src-main/shared/words/messages'
 import { nodeLabel } from './node-label'
 import { useOverviewStore } from './overview-store'
@@ -29,7 +30,13 @@ export function historySentence(
     case 'links-cut':
     case 'links-slowed':
     case 'links-repaired': {
-      const delay = formatDurationMs(Math.max(0, ...links.map(({ delayMs }) => delayMs)), locale)
+      const delay = formatDurationMs(
+        maxOf(
+          links.map(({ delayMs }) => delayMs),
+          0,
+        ),
+        locale,
+      )
       const ends = endsOf(links)
       if (ends === undefined) return t(`history.${kind}.several`, { delay })
       const names = ends.others.map(label)

@@ -5,6 +5,7 @@ import type { RaftJob, RaftJobResult } from '../../src-main/own-raft/raft-job'
 import type { RaftRecording } from '../../src-main/own-raft/raft-recording'
 import type { RunRaftJob } from '../../src-main/own-raft/raft-runner'
 import type { RaftSearchRules } from '../../src-main/own-raft/random-run'
+import { maxOf } from '../../src-main/shared/collections'
 import { RAFT_RUN_PATH } from '../../src-main/shared/links'
 import { SandboxError } from '../../src-main/shared/sandbox-error'
 import { isUnfitRun } from '../../src-main/shared/unfit-run'
@@ -148,7 +149,12 @@ export const useRaftRunStore = defineStore('raft-run', () => {
   }
 
   function addBranch(added: Omit<RaftBranch, 'name'>): void {
-    const name = String(Math.max(0, ...branches.value.map((each) => Number(each.name) || 0)) + 1)
+    const name = String(
+      maxOf(
+        branches.value.map((each) => Number(each.name) || 0),
+        0,
+      ) + 1,
+    )
     branches.value = [...branches.value, { ...added, name }]
     goTo(Infinity, name)
   }

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { maxOf } from '../../src-main/shared/collections'
 import type { ListedSentence } from './listed-sentence'
 import SentenceRow from './SentenceRow.vue'
 
@@ -18,8 +19,13 @@ const emit = defineEmits<{ seek: [position: number, place: number] }>()
 /** With more sentences, the list is set tighter so that it fits the window. */
 const MOST_AT_EASE = 16
 const tight = computed(() => sentences.length > MOST_AT_EASE)
-const now = computed(() => Math.max(...sentences.map((each) => each.position).filter((each) => each <= position)))
-const digits = computed(() => Math.max(2, ...sentences.map(({ number = 0 }) => String(number).length)))
+const now = computed(() => maxOf(sentences.map((each) => each.position).filter((each) => each <= position)))
+const digits = computed(() =>
+  maxOf(
+    sentences.map(({ number = 0 }) => String(number).length),
+    2,
+  ),
+)
 const alarm = computed(() => (sentences.at(-1)?.isAlarm === true ? sentences.at(-1) : undefined))
 const listed = computed(() => (alarm.value === undefined ? sentences : sentences.slice(0, -1)))
 </script>

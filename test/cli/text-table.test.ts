@@ -27,3 +27,10 @@ it('gives a Korean syllable two columns, also if it is stored as its letters', (
   const name = '한'.normalize('NFD')
   expect(textTable(['NAME', 'ROWS'], [[name, '1']]).split('\n')[1]).toBe(`${name}       1`)
 })
+
+it('prints a row for each of 200,000 regions', () => {
+  const rows = Array.from({ length: 200_000 }, (_, id) => [String(id)])
+  const lines = textTable(['ID'], rows).split('\n')
+  expect(lines).toHaveLength(200_001)
+  expect(lines[1]).toBe('     0')
+})

@@ -84,6 +84,13 @@ const plainErrors = {
   message: 'Users see this error in their language: give it a text (docs/architecture.md, "Errors").',
 }
 
+const spreadLists = {
+  selector:
+    'CallExpression[callee.property.name=/^(max|min|hypot|push|unshift|splice|toSpliced|concat|of|assign|fromCharCode|fromCodePoint)$/]' +
+    ' > SpreadElement',
+  message: 'A long list overflows the stack here. Use a loop, or maxOf, minOf or pushAll (shared/collections.ts).',
+}
+
 const lackingSyntax = [
   { selector: 'VariableDeclaration[kind=/using/]', message: LACKING },
   {
@@ -105,7 +112,7 @@ export const envRules = {
   'no-restricted-globals': ['error', ...forbiddenGlobals, ...lackingInMain],
   'no-restricted-properties': ['error', ...forbiddenProperties, ...lackingEverywhere],
   'no-restricted-imports': ['error', { paths: [...forbiddenImports, ...lackingImports] }],
-  'local/no-restricted-syntax': ['error', ...lackingSyntax, plainErrors],
+  'local/no-restricted-syntax': ['error', ...lackingSyntax, plainErrors, spreadLists],
 }
 
 /** Nodes behave the same on every machine, so that simulated runs can be repeated. */
@@ -124,5 +131,5 @@ export const electron25Rules = {
   'no-restricted-globals': ['error', ...lackingInMain],
   'no-restricted-properties': ['error', ...lackingEverywhere],
   'no-restricted-imports': ['error', { paths: lackingImports }],
-  'local/no-restricted-syntax': ['error', ...lackingSyntax],
+  'local/no-restricted-syntax': ['error', ...lackingSyntax, spreadLists],
 }

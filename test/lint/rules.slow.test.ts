@@ -52,6 +52,12 @@ async function rulesAgainst(filePath: string, text: string): Promise<string[]> {
 /** A file that must use Env. */
 const USES_ENV = 'src-main/shared/*.ts'
 
+describe('no list is spread into a function that takes any number of arguments', () => {
+  testScript(USES_ENV, 'export const most = (all: number[]) => Math.max(0, ...all)', 'no-restricted-syntax')
+  testScript('src-main/cli/*.ts', 'export const add = (all: number[]) => [1].push(...all)', 'no-restricted-syntax')
+  testScript(USES_ENV, 'export const add = (all: number[][]) => all.push([...all.keys()])')
+})
+
 describe('time, randomness, disk and network come in through Env', () => {
   testScript(USES_ENV, 'export const now = Date.now()', 'no-restricted-globals')
   testScript(USES_ENV, 'export const made = new Date()', 'no-restricted-globals')

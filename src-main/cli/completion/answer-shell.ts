@@ -1,3 +1,4 @@
+import { maxOf } from '../../shared/collections'
 import type { CommandWorld } from '../command'
 import { exitStatus } from '../command'
 import { screenOptions } from '../help'
@@ -101,7 +102,7 @@ function bashWord(word: string, { words, quote, endsInBackslash }: TypedLine, re
 /** Bash has no descriptions of its own, but shows any text that it gets. */
 function bashList(candidates: readonly Candidate[], typed: TypedLine, replaced: string): readonly string[] {
   const words = candidates.map(({ word }) => bashWord(word, typed, replaced) ?? word)
-  const width = Math.max(...words.map((word) => word.length))
+  const width = maxOf(words.map((word) => word.length))
   return candidates.map(({ description }, index) => {
     const word = words[index] ?? ''
     const line = description === '' ? word : `${word.padEnd(width)}  (${description})`

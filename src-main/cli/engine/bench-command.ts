@@ -18,6 +18,7 @@ import type { ParsedOptions } from '../options'
 import { refused } from '../options'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
 import { findingText } from './findings'
+import { maxOf } from '../../shared/collections'
 import { formatFigure } from '../../shared/number-format'
 import { english } from '../../shared/words/text'
 
@@ -109,7 +110,7 @@ class BenchTable {
     this.#workloads = workloads
     this.#world = world
     this.#json = json
-    this.#nameWidth = 2 + Math.max(...engines.map((name) => name.length))
+    this.#nameWidth = 2 + maxOf(engines.map((name) => name.length))
   }
 
   async add(engine: number, measurement: Measurement): Promise<void> {
@@ -130,7 +131,7 @@ class BenchTable {
     const complete = row.filter((each) => each !== undefined)
     if (complete.length < row.length) return
     this.#last = speedFigures(complete)
-    this.#waitedShare = Math.max(this.#waitedShare, ...complete.map(({ waitedShare }) => waitedShare))
+    this.#waitedShare = maxOf(complete.map(({ waitedShare }) => waitedShare), this.#waitedShare)
     if (this.#json) {
       const engines = this.#last.map((figure, index) => ({
         engine: this.#engines[index],

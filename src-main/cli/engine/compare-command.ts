@@ -7,6 +7,7 @@ import { quoted } from '../shell-word'
 import type { SavedFinding } from './findings'
 import { resultText, saveFinding } from './findings'
 import { rawEngineFrom } from '../engine-option'
+import { pushAll } from '../../shared/collections'
 import { english } from '../../shared/words/text'
 import { resultInEnglish } from '../../workbench/run-events'
 
@@ -52,7 +53,7 @@ export const compareEnginesCommand: Command = engineCommand({
         const repeat = `engine compare ${engine.words} --with ${quoted(otherText)}${again}`
         saved.push(await saveFinding(world, kind, finding, () => programCommand(world, repeat)))
       }
-      findings.push(...saved)
+      pushAll(findings, saved)
       const whole = { ...result, findings: saved }
       await world.output.write(
         options.flag('json')

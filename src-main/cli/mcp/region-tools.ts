@@ -9,7 +9,7 @@ import type { RegionFacts } from '../../inspection/region-facts'
 import { ownTableIdOf } from '../../inspection/region-map'
 import { regionRow } from '../../inspection/region-row'
 import { isUnknownMethod } from '../../rpc/dingo-error'
-import { groupBy } from '../../shared/collections'
+import { groupBy, maxOf } from '../../shared/collections'
 import { counted } from '../../shared/counted'
 import { SandboxError } from '../../shared/sandbox-error'
 import { wallTimeText } from '../../shared/timestamp'
@@ -192,7 +192,7 @@ function replicaProblem(
     return `${store} gave no answer: ${clusterErrorText(SandboxError.deserialize(error), showsRows)}`
   }
   if (fields === undefined) return `${store} does not have its replica.`
-  const committed = Math.max(...all.map((each) => each.raft?.committedIndex ?? 0))
+  const committed = maxOf(all.map((each) => each.raft?.committedIndex ?? 0))
   const behind = committed - (raft?.appliedIndex ?? committed)
   return behind > 0 ? `${store} has not applied ${counted(behind, 'committed entry', 'committed entries')}.` : undefined
 }

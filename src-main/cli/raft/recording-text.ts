@@ -1,4 +1,5 @@
 import type { RaftMoment, RaftRecording, RecordedOutput } from '../../own-raft/raft-recording'
+import { maxOf } from '../../shared/collections'
 import { counted } from '../../shared/counted'
 import { english, text } from '../../shared/words/text'
 import { shortenedLine } from '../own-code'
@@ -78,7 +79,10 @@ function stepLines({ moments, violation }: RaftRecording, codeAt: CodeAtPlace): 
   const end = groups.findLastIndex(({ first }) => first.number !== undefined) + 1 || groups.length
   const shown = groups.slice(Math.max(0, end - MOST_SHOWN), end)
   const earlier = groups.slice(0, end - shown.length).reduce((sum, { times }) => sum + times, 0)
-  const width = Math.max(0, ...shown.map((group) => numbersOf(group).length))
+  const width = maxOf(
+    shown.map((group) => numbersOf(group).length),
+    0,
+  )
   const indent = ' '.repeat(width + 2)
   const later = groups.slice(end)
   const breaking = violation && moments[violation.at]
@@ -120,13 +124,13 @@ function placeLines({ outputs, cut }: RaftMoment, codeAt: CodeAtPlace): readonly
     outputs.flatMap(({ place, line }) => (place === undefined ? [] : [[place, line] as const])),
   )
   const shown = [...lineByPlace].slice(0, MOST_PLACES)
-  const width = Math.max(...shown.map(([place]) => place.length)) + 3
+  const width = maxOf(shown.map(([place]) => place.length)) + 3
   return shown.map(([place, line]) => `    ${place.padEnd(width)}${shortenedLine(codeAt(place) ?? line, LONGEST_STEP)}`)
 }
 
 function cutLines({ cut }: RaftMoment, codeAt: CodeAtPlace): readonly string[] {
   if (cut === undefined) return []
-  const width = Math.max(...[cut.before, cut.after].map((output) => output?.place?.length ?? -3)) + 3
+  const width = maxOf([cut.before, cut.after].map((output) => output?.place?.length ?? -3)) + 3
   const side = (output: RecordedOutput | undefined) => {
     if (output === undefined) return []
     const { place = '', line } = output

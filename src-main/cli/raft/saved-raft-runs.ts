@@ -1,4 +1,5 @@
 import type { RaftRecording } from '../../own-raft/raft-recording'
+import { maxOf } from '../../shared/collections'
 import { textOfFile } from '../../shared/file-kind'
 import type { RaftCheck } from '../../shared/raft-checks'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -32,7 +33,7 @@ export async function saveRaftRun(world: CommandWorld, recording: RaftRecording)
   const same = saved.find(({ text }) => withoutComments(text) === withoutComments(runText))
   if (same !== undefined) return same.file
   const numbers = saved.map(({ file }) => Number(/\/(\d{1,9})\.run$/.exec(file)?.[1] ?? 0))
-  for (let number = Math.max(0, ...numbers) + 1; ; number += 1) {
+  for (let number = maxOf(numbers, 0) + 1; ; number += 1) {
     const file = `${RAFT_FAILURES}/${String(number)}.run`
     try {
       await world.createFile(file, Buffer.from(`${runText}# ${raftVerdictTitle(recording)}.\n`))

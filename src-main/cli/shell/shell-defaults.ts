@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import type { Command } from '../command'
 import type { ParsedOptions } from '../options'
 import { clusterOptions, refused } from '../options'
@@ -35,7 +36,10 @@ export async function withDefaults(args: readonly string[], defaults: ShellDefau
     if (isElsewhere && routeOptions.includes(option.name)) continue
     if (command.options.some((each) => each.name === option.name)) {
       const values = defaults.options.texts(option.name)
-      added.push(...values.map((value) => `--${option.name}${option.placeholder === undefined ? '' : `=${value}`}`))
+      pushAll(
+        added,
+        values.map((value) => `--${option.name}${option.placeholder === undefined ? '' : `=${value}`}`),
+      )
     } else if (routeOptions.includes(option.name)) {
       // Without the option, the command would go to the cluster at the default address.
       throw refused(`With --${option.name}, the shell is read-only`, `For ${name}, start it with --coordinators`)

@@ -2,6 +2,7 @@ import { create } from '@bufbuild/protobuf'
 import type { LockInfo, TxnCheckTxnStatusResponse } from '../../rpc/generated/dingodb/store_pb'
 import { Action, Op, StoreService, TxnCheckTxnStatusResponseSchema } from '../../rpc/generated/dingodb/store_pb'
 import { keyAfter } from '../../shared/bytes'
+import { pushAll } from '../../shared/collections'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { ClientCore } from '../client-core'
@@ -148,7 +149,7 @@ export class LockResolver {
         return { context, startTs, keys: take(route) }
       }
       const found = await callRegion(this.#core, txnCheckSecondaryLocks, first, request, deadline)
-      locks.push(...found.locks)
+      pushAll(locks, found.locks)
       if (found.commitTs > 0n) committedAt = found.commitTs
     })
     if (committedAt > 0n) return { commitTs: committedAt }

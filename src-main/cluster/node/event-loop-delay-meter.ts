@@ -1,3 +1,4 @@
+import { maxOf } from '../../shared/collections'
 import type { Clock, Timer } from '../../env'
 import type { EventLoopDelay } from './node-status'
 
@@ -35,7 +36,7 @@ export class EventLoopDelayMeter {
     if (delaysMs.length === 0) return { meanMs: 0, maxMs: 0 }
     return {
       meanMs: delaysMs.reduce((sum, delayMs) => sum + delayMs, 0) / delaysMs.length,
-      maxMs: Math.max(...delaysMs),
+      maxMs: maxOf(delaysMs),
     }
   }
 }

@@ -3,6 +3,7 @@ import type { Clock } from '../../env'
 import type { MetaEvent } from '../../rpc/generated/dingodb/meta_pb'
 import { MetaEventSchema$, MetaEventType } from '../../rpc/generated/dingodb/meta_pb'
 import { regionEntryMessage } from '../../rpc/messages/region'
+import { pushAll } from '../../shared/collections'
 import type { RegionEntry } from '../../shared/model/region'
 import type { MetaView } from '../meta/meta-table'
 import { regions } from '../meta/meta-table'
@@ -74,7 +75,11 @@ export class RegionWatches {
     const oldestMs = this.#clock.monotonicMs() - MAX_SILENCE_MS
     for (const [id, watch] of this.#watches) {
       if (watch.askedMs < oldestMs) this.#watches.delete(id)
-      else watch.events.push(...events.filter(({ eventType }) => watch.types.has(eventType)))
+      else
+        pushAll(
+          watch.events,
+          events.filter(({ eventType }) => watch.types.has(eventType)),
+        )
     }
   }
 }

@@ -51,8 +51,12 @@ export function planPeerChange(
   requireMajority(draft, regionId, peers)
   const changed = { ...region, peers }
   const jobId = nextJobId(draft)
-  const steps: PlannedStep[] = [...changeSteps(jobId, leaderId, changed), ...deletionSteps(regionId, removed)]
-  if (joining !== undefined) steps.unshift(...creationSteps(changed, joining))
+  const creation = joining === undefined ? [] : creationSteps(changed, joining)
+  const steps: PlannedStep[] = [
+    ...creation,
+    ...changeSteps(jobId, leaderId, changed),
+    ...deletionSteps(regionId, removed),
+  ]
   return planJob(draft, context, 'ChangePeerRegion', steps, jobId)
 }
 

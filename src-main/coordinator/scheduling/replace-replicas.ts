@@ -1,4 +1,5 @@
-import type { Change, ClusterLoad, Decision, Obstacle, RegionLoad, StoreLoad } from './decision'
+import { pushAll } from '../../shared/collections'
+import type { Change, ClusterLoad, Decision, Obstacle, RegionLoad, Rejection, StoreLoad } from './decision'
 import { firstPossible, isOnStore, nothingToDo } from './decision'
 import type { SchedulingLimits } from './scheduling-settings'
 
@@ -25,11 +26,11 @@ function emptyFirst(
   stores: readonly StoreLoad[],
   explain: (store: StoreLoad) => Decision,
 ): Decision {
-  const rejections = []
+  const rejections: Rejection[] = []
   for (const store of stores) {
     const held = load.regions.filter((each) => isOnStore(each, store.id))
     const attempt = firstPossible(held, (each) => replaceOn(load, store, each))
-    rejections.push(...attempt.rejections)
+    pushAll(rejections, attempt.rejections)
     if (attempt.found !== undefined) return { ...explain(store), change: attempt.found, rejections }
   }
   return rejections.length === 0 ? nothingToDo : { reason: 'no-region-ready', rejections }

@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import { epochText } from '../../shared/model/epoch'
 import type { SandboxError } from '../../shared/sandbox-error'
 import { dingoError } from '../../rpc/dingo-error'
@@ -144,7 +145,8 @@ function applyCommand(
 
 function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>, region: Replica): readonly Uint8Array[] {
   const keys: Uint8Array[] = []
-  for (const command of commands) for (const request of command?.requests ?? []) keys.push(...keysRead(request, region))
+  for (const command of commands)
+    for (const request of command?.requests ?? []) pushAll(keys, keysRead(request, region))
   return keys
 }
 

@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import { timestampWallMs, timestampAt } from '../../shared/timestamp'
 import type { KeyRange } from '../../shared/model/key-range'
 import type { EngineContext } from '../engine-context'
@@ -113,7 +114,7 @@ export class RegionCollector implements Collector {
       if (run === undefined) continue
       versions += run.count
       if (run.isListed && averageBytes < LARGE_VERSION_BYTES) {
-        keys.push(...run.keys)
+        pushAll(keys, run.keys)
         bytes += run.count * averageBytes
       } else {
         ranges.push(run.range)

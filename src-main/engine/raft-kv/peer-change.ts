@@ -1,3 +1,4 @@
+import { maxOf } from '../../shared/collections'
 import { text } from '../../shared/words/text'
 import type { Clock } from '../../env'
 import type { ConfChangeSingle, ConfChangeType } from '../../raft/core/model/conf-change'
@@ -123,7 +124,7 @@ export class PeerChange {
       const missing = members.filter(({ id }) => ids.includes(id)).map(({ match }) => log.lastIndex - match)
       return {
         before: [jsonDatum('members', 'meta', members)],
-        cause: text('causes.raft.catchUp', { entries: Math.max(0, ...missing) }),
+        cause: text('causes.raft.catchUp', { entries: maxOf(missing, 0) }),
       }
     })
     await this.#catchingUp?.held

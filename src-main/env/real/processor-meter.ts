@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { cpus } from 'node:os'
+import { pushAll } from '../../shared/collections'
 
 /** How this process and its children spent a period of time, summed over all threads. */
 export interface ProcessorShare {
@@ -48,7 +49,7 @@ function readProcesses(): { readonly ranMs: number; readonly threads: ReadonlyMa
       ranMs += MS_PER_TICK * Number(ticks)
     for (const id of namesIn(`/proc/${pid}/task`)) {
       addThread(id, `/proc/${pid}/task/${id}`)
-      pids.push(...(read(`/proc/${pid}/task/${id}/children`).match(/\d+/g) ?? []))
+      pushAll(pids, read(`/proc/${pid}/task/${id}/children`).match(/\d+/g) ?? [])
     }
   }
   // A confined process must not read `task`, which has links to all files.

@@ -1,4 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises'
+import { maxOf } from '../../shared/collections'
 import { descendantsOf } from './started-processes'
 
 /**
@@ -23,6 +24,6 @@ export function processorWait(pid: number): () => Promise<number> {
     }
     const waits = [...now].map(([thread, waitedMs]) => waitedMs - (before?.get(thread) ?? waitedMs))
     before = now
-    return Math.max(0, ...waits)
+    return maxOf(waits, 0)
   }
 }

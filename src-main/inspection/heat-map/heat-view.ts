@@ -1,7 +1,7 @@
 import type { Clock } from '../../env'
 import { endOfTurn } from '../../env/end-of-turn'
 import { sortInSlices } from '../../env/in-slices'
-import { groupBy } from '../../shared/collections'
+import { groupBy, minOf } from '../../shared/collections'
 import type { HeatMap, HeatMeasure, HeatSpot, HeatSpotQuery, HeatWindow } from '../../shared/model/heat-map'
 import { UNKNOWN_HEAT } from '../../shared/model/heat-map'
 import type { FactsOfMaps } from '../region-facts'
@@ -84,7 +84,7 @@ export class HeatView {
     return {
       ...{ source, measure, measures, fromMs, untilMs, cells, totals, judged },
       ageMs: newest && Math.max(0, nowMs - newest.toMs),
-      intervalMs: newest === undefined ? recording.usualIntervalMs : Math.min(...widthsMs),
+      intervalMs: newest === undefined ? recording.usualIntervalMs : minOf(widthsMs),
       rows: layout.rows,
       endLabel: edgeLabel(regions.at(-1), 'end', names),
       groups: layout.groups,

@@ -30,6 +30,6 @@ export class KeyOrder {
     const isBoundary = boundary !== undefined && compareBytes(boundary, key) === 0
     // Even numbers are between two boundaries.
     const digits = String(2 * place + (isBoundary ? 1 : 0)).padStart(DIGITS, '0')
-    return Uint8Array.of(first, ...new TextEncoder().encode(digits))
+    return Uint8Array.from([first, ...new TextEncoder().encode(digits)])
   }
 }

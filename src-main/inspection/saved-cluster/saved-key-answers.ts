@@ -11,6 +11,7 @@ import type { KeyValue } from '../../shared/bytes'
 import { keyAfter, noBytes } from '../../shared/bytes'
 import { notSaved } from './not-saved'
 import type { SavedKeys } from './saved-keys'
+import { pushAll } from '../../shared/collections'
 import { text } from '../../shared/words/text'
 
 /** Answers reads of keys like a store. By the name of the method. */
@@ -19,7 +20,7 @@ export function savedKeyAnswers(keys: SavedKeys) {
   const cutScans = new Set<bigint>()
   const readAll = async (wanted: readonly Uint8Array[]): Promise<KeyValue[]> => {
     const found: KeyValue[] = []
-    for (const key of wanted) found.push(...(await keys.read({ start: key, end: keyAfter(key) })).pairs)
+    for (const key of wanted) pushAll(found, (await keys.read({ start: key, end: keyAfter(key) })).pairs)
     return found
   }
   return {

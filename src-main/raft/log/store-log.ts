@@ -1,4 +1,5 @@
 import { assert } from '../../shared/assert'
+import { minOf } from '../../shared/collections'
 import { SandboxError } from '../../shared/sandbox-error'
 import { markCovered } from '../../shared/coverage-points'
 import type { Disk } from '../../env'
@@ -298,7 +299,7 @@ export class StoreLog implements SharedLog {
     }
     const { segment } = this.#encoder
     const needed = [...this.#replicas.values()].map(({ recordedIn = Infinity }) => recordedIn)
-    const firstNeeded = Math.min(segment.sequence, ...needed)
+    const firstNeeded = minOf(needed, segment.sequence)
     markCovered('old files of a log are removed')
     this.#encoder.segmentsCut(firstNeeded)
     const obsolete = [...this.#segments.values()].filter(({ sequence }) => sequence < firstNeeded)

@@ -78,7 +78,7 @@ export class ApplyQueue<Result> {
       batch = this.#batchFor(entry)
       batch.entries.push(entry)
     }
-    batch?.responses.push(...responses)
+    for (const response of responses) batch?.responses.push(response)
   }
 
   /** Pauses the queue. The promise must not reject. */

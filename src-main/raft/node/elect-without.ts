@@ -1,3 +1,4 @@
+import { maxOf } from '../../shared/collections'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
@@ -48,7 +49,7 @@ export async function electWithout(group: GroupOfOthers, clock: Clock, signal: A
     const voters = { answered: before.length, majority }
     throw new SandboxError('CLUSTER_NOT_READY', text('dataErrors.fewVoters', { name, ...voters }), { details: voters })
   }
-  const term = Math.max(...before.map((voter) => voter.term)) + 1
+  const term = maxOf(before.map((voter) => voter.term)) + 1
   const next = before.find(({ isLeader }) => !isLeader)
   if (next !== undefined) await group.transferLeadership(next.id)
   const deadlineMs = clock.monotonicMs() + LEADER_TIMEOUT_MS

@@ -1,5 +1,6 @@
 import { draftMessage } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
+import { maxOf } from '../../shared/collections'
 import { incarnationOf, memberIdOf, nodeOfMember } from '../../shared/member-id'
 import type { HeartbeatsMessage, PeerMessage, RaftPeerMessage } from '../transport/peer-message'
 import { NUMBERS_PER_BEAT } from '../transport/peer-message'
@@ -108,7 +109,7 @@ export class HeartbeatBatches {
 
   /** Ticks until {@link flush} must be called, at least 1; Infinity if no other node is known. */
   get ticksUntilDue(): number {
-    const longestSilence = Math.max(...[...this.#heard.keys()].map((nodeId) => this.silentTicks(nodeId)))
+    const longestSilence = maxOf([...this.#heard.keys()].map((nodeId) => this.silentTicks(nodeId)))
     return Math.max(1, this.#options.electionTicks - 1 - longestSilence)
   }
 

@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import { Emitter } from '../../shared/emitter'
 import { markCovered } from '../../shared/coverage-points'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -319,7 +320,7 @@ export class RaftNodeManager {
   async #close(): Promise<void> {
     this.#ticker.stop()
     const stops = await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()))
-    stops.push(...(await Promise.allSettled([this.#files.close()])))
+    pushAll(stops, await Promise.allSettled([this.#files.close()]))
     const failed = stops.find((stop) => stop.status === 'rejected')
     if (failed !== undefined) throw SandboxError.from(failed.reason)
   }

@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import type { KeyBounds } from '../../shared/model/key-range'
 import type { KeyValue } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -226,7 +227,7 @@ async function readAll<T>(driver: RawDriver<T>, columnFamily: string, { start, e
   const cursor = driver.openCursor({ columnFamily, start, end, ...options })
   const entries: KeyValue[] = []
   try {
-    for (let page = await cursor.readPage(); page.length > 0; page = await cursor.readPage()) entries.push(...page)
+    for (let page = await cursor.readPage(); page.length > 0; page = await cursor.readPage()) pushAll(entries, page)
   } finally {
     await cursor.close()
   }

@@ -1,4 +1,5 @@
 import type { ClassicLevel } from 'classic-level'
+import { maxOf } from '../../shared/collections'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 
@@ -30,7 +31,7 @@ export async function openCatalog(database: ByteLevel, wanted: readonly string[]
     families.set(new TextDecoder().decode(key.subarray(familyPrefix.length)), value[0] as number)
   }
   const missing = wanted.filter((name) => !families.has(name))
-  let number = Math.max(0, ...families.values())
+  let number = maxOf(families.values(), 0)
   const puts = missing.map((name) => {
     number += 1
     families.set(name, number)

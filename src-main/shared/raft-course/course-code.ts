@@ -1,3 +1,4 @@
+import { maxOf } from '../collections'
 import type { CoursePart } from './course-steps'
 import { courseSteps } from './course-steps'
 
@@ -67,7 +68,7 @@ export function shownCourseCode(
   const own: PartPlace[] = []
   let [code, copied] = ['', 0]
   for (const { part, from, to } of parts.map((each) => placeIn(template, each)).sort((a, b) => a.from - b.from)) {
-    const last = Math.max(...stepsOf(part))
+    const last = maxOf(stepsOf(part))
     const isCurrent = courseSteps[step - 1]?.part === part
     const isOwn = isCurrent || (last < step && done.includes(last))
     const body = isOwn ? (bodies[part] ?? courseStarter(template, isCurrent ? step : last)) : placeholder(part)

@@ -44,9 +44,8 @@ export function encodeRowValue(format: RowFormat, cells: readonly Cell[], versio
 /** As {@link encodeRow}, for the key alone. */
 export function encodeRowKey(format: RowFormat, cells: readonly Cell[], codecVersion: CodecVersion): Uint8Array {
   const key = new ByteWriter()
-  const lengths: number[] = []
-  for (const index of format.keyColumns) lengths.unshift(...writeKeyColumn(key, format, index, cells, codecVersion))
-  for (const length of lengths) key.uint32LittleEndian(length)
+  const lengths = format.keyColumns.map((index) => writeKeyColumn(key, format, index, cells, codecVersion))
+  for (const length of lengths.reverse().flat()) key.uint32LittleEndian(length)
   key.uint32(codecVersion)
   return key.finish()
 }

@@ -1,3 +1,4 @@
+import { pushAll } from '../collections'
 import { bytesToHex } from '../hex'
 import { encodedKeyLength, unpaddedKeyLength } from '../memcomparable'
 import type { Cell } from './cells'
@@ -63,7 +64,7 @@ function inBothVersions(
 ): readonly Uint8Array[] {
   const keys = [...keysOf(codecVersion)]
   try {
-    keys.push(...keysOf(codecVersion === 1 ? 2 : 1))
+    pushAll(keys, keysOf(codecVersion === 1 ? 2 : 1))
   } catch {
     // Rows of the other version cannot have these values.
   }

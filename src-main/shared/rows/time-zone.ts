@@ -1,3 +1,4 @@
+import { minOf } from '../collections'
 import { DAY_MS, dayOfDate } from './calendar'
 
 /** Java's time zones begin in 1900, in UTC. Before, it uses today's standard offset. */
@@ -64,7 +65,7 @@ export class TimeZone {
     const format = this.#format
     if (format === undefined || this.#standardMs !== undefined) return this.#standardMs ?? 0
     const offsets = Array.from({ length: 12 }, (_, month) => offsetOf(format, JANUARY_MS + month * 30 * DAY_MS))
-    this.#standardMs = Math.min(...offsets)
+    this.#standardMs = minOf(offsets)
     return this.#standardMs
   }
 }

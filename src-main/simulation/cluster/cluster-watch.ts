@@ -9,6 +9,7 @@ import type { RaftLogStore } from '../../raft/log/raft-log-store'
 import type { RaftNodeObserver, RaftNodeOptions, RaftSettings } from '../../raft/node/raft-node-options'
 import type { StateMachine } from '../../raft/node/state-machine'
 import type { PeerMessage, PeerMessageHandler } from '../../raft/transport/peer-message'
+import { maxOf } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
 import { memberIdOf, nodeOfMember } from '../../shared/member-id'
 import { GroupWatch } from '../group-watch'
@@ -211,7 +212,7 @@ export class ClusterWatch {
       const members = new Set([...[...group.nodes].map(({ id }) => id), ...group.confState.voters])
       for (const id of members) {
         if (nodeOfMember(id) !== nodeId) continue
-        this.#lostIn.set(`${String(regionId)} ${String(id)}`, Math.max(0, ...terms))
+        this.#lostIn.set(`${String(regionId)} ${String(id)}`, maxOf(terms, 0))
         if (group.has(id)) watch.diskLost(id)
       }
     }

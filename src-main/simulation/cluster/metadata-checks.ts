@@ -4,7 +4,7 @@ import { memberIdOfPeer } from '../../shared/model/peer'
 import type { RegionEntry } from '../../shared/model/region'
 import { peerOn } from '../../shared/model/region'
 import { compareBytes } from '../../shared/bytes'
-import { groupBy } from '../../shared/collections'
+import { groupBy, maxOf } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
 import { nodeOfMember } from '../../shared/member-id'
 import { archivedJobs, counterOf, jobs, META_REGION_ID, regions, tables } from '../../coordinator/meta/meta-table'
@@ -142,7 +142,10 @@ export class MetadataChecks {
     if (missing !== undefined) return text('violations.notRunning', { ...named, node: nodeOfMember(missing) })
     if (this.#watch.leaderOf(regionId) === undefined) return text('violations.noLeader', named)
     const members = nodeIds.flatMap((id) => group?.node(id) ?? [])
-    const last = Math.max(0, ...members.map(({ applied }) => applied))
+    const last = maxOf(
+      members.map(({ applied }) => applied),
+      0,
+    )
     const late = members.find(({ applied }) => applied < last)
     if (late === undefined) return undefined
     return text('violations.lagging', { ...named, node: nodeOfMember(late.id), index: late.applied, last })

@@ -1,4 +1,5 @@
 import { clone, create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { pushAll } from '../../shared/collections'
 import { KeyedQueue } from '../../shared/queues'
 import { wallTimeText } from '../../shared/timestamp'
 import { RegionCmdType } from '../../rpc/generated/dingodb/coordinator_pb'
@@ -78,7 +79,10 @@ export class RegionChangeRecorder {
         known === undefined
           ? messageOf(RegionChangeRecordSchema, { regionId, jobId, jobType, jobContent: content, beginTime })
           : clone(RegionChangeRecordSchema, known)
-      next.timeline.push(...timeline.map((point) => create(RegionChangeRecord_TimePointSchema, point)))
+      pushAll(
+        next.timeline,
+        timeline.map((point) => create(RegionChangeRecord_TimePointSchema, point)),
+      )
       next.timeline.splice(0, Math.max(0, next.timeline.length - MAX_TIME_POINTS))
       const dropped = this.#history.add(regionId, key)
       await this.#storage.write([

@@ -1,5 +1,6 @@
 import { nodeAddress } from '../../rpc/node-address'
 import { regionEntryOf } from '../../rpc/messages/region'
+import { maxOf } from '../../shared/collections'
 import type { Region, RegionEntry } from '../../shared/model/region'
 import { peerOn } from '../../shared/model/region'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
@@ -68,7 +69,7 @@ async function areLedElsewhere(
     )
     // A leader may not have noticed yet that it has lost its majority. Without one, the replica could not be restored.
     const answers = positions.filter((position) => position !== undefined && position.lastIndex > 0)
-    const term = Math.max(...answers.map((position) => position?.term ?? 0))
+    const term = maxOf(answers.map((position) => position?.term ?? 0))
     const voters = peers.filter(({ role }) => role === 'voter').length
     return (
       answers.length * 2 > voters && answers.some((position) => position?.isLeader === true && position.term === term)

@@ -1,3 +1,4 @@
+import { maxOf } from '../../shared/collections'
 import { stageId, partStages } from '../../shared/trace-order'
 import { nameNodes } from '../../shared/words/name-nodes'
 import { english } from '../../shared/words/text'
@@ -12,7 +13,12 @@ import type { Trace } from './trace-store'
 export function toOtlp(trace: Trace, ordered: readonly StageEvent[], nameOf: (nodeId: number) => string): string {
   const traceId = hex(trace.traceId, 32)
   const rootId = hex('1', 16)
-  const endedAtMs = trace.endedAtMs ?? Math.max(trace.startedAtMs, ...ordered.map((event) => event.endedAtMs))
+  const endedAtMs =
+    trace.endedAtMs ??
+    maxOf(
+      ordered.map((event) => event.endedAtMs),
+      trace.startedAtMs,
+    )
   const root = {
     traceId,
     spanId: rootId,

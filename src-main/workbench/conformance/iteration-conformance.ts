@@ -168,7 +168,7 @@ export function describeIteration({ describe, open, test, expect }: ConformanceC
         for (const { key } of entries) keys.push(Buffer.from(key).toString())
       }
       for (let page = await iterator.nextPage(); page.length > 0; page = await iterator.nextPage()) {
-        add(...page)
+        for (const entry of page) add(entry)
         const single = await iterator.next()
         if (single !== undefined) add(single)
       }

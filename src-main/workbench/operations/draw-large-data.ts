@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import type { Random } from '../../env'
 import { keyOfNumber } from '../../raw-engines/operations/many-keys'
 import type { EngineOperation, OperationList, ReadPoint } from '../../raw-engines/operations/operation'
@@ -38,7 +39,7 @@ class ListBuilder {
   }
 
   add(...operations: readonly EngineOperation[]): void {
-    this.#operations.push(...operations)
+    pushAll(this.#operations, operations)
   }
 
   /** Writes new values of this length, or of the greatest length that the engine accepts. */

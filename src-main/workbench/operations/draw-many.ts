@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import type { Random } from '../../env'
 import { keyOfNumber } from '../../raw-engines/operations/many-keys'
 import type { ReadPoint, EngineOperation, OperationList } from '../../raw-engines/operations/operation'
@@ -66,7 +67,7 @@ export function drawMany(
   const key = () => {
     const known = keyOfNumber(random.integer(0, Math.ceil(written * 1.05)))
     // Just after it, and usually missing.
-    return random.chance(0.1) ? Uint8Array.of(...known, 0) : known
+    return random.chance(0.1) ? Uint8Array.from([...known, 0]) : known
   }
   const putLong = () => {
     const chosen = random.pick(longValues)
@@ -101,7 +102,7 @@ export function drawMany(
       () => {
         const [start, end] = [key(), key()].sort(Buffer.compare)
         // Half of all keys can be between them.
-        const nearEnd = random.chance(0.8) && start !== undefined ? Uint8Array.of(...start, 0x35) : end
+        const nearEnd = random.chance(0.8) && start !== undefined ? Uint8Array.from([...start, 0x35]) : end
         const range = { start, end: nearEnd }
         operations.push({ kind: 'write', changes: [{ kind: 'delete-range', columnFamily, range }], sync: false })
       },
@@ -145,10 +146,10 @@ export function drawMany(
     read()
   }
   const list = { columnFamilies: families.slice(1), operations }
-  operations.push(...scansOfAll(list))
+  pushAll(operations, scansOfAll(list))
   open.length = 0
   if (persistent) operations.push({ kind: 'reopen' })
   read()
-  operations.push(...scansOfAll(list))
+  pushAll(operations, scansOfAll(list))
   return list
 }

@@ -3,6 +3,7 @@ import type { RawEngineLimits } from '../../raw-engines/limits'
 import type { RawEngineSupport } from '../../raw-engines/raw-engine'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
 import { compareBytes } from '../../shared/bytes'
+import { pushAll } from '../../shared/collections'
 import type { KeyBounds } from '../../shared/model/key-range'
 import type { ReadPoint, EngineOperation, OperationList } from '../../raw-engines/operations/operation'
 
@@ -163,7 +164,7 @@ export function drawOperations(random: Random, { count, limits, mix, syncProbabi
     return (kinds.find(([, share]) => (rest -= share) < 0) ?? kinds[0])?.[0] ?? 'write'
   }
   const operations: EngineOperation[] = []
-  while (operations.length < count) operations.push(...draw(drawKind()))
+  while (operations.length < count) pushAll(operations, draw(drawKind()))
   return { columnFamilies: families.slice(1), operations }
 }
 

@@ -9,6 +9,7 @@ import type { Content } from './content'
 import { groupOf, groupsRead } from './draw-parallel'
 import type { Answer, EngineOperation } from '../../raw-engines/operations/operation'
 import { formatAnswer, bytesLiteral, formatOperation } from '../../raw-engines/operations/operation-text'
+import { pushAll } from '../../shared/collections'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
 
@@ -170,7 +171,7 @@ export function findLostWrite(calls: readonly Call[], lostAt: number, content: C
         return { title: text('engines.partOfBatch'), actual: formatAnswer(entries) }
       }
       found.set(group, candidates)
-      if (value !== null) anchors.push(...candidates)
+      if (value !== null) pushAll(anchors, candidates)
     }
   }
   for (const [group, candidates] of found) {

@@ -1,5 +1,6 @@
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
+import { maxOf, minOf } from '../../shared/collections'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
 import type { EngineSession } from '../operations/engine-session'
@@ -74,7 +75,7 @@ export async function findGrowth(
   for (const figure of figures) {
     const values = usages.map((usage) => usage[figure])
     const [before, after] = [values.slice(rounds / 3, (2 * rounds) / 3), values.slice((2 * rounds) / 3)]
-    const [least, now] = [Math.min(...before), Math.min(...after)]
+    const [least, now] = [minOf(before), minOf(after)]
     if (now - least < limits[figure]) continue
     if (!isCompacted && Math.min(dropsIn(before), dropsIn(after)) < LEAST_DROPS) {
       // It may free its space later.
@@ -98,7 +99,7 @@ export async function findGrowth(
 /** In the last rounds, it grew so little that it would never reach its limit. */
 function isSteady(values: readonly number[], figure: Figure): boolean {
   const half = LEAST_ROUNDS / 2
-  const growth = Math.max(...values.slice(half)) - Math.min(...values.slice(0, half))
+  const growth = maxOf(values.slice(half)) - minOf(values.slice(0, half))
   return values.length === LEAST_ROUNDS && growth < limits[figure] / 4
 }
 

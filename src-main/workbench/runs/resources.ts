@@ -252,7 +252,7 @@ function deletedKey(number: number): Uint8Array {
 }
 
 async function firstAfter(engine: RawEngine, key: Uint8Array): Promise<void> {
-  const entries = engine.iterate({ range: { start: Uint8Array.of(...key, 0xff, 0xff) }, limit: 1 })
+  const entries = engine.iterate({ range: { start: Uint8Array.from([...key, 0xff, 0xff]) }, limit: 1 })
   await entries.next()
   await entries.close()
 }

@@ -8,6 +8,7 @@ import type { KeyInput } from '../../../src-main/inspection/keyspace'
 import type { KeyView } from '../../../src-main/inspection/key-view'
 import type { TimedLocksView } from '../../../src-main/inspection/locks'
 import type { LockHolder } from '../../../src-main/inspection/locks'
+import { maxOf } from '../../../src-main/shared/collections'
 import { bytesToHex } from '../../../src-main/shared/hex'
 import { toApiError, useApiClient } from '../../services/api-client'
 import { useComparisonStore } from '../../services/comparison-store'
@@ -108,7 +109,7 @@ const missing = computed(() => {
 function expiryMs({ state, expiresAtMs, rows }: LockHolder): number | undefined {
   if (state === 'running') return expiresAtMs
   // Without the lock of the first row, those of the other rows are known.
-  const latest = expiresAtMs ?? Math.max(...rows.map((row) => row.expiresAtMs ?? Infinity))
+  const latest = expiresAtMs ?? maxOf(rows.map((row) => row.expiresAtMs ?? Infinity))
   return latest === Infinity ? undefined : latest
 }
 function expiry(holder: LockHolder): string {

@@ -2,6 +2,7 @@
 import { CodeXml, Copy, Link, Search } from '@lucide/vue'
 import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../src-main/shared/collections'
 import { onWebsite } from '../../services/commands/platform'
 import { runAction, runCommand } from '../../services/commands/run-command'
 import { useCopyLoaded } from '../../services/copy-loaded'
@@ -83,7 +84,7 @@ const playback = usePlayback({
 const { seek, onKey } = playback
 const timeView = useTimeView({
   run: () => lab.view?.runId,
-  whole: () => ({ from: branch.value?.firstEvent ?? 0, to: Math.max(...lab.branches.map((each) => each.lastEvent)) }),
+  whole: () => ({ from: branch.value?.firstEvent ?? 0, to: maxOf(lab.branches.map((each) => each.lastEvent)) }),
   event: () => event.value,
   chart: () =>
     lab.compared

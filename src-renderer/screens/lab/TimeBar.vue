@@ -2,6 +2,7 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../src-main/shared/collections'
 import { storeNumber } from '../../../src-main/shared/node-number'
 import { storeHue } from '../../ui/store-hue'
 import RequestRows from './requests/RequestRows.vue'
@@ -59,7 +60,12 @@ const area = useTemplateRef<HTMLElement>('area')
 const { width } = useElementSize(area)
 
 const first = computed(() => shown.firstEvent)
-const last = computed(() => Math.max(first.value + 1, ...branches.map(({ lastEvent }) => lastEvent)))
+const last = computed(() =>
+  maxOf(
+    branches.map(({ lastEvent }) => lastEvent),
+    first.value + 1,
+  ),
+)
 const axis = computed(() => timeAxis(view?.zoomed ?? { from: first.value, to: last.value }, width.value))
 const x = (at: number) => axis.value.x(at)
 const seekTo = (at: number) => emit('seek', Math.min(shown.lastEvent, at))

@@ -1,7 +1,7 @@
 import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import type { BranchRecording, LabBranch } from '../../../src-main/lab/lab-view'
-import { groupBy } from '../../../src-main/shared/collections'
+import { groupBy, minOf } from '../../../src-main/shared/collections'
 import { useLabStore } from '../../services/lab-store'
 import type { RunNews, TrackPart } from './run-picture'
 import { newsOf, placeAfter, RegionTimeline, trackOf } from './run-picture'
@@ -54,7 +54,10 @@ export function useComparison(shown: () => ShownBranch) {
     if (own.value === undefined || branch.value === undefined) return 0
     const both = [...lineOf(own.value), ...lineOf(branch.value)]
     const apart = both.filter((each) => both.filter(({ name }) => name === each.name).length === 1)
-    return Math.min(own.value.lastEvent, ...apart.map(({ fromEvent }) => fromEvent))
+    return minOf(
+      apart.map(({ fromEvent }) => fromEvent),
+      own.value.lastEvent,
+    )
   })
 
   const stage = useLabStage(() => ({

@@ -3,6 +3,7 @@ import { useIntervalFn } from '@vueuse/core'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
+import { maxOf, minOf } from '../../../src-main/shared/collections'
 import { LEAST_DIFFERENCE } from '../../../src-main/shared/scheduling'
 import { useApiClient } from '../../services/api-client'
 import { LatestRequest } from '../../services/latest-request'
@@ -23,7 +24,7 @@ const isWaiting = ref(false)
 /** Asking the coordinators is only worthwhile if leaders are spread unevenly. */
 const isUneven = computed(() => {
   const counts = (overview.overview?.stores ?? []).flatMap(({ answers, leaderCount }) => (answers ? leaderCount : []))
-  return isInView.value && Math.max(...counts) - Math.min(...counts) >= LEAST_DIFFERENCE
+  return isInView.value && maxOf(counts) - minOf(counts) >= LEAST_DIFFERENCE
 })
 
 function read(): void {

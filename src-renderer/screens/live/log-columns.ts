@@ -1,3 +1,4 @@
+import { maxOf } from '../../../src-main/shared/collections'
 import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
 import type { ShortEntry } from '../../../src-main/inspection/log-entry'
 import { hasData } from '../../services/entry-words'
@@ -35,7 +36,10 @@ export function logColumns(replicas: readonly ReplicaMoment[], room: number): re
   /** The middle of the last column with a number. */
   let numberAt = Infinity
   // A leader may have added one whose content it has not reported yet.
-  const newest = Math.max(0, ...replicas.flatMap((replica) => replica.entries.map(({ index }) => index)))
+  const newest = maxOf(
+    replicas.flatMap((replica) => replica.entries.map(({ index }) => index)),
+    0,
+  )
   for (let index = newest; index > 0; index -= 1) {
     const entries = replicas.flatMap((replica) => replica.entries.filter((entry) => entry.index === index))
     const entry = entries.find(hasData) ?? entries[0]

@@ -1,5 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../src-main/shared/collections'
 import type {
   ClusterNodeState,
   DelayedLink,
@@ -79,7 +80,12 @@ export function useStage(
   const leader = computed(() => leaderIn(scene()))
   /** A log that is longer than the leader's ends with entries that will be replaced. */
   const lastIndex = computed(
-    () => leader.value?.lastIndex ?? Math.max(0, ...replicas.value.map((replica) => replica.lastIndex)),
+    () =>
+      leader.value?.lastIndex ??
+      maxOf(
+        replicas.value.map((replica) => replica.lastIndex),
+        0,
+      ),
   )
   const voterIds = computed(
     () => scene().voterIds ?? scene().storeIds.filter((id) => hasVote(scene().replicas.get(id))),

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../src-main/shared/collections'
 import { storeNumber } from '../../../src-main/shared/node-number'
 import StoreMark from '../../ui/StoreMark.vue'
 import { shortText } from './figure-text'
@@ -25,7 +26,7 @@ const value = computed(() => {
     const latest = ofLine.slice(Math.max(0, at.value + 1 - count), at.value + 1).filter((each) => each !== undefined)
     return latest.length === 0 ? [] : latest.reduce((total, each) => total + each, 0) / latest.length
   })
-  const largest = values.length === 0 ? undefined : Math.max(...values)
+  const largest = values.length === 0 ? undefined : maxOf(values)
   return shortText(largest !== undefined && largest >= 10 ? Math.round(largest) : largest, figure.unit, locale.value)
 })
 </script>

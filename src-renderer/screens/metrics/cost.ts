@@ -1,3 +1,4 @@
+import { maxOf } from '../../../src-main/shared/collections'
 import type { MetricsSample } from '../../../src-main/inspection/metrics'
 import type { HistoryEvent, HistoryEventKind } from '../../../src-main/session/cluster-history'
 import { totalsOf } from './cluster-totals'
@@ -111,7 +112,7 @@ function leaderlessAfter(
   if (electedMs.size === 0) return undefined
   const ends = [...electedMs.values()]
   const isOver = !ends.includes(undefined)
-  const endMs = isOver ? Math.max(...ends.map((atMs) => atMs ?? toMs)) : toMs
+  const endMs = isOver ? maxOf(ends.map((atMs) => atMs ?? toMs)) : toMs
   return { fromMs: event.atMs, toMs: endMs, regionCount: electedMs.size, isOver }
 }
 

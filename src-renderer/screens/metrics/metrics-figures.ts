@@ -1,3 +1,4 @@
+import { maxOf } from '../../../src-main/shared/collections'
 import type { HostSample, MetricsSample, StoreSample } from '../../../src-main/inspection/metrics'
 import { storeHue } from '../../ui/store-hue'
 import { totalsOf } from './cluster-totals'
@@ -70,7 +71,7 @@ const DOTTED = [2, 3]
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0)
 function largest(values: ReadonlyArray<number | undefined>): number | undefined {
   const known = values.filter((value) => value !== undefined)
-  return known.length === 0 ? undefined : Math.max(...known)
+  return known.length === 0 ? undefined : maxOf(known)
 }
 
 function perStore(

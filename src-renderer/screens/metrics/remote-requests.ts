@@ -1,3 +1,4 @@
+import { maxOf } from '../../../src-main/shared/collections'
 import type { MetricsSample } from '../../../src-main/inspection/metrics'
 import type { ClusterOverview } from '../../../src-main/inspection/overview'
 import type { NodeRequests } from '../../../src-main/inspection/brpc-metrics'
@@ -46,7 +47,11 @@ export function requestTotals({ stores }: MetricsSample): RequestTotals | undefi
   return {
     perSecond: methods.reduce((sum, { perSecond }) => sum + perSecond, 0),
     errorsPerSecond: methods.reduce((sum, { errorsPerSecond }) => sum + errorsPerSecond, 0),
-    slowestMs: Math.max(0, ...methods.map(({ p99Ms = 0 }) => p99Ms)) || undefined,
+    slowestMs:
+      maxOf(
+        methods.map(({ p99Ms = 0 }) => p99Ms),
+        0,
+      ) || undefined,
   }
 }
 

@@ -2,6 +2,7 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../src-main/shared/collections'
 import type { HourEvent, LastHour } from '../../../src-main/shared/last-hour'
 import { byWeight, HOUR_MS, isChangeFinding, isFailure } from '../../../src-main/shared/last-hour'
 import { useLastHourStore } from '../../services/last-hour-store'
@@ -64,7 +65,15 @@ function markOf(row: HourRow) {
 function laneOf(belongs: (event: HourEvent) => boolean, mostLines: number) {
   const all = rows.value.filter(({ event }) => belongs(event)).map(markOf)
   const marks = inLines(all, mostLines, (one, other) => byWeight(one.event, other.event))
-  return { marks, height: `${Math.max(1, ...marks.map(({ line }) => line + 1)) * LINE_PX}px` }
+  return {
+    marks,
+    height: `${
+      maxOf(
+        marks.map(({ line }) => line + 1),
+        1,
+      ) * LINE_PX
+    }px`,
+  }
 }
 
 const failures = computed(() => laneOf(isFailure, FAILURE_LINES))

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import { maxOf } from '../../../src-main/shared/collections'
 import type { StoreView } from '../../../src-main/inspection/overview'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
 import { FULL_DISK } from '../../services/node-problems'
@@ -16,7 +17,12 @@ const NODE_KINDS: Readonly<Record<string, string>> = { NODE_TYPE_INDEX: 'index',
 const { t, locale } = useI18n()
 const router = useRouter()
 const heartbeatAge = useHeartbeatAge()
-const mostLeaders = computed(() => Math.max(1, ...stores.map(({ leaderCount }) => leaderCount)))
+const mostLeaders = computed(() =>
+  maxOf(
+    stores.map(({ leaderCount }) => leaderCount),
+    1,
+  ),
+)
 const rows = computed(() =>
   stores.map((store) => {
     const { freeBytes, totalBytes, leaderCount, heartbeatAgeMs } = store

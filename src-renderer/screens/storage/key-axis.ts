@@ -95,7 +95,7 @@ export function tableStarts(segments: readonly KeySegment[], storeId: number): r
     const partition = startKey.bytes.subarray(0, PARTITION_BYTES)
     tables.push({
       name: tableName,
-      start: Uint8Array.of(...partition.subarray(0, 8), MARKER, ...partition.subarray(8)),
+      start: Uint8Array.from([...partition.subarray(0, 8), MARKER, ...partition.subarray(8)]),
     })
   }
   return tables

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../src-main/shared/collections'
 import type { EngineChoice, SpeedChoice, SpeedView } from '../../../src-main/session/workbench/workbench-view'
 import ActionButton from '../../ui/ActionButton.vue'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
@@ -58,7 +59,10 @@ const titleOf = (row: string) => {
 }
 const reference = computed(() => engineName(speed.engines.at(-1) ?? ''))
 const waitedShare = computed(() =>
-  Math.max(0, ...speed.workloads.flatMap(({ figures }) => figures.map((figure) => figure?.waitedShare ?? 0))),
+  maxOf(
+    speed.workloads.flatMap(({ figures }) => figures.map((figure) => figure?.waitedShare ?? 0)),
+    0,
+  ),
 )
 
 const title = computed(() => {

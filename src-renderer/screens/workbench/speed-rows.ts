@@ -1,3 +1,4 @@
+import { maxOf } from '../../../src-main/shared/collections'
 import type { SpeedView } from '../../../src-main/session/workbench/workbench-view'
 import { formatCount, formatDurationMs, formatFigure } from '../../ui/format'
 
@@ -51,7 +52,10 @@ export function speedRows(workloads: Workloads, measure: SpeedMeasure, locale: s
   ]
   const all = [...rows, ...(files ?? [])]
   const ratios = all.flatMap(({ cells }) => cells.map((cell) => cell?.ratio ?? 1))
-  const most = Math.max(2, ...ratios.map((ratio) => Math.max(ratio, 1 / ratio)))
+  const most = maxOf(
+    ratios.map((ratio) => Math.max(ratio, 1 / ratio)),
+    2,
+  )
   return all.map((row) => ({ ...row, most }))
 }
 

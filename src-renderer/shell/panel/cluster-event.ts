@@ -1,3 +1,4 @@
+import { pushAll } from '../../../src-main/shared/collections'
 import type { ClusterOverview } from '../../../src-main/inspection/overview'
 import type { RegionTile } from '../../../src-main/inspection/region-row'
 import type { ClusterNodeState } from '../../../src-main/cluster/cluster-events'
@@ -65,8 +66,8 @@ export function sessionEvents(before: SessionView | undefined, now: SessionView)
       event({ kind: 'node', name, state }, entity, state === 'failed' ? 'alarm' : isWanted ? 'person' : 'plain'),
     )
   }
-  events.push(...linkEvents(isOtherCluster ? undefined : before, now))
-  events.push(...diskEvents(isOtherCluster ? [] : before.slowDisks, now.slowDisks))
+  pushAll(events, linkEvents(isOtherCluster ? undefined : before, now))
+  pushAll(events, diskEvents(isOtherCluster ? [] : before.slowDisks, now.slowDisks))
   const lastWarning = before.warnings.at(-1)?.atMs ?? -1
   for (const { atMs, warning } of isOtherCluster ? [] : now.warnings) {
     if (atMs > lastWarning) events.push(event({ kind: 'warning', message: warning.message }))
@@ -149,7 +150,7 @@ function regionEvents(before: ClusterOverview, now: ClusterOverview): readonly P
   const tilesBefore = new Map(before.tiles.map((tile) => [tile.regionId, tile]))
   const events: PanelEvent[] = []
   for (const tile of now.tiles) {
-    events.push(...tileEvents(tilesBefore.get(tile.regionId), tile))
+    pushAll(events, tileEvents(tilesBefore.get(tile.regionId), tile))
     tilesBefore.delete(tile.regionId)
   }
   for (const { regionId } of tilesBefore.values())

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
+import { maxOf } from '../../../src-main/shared/collections'
 import { useMetricsStore } from '../../services/metrics-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
@@ -29,7 +30,7 @@ export const useClusterLogStore = defineStore('clusterLog', () => {
       metrics.samples.at(-1)?.atMs,
       session.view?.warnings.at(-1)?.atMs,
     ].filter((time) => time !== undefined)
-    return known.length === 0 ? undefined : Math.max(...known)
+    return known.length === 0 ? undefined : maxOf(known)
   }
 
   function add(happened: readonly PanelEvent[]): void {

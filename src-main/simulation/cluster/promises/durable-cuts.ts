@@ -2,6 +2,7 @@ import type { RawEngine } from '../../../raw-engines/raw-engine'
 import type { NodeId } from '../../../raft/core/model/node-id'
 import type { RaftNodeOptions } from '../../../raft/node/raft-node-options'
 import type { StateMachine } from '../../../raft/node/state-machine'
+import { maxOf } from '../../../shared/collections'
 import { text } from '../../../shared/words/text'
 import type { ReportPromise } from './promise-checks'
 import { whenDone } from './promise-checks'
@@ -53,6 +54,9 @@ export class DurableCuts {
   /** @returns its index; 0 if there is none */
   #newestSnapshot(directory: string): number {
     const names = this.#durableNames(directory)
-    return Math.max(0, ...names.map((name) => Number(SNAPSHOT_NAME.exec(name)?.[1] ?? 0)))
+    return maxOf(
+      names.map((name) => Number(SNAPSHOT_NAME.exec(name)?.[1] ?? 0)),
+      0,
+    )
   }
 }

@@ -32,7 +32,8 @@ function move(index: number, by: -1 | 1): void {
   const other = index + by
   const [row, neighbour] = [columns.value[index], columns.value[other]]
   if (row === undefined || neighbour === undefined) return
-  columns.value.splice(Math.min(index, other), 2, ...(by < 0 ? [row, neighbour] : [neighbour, row]))
+  columns.value[index] = neighbour
+  columns.value[other] = row
   void focusRow(other)
 }
 

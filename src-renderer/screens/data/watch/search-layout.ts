@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../../../src-main/shared/collections'
 import type { DrawnVector, RecordedSearch } from '../../../../src-main/shared/model/watched-search'
 import type { DistanceScale } from './distance-scale'
 import { distanceScale } from './distance-scale'
@@ -38,7 +39,7 @@ export const pixelsBetween = (a: PicturePoint, b: PicturePoint): number =>
 /** The first item with the lowest cost. */
 export function cheapestOf<Item>(items: readonly Item[], costOf: (item: Item) => number): Item | undefined {
   const costs = items.map(costOf)
-  return items[costs.indexOf(Math.min(...costs))]
+  return items[costs.indexOf(minOf(costs))]
 }
 
 /** The largest picture that fits. `unit` is the radius of the first ring. */
@@ -47,7 +48,7 @@ function fitInto({ drawn }: RecordedSearch, scale: DistanceScale, turn: number, 
   const points = polar.map(({ vector, radius }) => around({ x: 0, y: 0 }, radius, vector.angle + turn))
   const extent = (axis: 'x' | 'y', size: number) => {
     const all = [-scale.rings.length, scale.rings.length, ...points.map((point) => point[axis])]
-    const [low, high] = [Math.min(...all), Math.max(...all)]
+    const [low, high] = [minOf(all), maxOf(all)]
     return { middle: (low + high) / 2, unit: Math.max(1, size - 2 * MARGIN) / (high - low) }
   }
   const [across, down] = [extent('x', width), extent('y', height)]

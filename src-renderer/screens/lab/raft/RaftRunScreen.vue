@@ -4,6 +4,7 @@ import { useMediaQuery } from '@vueuse/core'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import { maxOf } from '../../../../src-main/shared/collections'
 import { onWebsite } from '../../../services/commands/platform'
 import { runAction, runCommand } from '../../../services/commands/run-command'
 import { useCopyLoaded } from '../../../services/copy-loaded'
@@ -65,7 +66,13 @@ const menus = useRaftMenu(() => (isOpening.value = true))
 const timeBar = useRaftTimeBar()
 const timeView = useTimeView({
   run: () => raft.opened,
-  whole: () => ({ from: 0, to: Math.max(0, ...raft.branches.map((each) => lastPosition(each.recording))) }),
+  whole: () => ({
+    from: 0,
+    to: maxOf(
+      raft.branches.map((each) => lastPosition(each.recording)),
+      0,
+    ),
+  }),
   event: () => raft.position,
   chart: () => raft.branch && raftChart(raft.branch),
   seek: playback.seek,

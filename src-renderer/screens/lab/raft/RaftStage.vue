@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RaftRecording, RecordedRaftNode } from '../../../../src-main/own-raft/raft-recording'
+import { maxOf } from '../../../../src-main/shared/collections'
 import { messageVerdict } from '../../../../src-main/shared/message-verdict'
 import { storeNumber } from '../../../../src-main/shared/node-number'
 import { textWords } from '../../../services/text-words'
@@ -41,7 +42,12 @@ const nameOf = (storeId: number) => recording.names[storeNumber(storeId) - 1] ??
 const hasMany = computed(() => recording.names.length > 3)
 const nodes = computed(() => recording.moments[position]?.nodes ?? [])
 const showOf = (storeId: number) => nodes.value[storeNumber(storeId) - 1]?.show ?? {}
-const longest = computed(() => Math.max(0, ...nodes.value.map(({ show }) => show.log?.length ?? 0)))
+const longest = computed(() =>
+  maxOf(
+    nodes.value.map(({ show }) => show.log?.length ?? 0),
+    0,
+  ),
+)
 /** In the whole run, so that the cards keep their size. */
 const hasEntries = computed(() => hasLogEntries(recording))
 

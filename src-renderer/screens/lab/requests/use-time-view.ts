@@ -1,5 +1,6 @@
 import { useMediaQuery } from '@vueuse/core'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
+import { minOf } from '../../../../src-main/shared/collections'
 import type { EventSpan } from '../time-axis'
 import type { RequestChart } from './request-chart'
 
@@ -59,7 +60,7 @@ export function useTimeView({ run, whole, event, seek, ...source }: TimeViewSour
     zoomOut: () => show(event(), (lengthOf(span.value) + 1) * ZOOM_STEP),
     showWrong(): void {
       if (wrong.value === undefined) return
-      const from = Math.min(...marked.value.map((bar) => bar.from))
+      const from = minOf(marked.value.map((bar) => bar.from))
       const { to, moment } = wrong.value
       show((from + to) / 2, (to - from) * (1 + 2 * MARGIN))
       wantsRows.value ||= undefined

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../../src-main/shared/collections'
 import type { HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
 import { formatTime } from '../../../ui/format'
 import type { HeatLayout } from './heat-layout'
@@ -27,7 +28,7 @@ const inKeyOrder = computed(() => {
       sum += layout.value(row, column) * (toMs - fromMs)
       knownMs += toMs - fromMs
     }
-    const most = Math.max(-1, ...values)
+    const most = maxOf(values, -1)
     const spot = spotOfCell(map, row, values.lastIndexOf(most))
     return {
       start,

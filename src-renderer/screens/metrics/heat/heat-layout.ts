@@ -1,3 +1,4 @@
+import { maxOf } from '../../../../src-main/shared/collections'
 import type { HeatKeys, HeatMap, HeatMark, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
 
 /** A short recording is stretched over the whole width, but the axis spans at least this long. */
@@ -106,13 +107,13 @@ export class HeatLayout {
     const { rows, columns, cells, most } = this.map
     if (column === undefined) return Math.max(0, Math.floor(cells.indexOf(most) / Math.max(1, columns.length)))
     const values = rows.map((_row, row) => this.value(row, column))
-    return Math.max(0, values.indexOf(Math.max(...values)))
+    return Math.max(0, values.indexOf(maxOf(values)))
   }
 
   /** Where the last of the busy cells of a row ends. The largest cell would jump around under a steady load. */
   busyUntil(row: number): number {
     const values = this.map.columns.map((_column, column) => this.value(row, column))
-    const least = Math.max(...values) / 2
+    const least = maxOf(values) / 2
     return this.x(this.map.columns.findLast((_column, column) => this.value(row, column) >= least)?.toMs ?? 0)
   }
 

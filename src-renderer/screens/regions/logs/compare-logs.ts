@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../../../src-main/shared/collections'
 import type { RaftLogEntryView } from '../../../../src-main/inspection/raft-log'
 
 /** A replica as it last answered. */
@@ -62,7 +63,10 @@ export function compareLogs(replicas: readonly ReplicaWithLog[], entryAt: FindEn
   const answering = replicas.filter(({ silentSinceMs }) => silentSinceMs === undefined)
   // A leader that was cut off may not know of its successor.
   const leader = answering.filter(({ role }) => role === 'leader').sort((one, other) => other.term - one.term)[0]
-  const committedIndex = Math.max(0, ...replicas.map((replica) => replica.committedIndex))
+  const committedIndex = maxOf(
+    replicas.map((replica) => replica.committedIndex),
+    0,
+  )
   const reference = leader ?? replicas.find((replica) => replica.committedIndex === committedIndex)
 
   function stateOf(replica: ReplicaWithLog, index: number): EntryState {
@@ -106,11 +110,11 @@ export function compareLogs(replicas: readonly ReplicaWithLog[], entryAt: FindEn
 export function indexesOf(replicas: readonly ReplicaWithLog[]): IndexRange | undefined {
   const filled = replicas.filter(({ firstIndex, lastIndex }) => lastIndex >= Math.max(1, firstIndex))
   if (filled.length === 0) return undefined
-  const first = Math.max(1, Math.min(...filled.map(({ firstIndex }) => firstIndex)))
+  const first = Math.max(1, minOf(filled.map(({ firstIndex }) => firstIndex)))
   // The log of a new region begins with entry 2.
   return {
     first: first > 2 ? Math.max(1, first - SNAPSHOT_COLUMNS) : first,
-    last: Math.max(...filled.map(({ lastIndex }) => lastIndex)),
+    last: maxOf(filled.map(({ lastIndex }) => lastIndex)),
   }
 }
 

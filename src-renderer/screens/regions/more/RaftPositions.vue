@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../../src-main/shared/collections'
 import type { RegionDetail, ReplicaView } from '../../../../src-main/inspection/region-detail'
 import type { FollowerView, ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
 import EntityChip from '../../../services/EntityChip.vue'
@@ -28,7 +29,12 @@ const leaders = computed(() =>
     .map(({ storeId, raft }) => ({ storeId, raft, followers: raft.followers.filter(isOnKnownStore) }))
     .filter(({ followers }) => followers.length > 0),
 )
-const newestTerm = computed(() => Math.max(0, ...answering.value.map(({ raft }) => raft.term)))
+const newestTerm = computed(() =>
+  maxOf(
+    answering.value.map(({ raft }) => raft.term),
+    0,
+  ),
+)
 const count = (number: number) => formatCount(number, locale.value)
 const behind = ({ nextIndex }: FollowerView, { lastIndex }: ReplicaRaft) => Math.max(0, lastIndex + 1 - nextIndex)
 </script>

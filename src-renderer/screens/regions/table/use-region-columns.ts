@@ -1,6 +1,7 @@
 import { computed, toValue } from 'vue'
 import type { ComputedRef, MaybeRefOrGetter } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../../src-main/shared/collections'
 import type { RegionRow } from '../../../../src-main/inspection/region-row'
 import { useIndexWords } from '../../../services/index-words'
 import { useOverviewStore } from '../../../services/overview-store'
@@ -47,7 +48,10 @@ export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<
 
   /** The width in px that the names of three replicas need. */
   const replicasWidth = computed(() => {
-    const longest = Math.max(0, ...(overview.overview?.stores ?? []).map(({ name }) => name.length))
+    const longest = maxOf(
+      (overview.overview?.stores ?? []).map(({ name }) => name.length),
+      0,
+    )
     return 3 * (CHARACTER_PX * longest + 14) + 16
   })
 
