@@ -22,7 +22,7 @@ import { remoteAccesses } from '../rpc/node-access'
 import type { Command, CommandWorld } from './command'
 import { exitStatus, errorLine, jsonLine } from './command'
 import { DEFAULT_COORDINATORS } from './connection'
-import { rawEngineFrom } from './engine-option'
+import { rawEngineFrom, refuseUnusedSettings } from './engine-option'
 import { refused } from './options'
 
 /** In the working directory. */
@@ -108,7 +108,12 @@ WORKSPACE_GONE.`,
     const coordinators = options.wholeNumber('coordinators', 1, 5)
     const stores = options.wholeNumber('stores', 1, 9)
     const keepVersions = options.text('keep-versions')
-    const engine = options.text('engine')
+    const engineText = options.text('engine')
+    const engine = engineText === undefined ? undefined : rawEngineFrom(engineText, options.texts('set'))
+    refuseUnusedSettings(options, [engine])
+    const isolation = options.choice('isolation', nodeIsolations)
+    if (options.flag('threads') && (isolation ?? 'worker') !== 'worker')
+      throw refused('--threads needs --isolation worker')
     const record = options.text('record')
     const hidesValues = options.flag('hide-values')
     const basePort = options.wholeNumber('base-port', 0, GREATEST_BASE_PORT)
@@ -122,8 +127,8 @@ WORKSPACE_GONE.`,
         ...(coordinators === undefined ? {} : { coordinators }),
         ...(stores === undefined ? {} : { stores }),
       },
-      engine: engine === undefined ? undefined : rawEngineFrom(engine, options.texts('set')),
-      isolation: options.choice('isolation', nodeIsolations),
+      engine,
+      isolation,
       threads: options.wholeNumber('threads', 1, MOST_THREADS),
       basePort,
       host: options.text('host'),

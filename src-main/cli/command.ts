@@ -1,3 +1,4 @@
+import { jsonText } from '../shared/exact-json'
 import type { ErrorDetail } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Clock, RemoteAccess } from '../env'
@@ -113,9 +114,8 @@ export const COMPLETE = '__complete'
 /** Commands collect this much text before they write it, because one write per row is slow. */
 export const WRITE_CHARACTERS = 64 * 1024
 
-/** 64-bit integers become strings, because many parsers lose their digits. */
-export const jsonLine = (value: unknown): string =>
-  `${JSON.stringify(value, (_name, each: unknown) => (typeof each === 'bigint' ? String(each) : each))}\n`
+/** Returns a line of JSON, in which 64-bit integers and numbers that are not finite are strings. */
+export const jsonLine = (value: unknown): string => `${jsonText(value)}\n`
 
 /** Prints a result as text, or as JSON with `--json`. @returns the exit status */
 export async function printResult(

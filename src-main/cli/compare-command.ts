@@ -8,7 +8,7 @@ import { compareCluster } from '../inspection/compare-cluster'
 import type { Command, CommandWorld } from './command'
 import { exitStatus, printResult } from './command'
 import { withClient } from './connection'
-import { clusterOptions, refused } from './options'
+import { clusterOptions } from './options'
 import { noteLeftOut } from './read-regions'
 import { readRegionId } from './region-commands'
 import { textTable } from './shapes'
@@ -40,7 +40,7 @@ do about them. The exit status is 5 if there are differences, or if a store does
       text: options.text('table') ?? '',
       storeId: options.wholeNumber('store', 1, Number.MAX_SAFE_INTEGER),
     }
-    if (options.flag('csv') && options.flag('json')) throw refused('--csv cannot be combined with --json')
+    options.refuseTogether('csv', ['json'])
     return withClient(world, options, 'reads', async (_client, { reader }) => {
       const comparison = await compareRegions(world, reader, regionId)
       noteLeftOut(world.output, comparison.regionsLeftOut)

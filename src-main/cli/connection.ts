@@ -74,6 +74,7 @@ async function runWithClient<Result>(
   needsOneTable: boolean,
   ...[world, options, access, step]: ClientUse<Result>
 ): Promise<Result> {
+  options.refuseTogether('saved', ['coordinators', 'connection', 'ssh', 'address'])
   const name = options.text('connection')
   const saved = name === undefined ? undefined : await savedConnection(world, options, name)
   const sshHost = options.text('ssh') ?? saved?.sshHost

@@ -32,6 +32,13 @@ export function rawEngineFrom(text: string, settings: readonly string[]): RawEng
   return { ...userEngineFrom(text), settings: settingsFrom(settings) }
 }
 
+/** Refuses `--set` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */
+export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyArray<RawEngineSpec | undefined>): void {
+  if (options.flag('set') && !engines.some((engine) => typeof engine === 'object')) {
+    throw refused('--set needs an engine of your own', 'Omit it, or name an engine such as ./my-engine.mjs')
+  }
+}
+
 /** @throws SandboxError INVALID_ARGUMENT */
 function settingsFrom(settings: readonly string[]): Readonly<Record<string, string>> {
   const pairs = settings.map((setting) => {

@@ -13,7 +13,7 @@ import { exitStatus, jsonLine } from './command'
 import { withTable } from './connection'
 import { findTable, vectorTableOption } from './find-table'
 import type { Option, ParsedOptions } from './options'
-import { clusterOptions, writingOptions } from './options'
+import { clusterOptions, refused, writingOptions } from './options'
 import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { isRaw, readKeys, readPair, readRowArgument } from './row-arguments'
 import type { NamedCells } from './table-rows'
@@ -100,6 +100,8 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
     ...clusterOptions,
   ],
   async run(options, world) {
+    const file = options.text('output')
+    if (file === '-' && options.flag('json')) throw refused('--output - cannot be combined with --json')
     const keysOf = await readKeys(options, world)
     return withTable(world, options, 'reads', async (client, { tables }) => {
       const vectors = await vectorTableToRead(tables, options.text('table'), 'printed', options, world)
@@ -115,12 +117,11 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
       )
       const found = value !== undefined
       const row = found && words.table && !isRaw(options) ? shownRow(words.table, storeKey, value) : undefined
-      const file = options.text('output')
       if (found && file !== undefined) {
         if (file === '-') await world.output.write(value)
         else await world.writeFile(file, value)
       }
-      if (options.flag('json') && file !== '-') {
+      if (options.flag('json')) {
         const content = row === undefined ? { value: bytesJson(value ?? noBytes) } : { row: rowJson(row) }
         const shown = found && file === undefined ? content : {}
         await world.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(storeKey), found, ...shown }))

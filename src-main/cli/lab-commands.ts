@@ -47,7 +47,7 @@ const runCommand: Command = {
       ...limitsOf(options, world),
       ...(options.flag('trace') && { print: (line) => lines.push(line) }),
     })
-    if (lines.length > 0) await world.output.write(`${lines.join('\n')}\n`)
+    if (lines.length > 0 && !options.flag('json')) await world.output.write(`${lines.join('\n')}\n`)
     const { violation, differsBetween, ignored } = report
     for (const line of ignored) world.output.note(line)
     if (violation === undefined && !run.actions.some(({ action }) => action.form === 'finish')) {
@@ -57,7 +57,7 @@ const runCommand: Command = {
     await printResult(
       world,
       options,
-      { ...shape(report), differsBetween: differsBetween ?? null },
+      { ...shape(report), differsBetween: differsBetween ?? null, trace: options.flag('trace') ? lines : undefined },
       () =>
         [summary(report), ...differenceText(report), ...violationText(report)].join('\n') +
         (violation === undefined && differsBetween === undefined ? '\nNo check failed.' : ''),
@@ -107,6 +107,7 @@ const searchCommand: Command = {
     if (found !== undefined) {
       const { seed, result, run } = found
       for (const line of [`Seed ${seed}: ${summary(result)}`, ...violationText(result)]) world.output.note(line)
+      if (options.flag('details')) for (const line of coverageLines(coverage)) world.output.note(line)
       await world.output.write(options.flag('json') ? jsonLine({ seed, ...shape(result), run }) : run)
       return exitStatus.failed
     }

@@ -138,6 +138,12 @@ export class ParsedOptions {
     return number
   }
 
+  /** Refuses other options that would have no effect beside this one. @throws SandboxError INVALID_ARGUMENT */
+  refuseTogether(name: string, others: readonly string[]): void {
+    const other = others.find((each) => this.flag(each))
+    if (this.flag(name) && other !== undefined) throw refused(`--${name} cannot be combined with --${other}`)
+  }
+
   /** @throws SandboxError INVALID_ARGUMENT if their number is wrong */
   expectWords(...names: readonly string[]): readonly string[] {
     const missing = names[this.words.length]

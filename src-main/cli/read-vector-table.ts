@@ -30,9 +30,13 @@ export async function vectorTableToRead(
   options: ParsedOptions,
   { signal, output }: CommandWorld,
 ): Promise<VectorTable | undefined> {
-  if (name === undefined) return undefined
-  const search = [reader, name, options.text('schema'), signal] as const
-  const table = (await findVectorTable(...search)) ?? (await findSqlVectors(...search))
+  const find = async (wanted: string) => {
+    const search = [reader, wanted, options.text('schema'), signal] as const
+    return (await findVectorTable(...search)) ?? (await findSqlVectors(...search))
+  }
+  const table = name === undefined ? undefined : await find(name)
+  if (table === undefined && options.flag('scalars'))
+    throw refused('--scalars needs a vector table', 'See "table list"')
   if (table === undefined || scalars === 'unused') return table
   if (neverExpires(table) || isSandboxVersion(await reader.client().inspection.versionTag({ signal }))) {
     return { ...table, withTableData: true }

@@ -39,6 +39,7 @@ Clients keep working. With --table, KEY is a key of that table, as for "get"; in
     ...writingOptions,
   ],
   async run(options, world) {
+    options.refuseTogether('middle', ['table', 'schema', 'hex'])
     const middle = options.text('middle')
     const regionId = middle === undefined ? undefined : parseRegionId(middle)
     if (regionId !== undefined && options.words.length > 0) throw refused('Give either KEY or --middle, not both')

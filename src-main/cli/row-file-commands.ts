@@ -40,7 +40,11 @@ Vectors are exported as JSON lines.`,
   async run(options, world) {
     const [name = ''] = options.expectWords('NAME')
     const path = options.text('output')
-    const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? 'csv'
+    const printsJson = path === undefined && options.flag('json')
+    const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
+    if (printsJson && format !== 'json') {
+      throw refused(`--format ${format} cannot be combined with --json`, 'Omit one of them, or add --output FILE')
+    }
     return withClient(world, options, 'reads', async (client, { reader }) => {
       const vectors = await vectorTableToRead(reader, name, 'needed', options, world)
       if (vectors !== undefined) return exportVectors(client, vectors, options, world)

@@ -47,6 +47,8 @@ In a vector table, START and END are ids.`,
   ],
   async run(options, world) {
     const { output, signal } = world
+    options.refuseTogether('count', ['keys'])
+    options.refuseTogether('scalars', ['keys', 'count'])
     const limit = options.wholeNumber('limit', 0, Number.MAX_SAFE_INTEGER) ?? Infinity
     return withTable(world, options, 'reads', async (client, { tables }) => {
       const scalars = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'

@@ -1,3 +1,4 @@
+import { jsonText } from '../shared/exact-json'
 import type { ScalarCells, VectorRow } from '../shared/model/vector-row'
 import { WATCH_LIMITS } from '../shared/model/watched-search'
 import { parseScalarWord, parseVectorId, parseVectorValues, scalarCellsJson } from '../shared/row-files/vector-json'
@@ -45,8 +46,8 @@ export const searchCommand: Command = {
     const likeId = like === undefined ? undefined : parseVectorId(like)
     const words = list === '-' ? new TextDecoder().decode(await world.readStandardInput()) : (list ?? '')
     const explains = options.flag('explain')
-    const clash = ['exact', 'where', 'time'].find((option) => options.flag(option))
-    if (explains && clash !== undefined) throw refused(`--explain cannot be combined with --${clash}`)
+    options.refuseTogether('explain', ['exact', 'where', 'time'])
+    options.refuseTogether('exact', ['ef'])
     const limit = options.wholeNumber('limit', 1, explains ? WATCH_LIMITS.count : MOST_NEAREST - 1) ?? 10
     const efSearch = options.wholeNumber('ef', 1, 1_024)
     if (efSearch !== undefined && options.flag('connection')) throw refused('--ef cannot be combined with --connection')
@@ -80,11 +81,13 @@ export const searchCommand: Command = {
         }),
       )
       const rows = found.map(
-        ({ id, distance, scalars }) =>
-          [String(id), JSON.stringify(shortFloat(distance)), scalarCellsJson(scalars)] as const,
+        ({ id, distance, scalars }) => [String(id), String(shortFloat(distance)), scalarCellsJson(scalars)] as const,
       )
       if (options.flag('json')) {
-        const results = rows.map(([id, distance, cells]) => `{"id":"${id}","distance":${distance},"scalars":${cells}}`)
+        const results = found.map(
+          ({ id, distance, scalars }) =>
+            `{"id":"${String(id)}","distance":${jsonText(shortFloat(distance))},"scalars":${scalarCellsJson(scalars)}}`,
+        )
         await output.write(`{"results":[${results.join()}]}\n`)
       } else if (rows.length === 0) output.note('No vector was found.')
       else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows)}\n`)

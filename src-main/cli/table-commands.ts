@@ -255,6 +255,7 @@ function readDescription(name: string, options: ParsedOptions, output: Output) {
   const splitAt = options.texts('split-at')
   const count = options.wholeNumber('partitions', 1, 1_024)
   if (splitAt.length > 0 && count !== undefined) throw refused('--split-at cannot be combined with --partitions')
+  if (splitAt.length === 0 && options.flag('hex')) throw refused('--hex needs --split-at')
   const columns = readColumns(options)
   const keyColumns = options.text('key')?.split(',')
   expectNoneTwice('--key', keyColumns ?? [])

@@ -33,9 +33,7 @@ export async function requestTimer(
   const stopwatch = new Stopwatch(client.clock)
   const print = async () => {
     const { times } = stopwatch
-    // With "--output -", standard output has only the bytes of the value.
-    if (options.flag('json') && options.text('output') !== '-')
-      await output.write(jsonLine({ times: timesJson(times) }))
+    if (options.flag('json')) await output.write(jsonLine({ times: timesJson(times) }))
     else for (const line of timeLines(times)) output.note(line)
   }
   const run: RequestTimer['run'] = async (request) => {

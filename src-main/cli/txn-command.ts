@@ -1,7 +1,11 @@
 import type { ClusterClient } from '../client/cluster-client'
 import type { Transaction } from '../client/transactions/transaction'
 import { Budget } from '../shared/budget'
+import type { KeyValue } from '../shared/bytes'
 import { noBytes } from '../shared/bytes'
+import { jsonText } from '../shared/exact-json'
+import { bytesToHex } from '../shared/hex'
+import { bytesJson } from '../shared/row-files/row-json'
 import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
 import type { Statement } from '../shared/statements'
@@ -9,7 +13,7 @@ import { parseStatement } from '../shared/statements'
 import type { KeyWords } from './byte-arguments'
 import { bytesOf, hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command, CommandWorld } from './command'
-import { errorLine, exitStatus } from './command'
+import { errorLine, exitStatus, jsonLine } from './command'
 import { withTable } from './connection'
 import type { ParsedOptions } from './options'
 import { refused, writingOptions } from './options'
@@ -31,6 +35,11 @@ const forms = [
 ] as const
 type TransactionStatement = Statement<(typeof forms)[number]>
 
+type StatementResult =
+  | { readonly key: Uint8Array; readonly value: Uint8Array | undefined }
+  | { readonly rows: readonly KeyValue[] }
+  | { readonly outcome: 'committed' | 'rolled back' }
+
 /** Of a scan, which is printed only when it is complete. */
 const MOST_ROWS = 500_000
 
@@ -44,6 +53,7 @@ const help = `Reads lines from FILE, or from standard input:
 To see how transactions affect each other, give them names: "a: begin", "b: begin", "a: put x 1", "b: get x".
 A line that fails does not end the command; its exit status is then 1. The transaction that the line belongs to cannot be
 committed any more: commit rolls it back. So does the end of the lines.
+With --json, each get, lock, scan, commit and rollback prints one line.
 --time shows the times of each transaction when it ends, without the time between its lines.
 The table must be for transactions:
 
@@ -69,15 +79,17 @@ export const txnCommand: Command = {
         for await (const line of lines) {
           number += 1
           if (line.trim() === '' || line.startsWith('#')) continue
+          const [name] = partsOf(line)
           try {
-            const answer = await session.run(line)
-            if (answer !== undefined) await world.output.write(`${answer}\n`)
+            const result = await session.run(line)
+            if (result !== undefined) await world.output.write(resultLine(name, result, options))
             await session.printTimes(line)
           } catch (thrown) {
             if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
-            const [name] = partsOf(line)
             const place = [...(file === undefined ? [] : [`line ${String(number)}`]), ...(name === '' ? [] : [name])]
-            world.output.note([...place, errorLine(thrown, false)].join(': '))
+            const { code, message, details } = SandboxError.from(thrown).serialize()
+            const json = { line: number, transaction: name || undefined, error: { code, message, details } }
+            world.output.note(options.flag('json') ? jsonText(json) : [...place, errorLine(thrown, false)].join(': '))
             status = exitStatus.failed
           }
         }
@@ -123,7 +135,7 @@ class TransactionSession {
   }
 
   /** @returns what to print */
-  async run(line: string): Promise<string | undefined> {
+  async run(line: string): Promise<StatementResult | undefined> {
     const [name, text] = partsOf(line)
     try {
       const statement = parseStatement(forms, {}, text)
@@ -131,8 +143,7 @@ class TransactionSession {
         (this.#open.has(name) ? this.#timers.get(name) : undefined) ??
         (await requestTimer(this.#client, this.#options, this.#world))
       this.#timers.set(name, timer)
-      const answer = await timer.run(() => this.#perform(name, statement, timer.client))
-      return answer === undefined || name === '' ? answer : `${name}: ${answer}`
+      return await timer.run(() => this.#perform(name, statement, timer.client))
     } catch (thrown) {
       this.#failed.add(name)
       throw thrown
@@ -155,7 +166,10 @@ class TransactionSession {
     if (open === 0) return 0
     const [which, whose] = open === 1 ? ['this transaction', 'Its'] : ['these transactions', 'Their']
     const locked = released.includes(false) ? ` ${whose} rows stay locked for some seconds.` : ''
-    this.#world.output.note(`The lines ended before "commit". Nothing of ${which} was written.${locked}`)
+    const message = `The lines ended before "commit". Nothing of ${which} was written.${locked}`
+    this.#world.output.note(
+      this.#options.flag('json') ? errorLine(new SandboxError('INVALID_ARGUMENT', message), true) : message,
+    )
     return open
   }
 
@@ -163,7 +177,7 @@ class TransactionSession {
     name: string,
     { form, values }: TransactionStatement,
     client: ClusterClient,
-  ): Promise<string | undefined> {
+  ): Promise<StatementResult | undefined> {
     const [first = '', second = ''] = values
     if (form === 'begin' || form === 'begin pessimistic') {
       if (this.#open.has(name)) throw refused('The transaction has begun already', 'Write commit or rollback first')
@@ -177,9 +191,11 @@ class TransactionSession {
     const key = () => this.#words.encode(this.#bytesOf('KEY', first))
     switch (form) {
       case 'get KEY':
-        return shown(await transaction.get(key()))
-      case 'lock KEY':
-        return shown(await transaction.lock(key()))
+      case 'lock KEY': {
+        const storeKey = key()
+        const value = await (form === 'get KEY' ? transaction.get(storeKey) : transaction.lock(storeKey))
+        return { key: this.#words.decode(storeKey), value }
+      }
       case 'put KEY VALUE':
         await transaction.put(key(), this.#bytesOf('VALUE', second))
         return undefined
@@ -190,7 +206,7 @@ class TransactionSession {
         await transaction.delete(key())
         return undefined
       case 'scan':
-        return this.#scan(transaction)
+        return { rows: await this.#scan(transaction) }
       case 'commit':
         this.#open.delete(name)
         if (this.#failed.has(name)) {
@@ -201,11 +217,11 @@ class TransactionSession {
           )
         }
         await this.#commit(transaction)
-        return 'committed'
+        return { outcome: 'committed' }
       case 'rollback':
         this.#open.delete(name)
         await transaction.rollback()
-        return 'rolled back'
+        return { outcome: 'rolled back' }
     }
   }
 
@@ -221,18 +237,18 @@ class TransactionSession {
     }
   }
 
-  async #scan(transaction: Transaction): Promise<string> {
+  async #scan(transaction: Transaction): Promise<readonly KeyValue[]> {
     const ranges = this.#words.keys?.ranges(noBytes, undefined)
     if (ranges === undefined) throw refused('A scan needs --table')
-    const rows: string[] = []
+    const rows: KeyValue[] = []
     const budget = new Budget('rows', { entries: MOST_ROWS })
     for (const range of ranges) {
       for await (const { key, value } of transaction.scan(range)) {
         budget.take(key.length + value.length)
-        rows.push(`${readable(this.#words.decode(key))}  ${readable(value)}`)
+        rows.push({ key: this.#words.decode(key), value })
       }
     }
-    return rows.length === 0 ? '(no rows)' : rows.join('\n')
+    return rows
   }
 
   #bytesOf(what: string, word: string): Uint8Array {
@@ -240,7 +256,27 @@ class TransactionSession {
   }
 }
 
-const shown = (value: Uint8Array | undefined): string => (value === undefined ? '(no row)' : readable(value))
+/** @param name of the transaction; may be empty */
+function resultLine(name: string, result: StatementResult, options: ParsedOptions): string {
+  if (options.flag('json')) return jsonLine({ transaction: name || undefined, ...resultJson(result) })
+  const text = resultText(result, options.flag('hex') ? bytesToHex : readable)
+  return name === '' ? `${text}\n` : `${name}: ${text}\n`
+}
+
+function resultJson(result: StatementResult): object {
+  if ('outcome' in result) return result
+  if ('rows' in result)
+    return { rows: result.rows.map(({ key, value }) => ({ key: bytesJson(key), value: bytesJson(value) })) }
+  const { key, value } = result
+  return { key: bytesJson(key), found: value !== undefined, value: value && bytesJson(value) }
+}
+
+function resultText(result: StatementResult, show: (bytes: Uint8Array) => string): string {
+  if ('outcome' in result) return result.outcome
+  if ('rows' in result)
+    return result.rows.map(({ key, value }) => `${show(key)}  ${show(value)}`).join('\n') || '(no rows)'
+  return result.value === undefined ? '(no row)' : show(result.value)
+}
 
 async function* linesOf(file: Uint8Array): AsyncGenerator<string> {
   yield* new TextDecoder().decode(file).split('\n')

@@ -1,3 +1,4 @@
+import { jsonText } from '../shared/exact-json'
 import { SandboxError } from '../shared/sandbox-error'
 import { printableText } from '../shared/visible-text'
 import type { Clock, Disk, DiskFile } from '../env'
@@ -121,9 +122,7 @@ export class FileLog implements ProgramLog {
 }
 
 function lineOf(entry: LogFields): string {
-  const text = printableText(
-    JSON.stringify(entry, (_name, value: unknown) => (typeof value === 'bigint' ? String(value) : value)),
-  )
+  const text = printableText(jsonText(entry))
   if (text.length < MOST_LINE_LENGTH) return `${text}\n`
   const { atMs, level, event } = entry
   return `${JSON.stringify({ atMs, level, event, cut: text.slice(0, MOST_LINE_LENGTH / 2) })}\n`

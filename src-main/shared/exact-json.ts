@@ -13,6 +13,15 @@ export class ExactNumber {
   }
 }
 
+/**
+ * Writes JSON as `JSON.stringify` does, but with strings for 64-bit integers, whose digits many parsers lose, and for
+ * `NaN`, `Infinity` and `-Infinity`, which would become null.
+ */
+export const jsonText = (value: unknown): string =>
+  JSON.stringify(value, (_name, each: unknown) =>
+    typeof each === 'bigint' || (typeof each === 'number' && !Number.isFinite(each)) ? String(each) : each,
+  )
+
 /** As `JSON.parse`, with an {@link ExactNumber} for each number. @throws SyntaxError */
 export function parseExactJson(text: string): unknown {
   const plain: unknown = JSON.parse(text)

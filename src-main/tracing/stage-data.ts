@@ -1,3 +1,4 @@
+import { jsonText } from '../shared/exact-json'
 import { bytesToHex } from '../shared/hex'
 import { noBytes } from '../shared/bytes'
 import type { StageDatum } from './stage-event'
@@ -25,11 +26,10 @@ export function bytesDatum(name: string, type: string, bytes: Uint8Array): Stage
 
 /** Creates stage data from a value: bytes become hexadecimal, 64-bit integers decimal. */
 export function jsonDatum(name: string, type: string, value: unknown): StageDatum {
-  return { name, type, bytes: noBytes, length: 0, json: JSON.stringify(toJson(value)) }
+  return { name, type, bytes: noBytes, length: 0, json: jsonText(toJson(value)) }
 }
 
 function toJson(value: unknown): unknown {
-  if (typeof value === 'bigint') return String(value)
   if (value instanceof Uint8Array) return hexOf(value)
   if (Array.isArray(value)) {
     const shown = value.slice(0, MAX_JSON_ITEMS).map(toJson)

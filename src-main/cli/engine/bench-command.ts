@@ -11,9 +11,10 @@ import {
   workloadActions,
 } from '../../workbench/bench/workload'
 import type { Measurement } from '../../workbench/run-events'
+import { findingInEnglish } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
-import { rawEngineFrom } from '../engine-option'
+import { rawEngineFrom, refuseUnusedSettings } from '../engine-option'
 import type { ParsedOptions } from '../options'
 import { refused } from '../options'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
@@ -54,6 +55,7 @@ export const benchCommand: Command = engineCommand({
     const [text = ''] = options.expectWords('ENGINE')
     const others = options.texts('with').map((other) => rawEngineFrom(other, options.texts('set')))
     const engines = benchedWith(namedEngine(text, options).spec, others)
+    refuseUnusedSettings(options, engines)
     const size = { dataBytes: bytesFrom(options), clients: options.wholeNumber('clients', 1, MOST_CLIENTS) }
     const names = options.texts('workload')
     const chosen: BenchWorkload[] = []
@@ -71,7 +73,11 @@ export const benchCommand: Command = engineCommand({
       },
       onMeasured: (engine, measurement) => table.add(engine, measurement),
     })
-    for (const finding of findings) await world.output.write(findingText(finding))
+    for (const finding of findings) {
+      await world.output.write(
+        options.flag('json') ? jsonLine({ finding: findingInEnglish(finding) }) : findingText(finding),
+      )
+    }
     if (findings.length === 0) await table.end()
     return findings.length === 0 ? exitStatus.ok : exitStatus.failed
   },
@@ -131,7 +137,10 @@ class BenchTable {
     const complete = row.filter((each) => each !== undefined)
     if (complete.length < row.length) return
     this.#last = speedFigures(complete)
-    this.#waitedShare = maxOf(complete.map(({ waitedShare }) => waitedShare), this.#waitedShare)
+    this.#waitedShare = maxOf(
+      complete.map(({ waitedShare }) => waitedShare),
+      this.#waitedShare,
+    )
     if (this.#json) {
       const engines = this.#last.map((figure, index) => ({
         engine: this.#engines[index],

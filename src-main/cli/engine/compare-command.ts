@@ -6,7 +6,7 @@ import { programCommand } from '../own-code'
 import { quoted } from '../shell-word'
 import type { SavedFinding } from './findings'
 import { resultText, saveFinding } from './findings'
-import { rawEngineFrom } from '../engine-option'
+import { rawEngineFrom, refuseUnusedSettings } from '../engine-option'
 import { pushAll } from '../../shared/collections'
 import { english } from '../../shared/words/text'
 import { resultInEnglish } from '../../workbench/run-events'
@@ -33,6 +33,7 @@ export const compareEnginesCommand: Command = engineCommand({
     if (otherText === undefined) throw refused('--with is missing', 'Name the other engine: --with rocksdb')
     const engine = namedEngine(text, options)
     const other = rawEngineFrom(otherText, options.texts('set'))
+    refuseUnusedSettings(options, [engine.spec, other])
     const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
     const timeMs = timeLimit(options)
     const areModules = typeof engine.spec === 'object' && typeof other === 'object'

@@ -5,6 +5,7 @@ import type { EngineTask } from '../../workbench/process/engine-job'
 import type { ProcessEvent, ReplayStep, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
+import { refuseUnusedSettings } from '../engine-option'
 import { refused } from '../options'
 import { programCommand, shortenedLine } from '../own-code'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
@@ -28,6 +29,8 @@ export const replayCommand: Command = engineCommand({
     const name = options.text('engine')
     if (name === undefined) throw refused('--engine is missing', 'Name the engine: --engine ./my-engine.mjs')
     const engine = namedEngine(name, options)
+    refuseUnusedSettings(options, [engine.spec])
+    options.refuseTogether('step', ['json'])
     const text = textOfFile(await world.readFile(file))
     const json = options.flag('json')
     const stepping = options.flag('step')

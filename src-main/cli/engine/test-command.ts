@@ -9,7 +9,7 @@ import type { Baseline } from '../baseline'
 import { baselineLines, baselineOption, keepGoingOption, keepsGoing, knownOutcome, readBaseline } from '../baseline'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
-import { engineTextFrom, execOption } from '../engine-option'
+import { engineTextFrom, execOption, refuseUnusedSettings } from '../engine-option'
 import type { JunitCase } from '../junit'
 import { junitOption } from '../junit'
 import { refused } from '../options'
@@ -59,6 +59,7 @@ export const testCommand: Command = engineCommand({
     const unknown = only?.find((name) => !runNames.some((run) => run === name))
     if (unknown !== undefined) throw refused(`There is no run "${unknown}"`, `Use some of: ${runNames.join(', ')}`)
     const engine = namedEngine(text, options)
+    refuseUnusedSettings(options, [engine.spec])
     const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
     const timeMs = timeLimit(options)
     if (seed !== undefined && timeMs !== undefined) {

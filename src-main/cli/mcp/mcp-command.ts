@@ -3,6 +3,7 @@ import { WEBSITE_URL } from '../../shared/website'
 import type { Command } from '../command'
 import { exitStatus } from '../command'
 import { namedEngine, setOption } from '../engine/engine-command'
+import { refuseUnusedSettings } from '../engine-option'
 import type { ParsedOptions } from '../options'
 import { clusterOptions, refused } from '../options'
 import type { NamedRaft } from '../raft/named-raft'
@@ -47,6 +48,7 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
       raft: raftOf(options),
       website: websiteOf(options),
     }
+    refuseUnusedSettings(options, [settings.engine?.spec])
     const { serveAssistant } = await import('./serve-assistant')
     await serveAssistant(world, settings)
     return exitStatus.ok

@@ -71,7 +71,7 @@ export const testRaftCommand: Command = ownCodeCommand('Raft', {
 
 /** The step decides what is checked, and for how long. */
 async function testCourse(options: ParsedOptions, world: CommandWorld, raft: NamedRaft): Promise<number> {
-  const hasValue = ['time', 'runs', 'seed', junitOption.name, summaryOption.name].some(
+  const hasValue = ['time', 'runs', 'seed', junitOption.name, summaryOption.name, baselineOption.name].some(
     (name) => options.text(name) !== undefined,
   )
   if (hasValue || keepsGoing(options) || options.flag('json') || ignoredRaftChecks(options).length > 0) {

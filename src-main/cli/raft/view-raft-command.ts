@@ -27,6 +27,8 @@ const command: Command = {
   ],
   async run(options, world) {
     const [file = ''] = options.expectWords('FILE')
+    if (options.flag('headless') && !options.flag('open')) throw refused('--headless needs --open')
+    options.refuseTogether('open', ['json'])
     const content = await world.readFile(file)
     if (fileKind(content) === 'raftRun') {
       const replay = programCommand(world, `raft replay ${quoted(file)} --raft ./my-raft.mjs`)

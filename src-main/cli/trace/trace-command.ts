@@ -87,7 +87,7 @@ function trace(
   requestOf: (words: KeyWords, client: ClusterClient, names: TableNames) => Promise<TracedOperation>,
 ): Promise<number> {
   const isStepped = options.flag('step')
-  if (isStepped && options.flag('json')) throw refused('--step cannot be combined with --json')
+  options.refuseTogether('step', ['json'])
   for (const format of exportFormats) {
     if (options.text(format) === '-')
       throw refused(`--${format} needs a file, because the trace is printed to standard output`)

@@ -1,4 +1,4 @@
-import { ExactNumber, parseExactJson } from '../exact-json'
+import { ExactNumber, jsonText, parseExactJson } from '../exact-json'
 import { bytesToHex, hexToBytes } from '../hex'
 import type { VectorIndexDefinition } from '../model/vector-index'
 import { isBinaryIndex, isScalarTypeName } from '../model/vector-index'
@@ -161,7 +161,7 @@ export function parseScalarWord({ scalarSchema }: VectorIndexDefinition, key: st
 }
 
 /** As a list in JSON. */
-export const vectorValuesJson = (values: VectorRow['values']): string => JSON.stringify(Array.from(values, shortFloat))
+export const vectorValuesJson = (values: VectorRow['values']): string => jsonText(Array.from(values, shortFloat))
 
 /** Keeps the types: whole numbers have all their digits and no point, others always a point or an exponent. */
 export function scalarCellJson(cell: ScalarCells[string]): string {
