@@ -1,4 +1,4 @@
-import { maxOf, pushAll } from '../shared/collections'
+import { maxOf } from '../shared/collections'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { ClientCommand } from './node-interface'
@@ -94,11 +94,9 @@ export function parseRaftRun(runText: string): RaftRun {
       throw new SandboxError('RUN_FILE_INVALID', text('ownRaft.badLine', { number, line: quotedValue(line) }))
     } else if (run.steps.length + Number(times) > MOST_STEPS) {
       throw new SandboxError('RUN_FILE_INVALID', text('ownRaft.tooLong', { most: MOST_STEPS }))
-    } else
-      pushAll(
-        run.steps,
-        Array.from({ length: Number(times) }, () => ({ ...step })),
-      )
+    } else {
+      for (let time = 0; time < Number(times); time++) run.steps.push({ ...step })
+    }
   }
   return run
 }
@@ -125,11 +123,13 @@ function readStep(whole: string, nodes: readonly string[], ids: Set<number>): Ra
 }
 
 function readCommand(words: string, ids: Set<number>): ClientCommand | undefined {
+  // The key ends after an even number of backslashes. A group for each character would overflow the stack.
   const [, given, op, ...quoted] =
-    /^(?:(\d{1,9}) )?(get|put|append) ("(?:[^"\\]|\\.)*")(?: ("(?:[^"\\]|\\.)*"))?$/.exec(words) ?? []
+    /^(?:(\d{1,9}) )?(get|put|append) (".*?(?<!\\)(?:\\\\)*")(?: (".*))?$/s.exec(words) ?? []
   const [key, value] = quoted.map((word) => parsedOrUndefined(word ?? '') as string | undefined)
   const id = given === undefined ? maxOf(ids, 0) + 1 : Number(given)
-  if (key === undefined || (op === 'get') !== (value === undefined) || ids.has(id)) return undefined
+  const isComplete = op === 'get' ? quoted[1] === undefined : value !== undefined
+  if (key === undefined || !isComplete || ids.has(id)) return undefined
   ids.add(id)
   return { id, op: op as ClientCommand['op'], key, ...(value !== undefined && { value }) }
 }

@@ -107,7 +107,8 @@ function withoutSynonyms(words: readonly string[]): readonly string[] {
 
 /** Removes the quotation marks of words. @throws SandboxError INVALID_ARGUMENT */
 export function splitWords(line: string): readonly string[] {
-  return Array.from(line.matchAll(/"(?:[^"\\]|\\.)*"(?=\s|$)|\S+/g), ([word]) => {
+  // A quotation ends after an even number of backslashes. A group for each character would overflow the stack.
+  return Array.from(line.matchAll(/".*?(?<!\\)(?:\\\\)*"\S*|\S+/gs), ([word]) => {
     if (!word.startsWith('"')) return word
     try {
       return JSON.parse(word) as string
