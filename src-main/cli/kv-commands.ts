@@ -3,7 +3,7 @@ import { bytesToHex } from '../shared/hex'
 import { bytesJson } from '../shared/row-files/row-json'
 import type { ClusterClient } from '../client/cluster-client'
 import type { Catalogue } from '../inspection/catalogue'
-import { checkNotOfSql } from '../inspection/catalogue'
+import { checkMayChange } from '../inspection/changeable-key'
 import { keyWithValue, readValue } from '../inspection/scan-pairs'
 import { deletePair, writePair } from '../inspection/write-pair'
 import type { KeyWords } from './byte-arguments'
@@ -65,7 +65,7 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
       const words = await keyWords(tables, options, world.signal)
       const { keys, value } = pairOf(words)
       const names = await tables.catalogue()
-      checkNotOfSql(words.encode(keys[0] ?? noBytes), names)
+      await checkMayChange(tables, words.encode(keys[0] ?? noBytes), { signal: world.signal })
       const storeKey = await timer.run(async () => {
         const chosen = await keyWithValue(timer.client, names, keys.map(words.encode), { signal: world.signal })
         await writePair(timer.client, chosen, value, { ttlMs, signal: world.signal })
@@ -186,13 +186,12 @@ In a table with columns, KEY is the value of its key column, or one value for ea
         return runAndPrintTimes(timer, (timed) => deleteVector(timed, vectors, options, world))
       }
       const words = await keyWords(tables, options, world.signal)
-      const names = await tables.catalogue()
       // eslint-disable-next-line no-useless-assignment -- the compiler does not know that there is always a key
       let key: Uint8Array = noBytes
       let existed = false
       for (key of keysOf(words)) {
         const storeKey = words.encode(key)
-        checkNotOfSql(storeKey, names)
+        await checkMayChange(tables, storeKey, { signal: world.signal })
         ;({ existed } = await timer.run(() => deletePair(timer.client, storeKey, { signal: world.signal })))
         if (existed) break
       }

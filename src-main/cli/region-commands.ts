@@ -1,5 +1,6 @@
 import type { ClusterClient } from '../client/cluster-client'
 import type { Catalogue } from '../inspection/catalogue'
+import { mayHaveSqlLayer } from '../inspection/catalogue'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../inspection/orphan-regions'
 import type { RegionFacts } from '../inspection/region-facts'
@@ -13,7 +14,7 @@ import type { MappedRegion } from '../shared/model/mapped-region'
 import { problemWords } from '../shared/words/problems'
 import { formatBytes, formatCount } from '../shared/number-format'
 import { SandboxError } from '../shared/sandbox-error'
-import { isTransactionalKey } from '../shared/store-key'
+import { isOfSqlCatalogue, isTransactionalKey } from '../shared/store-key'
 import { printableLine } from '../shared/visible-text'
 import { bytesOf, hexOption } from './byte-arguments'
 import type { Command } from './command'
@@ -142,8 +143,9 @@ An empty region that a cancelled or failed split has left behind needs no --forc
 
 export const regionCommands = { list: listCommand, show: showCommand, create: createCommand, drop: dropCommand }
 
-/** @throws SandboxError INVALID_ARGUMENT if an existing table, or the SQL layer's list of tables, has the region */
-async function expectNoTable(reader: ClusterReader, { id: regionId, tableId, indexId, range }: Region): Promise<void> {
+/** @throws SandboxError INVALID_ARGUMENT unless the region is known to belong to no table, index or SQL layer */
+async function expectNoTable(reader: ClusterReader, region: RegionEntry): Promise<void> {
+  const { id: regionId, tableId, indexId, range } = region
   const names = await reader.catalogue()
   const listed = names.table(indexId) ?? names.table(tableId)
   const table = listed ?? names.vectorTables.find((each) => each.indexId === indexId)
@@ -154,7 +156,20 @@ async function expectNoTable(reader: ClusterReader, { id: regionId, tableId, ind
       `Drop the whole table with ${tool}, or add --force`,
     )
   }
-  if (tableId === 0 && isTransactionalKey(range.start) && names.tables.some(({ source }) => source !== 'coordinator')) {
+  if (indexId !== 0 || tableId !== 0) {
+    const owner = indexId === 0 ? `table with the id ${String(tableId)}` : `index with the id ${String(indexId)}`
+    throw refused(
+      `Region ${String(regionId)} belongs to the ${owner}, which this program cannot list. It may be a document index, or belong to another tenant`,
+      'To drop the region with its data, add --force',
+    )
+  }
+  if (region.type !== 'STORE_REGION' || region.tenantId !== 0 || region.partitionId !== 0) {
+    throw refused(
+      `Region ${String(regionId)} belongs to an index, a partition or a tenant that this program does not know`,
+      'To drop the region with its data, add --force',
+    )
+  }
+  if (isOfSqlCatalogue(range.start) || (isTransactionalKey(range.start) && mayHaveSqlLayer(names))) {
     throw refused(
       `Region ${String(regionId)} belongs to DingoDB's SQL layer, which could lose its tables`,
       'To drop it anyway, add --force',

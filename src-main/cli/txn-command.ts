@@ -1,5 +1,6 @@
 import type { ClusterClient } from '../client/cluster-client'
 import type { Transaction } from '../client/transactions/transaction'
+import { checkMayChange } from '../inspection/changeable-key'
 import { Budget } from '../shared/budget'
 import type { KeyValue } from '../shared/bytes'
 import { noBytes } from '../shared/bytes'
@@ -15,6 +16,7 @@ import { bytesOf, hexOption, keyOptions, keyWords, readable } from './byte-argum
 import type { Command, CommandWorld } from './command'
 import { errorLine, exitStatus, jsonLine } from './command'
 import { withTable } from './connection'
+import type { TableReader } from './find-table'
 import type { ParsedOptions } from './options'
 import { refused, writingOptions } from './options'
 import type { RequestTimer } from './time-option'
@@ -65,13 +67,13 @@ export const txnCommand: Command = {
   async run(options, world) {
     const [file] = options.words.length > 0 ? options.expectWords('FILE') : []
     const lines = file === undefined ? world.readLines() : linesOf(await world.readFile(file))
-    return withTable(world, options, 'writes', async (client, { tables }) => {
+    return withTable(world, options, 'writes', async (_client, { tables }) => {
       const words = await keyWords(tables, options, world.signal)
       if (words.table !== undefined && !isTransactionalKey(words.encode(noBytes))) {
         const advice = 'Create one that is: dingo-sandbox table create NAME --namespace x'
         throw refused(`The table ${words.table.name} is not for transactions`, advice)
       }
-      const session = new TransactionSession(client, words, options, world)
+      const session = new TransactionSession(tables, words, options, world)
       let status: number = exitStatus.ok
       let number = 0
       let open: number
@@ -110,7 +112,7 @@ function partsOf(line: string): readonly [name: string, text: string] {
 
 /** The transactions of one script, by name. */
 class TransactionSession {
-  readonly #client: ClusterClient
+  readonly #tables: TableReader
   readonly #words: KeyWords
   readonly #options: ParsedOptions
   readonly #world: CommandWorld
@@ -123,8 +125,8 @@ class TransactionSession {
   /** Commits without an outcome, or with locks that are not removed yet. */
   #unfinished = 0
 
-  constructor(client: ClusterClient, words: KeyWords, options: ParsedOptions, world: CommandWorld) {
-    this.#client = client
+  constructor(tables: TableReader, words: KeyWords, options: ParsedOptions, world: CommandWorld) {
+    this.#tables = tables
     this.#words = words
     this.#options = options
     this.#world = world
@@ -141,7 +143,7 @@ class TransactionSession {
       const statement = parseStatement(forms, {}, text)
       const timer =
         (this.#open.has(name) ? this.#timers.get(name) : undefined) ??
-        (await requestTimer(this.#client, this.#options, this.#world))
+        (await requestTimer(this.#tables.client(), this.#options, this.#world))
       this.#timers.set(name, timer)
       return await timer.run(() => this.#perform(name, statement, timer.client))
     } catch (thrown) {
@@ -186,24 +188,28 @@ class TransactionSession {
       this.#failed.delete(name)
       return undefined
     }
+    const hasKey = form.includes('KEY')
+    const key = hasKey ? this.#words.encode(this.#bytesOf('KEY', first)) : noBytes
+    // With --table, the table was checked when it was found.
+    if (this.#words.table === undefined && hasKey && form !== 'get KEY') {
+      await checkMayChange(this.#tables, key, { signal: this.#world.signal })
+    }
     const transaction = this.#open.get(name)
     if (transaction === undefined) throw refused('No transaction has begun', 'Write begin first')
-    const key = () => this.#words.encode(this.#bytesOf('KEY', first))
     switch (form) {
       case 'get KEY':
       case 'lock KEY': {
-        const storeKey = key()
-        const value = await (form === 'get KEY' ? transaction.get(storeKey) : transaction.lock(storeKey))
-        return { key: this.#words.decode(storeKey), value }
+        const value = await (form === 'get KEY' ? transaction.get(key) : transaction.lock(key))
+        return { key: this.#words.decode(key), value }
       }
       case 'put KEY VALUE':
-        await transaction.put(key(), this.#bytesOf('VALUE', second))
+        await transaction.put(key, this.#bytesOf('VALUE', second))
         return undefined
       case 'insert KEY VALUE':
-        await transaction.insert(key(), this.#bytesOf('VALUE', second))
+        await transaction.insert(key, this.#bytesOf('VALUE', second))
         return undefined
       case 'delete KEY':
-        await transaction.delete(key())
+        await transaction.delete(key)
         return undefined
       case 'scan':
         return { rows: await this.#scan(transaction) }

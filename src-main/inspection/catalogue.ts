@@ -4,7 +4,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import type { RowFormat } from '../shared/rows/row-columns'
 import { rowFormatOf } from '../shared/rows/row-columns'
 import { TimeZone } from '../shared/rows/time-zone'
-import { isTransactionalKey, partitionIdOf } from '../shared/store-key'
+import { isTransactionalKey } from '../shared/store-key'
 import { text } from '../shared/words/text'
 import type { Region, RegionEntry } from '../shared/model/region'
 import type { KeyRange } from '../shared/model/key-range'
@@ -222,11 +222,6 @@ export function managedBySql({ schema, name, tableId }: CatalogueTable): Sandbox
   })
 }
 
-/** @throws SandboxError INVALID_ARGUMENT for a key of the SQL layer, which its own transactions must change */
-export function checkNotOfSql(key: Uint8Array, { tables, tableOfPartition }: Catalogue): void {
-  const table = tableOfPartition(partitionIdOf(key) ?? 0)
-  if (table !== undefined && table.source !== 'coordinator') throw managedBySql(table)
-  // Its list of tables, and tables that it has just created.
-  if (table !== undefined || !isTransactionalKey(key) || tables.every(({ source }) => source === 'coordinator')) return
-  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.keyOfSqlLayer'), { advice: text('advice.useSql') })
-}
+/** Whether DingoDB's SQL layer uses the cluster. A list of its tables that cannot be read counts as a yes. */
+export const mayHaveSqlLayer = ({ tables, sqlError, unreadableEntries }: Catalogue): boolean =>
+  sqlError !== undefined || unreadableEntries > 0 || tables.some(({ source }) => source !== 'coordinator')

@@ -18,7 +18,8 @@ import type { TableKeys } from '../client/table-description'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../client/table-description'
 import { keyOfVector } from '../client/vectors/vector-table'
 import type { CatalogueTable } from './catalogue'
-import { checkNotOfSql, managedBySql } from './catalogue'
+import { managedBySql } from './catalogue'
+import { checkMayChange } from './changeable-key'
 import type { ClusterReader } from './cluster-reader'
 import type { RowFilePart } from './export-rows'
 import { exportRows } from './export-rows'
@@ -300,7 +301,7 @@ export class ClusterKeyspaceViews {
     const client = this.#client()
     const key = await keyOfInput(input, this.#reader)
     // A read-only client refuses every change.
-    if (this.#reader.isRemote && !client.isReadOnly) checkNotOfSql(key, await this.#reader.catalogue())
+    if (this.#reader.isRemote && !client.isReadOnly) await checkMayChange(this.#reader, key)
     return { client, key }
   }
 

@@ -76,6 +76,7 @@ export const zhCN: Texts<typeof en> = {
   enterTimeZone: '请输入时区名称，例如 Asia/Shanghai。',
   keyOfRegion: '请输入它的第一个和最后一个 key 之间的 key。',
   useSql: '请用 SQL 更改它。',
+  useOwner: '请用创建它的程序更改它。',
   decideAgain: '请查看它的锁，然后重新决定。',
   enterHex: '请为每个字节输入两位十六进制数，例如 72 00 0a。',
   giveRow: '请以 JSON 格式输入：{example}',

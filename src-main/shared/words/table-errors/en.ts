@@ -36,6 +36,8 @@ export const en = {
   cannotExpire: 'Rows of transactions cannot expire.',
   ofSqlLayer: "DingoDB's SQL layer manages the table {schema}.{table}.",
   keyOfSqlLayer: "This key belongs to DingoDB's SQL layer.",
+  keyOfUnlisted:
+    'This key belongs to the table or index with the id {table}, which this program cannot list. It may be a document index, or belong to another tenant.',
   notLocked: 'No transaction has locked {key}.',
   lockedSince: 'Another transaction has locked {key} since.',
   valueRemoved: 'The old value of {key} cannot be restored, because the store has already removed it.',

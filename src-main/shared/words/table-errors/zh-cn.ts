@@ -36,6 +36,7 @@ export const zhCN: Texts<typeof en> = {
   cannotExpire: '事务的行不能设置过期时间。',
   ofSqlLayer: '表 {schema}.{table} 由 DingoDB 的 SQL 层管理。',
   keyOfSqlLayer: '这个 key 属于 DingoDB 的 SQL 层。',
+  keyOfUnlisted: '这个 key 属于 ID 为 {table} 的表或索引，本程序无法列出它。它可能是文档索引，或属于其他租户。',
   notLocked: '没有事务锁定 {key}。',
   lockedSince: '另一个事务后来锁定了 {key}。',
   valueRemoved: '不能恢复 {key} 的旧值，因为 Store 已将其清除。',
