@@ -12,6 +12,8 @@ export type ClearAway = (nodeDirectories: readonly string[]) => Promise<void>
 const parentDirectory = (): string => toDiskPath(tmpdir())
 
 const NAME_PREFIX = `${program.name}-cluster-`
+/** The whole name must fit: a user may keep a cluster of their own there, or a copy. */
+const NAME_PATTERN = new RegExp(`^${NAME_PREFIX}\\d+-[0-9a-f]{8}$`)
 
 /**
  * Other accounts can write to the temporary folder, so the new one must belong to this account alone.
@@ -37,7 +39,7 @@ export async function sweepEphemeralWorkspaces(disk: Disk, clearAway: ClearAway)
   // Possible on a simulated disk.
   if ((await disk.status(parent)) === undefined) return
   for (const { name } of await disk.list(parent)) {
-    if (!name.startsWith(NAME_PREFIX)) continue
+    if (!NAME_PATTERN.test(name)) continue
     const directory = joinDiskPath(parent, name)
     if (await disk.isTrusted(directory)) await sweep(disk, directory, clearAway)
   }

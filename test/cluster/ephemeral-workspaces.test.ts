@@ -38,23 +38,30 @@ const sweep = (disk = new RealDisk()) =>
 
 describe('sweepEphemeralWorkspaces', () => {
   it('kills left nodes of this account and removes their ephemeral workspaces', async () => {
-    const directory = await leaveWorkspace('dingodb-store-sandbox-cluster-1')
+    const directory = await leaveWorkspace('dingodb-store-sandbox-cluster-1-0000abcd')
     await sweep()
     expect(cleared).toEqual([toDiskPath(join(directory, 'store-1'))])
     expect(await readdir(temporary)).toEqual([])
+  })
+
+  it("keeps a user's clusters whose names only begin like those of ephemeral ones", async () => {
+    const names = ['dingodb-store-sandbox-cluster-1-0000abcd.backup', 'dingodb-store-sandbox-cluster-mine']
+    for (const name of names) await leaveWorkspace(name)
+    await sweep()
+    expect((await readdir(temporary)).sort()).toEqual(names)
   })
 })
 
 // Windows has no account ids, and a temporary folder for each user.
 describe.runIf(process.platform !== 'win32')('folders of other accounts in the temporary folder', () => {
   it('does not remove the folder of another account, or kill the process in its lock file', async () => {
-    await leaveWorkspace('dingodb-store-sandbox-cluster-foreign')
+    await leaveWorkspace('dingodb-store-sandbox-cluster-2-0000abcd')
     await sweep(stranger)
-    const writable = await leaveWorkspace('dingodb-store-sandbox-cluster-writable')
+    const writable = await leaveWorkspace('dingodb-store-sandbox-cluster-3-0000abcd')
     await chmod(writable, 0o777)
-    await chmod(join(temporary, 'dingodb-store-sandbox-cluster-foreign'), 0o770)
+    await chmod(join(temporary, 'dingodb-store-sandbox-cluster-2-0000abcd'), 0o770)
     const target = await leaveWorkspace('elsewhere')
-    await symlink(target, join(temporary, 'dingodb-store-sandbox-cluster-link'))
+    await symlink(target, join(temporary, 'dingodb-store-sandbox-cluster-4-0000abcd'))
     await sweep()
     expect(cleared).toEqual([])
     expect(await readdir(temporary)).toHaveLength(4)
