@@ -151,7 +151,10 @@ async function checkFingerprint({ inspection }: ClusterClient, { name, fingerpri
 
 function checkAddress(address: string): string {
   if (isHostPort(address)) return address
-  throw refused(`"${address}" is not an address`, 'Give HOST:PORT, such as 127.0.0.1:22001')
+  throw refused(
+    `"${address}" is not an address`,
+    'Give HOST:PORT, such as 127.0.0.1:22001. Put an IPv6 address in brackets: [fd00::1]:22001',
+  )
 }
 
 const coordinatorMethod = /^dingodb\.pb\.(?:coordinator|meta)\./

@@ -35,6 +35,14 @@ describe('connection errors', () => {
     expect(shown).toEqual([])
   })
 
+  it.each([
+    ['--address', 'fd00::1=10.0.0.5'],
+    ['--address', 'inside=fd00::1'],
+    ['--coordinators', 'fd00::1:22001'],
+  ])('says that an IPv6 address needs brackets, for %s %s', async (option, value) => {
+    expect((await new CommandLine().run('status', option, value)).stderr).toContain('IPv6 address in brackets')
+  })
+
   it('explains that the given address belongs to a store', () => {
     const refused = new SandboxError('RPC_FAILED', 'Refused.', {
       details: { address: 'store:1', method: 'dingodb.pb.coordinator.CoordinatorService/X', grpcCode: 'UNIMPLEMENTED' },

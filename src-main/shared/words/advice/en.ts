@@ -68,7 +68,7 @@ export const en = {
   coordinatorLogs: 'Look into their logs, and try again.',
   connectDirectly: 'Connect directly.',
   enterName: 'Enter a name for this connection.',
-  enterAddress: 'Enter HOST:PORT, such as 10.0.0.5:22001.',
+  enterAddress: 'Enter HOST:PORT, such as 10.0.0.5:22001. Put an IPv6 address in brackets: [fd00::1]:22001.',
   enterSshHost: 'Enter a host name or an alias of your SSH configuration.',
   enterWholePath: 'Enter the whole path of the file with the secrets.',
   enterTimeLimit: 'Enter a time limit from 100 to {most} ms.',
@@ -87,7 +87,7 @@ export const en = {
   oneOf: 'Use one of: {names}.',
   mapAddress: "Map {host} to the address of the node's machine.",
   configureNode: 'Correct the configuration of the node.',
-  enterRule: 'Give HOST:PORT, HOST or HOST:FIRST-LAST.',
+  enterRule: 'Give HOST:PORT, HOST or HOST:FIRST-LAST. Put an IPv6 address in brackets: [fd00::1].',
   restartNode: 'Restart the node.',
   rebuild:
     'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. If a coordinator has its own configuration file, first set "hasLostData": true in it. Otherwise, restore the folder from a backup: it may be the only copy.',

@@ -69,7 +69,7 @@ export const zhCN: Texts<typeof en> = {
   coordinatorLogs: '请查看它们的日志，然后重试。',
   connectDirectly: '请直接连接。',
   enterName: '请为此连接输入名称。',
-  enterAddress: '请输入 HOST:PORT，例如 10.0.0.5:22001。',
+  enterAddress: '请输入 HOST:PORT，例如 10.0.0.5:22001。IPv6 地址要放在方括号中：[fd00::1]:22001。',
   enterSshHost: '请输入主机名，或 SSH 配置中的别名。',
   enterWholePath: '请输入密钥文件的完整路径。',
   enterTimeLimit: '请输入 100 到 {most} ms 之间的时间限制。',
@@ -88,7 +88,7 @@ export const zhCN: Texts<typeof en> = {
   oneOf: '请使用其中之一：{names}。',
   mapAddress: '请将 {host} 映射到该节点所在机器的地址。',
   configureNode: '请改正该节点的配置。',
-  enterRule: '请输入 HOST:PORT、HOST 或 HOST:FIRST-LAST。',
+  enterRule: '请输入 HOST:PORT、HOST 或 HOST:FIRST-LAST。IPv6 地址要放在方括号中：[fd00::1]。',
   restartNode: '请重启该节点。',
   rebuild:
     '如果另外两个节点有相同的数据，请停止该节点，移走其文件夹，然后重新启动：它会从它们那里复制数据。如果 Coordinator 有自己的配置文件，请先在其中设置 "hasLostData": true。否则，请从备份恢复该文件夹：它可能是唯一的副本。',
