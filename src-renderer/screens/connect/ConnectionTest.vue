@@ -40,13 +40,15 @@ const skipped = ref<readonly number[]>([])
 const number = (count: number | undefined) => formatCount(count ?? 0, locale.value)
 const duration = (ms: number | undefined) => (ms === undefined ? '' : formatDurationMs(ms, locale.value))
 
-/** One question at a time; a store that is down needs none. */
+const nodeOf = ({ nodeId }: NodeProblem) => (nodeId === 0 ? 'leader' : 'store')
+
+/** One question at a time. A store that is down needs none, but the cluster cannot be opened without the leading coordinator. */
 const question = computed(() =>
   steps
     .get('stores')
     ?.problems.find(
       ({ nodeId, reason, suggestion }) =>
-        !skipped.value.includes(nodeId) && (reason !== 'no-answer' || suggestion !== undefined),
+        nodeId === 0 || (!skipped.value.includes(nodeId) && (reason !== 'no-answer' || suggestion !== undefined)),
     ),
 )
 /** By node, because the test may run again while the user types. */
@@ -75,6 +77,7 @@ function title(name: TestStepName, step: ConnectionTestStep | undefined): string
     case 'version':
       return version === undefined ? t('connect.step.version.unknown') : t('connect.step.version.done', { version })
     case 'stores':
+      if (step.count === undefined && state === 'question') return t('connect.step.stores.noLeader')
       return state === 'question'
         ? t('connect.step.stores.question', { answering: number(answering), count: number(count) })
         : t('connect.step.stores.done', { count: number(count) }, count)
@@ -108,7 +111,7 @@ function about(name: TestStepName, step: ConnectionTestStep | undefined): { addr
 }
 
 const isOwn = (step: ConnectionTestStep | undefined) => step?.error?.code === 'CLUSTER_IS_OWN'
-const problemText = ({ nodeId }: NodeProblem) => t('connect.problem.store', { store: nodeId })
+const problemText = (problem: NodeProblem) => t(`connect.problem.${nodeOf(problem)}`, { store: problem.nodeId })
 const shown = computed(() =>
   testSteps
     .filter((name) => name !== 'tunnel' || isThroughSsh)
@@ -163,8 +166,11 @@ function useAddress(): void {
                 <p>
                   {{
                     question.suggestion
-                      ? t('connect.ask.suggestion', { store: question.nodeId, address: question.suggestion.to })
-                      : t('connect.ask.open', { store: question.nodeId })
+                      ? t(`connect.ask.${nodeOf(question)}.suggestion`, {
+                          store: question.nodeId,
+                          address: question.suggestion.to,
+                        })
+                      : t(`connect.ask.${nodeOf(question)}.open`, { store: question.nodeId })
                   }}
                 </p>
                 <ActionButton v-if="question.suggestion" primary @click="emit('rule', question.suggestion)">
@@ -176,16 +182,19 @@ function useAddress(): void {
                 <TextField
                   v-model="typed"
                   mono
-                  :label="t('connect.ask.address', { store: question.nodeId })"
+                  :label="t(`connect.ask.${nodeOf(question)}.address`, { store: question.nodeId })"
                   :hint="t('connect.ask.addressHint')"
                 />
                 <ActionButton type="submit" primary :disabled="typed.trim() === ''">{{
                   t('connect.ask.useTyped')
                 }}</ActionButton>
               </form>
-              <ActionButton quiet @click="skipped = [...skipped, question.nodeId]">{{
-                t('connect.ask.skip')
-              }}</ActionButton>
+              <ActionButton
+                v-if="nodeOf(question) === 'store'"
+                quiet
+                @click="skipped = [...skipped, question.nodeId]"
+                >{{ t('connect.ask.skip') }}</ActionButton
+              >
             </div>
           </template>
           <ActionButton v-if="isOwn(step)" class="own" primary @click="emit('own')">{{

@@ -55,6 +55,7 @@ export const en = {
       running: 'Asking the stores',
       progress: '{answering} of {count} stores answer so far',
       question: '{answering} of {count} stores answer',
+      noLeader: 'The list of stores cannot be read',
       done: 'The only store answers | All {count} stores answer',
     },
     regions: {
@@ -65,7 +66,8 @@ export const en = {
   },
   problem: {
     store: 'Store {store}',
-    /** Between the store and its address. */
+    leader: 'The leading coordinator',
+    /** Between the node and its address. */
     before: {
       'local-address': 'announces',
       'unknown-name': 'announces',
@@ -81,12 +83,19 @@ export const en = {
     more: 'And {count} more.',
   },
   ask: {
-    suggestion: 'Reach store {store} at {address} instead?',
-    open: 'Do you know another address of store {store}?',
+    store: {
+      suggestion: 'Reach store {store} at {address} instead?',
+      open: 'Do you know another address of store {store}?',
+      address: 'Address of store {store}',
+    },
+    leader: {
+      suggestion: 'Reach the leading coordinator at {address} instead?',
+      open: 'Do you know another address of the leading coordinator?',
+      address: 'Address of the leading coordinator',
+    },
     use: 'Use {address}',
     other: 'Enter another address',
     skip: 'Skip this store',
-    address: 'Address of store {store}',
     addressHint: 'A host, or host:port.',
     useTyped: 'Use this address',
     replaced: 'Was the cluster replaced?',

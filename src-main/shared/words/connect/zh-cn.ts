@@ -54,12 +54,14 @@ export const zhCN: Texts<typeof en> = {
       running: '正在联系各个 Store',
       progress: '目前 {answering}/{count} 个 Store 有应答',
       question: '{answering}/{count} 个 Store 有应答',
+      noLeader: '无法读取 Store 列表',
       done: '全部 {count} 个 Store 有应答',
     },
     regions: { waiting: '读取 Region 数量', running: '正在读取 Region 数量', done: '{count} 个 Region' },
   },
   problem: {
     store: 'Store {store}',
+    leader: 'Coordinator 的 Leader',
     before: {
       'local-address': '公布的地址是',
       'unknown-name': '公布的地址是',
@@ -75,12 +77,19 @@ export const zhCN: Texts<typeof en> = {
     more: '还有 {count} 个。',
   },
   ask: {
-    suggestion: '改为通过 {address} 访问 Store {store}？',
-    open: '你知道 Store {store} 的其他地址吗？',
+    store: {
+      suggestion: '改为通过 {address} 访问 Store {store}？',
+      open: '你知道 Store {store} 的其他地址吗？',
+      address: 'Store {store} 的地址',
+    },
+    leader: {
+      suggestion: '改为通过 {address} 访问 Coordinator 的 Leader？',
+      open: '你知道 Coordinator 的 Leader 的其他地址吗？',
+      address: 'Coordinator 的 Leader 的地址',
+    },
     use: '使用 {address}',
     other: '输入其他地址',
     skip: '跳过此 Store',
-    address: 'Store {store} 的地址',
     addressHint: '主机，或“主机:端口”。',
     useTyped: '使用此地址',
     replaced: '集群是否已被替换？',

@@ -64,6 +64,20 @@ async function open(address: string) {
 }
 
 describe('screen Connect', () => {
+  it.each([
+    [undefined, 'Do you know another address of the leading coordinator?'],
+    [{ from: 'inside', to: '10.20.0.11' }, 'Reach the leading coordinator at 10.20.0.11 instead?'],
+  ])('names the leading coordinator, not a store, if it cannot be reached', async (suggestion, question) => {
+    const { page, button, type, report } = await open('/connect')
+    await type('Coordinators', '10.20.0.11:22001')
+    const problems = [{ nodeId: 0, announced: 'inside:22001', reason: 'no-answer', suggestion } as const]
+    await report(step('stores', { state: 'question', problems }))
+    expect(page.text()).toContain('The leading coordinator does not answer at inside:22001.')
+    expect(page.text()).toContain(question)
+    expect(page.text()).not.toMatch(/store 0|0 of 0/i)
+    expect(button('Skip this store')).toBeUndefined()
+  })
+
   it('tests a connection when its address is complete, and again after each change', async () => {
     const { type } = await open('/connect')
     await type('Coordinators', '10.20.0.11')
