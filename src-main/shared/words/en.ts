@@ -41,6 +41,8 @@ export const en = {
   ...shell,
   welcome: {
     noWorkspace: 'No cluster is open.',
+    temporaryWorkspace: 'This cluster is temporary. Its data is deleted when you close it.',
+    remoteWorkspace: 'This program does not run the open cluster, so it has no folder here.',
     title: 'Ready on this machine',
     titleWithout: 'Some storage engines do not load on this machine',
     lead: 'Storage engines, the folder of the open cluster, and versions.',

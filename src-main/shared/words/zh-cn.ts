@@ -77,6 +77,8 @@ export const zhCN: Messages = {
   logEntry: logEntryWords.zhCN,
   welcome: {
     noWorkspace: '没有打开的集群。',
+    temporaryWorkspace: '这是临时集群，关闭时会删除它的数据。',
+    remoteWorkspace: '当前集群不由本程序运行，因此在本机没有文件夹。',
     title: '本机已就绪',
     titleWithout: '部分存储引擎无法在本机加载',
     lead: '存储引擎、当前集群的文件夹和版本信息。',

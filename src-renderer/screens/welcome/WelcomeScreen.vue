@@ -24,6 +24,10 @@ const info = computed(() => system.info)
 const workspaceDirectory = computed(() =>
   session.view === undefined ? info.value?.workspaceDirectory : session.view.workspace?.directory,
 )
+const whyNoFolder = computed(() => {
+  if (session.remote !== undefined) return t('welcome.remoteWorkspace')
+  return session.view?.workspace === undefined ? t('welcome.noWorkspace') : t('welcome.temporaryWorkspace')
+})
 const allLoaded = computed(() => info.value?.engines.every(({ error }) => error === null) ?? true)
 
 const hostTexts = {
@@ -95,7 +99,7 @@ const runtime = computed(() => {
             v-if="workspaceDirectory"
             :definitions="[{ term: t('welcome.workspaceFolder'), value: workspaceDirectory, exact: true }]"
           />
-          <p v-else class="hint none">{{ t('welcome.noWorkspace') }}</p>
+          <p v-else class="hint none">{{ whyNoFolder }}</p>
           <i18n-t v-if="workspaceDirectory" keypath="welcome.workspaceLead" tag="p" class="hint" scope="global">
             <template #option><code class="small">--workspace DIR</code></template>
           </i18n-t>

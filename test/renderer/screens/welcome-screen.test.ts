@@ -6,6 +6,8 @@ import { useConnectionStore } from '../../../src-renderer/services/connection-st
 import type { Language } from '../../../src-renderer/services/i18n/i18n'
 import { loadBinding } from '../../../src-main/raw-engines/load-binding'
 import { SandboxError } from '../../../src-main/shared/sandbox-error'
+import { someSession } from '../support/cluster-scene'
+import { remoteSession } from '../support/remote-session'
 import { copiedTexts } from '../support/copied-texts'
 import { FakeApi, closedSession, apiError, someInfo } from '../support/fake-api'
 
@@ -45,6 +47,15 @@ describe('system screen', () => {
     expect(page.get('main').text()).toContain('/home/me/workspace')
     expect(page.get('main').text()).toContain('20.1.2')
     expect(page.find('article').exists()).toBe(false)
+  })
+
+  it.each([
+    ['No cluster is open.', closedSession],
+    ['This cluster is temporary', { ...someSession(), workspace: { directory: undefined, name: 'temporary' } }],
+    ['This program does not run the open cluster', remoteSession()],
+  ])('says "%s" instead of a folder', async (words, session) => {
+    door.session = session
+    expect((await open()).get('main .none').text()).toContain(words)
   })
 
   it('shows the system screen in Chinese', async () => {
