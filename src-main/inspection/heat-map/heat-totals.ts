@@ -1,5 +1,5 @@
 import type { BusyKey, BusyRegion, HeatKeys, HeatTotals } from '../../shared/model/heat-map'
-import { LONGEST_SAMPLED_KEY } from '../../shared/model/heat-map'
+import { withoutChecksum } from '../../shared/model/heat-map'
 import type { ClusterMaps } from '../cluster-reader'
 import { runningStoreIds } from '../read-stores'
 import { listedTableIdOf } from '../region-map'
@@ -83,7 +83,11 @@ function middleKey({ keys, weights }: KeySample): string | undefined {
   let best: string | undefined
   for (const [at, key] of keys.entries()) {
     const side = Math.min(before, total - before)
-    if (side > bestSide) [best, bestSide] = [key, side]
+    const start = withoutChecksum(key)
+    if (side > bestSide && start !== withoutChecksum(keys[at - 1] ?? '')) {
+      best = start
+      bestSide = side
+    }
     before += weights[at] ?? 0
   }
   return best
@@ -101,7 +105,7 @@ function busyKeys({ regions, sample }: WindowLoad, { names }: ClusterMaps): Busy
   const busiest: Array<{ readonly key: string; readonly count: number; readonly part: AxisPart }> = []
   for (const [at, key] of sample.keys.entries()) {
     const count = sample.weights[at] ?? 0
-    if (count <= (busiest[MOST_BUSY_KEYS - 1]?.count ?? 0) || key.length >= 2 * LONGEST_SAMPLED_KEY) continue
+    if (count <= (busiest[MOST_BUSY_KEYS - 1]?.count ?? 0)) continue
     const part = regions[firstPassing(regions, ({ end }) => end > key)]
     if (part === undefined || part.start > key) continue
     busiest.push({ key, count, part })

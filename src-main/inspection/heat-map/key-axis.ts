@@ -2,6 +2,7 @@ import type { Clock } from '../../env'
 import { inSlices } from '../../env/in-slices'
 import { bytesToHex, hexToBytes } from '../../shared/hex'
 import type { HeatKeys } from '../../shared/model/heat-map'
+import { withoutChecksum } from '../../shared/model/heat-map'
 import { isEmptyRange } from '../../shared/model/key-range'
 import { noBytes } from '../../shared/bytes'
 import type { Catalogue } from '../catalogue'
@@ -72,8 +73,10 @@ export function partsWithin(axis: readonly AxisPart[], keys: HeatKeys | undefine
 
 /** A key in hex as users read it, without its table; empty for the boundary of a partition without a key. */
 export function keyLabel(key: string, names: TableNames): string {
-  const { parts } = keyViewOf(hexToBytes(key) ?? noBytes, names)
-  return parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? ''
+  const start = withoutChecksum(key)
+  const { parts } = keyViewOf(hexToBytes(start) ?? noBytes, names)
+  const label = parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? ''
+  return start === key || label.endsWith('…') ? label : `${label}…`
 }
 
 /** The label of a part's first key or its end. Keys in stores lack the boundaries between partitions, so these come from the table. */

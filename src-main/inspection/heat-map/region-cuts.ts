@@ -1,5 +1,5 @@
 import type { HeatKeys } from '../../shared/model/heat-map'
-import { LONGEST_SAMPLED_KEY } from '../../shared/model/heat-map'
+import { withoutChecksum } from '../../shared/model/heat-map'
 import { USER_KEY_AT } from '../../shared/store-key'
 import type { KeySample } from './heat-history'
 import { firstPassing } from './key-axis'
@@ -62,7 +62,7 @@ function hotKeys({ keys, weights }: KeySample, wereHot: readonly string[], most:
   const usual = keys.length <= 2 ? 0 : ([...weights].sort((left, right) => left - right)[keys.length >> 1] ?? 0)
   const least = Math.max(LEAST_HOT_COUNT, HOT_SHARE * total, HOT_TIMES_USUAL * usual)
   const isHot = (key: string, at: number) => (weights[at] ?? 0) >= (wereHot.includes(key) ? least / 2 : least)
-  return keys.filter((key, at) => isHot(key, at) && key.length < 2 * LONGEST_SAMPLED_KEY).slice(0, most)
+  return keys.filter(isHot).slice(0, most)
 }
 
 /** The common prefix of the sorted keys, in whole bytes. */
@@ -102,7 +102,7 @@ function cutsOf(
   count: number,
   hot: readonly string[],
 ): RegionCut[] {
-  const prefix = sharedPrefix(keys)
+  const prefix = withoutChecksum(sharedPrefix(keys))
   // Keys with a common prefix are only part of a region that reaches further.
   const hasMargin = (edge: string) => prefix.length > 2 * USER_KEY_AT && !edge.startsWith(prefix)
   const cuts: RegionCut[] = []
@@ -124,7 +124,8 @@ function cutsOf(
       lastRow = undefined
       continue
     }
-    if (lastRow !== undefined && row > lastRow) cut(key, 'keys')
+    const isOrdered = withoutChecksum(key) !== withoutChecksum(keys[at - 1] ?? '')
+    if (lastRow !== undefined && row > lastRow && isOrdered) cut(key, 'keys')
     lastRow = row
     // After all keys with this prefix, so that appended ones stay out of the margin.
     if (next === undefined && hasMargin(range.end)) cut(`${prefix}ff` > key ? `${prefix}ff` : `${key}00`, 'margin', key)

@@ -8,8 +8,11 @@ export type HeatMeasure = (typeof heatMeasures)[number]
 export const UNKNOWN_HEAT = -1
 export const MOST_HEAT_ROWS = 400
 export const MOST_HEAT_COLUMNS = 400
-/** In bytes. Stores truncate longer keys in their sample. */
+/** In bytes. In a store's sample, a checksum of 4 bytes replaces the rest of a longer key, so that such keys still differ. */
 export const LONGEST_SAMPLED_KEY = 96
+
+/** Returns a sampled key in hex without its checksum. Only this part says where the key is among the others. */
+export const withoutChecksum = (key: string): string => key.slice(0, 2 * LONGEST_SAMPLED_KEY)
 
 /** The keys from `start` (included) to `end` (excluded), as stores have them, in lower-case hex. So they compare as strings. */
 export interface HeatKeys {

@@ -1,6 +1,8 @@
 import { copyBytes, noBytes } from '../../shared/bytes'
+import { crc32c } from '../../shared/crc32c'
 import { LONGEST_SAMPLED_KEY } from '../../shared/model/heat-map'
 import type { KeyRange } from '../../shared/model/key-range'
+import { rangeContains } from '../../shared/model/key-range'
 
 const MOST_KEYS_OF_REGION = 128
 /** After that, each further region gets one key. */
@@ -30,13 +32,13 @@ export class KeyLoad {
     const { keys } = load
     if (keys.length === 0 || (keys.length < MOST_KEYS_OF_REGION && this.#keyCount < MOST_KEYS)) {
       this.#keyCount += 1
-      keys.push(sampled(key))
+      keys.push(sampled(key, range))
       return
     }
     // Reservoir sampling. Taking every nth key would miss keys that clients use in turn.
     this.#uses = (this.#uses + 1) | 0
     const place = scrambled(this.#uses) % load.count
-    if (place < keys.length) keys[place] = sampled(key)
+    if (place < keys.length) keys[place] = sampled(key, range)
   }
 
   /** Returns the regions that had requests, and resets the counts. */
@@ -56,8 +58,14 @@ export class KeyLoad {
 }
 
 /** A copy, because the key would keep its whole request in memory. */
-const sampled = (key: Uint8Array): Uint8Array =>
-  copyBytes(key.length > LONGEST_SAMPLED_KEY ? key.subarray(0, LONGEST_SAMPLED_KEY) : key)
+function sampled(key: Uint8Array, range: KeyRange): Uint8Array {
+  if (key.length <= LONGEST_SAMPLED_KEY) return copyBytes(key)
+  const short = new Uint8Array(LONGEST_SAMPLED_KEY + 4)
+  short.set(key.subarray(0, LONGEST_SAMPLED_KEY))
+  new DataView(short.buffer).setUint32(LONGEST_SAMPLED_KEY, crc32c(key))
+  // If a boundary of the region begins like the key, the checksum could move the key to a neighbour.
+  return rangeContains(range, short) ? short : noBytes
+}
 
 function scrambled(number: number): number {
   const once = Math.imul(number ^ (number >>> 16), 0x85eb_ca6b)

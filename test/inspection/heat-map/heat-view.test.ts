@@ -39,6 +39,19 @@ describe('the rows within a region', () => {
     expect(rows).toMatchObject([{ label: 'donald', isHotKey: true, height: 1 }])
   })
 
+  it.each([86, 87, 88, 96, 1_000])('show a hot key of %d bytes as a thin line, and name it', async (length) => {
+    const shown = await (await run(mostly(() => 'd'.repeat(length)))).map()
+    expect(bright(shown).rows).toMatchObject([{ label: expect.stringMatching(/^d+…?$/) as string, isHotKey: true }])
+    expect(shown.totals.keys[0]?.count).toBeGreaterThan(2_500)
+  })
+
+  it('do not take long keys that begin alike for one key, or split between them', async () => {
+    const { rows, totals } = await (await run((n) => `${'d'.repeat(100)}${n % 500}`)).map()
+    expect(rows.filter(({ isHotKey }) => isHotKey)).toEqual([])
+    expect(totals.keys[0]?.count).toBeLessThan(200)
+    expect(totals.regions).toMatchObject([{ middle: undefined, isAppending: false }])
+  })
+
   it('show a lone key as a thin line, too', async () => {
     expect(bright(await (await run(() => 'i')).map()).rows).toMatchObject([{ label: 'i', isHotKey: true, height: 1 }])
   })
