@@ -130,8 +130,8 @@ export function linkedAddress(written: string): string | undefined {
 /** Whether a text contains a link to the Lab. Names of files do not look like this. */
 export const isLabLink = (written: string): boolean => labLinkPattern.test(written)
 
-/** Whether a text begins like a link. Names of files do not. */
-export const isLink = (written: string): boolean => new RegExp(`^${BEGINNING}`, 'i').test(written)
+/** Whether a text begins like a link, also one that a browser has copied. Names of files do not. */
+export const isLink = (written: string): boolean => new RegExp(`^(?:https?://[^\\s#]*)?${BEGINNING}`, 'i').test(written)
 
 /** @returns undefined without a link to the Lab @throws SandboxError LINK_INVALID */
 export async function linkedRun(written: string): Promise<LabLink | undefined> {

@@ -25,7 +25,9 @@ interface Place {
 function linkTo(address: string): string {
   if (onWebsite()) return `${window.location.href.replace(/#.*/, '')}#${address}`
   if (WEBSITE_URL !== undefined) return `${WEBSITE_URL}#${address}`
-  return inBrowser() ? `#${address}` : `${LINK_SCHEME}:/${address}`
+  // Without the query, which can have the code for signing in.
+  if (inBrowser()) return `${window.location.origin}${window.location.pathname}#${address}`
+  return `${LINK_SCHEME}:/${address}`
 }
 
 function refuseLongRun(): never {

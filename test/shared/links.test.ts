@@ -1,6 +1,6 @@
 import { deflateSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { addressOfRun, linkedAddress, linkedRun, MOST_RUN_CHARACTERS } from '../../src-main/shared/links'
+import { addressOfRun, isLink, linkedAddress, linkedRun, MOST_RUN_CHARACTERS } from '../../src-main/shared/links'
 
 const run = 'dingo-lab 1\nseed 7\nnote zh: 断电\n@0/3000ms put people/ada "🚀 ~?>"\n'
 const linkTo = (text: string) => `#/lab?run=${deflateSync(text).toString('base64url')}`
@@ -93,4 +93,8 @@ describe('a link', () => {
     for (const text of ['', 'people/ada', 'https://example.com/lab', '#lab', 'dingo-lab 1'])
       expect(linkedAddress(text)).toBeUndefined()
   })
+})
+
+it('takes the whole address of a page for a link, but not the name of a file', () => {
+  expect(['http://127.0.0.1:4000/#/lab?run=abc', '#/regions', 'notes/#/lab'].map(isLink)).toEqual([true, true, false])
 })

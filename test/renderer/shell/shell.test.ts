@@ -358,7 +358,8 @@ it('copies a link to what is in front: a lesson, an event of a run, or a screen'
   await runCommand('view.copyLink')
   await door.router.push('/live')
   await runCommand('view.copyLink')
-  expect(copied).toEqual(['#/regions', '#/lab?run=abc&event=8', '#/lab?run=abc&event=8', '#/learn?lesson=catch-up'])
+  const addresses = ['/regions', '/lab?run=abc&event=8', '/lab?run=abc&event=8', '/learn?lesson=catch-up']
+  expect(copied).toEqual(addresses.map((address) => `${window.location.origin}/#${address}`))
   // The window's links open it from other programs.
   vi.stubGlobal('sandboxWindow', { kind: 'electron', onCommand: () => () => undefined })
   await runCommand('view.copyLink')
