@@ -3,12 +3,12 @@ import type { DefectSignature } from '../shared/defect-signature'
 import { explainsFailure } from '../shared/defect-signature'
 import { textOfFile } from '../shared/file-kind'
 import { SandboxError } from '../shared/sandbox-error'
+import { quoted } from '../shared/shell-words'
 import type { CommandWorld } from './command'
 import type { JunitCase } from './junit'
 import type { Option, ParsedOptions } from './options'
 import { refused } from './options'
 import { programCommand, shortenedLine } from './own-code'
-import { quoted } from './shell-word'
 
 export const keepGoingOption: Option = { name: 'keep-going', help: 'continue after a defect to find different ones' }
 export const baselineOption: Option = {

@@ -3,6 +3,7 @@ import type { ErrorCode } from '../shared/error-codes'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import { schedulerModes } from '../shared/scheduling'
+import { quoted } from '../shared/shell-words'
 import { untilAborted } from '../env/until-aborted'
 import type { ClusterEvent, ClusterNodeInfo } from '../cluster/cluster-events'
 import type { ClusterStartReport } from '../cluster/cluster-events'
@@ -193,7 +194,7 @@ async function runCluster(
   await output.write(jsonLine(readyEvent(host, report)))
   if (isElsewhere && !json) {
     const addresses = host.addresses().coordinators.join(',')
-    output.note(`Other commands find this cluster only with: --coordinators ${addresses}`)
+    output.note(`Other commands find this cluster only with: --coordinators ${quoted(addresses)}`)
   }
   if (report.failed.length > 0) {
     const names = report.failed.map(({ name }) => name).join(', ')

@@ -1,6 +1,6 @@
 import { sep } from 'node:path'
+import { quoted } from '../shared/shell-words'
 import { name } from '../../package.json'
-import { quoted } from './shell-word'
 
 /**
  * How the user has started the program, for commands to copy. `npx dingo-sandbox` would look for another package.

@@ -12,6 +12,7 @@ import { decisionSentence, decisionWords, needsStore } from '../shared/words/dec
 import { SandboxError } from '../shared/sandbox-error'
 import { limitPresetNames, schedulerModes, schedulingSettings } from '../shared/scheduling'
 import { wallTimeText } from '../shared/timestamp'
+import { quoted } from '../shared/shell-words'
 import type { Command } from './command'
 import { printResult } from './command'
 import { withClient } from './connection'
@@ -48,7 +49,7 @@ If you interrupt it, the cluster continues to drain the store, which gets no new
         const left = counted(replicas, 'replica')
         const stuck = stuckReason(decision)
         if (stuck !== undefined) {
-          const message = `${store} still has ${left}, because ${stuck}. To stop: dingo-sandbox drain ${typed} --undo`
+          const message = `${store} still has ${left}, because ${stuck}. To stop: dingo-sandbox drain ${quoted(typed)} --undo`
           throw new SandboxError('STORE_IN_USE', message, { details: { nodeId: storeId, replicas } })
         }
         const reason = await waitingReason(scheduling, decision, signal)
@@ -58,7 +59,7 @@ If you interrupt it, the cluster continues to drain the store, which gets no new
         printed = line
         await clock.sleep(LOOK_EVERY_MS, signal)
       }
-      const text = `${store} is empty. To remove it: dingo-sandbox store remove ${typed}`
+      const text = `${store} is empty. To remove it: dingo-sandbox store remove ${quoted(typed)}`
       return printResult(world, options, { storeId, leaving: true, replicas: 0 }, () => text)
     })
   },

@@ -1,12 +1,12 @@
 import { maxOf } from '../shared/collections'
 import { counted } from '../shared/counted'
 import { SandboxError } from '../shared/sandbox-error'
+import { quoted } from '../shared/shell-words'
 import type { CommandWorld } from './command'
 import type { JunitCase } from './junit'
 import { junitOption, reportAsJunit } from './junit'
 import type { Option, ParsedOptions } from './options'
 import { doesNotLoad, programCommand, shortenedLine } from './own-code'
-import { quoted } from './shell-word'
 
 export const summaryOption: Option = {
   name: 'summary',

@@ -11,6 +11,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
 import type { Statement } from '../shared/statements'
 import { parseStatement } from '../shared/statements'
+import { wordsOfLine } from '../shared/shell-words'
 import type { KeyWords } from './byte-arguments'
 import { bytesOf, hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command, CommandWorld } from './command'
@@ -52,6 +53,7 @@ const help = `Reads lines from FILE, or from standard input:
   scan              delete KEY         lock KEY, and print its newest value
   commit            rollback
 
+Quote words as in a shell: put greeting 'hello world'.
 To see how transactions affect each other, give them names: "a: begin", "b: begin", "a: put x 1", "b: get x".
 A line that fails does not end the command; its exit status is then 1. The transaction that the line belongs to cannot be
 committed any more: commit rolls it back. So does the end of the lines.
@@ -106,7 +108,7 @@ export const txnCommand: Command = {
 
 /** The name of the transaction, and the statement. */
 function partsOf(line: string): readonly [name: string, text: string] {
-  const [, name = '', text = line] = /^(\w+):\s*(.*)$/.exec(line.trim()) ?? []
+  const [, name = '', text = line] = /^(\w+):\s*(.*)$/s.exec(line.trim()) ?? []
   return [name, text]
 }
 
@@ -140,7 +142,7 @@ class TransactionSession {
   async run(line: string): Promise<StatementResult | undefined> {
     const [name, text] = partsOf(line)
     try {
-      const statement = parseStatement(forms, {}, text)
+      const statement = parseStatement(forms, {}, text, wordsOfLine)
       const timer =
         (this.#open.has(name) ? this.#timers.get(name) : undefined) ??
         (await requestTimer(this.#tables.client(), this.#options, this.#world))

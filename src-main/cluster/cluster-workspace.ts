@@ -5,6 +5,7 @@ import { SerialQueue } from '../shared/queues'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import { quotedLine, quoted } from '../shared/shell-words'
 import type { Disk, Env } from '../env'
 import { makeDurableDirectory, LOCK_FILE_NAME } from '../env'
 import { joinDiskPath, toDiskPath } from './disk-path'
@@ -259,9 +260,9 @@ async function checkEngineMayRun(
   { engine, allowsEngine }: ClusterOptions,
 ): Promise<void> {
   if (engine !== undefined || typeof own === 'string' || (await allowsEngine?.(own)) === true) return
-  const module = 'command' in own ? `"exec:${own.command.join(' ')}"` : own.module
+  const module = 'command' in own ? `exec:${quotedLine(own.command)}` : own.module
   throw new SandboxError('WORKSPACE_RUNS_CODE', text('clusterErrors.runsCode', { directory, engine: module }), {
-    advice: text('advice.trustEngine', { engine: module }),
+    advice: text('advice.trustEngine', { engine: quoted(module) }),
     details: { directory, module },
   })
 }

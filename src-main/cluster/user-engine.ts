@@ -1,4 +1,5 @@
-import { basename, resolve } from 'node:path'
+import { basename, resolve, sep } from 'node:path'
+import { quotedLine, wordsOfLine } from '../shared/shell-words'
 import type { PlainData } from './plain-data'
 import type { RawEngineName } from './raw-engine-registry'
 import { rawEngineNames } from './raw-engine-registry'
@@ -31,9 +32,9 @@ export const EXECUTABLE = 'exec:'
 export const userEngineFrom = (text: string): UserEngine =>
   text.startsWith(EXECUTABLE) ? { command: wordsOfCommand(text.slice(EXECUTABLE.length)) } : { module: resolve(text) }
 
-/** Quotes keep spaces together, as in a shell. */
+/** Splits the command of an executable. @throws SandboxError INVALID_ARGUMENT, as {@link wordsOfLine} */
 export const wordsOfCommand = (command: string): readonly string[] =>
-  [...command.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g)].map(([word]) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'))
+  wordsOfLine(command, { keepsBackslashes: sep === '\\' })
 
 /** Absolute paths. The files of a command are its words with a slash or dot. */
 export const codeFilesOf = (engine: UserEngine): readonly string[] =>
@@ -44,7 +45,7 @@ export const codeFilesOf = (engine: UserEngine): readonly string[] =>
 /** For display: `rocksdb`, `my-engine.mjs`, `./my-engine --flag`. */
 export function rawEngineTitle(engine: RawEngineSpec): string {
   if (typeof engine === 'string') return engine
-  return 'command' in engine ? engine.command.join(' ') : basename(engine.module)
+  return 'command' in engine ? quotedLine(engine.command) : basename(engine.module)
 }
 
 /** The settings may change between starts. */

@@ -8,6 +8,7 @@ import type { UserEngine, WorkbenchSubject } from '../cluster/user-engine'
 import type { RuntimeDescription } from '../cluster/program'
 import { program } from '../cluster/program'
 import { printableText } from '../shared/visible-text'
+import { quotedLine } from '../shared/shell-words'
 
 /** @param detail the system's reason */
 export async function showError(
@@ -94,7 +95,7 @@ export async function askToRunEngine(
   const options = {
     type: 'warning',
     message: subject === 'raft' ? text.runRaft : text.runEngine,
-    detail: `${'module' in engine ? engine.module : engine.command.join(' ')}\n\n${text.runEngineDetail}`,
+    detail: `${'module' in engine ? engine.module : quotedLine(engine.command)}\n\n${text.runEngineDetail}`,
     buttons: [text.runThis, text.cancel],
     defaultId: 1,
     cancelId: 1,

@@ -22,14 +22,16 @@ export interface ArgumentRule {
 
 /**
  * @param rules by the name of the argument; others take any word
+ * @param split finds the words of the line; by default as in a run file
  * @throws SandboxError INVALID_ARGUMENT
  */
 export function parseStatement<Form extends string>(
   forms: readonly Form[],
   rules: Readonly<Record<string, ArgumentRule>>,
   line: string,
+  split = splitWords,
 ): Statement<Form> {
-  const words = withoutSynonyms(splitWords(line))
+  const words = withoutSynonyms(split(line))
   for (const form of forms) {
     const values = matchForm(form, words)
     if (values === undefined) continue
@@ -105,7 +107,7 @@ function withoutSynonyms(words: readonly string[]): readonly string[] {
   return words
 }
 
-/** Removes the quotation marks of words. @throws SandboxError INVALID_ARGUMENT */
+/** Reads a line of a run or a lesson. In these files, a quoted word is a string of JSON. @throws SandboxError INVALID_ARGUMENT */
 export function splitWords(line: string): readonly string[] {
   // A quotation ends after an even number of backslashes. A group for each character would overflow the stack.
   return Array.from(line.matchAll(/".*?(?<!\\)(?:\\\\)*"\S*|\S+/gs), ([word]) => {
@@ -119,7 +121,7 @@ export function splitWords(line: string): readonly string[] {
 }
 
 /** Quotes words as in JSON if they contain spaces or invisible characters, which are easily lost when text is copied. */
-function quoteWord(word: string): string {
+export function quoteWord(word: string): string {
   if (/^[^"#\p{C}\p{Z}][^\p{C}\p{Z}]*$/u.test(word)) return word
   return JSON.stringify(word).replace(/(?! )[\p{C}\p{Z}]/gu, (character) =>
     character

@@ -70,7 +70,7 @@ describe('engine new', () => {
 
   it('quotes a path with spaces', async () => {
     const { stdout } = await new CommandLine().run('engine', 'new', 'my engine.py')
-    expect(lastLine(stdout)).toBe(String.raw`dingo-sandbox engine test --exec "python3 \"./my engine.py\"" --watch`)
+    expect(lastLine(stdout)).toBe(`dingo-sandbox engine test --exec 'python3 "./my engine.py"' --watch`)
   })
 
   it('never overwrites a file', async () => {
@@ -110,7 +110,18 @@ describe('engine test', () => {
     const { commands } = commandLine(() => [])
     const { stdout } = await commands.run('engine', 'test', '--exec', 'python3 "$HOME/my engine.py"')
     expect(stdout).toMatch(/\nNot tried: .*more data, hours of use\./)
-    expect(lastLine(stdout)).toMatch(/ --engine "exec:python3 \\"\\\$HOME\/my engine\.py\\""$/)
+    expect(lastLine(stdout)).toMatch(/ --engine 'exec:python3 "\$HOME\/my engine\.py"'$/)
+  })
+
+  it.each([
+    ["python3 ./o'brien.py", 'A quotation mark in the command is not closed.'],
+    ['./mine > log', 'No shell runs this command, so it cannot contain >.'],
+  ])('refuses the command %s instead of running another', async (command, reason) => {
+    for (const subject of ['engine', 'raft']) {
+      const { status, stderr } = await commandLine(() => []).commands.run(subject, 'test', '--exec', command)
+      expect(status).toBe(2)
+      expect(stderr).toContain(reason)
+    }
   })
 
   it('saves a defect and ends with a command that repeats it', async () => {

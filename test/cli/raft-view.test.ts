@@ -24,6 +24,14 @@ it('prints the first broken rule with the steps that led to it, without heartbea
   expect(stdout).toContain('raft view test.log --open')
 })
 
+it('suggests a command that runs nothing in the name of the log', async () => {
+  const name = 'run\\$(touch X).log'
+  const { commands } = view(twoLeaders)
+  commands.files.set(name, commands.files.get('test.log')!)
+  const { stdout } = await commands.run('raft', 'view', name)
+  expect(stdout).toContain(String.raw`raft view 'run'\\'$(touch X).log' --open`)
+})
+
 it('prints JSON, and says what it could not check', async () => {
   expect(JSON.parse((await view(twoLeaders, '--json').result).stdout)).toMatchObject({
     ...{ nodes: ['a', 'b'], events: 53, otherLines: 1, violation: { check: 'election-safety' } },

@@ -1,11 +1,11 @@
 import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { quoted, typedWords } from '../../src-main/shared/shell-words'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { addToHistory, readHistory } from '../../src-main/cli/shell/history-file'
 import { simplePager } from '../../src-main/cli/shell/pagers'
 import type { ShellTerminal } from '../../src-main/cli/shell/shell-world'
-import { asTyped, typedWords } from '../../src-main/cli/shell/typed-words'
 import { ClusterClient } from '../../src-main/client/cluster-client'
 import { TestCluster } from '../support/test-cluster'
 import { CommandLine } from './support'
@@ -54,8 +54,8 @@ describe('words of a line', () => {
     [`get 'a;' a#b $HOME ~/x '~/x'`, ['get', 'a;', 'a#b', '$HOME', '/h/x', '~/x']],
     ['get \\\n a', ['get', 'a']],
   ])('splits %j as a POSIX shell does', (text, words) => {
-    expect(typedWords(text, '/h')).toMatchObject({ words, isUnfinished: false, operator: undefined })
-    expect(typedWords(words.map(asTyped).join(' '), '/h').words).toEqual(words)
+    expect(typedWords(text, { home: '/h' })).toMatchObject({ words, isUnfinished: false, operator: undefined })
+    expect(typedWords(words.map(quoted).join(' '), { home: '/h' }).words).toEqual(words)
   })
 
   it.each([`get 'a`, 'get "a\\"', 'get a\\'])('waits for the rest of %j', (text) => {
@@ -64,6 +64,14 @@ describe('words of a line', () => {
 })
 
 describe('a shell that reads a pipe', () => {
+  it.each([
+    ['one line', `nothing ${'a'.repeat(12e6)}`],
+    ['spaces', `nothing${' '.repeat(12e6)}a`],
+    ['many lines', `nothing '${`${'a'.repeat(599)}\n`.repeat(20_000)}'`],
+  ])('reads a command with 12 MB in %s', async (_name, script) => {
+    expect((await piped(setUp(), script)).stderr).toContain('"nothing"')
+  })
+
   it('runs all commands with one client and the options of the shell', async () => {
     const line = setUp()
     const script = "SET wb 'two\nlines';\n\n# note\nget wb\nkeys wb*\n\\q\nget wb"

@@ -32,6 +32,12 @@ it('runs the transactions of a script', async () => {
   })
 })
 
+it('reads quotes as the shell does', async () => {
+  const { stdout, stderr } = await run(`begin\nput 'a b' "o'brien"\\ x\nget a\\ b\nput c 'open\ncommit`)
+  expect(stdout).toBe("o'brien x\n")
+  expect(stderr).toMatch(/^line 4: .*A quotation mark in the command is not closed[^]*rolled back/)
+})
+
 it('shows how transactions affect each other', async () => {
   const { status, stdout, stderr } = await run(
     'a: begin\nb: begin\na: put x 1\nb: put x 2\na: commit\nb: get x\nb: commit',

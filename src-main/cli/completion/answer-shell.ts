@@ -1,4 +1,6 @@
 import { maxOf } from '../../shared/collections'
+import type { TypedLine } from '../../shared/shell-words'
+import { typedWords } from '../../shared/shell-words'
 import type { CommandWorld } from '../command'
 import { exitStatus } from '../command'
 import { screenOptions } from '../help'
@@ -17,12 +19,12 @@ const BASH_LIST_COLUMNS = 78
  */
 export async function answerShell(args: readonly string[], world: CommandWorld): Promise<number> {
   const [shell, before = '', after = '', replaced = '', bashType] = args
-  const typed = splitTyped(before)
+  const typed = lineUpToCursor(before)
   const start = Math.max(0, typed.words.slice(0, -1).findIndex(isProgram)) + 1
   const atHome = (word: string) => word.replace(/^~(?=\/)/, () => world.environment['HOME'] ?? '~')
   const words = [...typed.words.slice(start, -1).map(atHome), typed.words.at(-1) ?? '']
   // The first is the rest of the word under the cursor.
-  const later = splitTyped(`-${after}`).words.slice(1).map(atHome)
+  const later = typedWords(`-${after}`).words.slice(1).map(atHome)
   const { candidates, paths = 'words' } = await completeOutside(words, (question) => lookUp(question, world), later)
   let lines: readonly string[]
   if (shell === 'zsh') lines = candidates.map(zshLine)
@@ -59,44 +61,22 @@ async function lookUp(question: NameQuestion, world: CommandWorld): Promise<read
   return lookUpNames({ ...world, access: undefined }, question.options, question)
 }
 
-/** A line that may end in the middle of a word. */
-interface TypedLine {
-  /** Without quotes. The last is empty after a space. */
-  readonly words: readonly string[]
-  /** The quotation mark that is still open, or empty. */
-  readonly quote: string
-  readonly endsInBackslash: boolean
-}
-
-function splitTyped(line: string): TypedLine {
-  const words: string[] = []
-  let word: string | undefined
-  let quote = ''
-  let isEscaped = false
-  const add = (text: string) => (word = (word ?? '') + text)
-  for (const character of line) {
-    if (isEscaped) {
-      if (character !== '\n') add(quote === '' || '"$`\\'.includes(character) ? character : `\\${character}`)
-      isEscaped = false
-    } else if (character === '\\' && quote !== "'") isEscaped = true
-    else if (quote === '' ? `"'`.includes(character) : character === quote) {
-      quote = quote === '' ? character : ''
-      add('')
-    } else if (quote !== '' || !' \t\n'.includes(character)) add(character)
-    else if (word !== undefined) {
-      words.push(word)
-      word = undefined
-    }
-  }
-  return { words: [...words, word ?? ''], quote, endsInBackslash: isEscaped }
+/** The word under the cursor is the last. It is empty after a space. */
+function lineUpToCursor(line: string): TypedLine {
+  const typed = typedWords(line)
+  return typed.lastWordAt < line.length ? typed : { ...typed, words: [...typed.words, ''] }
 }
 
 /** Bash inserts candidates as they are, so they are quoted here. Undefined if the word would escape from the open quotes. */
-function bashWord(word: string, { words, quote, endsInBackslash }: TypedLine, replaced: string): string | undefined {
+function bashWord(
+  word: string,
+  { words, openQuote, endsWithBackslash }: TypedLine,
+  replaced: string,
+): string | undefined {
   const rest = word.slice(words.at(-1)?.length)
-  const kept = endsInBackslash ? replaced.slice(0, -1) : replaced
-  if (quote === '') return kept + rest.replace(/[^\w%+,./:=\u0080-\uffff-]/g, '\\$&')
-  return (quote === '"' ? /["$`\\!]/ : /'/).test(rest) ? undefined : kept + rest
+  const kept = endsWithBackslash ? replaced.slice(0, -1) : replaced
+  if (openQuote === '') return kept + rest.replace(/[^\w%+,./:=\u0080-\uffff-]/g, '\\$&')
+  return (openQuote === '"' ? /["$`\\!]/ : /'/).test(rest) ? undefined : kept + rest
 }
 
 /** Bash has no descriptions of its own, but shows any text that it gets. */

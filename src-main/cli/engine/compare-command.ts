@@ -3,12 +3,12 @@ import { exitStatus, jsonLine } from '../command'
 import { refused } from '../options'
 import { engineCommand, engineWords, namedEngine, setOption, timeLimit, timeOption } from './engine-command'
 import { programCommand } from '../own-code'
-import { quoted } from '../shell-word'
 import type { SavedFinding } from './findings'
 import { resultText, saveFinding } from './findings'
 import { rawEngineFrom, refuseUnusedSettings } from '../engine-option'
 import { pushAll } from '../../shared/collections'
 import { english } from '../../shared/words/text'
+import { quoted } from '../../shared/shell-words'
 import { resultInEnglish } from '../../workbench/run-events'
 
 const summaries = {

@@ -1,10 +1,10 @@
+import { quoted } from '../../shared/shell-words'
 import type { RawEngineSpec } from '../../cluster/user-engine'
 import { rawEngineNames } from '../../cluster/raw-engine-registry'
 import type { Command } from '../command'
 import { rawEngineFrom } from '../engine-option'
 import type { Option, ParsedOptions } from '../options'
 import { ownCodeCommand } from '../own-code'
-import { quoted } from '../shell-word'
 
 export const setOption: Option = {
   name: 'set',

@@ -1,9 +1,9 @@
 import { extname } from 'node:path'
+import { quoted } from '../../shared/shell-words'
 import type { Command } from '../command'
 import { exitStatus } from '../command'
 import { refused } from '../options'
 import { createExample, programCommand } from '../own-code'
-import { quoted } from '../shell-word'
 
 /** By file extension. The paths are already quoted for a shell. */
 const languages: Readonly<

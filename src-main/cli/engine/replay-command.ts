@@ -9,9 +9,9 @@ import { refuseUnusedSettings } from '../engine-option'
 import { refused } from '../options'
 import { programCommand, shortenedLine } from '../own-code'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
-import { quoted } from '../shell-word'
 import { findingText } from './findings'
 import { english } from '../../shared/words/text'
+import { quoted } from '../../shared/shell-words'
 import { resultInEnglish } from '../../workbench/run-events'
 
 export const replayCommand: Command = engineCommand({

@@ -8,10 +8,10 @@ import type { RaftCheck } from '../../shared/raft-checks'
 import { raftChecks } from '../../shared/raft-checks'
 import { textOfFile } from '../../shared/file-kind'
 import { SandboxError } from '../../shared/sandbox-error'
+import { quoted } from '../../shared/shell-words'
 import type { CommandWorld } from '../command'
 import type { Option, ParsedOptions } from '../options'
 import { refused } from '../options'
-import { quoted } from '../shell-word'
 
 export const raftExecOption: Option = {
   name: 'exec',
@@ -81,7 +81,7 @@ export function namedRaft(file: string, command: string | undefined): NamedRaft 
   if (ending === '.py') return { ...named, source: { command: [PYTHON, path] } }
   if (moduleEndings.includes(ending)) return { ...named, source: { module: path } }
   const endings = [...moduleEndings, '.py', ...Object.keys(raftCompilers)].join(', ')
-  throw refused(`"${file}" must end with ${endings}`, `For an executable, use --exec ${quoted(file)}`)
+  throw refused(`"${file}" must end with ${endings}`, `For an executable, use --exec ${quoted(quoted(file))}`)
 }
 
 /**

@@ -1,10 +1,10 @@
 import { extname } from 'node:path'
+import { quoted } from '../../shared/shell-words'
 import { raftCompilers } from '../../own-raft/process/raft-languages'
 import type { Command } from '../command'
 import { exitStatus } from '../command'
 import { refused } from '../options'
 import { createExample, programCommand } from '../own-code'
-import { quoted } from '../shell-word'
 import { addEtcdAdapter, addMitAdapter } from './raft-adapters'
 import { firstCourseFile } from './raft-course'
 

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { SandboxError } from '../../shared/sandbox-error'
+import { quoted } from '../../shared/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
 import { programCommand } from '../own-code'
-import { quoted } from '../shell-word'
 
 /** A test file, because only those can use `testing/synctest`. */
 export const MIT_ADAPTER_FILE = 'dingo_test.go'

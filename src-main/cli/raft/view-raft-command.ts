@@ -5,11 +5,11 @@ import type { RaftMoment, RaftRecording } from '../../own-raft/raft-recording'
 import { counted } from '../../shared/counted'
 import { fileKind, textOfFile } from '../../shared/file-kind'
 import { english } from '../../shared/words/text'
+import { quoted } from '../../shared/shell-words'
 import type { Command } from '../command'
 import { exitStatus, jsonLine } from '../command'
 import { refused } from '../options'
 import { ownCodeCommand, programCommand } from '../own-code'
-import { quoted } from '../shell-word'
 import { raftRecordingJson, raftRecordingText, raftVerdictTitle } from './recording-text'
 
 /** Of the steps before the broken rule: those that change a role, term or vote, and any others. */

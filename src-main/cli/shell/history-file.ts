@@ -1,9 +1,9 @@
 import { appendFile, chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { printableLine } from '../../shared/visible-text'
+import { quoted } from '../../shared/shell-words'
 import type { Command } from '../command'
 import type { ParsedOptions } from '../options'
-import { asTyped } from './typed-words'
 
 export const MOST_HISTORY_LINES = 1_000
 
@@ -41,5 +41,5 @@ export function withoutSecrets(path: readonly string[], command: Command, option
   )
   // A single word is a row or a value.
   const key = options.words.length > 1 ? options.words.slice(0, 1) : []
-  return `${[...path, ...given, ...key].map(asTyped).join(' ')} `
+  return `${[...path, ...given, ...key].map(quoted).join(' ')} `
 }

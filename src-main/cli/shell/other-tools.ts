@@ -88,9 +88,12 @@ export const watchPrefix = /^\s*watch\s+(?:-n\s*\S+\s+)?/
  * @throws SandboxError INVALID_ARGUMENT, which names our command
  */
 export function ourLine(line: string): string {
-  const [watch] = watchPrefix.exec(line) ?? []
-  if (watch !== undefined) return watch + ourLine(line.slice(watch.length))
-  const statement = line.trim().replace(/\s*;+$/, '')
+  const [watch = ''] = watchPrefix.exec(line) ?? []
+  return watch + ourCommand(line.slice(watch.length))
+}
+
+function ourCommand(line: string): string {
+  const statement = line.trim().replace(/(?<![\s;])[\s;]+$/, '')
   const same = statements.find(([pattern]) => pattern.test(statement))
   if (same !== undefined) return statement.replace(same[0], same[1].join(' '))
   const [, what, how] = advice.find(([pattern]) => pattern.test(statement)) ?? []

@@ -1,3 +1,4 @@
+import { typedWords } from '../../shared/shell-words'
 import type { CommandWorld } from '../command'
 import type { NameLookup } from '../completion/complete-words'
 import { completeWords } from '../completion/complete-words'
@@ -8,7 +9,6 @@ import type { ShellDefaults } from './shell-defaults'
 import { clusterChoices } from './shell-defaults'
 import { shellCommandNames } from './shell-help'
 import type { LineCompleter } from './shell-world'
-import { typedWords } from './typed-words'
 
 /** Completes the last word of a line, in the shell's cluster and table. */
 export async function completeLine(

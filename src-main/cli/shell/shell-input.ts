@@ -1,9 +1,9 @@
 import { SandboxError } from '../../shared/sandbox-error'
+import { quotedLine, typedWords } from '../../shared/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
 import { ourWords } from './other-tools'
 import type { ShellTerminal } from './shell-world'
-import { typedWords } from './typed-words'
 
 /** Where a shell reads its lines: a terminal or a pipe. */
 export type LineSource = (prompt: string, signal: AbortSignal) => Promise<string | undefined>
@@ -26,9 +26,8 @@ export async function* transactionLines(read: LineSource, signal: AbortSignal, b
     const [first = '', ...rest] = words.slice(name.length)
     const [verb = ''] = first.toLowerCase() === 'keys' ? [first] : ourWords([first])
     if (verb === 'exit' || line.trim() === '\\q') return
-    const statement = [...name, verb, ...rest].map((word) => (/^[^\s"]+$/.test(word) ? word : JSON.stringify(word)))
-    // `txn` refuses it, and then does not commit the other lines.
-    yield isUnfinished || operator !== undefined ? [...name, JSON.stringify(line)].join(' ') : statement.join(' ')
+    // `txn` refuses a malformed line, and then does not commit the others.
+    yield isUnfinished || operator !== undefined ? line : quotedLine([...name, verb, ...rest])
     if (begin !== undefined && name.length === 0 && (verb === 'commit' || verb === 'rollback')) return
   }
 }

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { untilAborted } from '../../env/until-aborted'
 import { printableLine } from '../../shared/visible-text'
+import { typedWords } from '../../shared/shell-words'
 import type { CommandWorld, Output } from '../command'
 import { errorLine, exitStatus, exitStatusOf } from '../command'
 import { commands } from '../command-list'
@@ -22,7 +23,6 @@ import { shellCommandNames, shellHelp } from './shell-help'
 import type { LineSource } from './shell-input'
 import { beginStatement, commandInput, transactionLines } from './shell-input'
 import type { ShellTerminal, ShellWorld } from './shell-world'
-import { typedWords } from './typed-words'
 
 type Words = readonly string[]
 
@@ -147,12 +147,16 @@ export class ShellSession {
         await this.#connected(this.#world, this.#options),
       )
     let line = await (terminal === undefined ? this.#read(prompt, signal) : terminal.readLine(prompt, signal, complete))
-    while (line !== undefined && typedWords(line).isUnfinished) {
+    if (line === undefined) return undefined
+    let last = typedWords(line)
+    while (last.isUnfinished) {
       const [more, cancel] = await this.#interruptible(
         async (each) => [await this.#read('quote> ', each), each] as const,
       )
       if (more === undefined) return cancel.aborted ? '' : line
       line += `\n${more}`
+      // To split all lines again would take quadratic time for a long value.
+      last = typedWords(last.openQuote + more)
     }
     return line
   }
@@ -160,7 +164,7 @@ export class ShellSession {
   /** @returns an exit status if there is nothing to run */
   #wordsOf(line: string): Words | number {
     try {
-      const { words, isUnfinished, operator } = typedWords(ourLine(line), this.#world.environment['HOME'])
+      const { words, isUnfinished, operator } = typedWords(ourLine(line), { home: this.#world.environment['HOME'] })
       if (isUnfinished) throw refused('A quotation mark is not closed', 'Close it, or put a backslash before it')
       if (operator !== undefined) {
         const advice = `If ${operator} is part of a word, quote the word. Otherwise, run the command outside this shell`

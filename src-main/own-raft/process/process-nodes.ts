@@ -7,6 +7,7 @@ import { endOfChild, endWithParent, hasProcessGroups, killProcessGroup } from '.
 import { SilenceWatchdog } from '../../env/silence'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
+import { quotedLine } from '../../shared/shell-words'
 import type { NodeAnswer, NodeFailure, NodeInput, RaftNodes } from '../node-interface'
 import { inputLine, quotedValue, readAnswerLine } from '../node-interface'
 import { raftInterrupted, raftNotStarted } from '../supervise-raft-job'
@@ -90,7 +91,7 @@ export class ProcessNodes implements RaftNodes {
       })
     }
     if (this.#failure === undefined || !this.#hasExtraLine) return
-    throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.moreAnswers', { file: this.#command.join(' ') }))
+    throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.moreAnswers', { file: quotedLine(this.#command) }))
   }
 
   /** Kills the process with all that it has started. May be called again. */

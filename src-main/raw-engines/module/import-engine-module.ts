@@ -3,6 +3,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import type { EngineModule } from './storage-engine'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
+import { quoted } from '../../shared/shell-words'
 
 /**
  * Runs the module's code, with the rights of this process.
@@ -25,7 +26,9 @@ export async function importEngineModule(path: string, address: string): Promise
     if (isMissing) throw refuse(text('engines.noFile'), cause)
     // Node does not say where.
     const advice =
-      cause instanceof SyntaxError && address.startsWith('file:') ? text('engines.findLine', { path }) : undefined
+      cause instanceof SyntaxError && address.startsWith('file:')
+        ? text('engines.findLine', { path: quoted(path) })
+        : undefined
     throw refuse(text('engines.quoted', { text: `${String(cause)}${placeIn(path, cause)}` }), cause, advice)
   }
   const module = exported.default

@@ -9,6 +9,7 @@ import { Emitter } from '../../shared/emitter'
 import { SerialQueue } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
+import { quotedLine } from '../../shared/shell-words'
 import type { Machine } from '../machine'
 import type { EngineCode } from './engine-source'
 import { ExampleCopy } from './example-copy'
@@ -148,7 +149,7 @@ export class RaftBench {
     const { own, disk, runners, readExample, copiesDirectory } = this.#parts
     const isInTab = runners === undefined
     const files = own.list.map((code, place): KnownRaft => {
-      const location = 'module' in code ? code.module : code.command.join(' ')
+      const location = 'module' in code ? code.module : quotedLine(code.command)
       const choice = { raftId: ownId(place), title: rawEngineTitle(code), language: undefined, location }
       return { code, choice: { ...choice, hasCode: sourceOf(code) !== undefined } }
     })

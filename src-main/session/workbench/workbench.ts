@@ -6,6 +6,7 @@ import { Emitter } from '../../shared/emitter'
 import { SerialQueue } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import { english, text } from '../../shared/words/text'
+import { quotedLine } from '../../shared/shell-words'
 import { benchedWith } from '../../workbench/bench/bench-engines'
 import type { TestEvent } from '../../workbench/engine-tests'
 import { atEachChange, EngineTests } from '../../workbench/engine-tests'
@@ -212,7 +213,7 @@ export class Workbench {
         engineId: this.#idOf(engine),
         title: rawEngineTitle(engine),
         kind: 'own',
-        location: 'module' in engine ? engine.module : engine.command.join(' '),
+        location: 'module' in engine ? engine.module : quotedLine(engine.command),
         isModule: 'module' in engine,
       })),
       {

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { quoteWord } from '../../../src-main/shared/statements'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { runAction } from '../../services/commands/run-command'
@@ -22,22 +23,20 @@ const doneHere = computed(() =>
 /** The branch would begin one event earlier. */
 const canLeaveOut = computed(() => lab.position.event > (lab.branch?.firstEvent ?? 0))
 const path = computed(() => `${tableName}/${lab.draft.key.trim() || 'ada'}`)
-/** As in run files: a word with spaces needs quotation marks. */
-const quoted = (word: string) => (/^[^\s"#]+$/.test(word) ? word : JSON.stringify(word))
 
 function act(label: string, ...actions: readonly string[]): void {
   void runAction(label, () => lab.act(actions))
 }
 
-const write = () => act(t('live.write'), `put ${quoted(path.value)} ${quoted(lab.draft.value || '1')}`)
+const write = () => act(t('live.write'), `put ${quoteWord(path.value)} ${quoteWord(lab.draft.value || '1')}`)
 
 const hasVectors = computed(() =>
-  lab.branch?.actions.some(({ text }) => text.startsWith(`vector-table ${quoted(tableName)} `)),
+  lab.branch?.actions.some(({ text }) => text.startsWith(`vector-table ${quoteWord(tableName)} `)),
 )
-const point = computed(() => quoted(lab.draft.point.trim() || '1'))
+const point = computed(() => quoteWord(lab.draft.point.trim() || '1'))
 const writeVector = () =>
-  act(t('live.write'), `put-vector ${quoted(`${tableName}/${lab.draft.id.trim() || '1'}`)} at ${point.value}`)
-const search = () => act(t('labRequests.search'), `search ${quoted(tableName)} for 3 near ${point.value}`)
+  act(t('live.write'), `put-vector ${quoteWord(`${tableName}/${lab.draft.id.trim() || '1'}`)} at ${point.value}`)
+const search = () => act(t('labRequests.search'), `search ${quoteWord(tableName)} for 3 near ${point.value}`)
 
 function runStatement(): void {
   const statement = lab.draft.statement.trim()
@@ -89,7 +88,7 @@ function runStatement(): void {
         <TextField v-model="lab.draft.value" :label="t('lab.value')" mono />
         <footer>
           <ActionButton @click="write">{{ t('live.write') }}</ActionButton>
-          <ActionButton @click="act(t('live.read'), `get ${quoted(path)}`)">{{ t('live.read') }}</ActionButton>
+          <ActionButton @click="act(t('live.read'), `get ${quoteWord(path)}`)">{{ t('live.read') }}</ActionButton>
         </footer>
       </form>
     </template>

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { typedWords } from '../../../src-main/shared/shell-words'
 import { projectDirectory } from '../../support/capabilities'
 
 /** A fenced block of Markdown. */
@@ -49,7 +50,5 @@ export const programCall = /^(?:dingo-sandbox|npx \.|npx dingodb-store-sandbox)(
 
 /** Splits a command as a shell does, up to a comment, a redirection or a pipe. */
 export function shellWords(line: string): readonly string[] {
-  const words = line.match(/(?:"[^"]*"|'[^']*'|[^\s"'])+/g) ?? []
-  const end = words.findIndex((word) => /^[#<>|&]/.test(word))
-  return (end < 0 ? words : words.slice(0, end)).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'))
+  return typedWords(line.replace(/ [<>|&].*/, '')).words
 }

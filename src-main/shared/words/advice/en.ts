@@ -54,6 +54,9 @@ export const en = {
   omitOptions: 'Omit these options to open it as it is, or choose another folder.',
   trustEngine:
     'If you trust it, open the cluster in the desktop window and choose “Run”, or start with --engine {engine}.',
+  closeQuote: `A quotation mark in the command is not closed. Close it, or put its word in other quotes, such as "o'brien".`,
+  quoteOperator:
+    'No shell runs this command, so it cannot contain {operator}. If that is part of a word, quote the word.',
   allowOthers: 'To allow them, start it with "dingo-sandbox cluster --host ADDRESS".',
   endProcess: 'If it is a node of an earlier start, end it; otherwise delete the file {file} there. Then start again.',
   giveKey: 'Give the key at which to split it.',

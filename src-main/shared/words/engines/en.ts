@@ -8,7 +8,7 @@ export const en = {
   noFile: 'there is no such file.',
   noExport:
     'its default export must be an object with "name" and "open". "dingo-sandbox engine new" writes an example.',
-  findLine: '"node --check {path}" shows the line.',
+  findLine: 'To see the line, run: node --check {path}',
   noEngine: '"open" of {name} did not return a storage engine: it has no method {methods}.',
   notOpened: 'Cannot open {name} in {path}: {reason}',
   notOpenedHere: 'Cannot open {name}: {reason}',

@@ -6,6 +6,7 @@ import { useI18n } from 'vue-i18n'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import type { VectorRow } from '../../../../src-main/shared/model/vector-row'
 import { parseVectorId } from '../../../../src-main/shared/row-files/vector-json'
+import { quoted } from '../../../../src-main/shared/shell-words'
 import { runCommand } from '../../../services/commands/run-command'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { onWebsite } from '../../../services/commands/platform'
@@ -38,7 +39,7 @@ const { selectedId, select } = useVectorAddress()
 const session = useSessionStore()
 /** The command reaches neither a cluster in a tab nor, as it is, a remote one. */
 const canImport = computed(() => !onWebsite() && session.remote === undefined)
-const importCommand = computed(() => `dingo-sandbox table import ${table.name} vectors.csv`)
+const importCommand = computed(() => `dingo-sandbox table import ${quoted(table.name)} vectors.csv`)
 const typedFrom = ref('')
 const from = computed(() => typedVectorId(typedFrom.value.trim()))
 const fromProblem = computed(() => {

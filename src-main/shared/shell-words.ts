@@ -1,0 +1,106 @@
+import { SandboxError } from './sandbox-error'
+import { text } from './words/text'
+
+/** A command line, split into words. */
+export interface TypedLine {
+  readonly words: readonly string[]
+  /** Where the last word begins, if the line ends inside it. Otherwise the length of the line. */
+  readonly lastWordAt: number
+  /** Whether a quote is still open, or the line ends with a backslash. */
+  readonly isUnfinished: boolean
+  /** The quotation mark that is still open, or an empty string. */
+  readonly openQuote: string
+  readonly endsWithBackslash: boolean
+  /** The first character that would make a shell redirect output or start another command. */
+  readonly operator: string | undefined
+}
+
+interface SplitOptions {
+  /** Replaces the `~` of a word that begins with `~/`. */
+  readonly home?: string | undefined
+  /** Treats backslashes as ordinary characters, for the paths of Windows. */
+  readonly keepsBackslashes?: boolean
+}
+
+// Neither pattern repeats a group: that would take stack space for each character.
+const piecesWithEscapes = /[^ \t\r\n'"\\|<>;]+|[ \t\r\n]+|\\?[^]/g
+const piecesWithoutEscapes = /[^ \t\r\n'"|<>;]+|[ \t\r\n]+|[^]/g
+
+/**
+ * Splits a line as a POSIX shell does, in linear time. It expands only `~/`, and ignores semicolons at the end.
+ * The libraries for this throw at an open quote or drop it, but the prompt and Tab need the words of an unfinished line.
+ */
+export function typedWords(line: string, { home, keepsBackslashes = false }: SplitOptions = {}): TypedLine {
+  const pieces = new RegExp(keepsBackslashes ? piecesWithoutEscapes : piecesWithEscapes)
+  const words: string[] = []
+  let word: string | undefined
+  let wordAt = 0
+  let openQuote = ''
+  let endsWithBackslash = false
+  let operator: string | undefined
+  let semicolon: string | undefined
+
+  for (let found = pieces.exec(line); found !== null; found = pieces.exec(line)) {
+    let [piece] = found
+    const isEscape = !keepsBackslashes && piece.startsWith('\\')
+    if (isEscape && piece === '\\\n') continue
+    if (openQuote === '' && /^[ \t\r\n|<>;]/.test(piece)) {
+      if (word !== undefined) words.push(word)
+      word = undefined
+      if (piece === ';') semicolon = piece
+      else if ('|<>'.includes(piece)) operator ??= semicolon ?? piece
+      continue
+    }
+    if (word === undefined) {
+      if (piece.startsWith('#')) break
+      if (home !== undefined && piece.startsWith('~/')) piece = home + piece.slice(1)
+      operator ??= semicolon
+      word = ''
+      wordAt = found.index
+    }
+    if (isEscape) {
+      endsWithBackslash = piece === '\\'
+      word += openQuote === '' || /^\\[$`"\\]?$/.test(piece) ? piece.slice(1) : piece
+    } else if (piece === "'" && openQuote === '') {
+      const end = line.indexOf("'", pieces.lastIndex)
+      word += line.slice(pieces.lastIndex, end < 0 ? line.length : end)
+      pieces.lastIndex = end < 0 ? line.length : end + 1
+      if (end < 0) openQuote = piece
+    } else if (piece === '"') openQuote = openQuote === '' ? piece : ''
+    else word += piece
+  }
+
+  if (word !== undefined) words.push(word)
+  const lastWordAt = word === undefined ? line.length : wordAt
+  const isUnfinished = openQuote !== '' || endsWithBackslash
+  return { words, lastWordAt, isUnfinished, openQuote, endsWithBackslash, operator }
+}
+
+/**
+ * Splits a complete command as {@link typedWords} does.
+ *
+ * @throws SandboxError INVALID_ARGUMENT for an open quote, a pipe, a redirection or a second command
+ */
+export function wordsOfLine(line: string, options?: SplitOptions): readonly string[] {
+  const { words, isUnfinished, operator } = typedWords(line, options)
+  if (isUnfinished) throw new SandboxError('INVALID_ARGUMENT', text('advice.closeQuote'))
+  if (operator !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('advice.quoteOperator', { operator }))
+  return words
+}
+
+/** Between double quotes, sh, fish or PowerShell would interpret these. */
+const specialInDoubleQuotes = /[$`"!“”„]|\\(?:[\\\n]|$)/
+
+/**
+ * Quotes a word, if necessary, so that a POSIX shell and {@link typedWords} read it back and run nothing in it.
+ * Use it for every name in a command that the user may copy. It prefers double quotes, because cmd knows no others.
+ */
+export function quoted(word: string): string {
+  if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word)) return word
+  if (!specialInDoubleQuotes.test(word)) return `"${word}"`
+  // Between single quotes, fish interprets backslashes, and PowerShell takes a curly quote for the end.
+  return `'${word.replace(/['‘’‚‛\\]/g, (mark) => (mark === '\\' ? String.raw`'\\'` : `'"${mark}"'`))}'`
+}
+
+/** Joins words into a command line, each of them {@link quoted}. */
+export const quotedLine = (words: readonly string[]): string => words.map(quoted).join(' ')
