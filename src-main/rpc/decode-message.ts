@@ -11,6 +11,8 @@ import { HARMLESS_BYTES, listLimitOf } from './list-limits'
  * into the largest answer that nodes send.
  */
 const MOST_ELEMENTS = 5_000_000
+/** The most objects that a node builds for one answer, or for the requests of one method that are in flight: about 300 MB. */
+export const MOST_OBJECTS = 2_000_000
 /** Numbers take less memory than messages. */
 const ELEMENTS_PER_BYTE_OF_NUMBERS = 1 / 8
 /** A budget ends an endless series of empty answers, too. */
@@ -78,12 +80,18 @@ export class ElementCounter {
   #exceeded: ListLimit | undefined
   #at = 0
   #elements = 1
+  #numbers = 0
 
   constructor(schema: DescMessage, bytes: Uint8Array, limits: DecodeLimits = {}) {
     this.#bytes = bytes
     this.#limits = limits
     const isHarmless = bytes.length <= HARMLESS_BYTES && limits.budget === undefined
     this.#open = isHarmless ? [] : [{ fields: nestedFieldsOf(schema)(), lengthAt: 0, start: 0, end: bytes.length }]
+  }
+
+  /** The messages, and the texts or bytes in lists, that are counted so far. A very short message counts as one. */
+  get objects(): number {
+    return this.#elements - this.#numbers
   }
 
   /**
@@ -144,7 +152,11 @@ export class ElementCounter {
     } else if (wireType === WireType.Varint) this.#varint()
     else if (wireType === WireType.Bit64) this.#at += 8
     else if (wireType === WireType.Bit32) this.#at += 4
-    if (field === 'numbers') this.#add((this.#at - start) * ELEMENTS_PER_BYTE_OF_NUMBERS)
+    if (field === 'numbers' && this.#cut === undefined) {
+      const count = (this.#at - start) * ELEMENTS_PER_BYTE_OF_NUMBERS
+      this.#numbers += count
+      this.#add(count)
+    }
     return undefined
   }
 

@@ -1,9 +1,10 @@
 import type { DescMethodUnary, Message } from '@bufbuild/protobuf'
-import { create, toBinary } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Clock } from '../env'
 import type { CallContext, UnaryHandler } from './call'
-import { decodeMessage } from './decode-message'
+import { ElementCounter, MOST_OBJECTS } from './decode-message'
+import { HARMLESS_BYTES } from './list-limits'
 import { dingoError, toErrorMessage } from './dingo-error'
 import { encodeInSlices } from './encode-in-slices'
 import { Errno, ErrorSchema } from './generated/dingodb/error_pb'
@@ -21,6 +22,7 @@ export class UnaryMethod {
   readonly name: string
   readonly #handler: UnaryHandler<DescMethodUnary> | undefined
   readonly #hasErrorField: boolean
+  #objectsInFlight = 0
 
   constructor(method: DescMethodUnary, handler: UnaryHandler<DescMethodUnary> | undefined) {
     this.method = method
@@ -38,7 +40,9 @@ export class UnaryMethod {
    * @throws SandboxError RPC_FAILED for an invalid request, and for every error if the response has no `error` field
    */
   async answer(request: Uint8Array, call: CallContext, clock: Pick<Clock, 'atEndOfTurn'>): Promise<Uint8Array> {
-    const decoded = this.#decode(request)
+    const objects = this.#countObjects(request)
+    const decoded = this.#read(request, () => fromBinary(this.method.input, request))
+    this.#objectsInFlight += objects
     try {
       if (this.#handler === undefined) throw this.#notServed()
       const response = create(this.method.output, await this.#handler(decoded, call))
@@ -47,12 +51,35 @@ export class UnaryMethod {
       const error = asSandboxError(thrown, this.name)
       call.failed?.(error)
       return this.#encodeError(error)
+    } finally {
+      this.#objectsInFlight -= objects
     }
   }
 
-  #decode(request: Uint8Array): Message {
+  /** Refuses a request before it is decoded, because two of its bytes can become an object of 150. */
+  #countObjects(request: Uint8Array): number {
+    if (request.length <= HARMLESS_BYTES) return 0
+    const counter = new ElementCounter(this.method.input, request)
+    this.#read(request, () => {
+      while (!counter.countSlice());
+      counter.accept()
+    })
+    const { objects } = counter
+    const tooMany = `more than ${String(MOST_OBJECTS)} elements`
+    if (objects > MOST_OBJECTS) {
+      const message = `The request of ${this.name} has ${tooMany}. Send fewer in one request.`
+      throw callRefused('INVALID_ARGUMENT', message, { method: this.name })
+    }
+    if (this.#objectsInFlight + objects > MOST_OBJECTS) {
+      const message = `The requests of ${this.name} in flight would have ${tooMany}. Try again when they are answered.`
+      throw callRefused('RESOURCE_EXHAUSTED', message, { method: this.name })
+    }
+    return objects
+  }
+
+  #read<Result>(request: Uint8Array, read: () => Result): Result {
     try {
-      return decodeMessage(this.method.input, request)
+      return read()
     } catch (thrown) {
       const reason = thrown instanceof Error ? thrown.message : 'unknown reason'
       throw callRefused(

@@ -40,12 +40,15 @@ function encodeValues({ dimension, valueType, floatValues, binaryValues }: Vecto
   return writer.bytes
 }
 
+/** Options for decoding what a client has stored. Each unknown field would be an object that no limit of an answer counts. */
+export const onlyKnownFields = { readUnknownFields: false }
+
 export const storedValuesOf = ({ vector }: EncodedVector): Vector => fromBinary(VectorSchema, vector)
 
 /** Empty if it was not read. */
 export const storedScalarsOf = ({ scalarData }: EncodedVector): VectorScalardata =>
-  fromBinary(VectorScalardataSchema, scalarData)
+  fromBinary(VectorScalardataSchema, scalarData, onlyKnownFields)
 
 /** Empty if it was not read. */
 export const storedTableDataOf = ({ tableData }: EncodedVector): VectorTableData =>
-  fromBinary(VectorTableDataSchema, tableData)
+  fromBinary(VectorTableDataSchema, tableData, onlyKnownFields)

@@ -4,6 +4,7 @@ import type { VectorParts } from '../../engine/vectors/vector-reader'
 import type { EncodedVector } from '../../engine/vectors/vector-records'
 import type { CallContext } from '../../rpc/call'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '../../rpc/call-errors'
+import { MOST_OBJECTS } from '../../rpc/decode-message'
 import { dingoError } from '../../rpc/dingo-error'
 import type { ScalarField, ScalarValue, VectorWithId, VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
 import { ValueType } from '../../rpc/generated/dingodb/common_pb'
@@ -30,31 +31,53 @@ export const partsToRead = (wanted: WantedParts): VectorParts => ({
   tableData: !wanted.withoutTableData,
 })
 
+/** The size of an answer with vectors so far. A small request can ask for the same large vector thousands of times. */
+export class VectorAnswerSize {
+  #bytes = 0
+  #objects = 0
+
+  /**
+   * Counts a vector by its encoded bytes, and by its objects, which take up to 75 times as much memory.
+   *
+   * @throws SandboxError DINGODB_ERROR EVECTOR_EXCEED_MAX_REQUEST_SIZE
+   */
+  add(bytes: number, { vector, scalarData }: Pick<VectorAnswer, 'vector' | 'scalarData'>): void {
+    this.#bytes += bytes
+    this.#objects += vector?.binaryValues?.length ?? 0
+    // A value is an entry of the map and a message.
+    for (const { fields = [] } of Object.values(scalarData?.scalarData ?? {})) this.#objects += 2 + fields.length
+    if (this.#bytes <= DEFAULT_MAX_MESSAGE_BYTES && this.#objects <= MOST_OBJECTS) return
+    const words = text('vectorRequests.largeAnswer', { most: DEFAULT_MAX_MESSAGE_BYTES, elements: MOST_OBJECTS })
+    throw dingoError(Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE, words)
+  }
+}
+
 /**
- * Returns a function that converts the stored vectors of one answer. It throws EVECTOR_EXCEED_MAX_REQUEST_SIZE as soon as they cannot
- * fit into a message, because a small request can ask for the same large vector thousands of times.
+ * Returns a function that converts the stored vectors of one answer. It decodes a repeated vector once, and throws
+ * EVECTOR_EXCEED_MAX_REQUEST_SIZE as soon as the answer is too large.
  */
 export function vectorAnswerer(
   wanted: WantedParts,
   { isCppSdk = false }: Pick<CallContext, 'isCppSdk'>,
 ): (stored: EncodedVector) => VectorAnswer {
   const selected = new Set(wanted.selectedKeys)
-  let bytes = 0
+  const size = new VectorAnswerSize()
+  const answers = new Map<EncodedVector, VectorAnswer>()
   return (stored) => {
-    if (!wanted.withoutVectorData) bytes += stored.vector.length
-    if (!wanted.withoutScalarData) bytes += stored.scalarData.length
-    if (!wanted.withoutTableData) bytes += stored.tableData.length
-    if (bytes > DEFAULT_MAX_MESSAGE_BYTES) {
-      const words = text('vectorRequests.largeAnswer', { most: DEFAULT_MAX_MESSAGE_BYTES })
-      throw dingoError(Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE, words)
-    }
-    return {
+    const answer = answers.get(stored) ?? {
       id: stored.id,
       ...(!wanted.withoutVectorData && { vector: valuesAnswer(stored) }),
       ...(!wanted.withoutScalarData && { scalarData: scalarsAnswer(stored, selected, isCppSdk) }),
       ...(!wanted.withoutTableData && { tableData: storedTableDataOf(stored) }),
       ...(stored.expiresAtMs !== undefined && { sandbox: BigInt(Math.ceil(stored.expiresAtMs)) }),
     }
+    answers.set(stored, answer)
+    let bytes = 0
+    if (!wanted.withoutVectorData) bytes += stored.vector.length
+    if (!wanted.withoutScalarData) bytes += stored.scalarData.length
+    if (!wanted.withoutTableData) bytes += stored.tableData.length
+    size.add(bytes, answer)
+    return answer
   }
 }
 

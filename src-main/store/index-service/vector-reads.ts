@@ -60,8 +60,8 @@ export function vectorReadHandlers(context: StoreServiceContext) {
         checkEpoch(call.region, request.context?.regionEpoch, server)
         checkFieldWithin('vector_id_start', request.vectorIdStart, 1, VECTOR_ID_END)
         checkFieldWithin('max_scan_count', request.maxScanCount, 1, MAX_VECTORS_AT_ONCE)
-        const found = await read(call, request, (vectors) => scan(vectors, request))
-        return { vectors: found.map(vectorAnswerer(request, call.signal)) }
+        const answerOf = vectorAnswerer(request, call.signal)
+        return { vectors: await read(call, request, (vectors) => scan(vectors, request, answerOf)) }
       },
     }),
 
@@ -118,14 +118,19 @@ export function vectorReadHandlers(context: StoreServiceContext) {
   }
 }
 
-async function scan(vectors: VectorReader, request: VectorScanQueryRequest): Promise<readonly EncodedVector[]> {
+/** Converts each vector at once, so that the limit of the answer also ends the reading. */
+async function scan<Answer>(
+  vectors: VectorReader,
+  request: VectorScanQueryRequest,
+  answerOf: (stored: EncodedVector) => Answer,
+): Promise<Answer[]> {
   const filter = scanFilterOf(request)
   const parts = { ...partsToRead(request), ...filter?.parts }
   const most = Number(request.maxScanCount)
-  const found: EncodedVector[] = []
+  const found: Answer[] = []
   for await (const page of vectors.scan({ ...scannedIds(request), ...parts })) {
     for (const vector of page) {
-      if ((filter?.passes(vector) ?? true) && found.push(vector) === most) return found
+      if ((filter?.passes(vector) ?? true) && found.push(answerOf(vector)) === most) return found
     }
   }
   return found

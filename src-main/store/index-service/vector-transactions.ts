@@ -1,5 +1,6 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import type { ServiceHandlers } from '../../rpc/call'
+import { onlyKnownFields } from '../../engine/vectors/vector-codec'
 import { VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
 import type { IndexService } from '../../rpc/generated/dingodb/index_pb'
 import { noBytes } from '../../shared/bytes'
@@ -7,6 +8,7 @@ import { invalidRequest } from '../coprocessor/code-reader'
 import type { StoreServiceContext } from '../service/region-handler'
 import { transactionReadHandlers } from '../service/transaction-reads'
 import { transactionWriteHandlers } from '../service/transaction-writes'
+import { VectorAnswerSize } from './vector-answers'
 import type { VectorRequest } from './vector-region'
 
 interface Row {
@@ -14,8 +16,16 @@ interface Row {
 }
 
 /** An empty message for a missing row. */
-const vectorOf = ({ value = noBytes }: Row) => fromBinary(VectorWithIdSchema, value)
-const vectorsOf = ({ kvs = [] }: { readonly kvs?: readonly Row[] }) => kvs.map(vectorOf)
+const vectorOf = ({ value = noBytes }: Row) => fromBinary(VectorWithIdSchema, value, onlyKnownFields)
+
+function vectorsOf({ kvs = [] }: { readonly kvs?: readonly Row[] }) {
+  const size = new VectorAnswerSize()
+  return kvs.map((row) => {
+    const vector = vectorOf(row)
+    size.add(row.value?.length ?? 0, vector)
+    return vector
+  })
+}
 
 /** The Txn methods of StoreService, but in a region with vectors, answers have those instead of keys and values. */
 export function vectorTransactionHandlers(context: StoreServiceContext): ServiceHandlers<typeof IndexService> {

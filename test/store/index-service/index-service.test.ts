@@ -169,6 +169,28 @@ describe('IndexService', () => {
     expect(found.map(({ id }) => id)).toEqual(vectorIds)
   })
 
+  it('refuses to repeat a vector whose many scalar fields have few bytes', async () => {
+    const fields = Array.from({ length: 7_500 }, () => ({}))
+    const wide = { ...pointAt(401, 9_000), scalarData: { scalarData: { tag: { ...tag, fields } } } }
+    await vectors.add(wide)
+    const tooLarge = refusal('EVECTOR_EXCEED_MAX_REQUEST_SIZE')
+    const vectorIds = Array.from({ length: 300 }, () => wide.id)
+    await expect(vectors.call(vectorBatchQuery, { vectorIds })).rejects.toMatchObject(tooLarge)
+    const vectorWithIds = vectorIds.map(() => ({ vector: wide.vector }))
+    await expect(vectors.call(vectorSearch, { parameter: { topN: 1 }, vectorWithIds })).rejects.toMatchObject(tooLarge)
+    const { vectors: found } = await vectors.call(vectorBatchQuery, { vectorIds: [wide.id] })
+    expect(found[0]?.scalarData?.scalarData['tag']?.fields).toHaveLength(fields.length)
+  })
+
+  it('refuses to repeat a binary vector, each of whose bytes is an object', () => {
+    const binaryValues = Array.from({ length: 4_096 }, () => Uint8Array.of(1))
+    const vector = { dimension: 32_768, valueType: ValueType.UINT8, binaryValues }
+    const stored = encodeVectorParts(create(VectorWithIdSchema, { id: 1n, vector }))
+    const wanted = { withoutVectorData: false, withoutScalarData: true, withoutTableData: true, selectedKeys: [] }
+    const answerOf = vectorAnswerer(wanted, {})
+    expect(() => Array.from({ length: 500 }, () => answerOf(stored))).toThrow('Ask for fewer vectors')
+  })
+
   it('has more room after UpdateIndex, also after a restart', async () => {
     const cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
     const { client } = cluster

@@ -62,6 +62,17 @@ describe('transactions with vectors', () => {
     expect(await stored(1, 2, 3)).toMatchObject([{ id: 0n }, pointAt(2, 9), longAt(3)])
   })
 
+  it('refuse to repeat a vector whose many scalar fields have few bytes', async () => {
+    const wide = pointAt(1)
+    const { tag } = wide.scalarData.scalarData
+    Object.assign(tag, { fields: Array.from({ length: 7_500 }, () => ({})) })
+    await commit(put(wide))
+    const keys = Array.from({ length: 300 }, () => key(1))
+    await expect(vectors.call(methods.txnBatchGet, { keys, startTs: nextTs() })).rejects.toMatchObject(
+      refusal('EVECTOR_EXCEED_MAX_REQUEST_SIZE'),
+    )
+  })
+
   it.each(['their client', 'another client'])('change nothing if %s rolls them back', async (client) => {
     await commit(put(pointAt(1)))
     const { end } = await prewrite([remove(1), put(longAt(2))])

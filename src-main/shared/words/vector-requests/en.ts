@@ -19,7 +19,8 @@ export const en = {
   notFinite: 'A vector contains {value}, which has no distance to other vectors. Use finite numbers.',
   missingScalar: 'Vector {id} lacks the scalar value {name}, which the index requires.',
   scalarType: 'The scalar value {name} of vector {id} has the type {given}, but the index needs {needed}.',
-  largeAnswer: 'The answer would have more than {most} bytes. Ask for fewer vectors, or without their data.',
+  largeAnswer:
+    'The answer would have more than {most} bytes or {elements} elements. Ask for fewer vectors, or without their data.',
   full: 'The index of region {region} has room for {most} vectors, deleted ones included. Create a table with a larger max_elements.',
   manyResults: 'More than {most} vectors are within the radius. Use a smaller radius, or fewer queries.',
   noMetric: 'The request has no valid {field}. Set it.',

@@ -21,7 +21,7 @@ export const zhCN: Texts<typeof en> = {
   notFinite: '有一个向量包含 {value}，无法计算它与其他向量的距离。请使用有限的数。',
   missingScalar: '向量 {id} 缺少索引要求的标量值 {name}。',
   scalarType: '向量 {id} 的标量值 {name} 的类型是 {given}，但索引需要 {needed}。',
-  largeAnswer: '应答将超过 {most} 字节。请减少请求的向量，或不带其数据。',
+  largeAnswer: '应答将超过 {most} 字节或 {elements} 个元素。请减少请求的向量，或不带其数据。',
   full: 'Region {region} 的索引最多容纳 {most} 个向量（包括已删除的）。请创建 max_elements 更大的表。',
   manyResults: '半径内的向量超过 {most} 个。请缩小半径或减少查询向量。',
   noMetric: '请求中没有有效的 {field}。请设置它。',
