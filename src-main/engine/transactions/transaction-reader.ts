@@ -117,7 +117,8 @@ export class TransactionReader {
         if (row !== undefined) rows.push(row)
         endKey = key
         readRows += 1
-        bytes += key.length + value.length
+        // A coprocessor can return more than it reads.
+        bytes += key.length + Math.max(value.length, row?.value.length ?? 0)
       }
       return { rows, lock: undefined, hasMore: false, endKey }
     } finally {

@@ -2,6 +2,7 @@ import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
 import { bytesToHex } from '../../shared/hex'
 import type { RowValue } from '../../shared/rows/cells'
 import type { CodeReader } from './code-reader'
+import type { CoprocessorBudget } from './coprocessor-budget'
 import type { Columns, Expression } from './expressions'
 import { readColumn, withType } from './expressions'
 import type { Row } from './operation'
@@ -16,6 +17,8 @@ export interface Aggregate {
   readonly add: (total: RowValue, row: Row) => RowValue
 }
 
+/** A group takes memory for its values, and for its id, which has them in hex. */
+const COPIES_OF_GROUP = 3
 const COUNT_ROWS = 0x10
 /** Upper half of the other instructions, whose lower half is a type. */
 const COUNT = 0x1
@@ -66,13 +69,20 @@ export class Aggregation {
   readonly #columns: readonly Expression[]
   readonly #aggregates: readonly Aggregate[]
   readonly #countsNone: boolean
+  readonly #budget: CoprocessorBudget
   readonly #groups = new Map<string, RowValue[]>()
 
   /**
    * @param columns that form groups; without any, all rows are one group
    * @param countsNone whether there is a result without rows
    */
-  constructor(columns: readonly Expression[], aggregates: readonly Aggregate[], countsNone: boolean) {
+  constructor(
+    columns: readonly Expression[],
+    aggregates: readonly Aggregate[],
+    countsNone: boolean,
+    budget: CoprocessorBudget,
+  ) {
+    this.#budget = budget
     this.#columns = columns
     this.#aggregates = aggregates
     this.#countsNone = countsNone
@@ -96,10 +106,12 @@ export class Aggregation {
   }
 
   #groupOf(values: readonly RowValue[]): RowValue[] {
+    this.#budget.compute(values)
     const id = values.map(idOf).join()
     const known = this.#groups.get(id)
     if (known !== undefined) return known
     const group = [...values, ...this.#aggregates.map(({ initial }) => initial)]
+    this.#budget.keep(group, COPIES_OF_GROUP)
     this.#groups.set(id, group)
     return group
   }

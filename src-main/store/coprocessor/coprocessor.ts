@@ -9,6 +9,7 @@ import { encodeRowKey, encodeRowValue } from '../../shared/rows/encode-row'
 import type { CodecVersion, RowFormat } from '../../shared/rows/row-columns'
 import { storeKeyText, USER_KEY_AT } from '../../shared/store-key'
 import { CodeReader, invalidRequest } from './code-reader'
+import { CoprocessorBudget } from './coprocessor-budget'
 import type { Columns } from './expressions'
 import { converted } from './expressions'
 import type { Row } from './operation'
@@ -44,7 +45,8 @@ export function openCoprocessor(message: CoprocessorV2, namespace = 't'): Coproc
   const original = rowSchemaOf(message.originalSchema, 'original_schema')
   const result = rowSchemaOf(message.resultSchema, 'result_schema')
   const selected = new SelectedColumns(original, message.selectionColumns)
-  const { operators, output } = compile(message, selected)
+  const budget = new CoprocessorBudget()
+  const { operators, output } = compile(message, selected, budget)
   const results = resultsOf(output, result)
   // Only now are all used columns known.
   const decode = decoderOf(original.format, selected.used)
@@ -56,12 +58,23 @@ export function openCoprocessor(message: CoprocessorV2, namespace = 't'): Coproc
       current = operators[place]?.put(current)
       if (current === undefined) return undefined
     }
-    return encode(results.map((evaluate) => evaluate(current)))
+    const cells = results.map((evaluate) => evaluate(current))
+    budget.keep(cells)
+    return encode(cells)
   }
   return {
-    put: (key, value) => run(decode(key, value), 0),
-    finish: () =>
-      operators.flatMap((operator, place) => (operator.finish?.() ?? []).flatMap((row) => run(row, place + 1) ?? [])),
+    put(key, value) {
+      const row = decode(key, value)
+      budget.read(row)
+      return run(row, 0)
+    },
+    finish() {
+      const rows = operators.flatMap((operator, place) =>
+        (operator.finish?.() ?? []).flatMap((row) => run(row, place + 1) ?? []),
+      )
+      budget.beginAnswer()
+      return rows
+    },
   }
 }
 
@@ -81,10 +94,13 @@ export function openRowFilter(message: CoprocessorV2): (key: Uint8Array, value: 
 export function openCondition(message: CoprocessorV2) {
   const schema = rowSchemaOf(message.originalSchema, 'original_schema')
   const selected = new SelectedColumns(schema, message.selectionColumns)
-  const { operators } = compile(message, selected)
+  const budget = new CoprocessorBudget()
+  const { operators } = compile(message, selected, budget)
   if (operators.some((operator) => operator.finish !== undefined)) throw invalidRequest('a filter cannot aggregate')
-  const passes = (row: Row): boolean =>
-    operators.reduce<Row | undefined>((current, operator) => current && operator.put(current), row) !== undefined
+  const passes = (row: Row): boolean => {
+    budget.read(row)
+    return operators.reduce<Row | undefined>((current, operator) => current && operator.put(current), row) !== undefined
+  }
   return { schema, used: selected.used as ReadonlySet<number>, passes }
 }
 
@@ -112,11 +128,11 @@ class SelectedColumns implements Columns {
   }
 }
 
-function compile({ relExpr, forAggCount }: CoprocessorV2, columns: Columns) {
+function compile({ relExpr, forAggCount }: CoprocessorV2, columns: Columns, budget: CoprocessorBudget) {
   if (relExpr.length === 0) throw invalidRequest('rel_expr is empty')
   try {
     // DingoDB returns a count of 0 only for for_agg_count (coprocessor_v2.cc).
-    return readOperators(new CodeReader(relExpr), columns, forAggCount)
+    return readOperators(new CodeReader(relExpr), columns, forAggCount, budget)
   } catch (thrown) {
     if (!(thrown instanceof RangeError)) throw thrown
     throw invalidRequest(`rel_expr ends too early, at byte ${String(relExpr.length)}`, { byte: relExpr.length })

@@ -2,6 +2,7 @@ import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
 import type { RowValue } from '../../shared/rows/cells'
 import { castOf } from './casts'
 import type { CodeReader } from './code-reader'
+import type { CoprocessorBudget } from './coprocessor-budget'
 import { functions } from './functions'
 import type { TypedFunction, Row } from './operation'
 import { isTypedOperator, not, operatorOf } from './operators'
@@ -45,7 +46,7 @@ const COLUMN = 0x3
  *
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
-export function readExpressions(code: CodeReader, columns: Columns): readonly Expression[] {
+export function readExpressions(code: CodeReader, columns: Columns, budget: CoprocessorBudget): readonly Expression[] {
   const stack: Expression[] = []
   for (;;) {
     const at = code.at
@@ -60,9 +61,20 @@ export function readExpressions(code: CodeReader, columns: Columns): readonly Ex
     stack.push(
       operation === undefined
         ? readOperand(code, instruction, at, columns)
-        : call(operation, takeOperands(code, at, stack, operation.operands)),
+        : withinBudget(call(operation, takeOperands(code, at, stack, operation.operands)), budget),
     )
   }
+}
+
+/** Only texts can grow. */
+function withinBudget(expression: Expression, budget: CoprocessorBudget): Expression {
+  if (expression.type !== STRING) return expression
+  const evaluate = (row: Row) => {
+    const value = expression.evaluate(row)
+    budget.compute(value)
+    return value
+  }
+  return { type: STRING, evaluate }
 }
 
 function takeOperands(code: CodeReader, at: number, stack: Expression[], types: readonly Schema_Type[]) {

@@ -1,6 +1,7 @@
 import { Schema_Type } from '../../rpc/generated/dingodb/common_pb'
 import { Aggregation, readAggregates } from './aggregation'
 import type { CodeReader } from './code-reader'
+import type { CoprocessorBudget } from './coprocessor-budget'
 import type { Columns, Expression } from './expressions'
 import { readColumn, readExpressions } from './expressions'
 import type { Row } from './operation'
@@ -31,6 +32,7 @@ export function readOperators(
   code: CodeReader,
   input: Columns,
   countsNone: boolean,
+  budget: CoprocessorBudget,
 ): { readonly operators: readonly RelationalOperator[]; readonly output: Columns } {
   const operators: RelationalOperator[] = []
   let columns = input
@@ -39,7 +41,7 @@ export function readOperators(
     const instruction = code.uint8()
     switch (instruction) {
       case FILTER: {
-        const [condition, ...others] = readExpressions(code, columns)
+        const [condition, ...others] = readExpressions(code, columns, budget)
         if (condition?.type !== Schema_Type.BOOL || others.length > 0) {
           code.fail(at, 'a filter needs one condition')
         }
@@ -47,7 +49,7 @@ export function readOperators(
         break
       }
       case PROJECT: {
-        const expressions = readExpressions(code, columns)
+        const expressions = readExpressions(code, columns, budget)
         operators.push({ put: (row) => expressions.map(({ evaluate }) => evaluate(row)) })
         columns = columnsOf(expressions.map(({ type }) => ({ type })))
         break
@@ -56,7 +58,7 @@ export function readOperators(
       case AGGREGATE_GROUPS: {
         const groups = instruction === AGGREGATE ? [] : readGroups(code, columns)
         const aggregates = readAggregates(code, columns)
-        operators.push(new Aggregation(groups, aggregates, countsNone && instruction === AGGREGATE))
+        operators.push(new Aggregation(groups, aggregates, countsNone && instruction === AGGREGATE, budget))
         columns = columnsOf([...groups, ...aggregates])
         break
       }

@@ -247,3 +247,38 @@ function errorOf(open: () => unknown): { readonly message: string; readonly deta
   }
   throw new Error('The request is valid.')
 }
+
+describe('a short rel_expr that multiplies its rows', () => {
+  const columns = ['INTEGER KEY', 'STRING']
+  const long = 'a'.repeat(100_000)
+  const texts = (count: number) => Array.from({ length: count }, () => 'STRING')
+
+  function putMany(request: Omit<Request, 'columns'>, count: number, value: string) {
+    const coprocessor = openCoprocessor(requestOf({ columns, ...request }))
+    for (let id = 0; id < count; id += 1) {
+      const row = rowOf(columns, [id, value], 1)
+      coprocessor.put(row.key, row.value)
+    }
+    return coprocessor
+  }
+
+  it('is refused if it doubles a text again and again', () => {
+    const code = '72 37 01 00' + '72 37 00 37 00 f1 21 00'.repeat(26) + '71 23 00'
+    expect(() => putMany({ results: texts(1), code }, 1, 'a')).toThrow('computes too much')
+  })
+
+  it('is refused if it repeats a long column in its results', () => {
+    const code = `72 ${'37 01'.repeat(1_500)} 00`
+    expect(() => putMany({ results: texts(1_500), code }, 1, long)).toThrow('results have more than')
+  })
+
+  it('is refused if each row makes a group with thousands of aggregates', () => {
+    const code = `73 61 01 00 ff 7f ${'10'.repeat(16_383)} 72 31 00 00`
+    expect(() => putMany({ results: ['INTEGER'], code }, 180, 'a')).toThrow('results have more than')
+  })
+
+  it('does not limit a filter that copies each of many long texts', () => {
+    const code = '71 37 01 37 01 f1 21 37 01 91 07 00'
+    expect(putMany({ results: ['INTEGER', 'STRING'], code }, 200, long).finish()).toEqual([])
+  })
+})
