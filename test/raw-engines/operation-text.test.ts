@@ -55,6 +55,11 @@ get default 'c'   # at 12 ms, 5 us: 'x'`)
     ['put-many default 9..5', '"9..5" is not valid here'],
     ['delete-many default 0..999999999', 'is not valid here'],
     ['delete-many default 0..5 step 0', 'is not valid here'],
+    ["put default 'a' ''*999999999", 'is not valid here'],
+    [`get default ${"'abcdefgh'*8000000 ".repeat(5)}`, 'Repeated bytes'],
+    [`get default 'a' # expected ${"'abcdefgh'*8000000 ".repeat(5)}`, 'Repeated bytes'],
+    ['put-many default 0..10000000 bytes 60000000..60000000', 'can write'],
+    ['delete-many default 0..10000000\n'.repeat(3), 'can write'],
   ])('names the line of an error: %s', (line, reason) => {
     expect(() => parseOperations(`# dingo-sandbox operations 1\n${line}`)).toThrow(
       expect.objectContaining({ code: 'RUN_FILE_INVALID', message: expect.stringContaining(reason) as string }),

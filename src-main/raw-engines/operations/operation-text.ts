@@ -1,3 +1,4 @@
+import { MEBIBYTE } from '../../shared/budget'
 import { hexToBytes } from '../../shared/hex'
 import type { KeyValue } from '../../shared/bytes'
 import type { KeyBounds } from '../../shared/model/key-range'
@@ -16,6 +17,12 @@ export const FIRST_LINE = '# dingo-sandbox operations 1'
 const MAX_CHARACTERS = 64 * 1024 * 1024
 /** The most keys that one line may name. */
 const MAX_KEYS = 10_000_000
+/** Of all `put-many` and `delete-many` of a file. */
+const MAX_FILE_KEYS = 2 * MAX_KEYS
+const MAX_FILE_VALUE_BYTES = 1024 * MEBIBYTE
+/** Of all bytes such as `'a'*300` of a file. A long file may have more: recordings shorten each value in this way. */
+const MAX_REPEATED_BYTES = 128 * MEBIBYTE
+const REPEATED_BYTES_PER_CHARACTER = 16
 const SHORTEST_REPETITION = 12
 /** Examples of bytes, which error messages quote. */
 const BYTES = "'text', 0x00ff, 'a'*300"
@@ -127,8 +134,9 @@ export function parseOperations(written: string): OperationList {
   const columnFamilies = new Set<string>()
   const operations: EngineOperation[] = []
   const expected = new Map<number, string>()
+  const totals = new FileTotals(written.length)
   for (const [index, line] of lines.entries()) {
-    const parser = new LineParser(line, index + 2, columnFamilies)
+    const parser = new LineParser(line, index + 2, columnFamilies, totals)
     const word = parser.optionalWord()
     if (word === undefined) continue
     if (word === 'column-families') {
@@ -137,7 +145,7 @@ export function parseOperations(written: string): OperationList {
     }
     const answer = /^#\s*expected\s+(.*?)(?:\s+got\s.*)?$/.exec(parser.comment)?.[1]
     if (answer !== undefined)
-      expected.set(operations.length, new LineParser(answer, index + 2, columnFamilies).answer())
+      expected.set(operations.length, new LineParser(answer, index + 2, columnFamilies, totals).answer())
     operations.push(parser.operation(word))
   }
   columnFamilies.delete(defaultColumnFamily)
@@ -152,16 +160,43 @@ const notValid = (given: string, possible: string): Text =>
 
 const tokenPattern = /\s*(?:(#.*)|(;)|((?:'[^']*'|0x[0-9a-f]*)(?:\*\d+)?|\.\.|=|[^\s;'#.=]+(?:\.(?!\.)[^\s;'#.=]*)*))/iy
 
+/** Adds up what the numbers of a file stand for, because a short line can name gigabytes. */
+class FileTotals {
+  readonly #mostRepeated: number
+  #repeated = 0
+  #keys = 0
+  #valueBytes = 0
+
+  constructor(characters: number) {
+    this.#mostRepeated = MAX_REPEATED_BYTES + REPEATED_BYTES_PER_CHARACTER * characters
+  }
+
+  addRepeated(line: number, bytes: number): void {
+    this.#repeated += bytes
+    if (this.#repeated <= this.#mostRepeated) return
+    throw invalid(line, text('labErrors.tooManyRepeated', { size: Math.floor(this.#mostRepeated / MEBIBYTE) }))
+  }
+
+  addKeys(line: number, keys: number, bytesPerKey: number): void {
+    this.#keys += keys
+    this.#valueBytes += keys * bytesPerKey
+    if (this.#keys <= MAX_FILE_KEYS && this.#valueBytes <= MAX_FILE_VALUE_BYTES) return
+    throw invalid(line, text('labErrors.tooManyKeys', { keys: MAX_FILE_KEYS, size: MAX_FILE_VALUE_BYTES / MEBIBYTE }))
+  }
+}
+
 class LineParser {
   /** The line's comment, including its `#`. */
   readonly comment: string
   readonly #tokens: readonly string[]
   readonly #line: number
   readonly #columnFamilies: Set<string>
+  readonly #totals: FileTotals
   #next = 0
 
   /** @param columnFamilies gets those of the line */
-  constructor(written: string, line: number, columnFamilies: Set<string>) {
+  constructor(written: string, line: number, columnFamilies: Set<string>, totals: FileTotals) {
+    this.#totals = totals
     this.#line = line
     this.#columnFamilies = columnFamilies
     const tokens: string[] = []
@@ -250,10 +285,14 @@ class LineParser {
     const batch = this.#accept('batch') ? this.#number() : 1
     const keys = { columnFamily, from, to, step, batch }
     if (step === 0 || batch === 0 || keysIn(keys) > MAX_KEYS) throw this.#wrong(notValid(`${kind} …`, '0..1000 step 1'))
-    if (kind === 'delete-many') return { kind, ...keys }
+    if (kind === 'delete-many') {
+      this.#totals.addKeys(this.#line, keysIn(keys), 0)
+      return { kind, ...keys }
+    }
     const [leastBytes, mostBytes] = this.#accept('bytes') ? this.#numbers() : [0, 0]
     const seed = this.#accept('seed') ? this.#number() : 0
     if (mostBytes > MAX_CHARACTERS) throw this.#wrong(notValid(String(mostBytes), 'bytes 0..100'))
+    this.#totals.addKeys(this.#line, keysIn(keys), mostBytes)
     return { kind, ...keys, leastBytes, mostBytes, seed }
   }
 
@@ -319,11 +358,12 @@ class LineParser {
     const once =
       match === null ? undefined : match[1] === undefined ? hexToBytes(match[2] ?? '') : Buffer.from(match[1], 'latin1')
     const times = Number(match?.[3] ?? 1)
-    if (once === undefined || once.length * times > MAX_CHARACTERS) {
+    if (once === undefined || Math.max(1, once.length) * times > MAX_CHARACTERS) {
       throw this.#wrong(notValid(word, BYTES))
     }
+    if (times > 1) this.#totals.addRepeated(this.#line, once.length * times)
     const bytes = new Uint8Array(once.length * times)
-    for (let index = 0; index < times; index += 1) bytes.set(once, index * once.length)
+    if (bytes.length > 0) Buffer.from(bytes.buffer).fill(once)
     return bytes
   }
 

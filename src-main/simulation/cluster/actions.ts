@@ -162,6 +162,11 @@ export const VECTORS_PER_PARTITION = 5
 /** The fate of a message for each word that `FATE` can be. */
 export const messageFates = { lost: 'drop', twice: 'duplicate', late: { delayMs: 1_000 } } as const
 
+/** The work of a node grows with the rate of its clock. */
+const FASTEST_CLOCK = 10
+const SLOWEST_CLOCK = 0.1
+const MOST_COUNT = 1_000
+
 const nodeName = /^(coordinator|store)-([1-9]\d*)$/
 const survivals: readonly Survival[] = ['none', 'all', 'prefix', 'subset', 'random']
 
@@ -227,10 +232,13 @@ export const actionRules: Readonly<Record<string, ArgumentRule>> = {
     possible: `0 … ${String(MAX_TIME_MS)}`,
     isValid: (value) => parseMs(value) !== undefined,
   },
-  COUNT: { possible: '1, 2, 3', isValid: (value) => isWhole(value) },
+  COUNT: { possible: `1 … ${String(MOST_COUNT)}`, isValid: (value) => isWhole(value, MOST_COUNT) },
   RATE: {
-    possible: '0.5, 1.01',
-    isValid: (value) => (parseNumber(value) ?? 0) > 0,
+    possible: `${String(SLOWEST_CLOCK)} … ${String(FASTEST_CLOCK)}`,
+    isValid(value) {
+      const rate = parseNumber(value) ?? 0
+      return rate >= SLOWEST_CLOCK && rate <= FASTEST_CLOCK
+    },
   },
 }
 

@@ -62,9 +62,7 @@ export function requestPerformers(workload: Workload) {
     'append VALUE to KEY and KEY as SHAPE MS?': (value, first, second, shape, ms = 0) =>
       workload.append(value, [first, second], { shape: shape as TransactionShape, pauseMs: ms }),
     'read KEY and KEY': (first, second) => workload.readTogether([first, second]),
-    'read KEY and KEY COUNT times': async (first, second, count) => {
-      for (let left = count; left > 0; left -= 1) await workload.readTogether([first, second])
-    },
+    'read KEY and KEY COUNT times': (first, second, count) => workload.readRepeatedly([first, second], count),
     'read KEY and KEY again after MS': (first, second, ms) => workload.readTogether([first, second], ms),
     'read-all NAME': (name) => workload.readTable(name),
     'vector-table NAME INDEX REGIONS?': (name, type, partitions = 1) =>

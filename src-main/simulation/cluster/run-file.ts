@@ -2,7 +2,7 @@ import { groupBy } from '../../shared/collections'
 import { MOST_RUN_CHARACTERS } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { ArgumentRule } from '../../shared/statements'
-import { formatStatement, invalidText, parseStatement } from '../../shared/statements'
+import { formatStatement, invalidText, parseStatement, valuesOf } from '../../shared/statements'
 import { visibleText } from '../../shared/visible-text'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
@@ -84,6 +84,9 @@ export interface SimulationRun extends Timeline {
 const FIRST_LINE = 'dingo-lab 1'
 const MAX_ACTIONS = 10_000
 const MAX_BRANCHES = 100
+/** Of all actions together. Both take memory before the limit of events can end a run. */
+const MAX_REGIONS = 4_096
+const MAX_VECTORS = 100_000
 const MAX_EVENT_DIGITS = 8
 const MAIN = 'main'
 
@@ -224,6 +227,8 @@ class RunParser {
   #hasFirstLine = false
   #characters = 0
   #actions = 0
+  #regions = 0
+  #vectors = 0
   /** The actions that add a store. */
   readonly #additions: Action[] = []
 
@@ -346,8 +351,16 @@ class RunParser {
     if (added.action.form === 'add-store') this.#additions.push(added.action)
     this.#actions += 1
     if (this.#actions > MAX_ACTIONS) throw tooMany()
+    this.#countData(added.action)
     this.#last = added
     this.#timeline.actions.push(added)
+  }
+
+  #countData(added: Action): void {
+    this.#regions += Number(valuesOf(added, 'REGIONS')[0] ?? 0)
+    if (!added.form.startsWith('search ')) this.#vectors += Number(valuesOf(added, 'VECTORS')[0] ?? 0)
+    if (this.#regions <= MAX_REGIONS && this.#vectors <= MAX_VECTORS) return
+    throw invalid(text('labErrors.tooMuchData', { regions: MAX_REGIONS, vectors: MAX_VECTORS }))
   }
 }
 

@@ -238,6 +238,15 @@ export class Workload {
     return await this.transactions.read(this.clients.next().client, keys, againMs)
   }
 
+  /** Reads the keys in this many transactions, one after the other. Ends early if their table does not exist. */
+  async readRepeatedly(paths: readonly string[], count: number): Promise<void> {
+    for (let left = count; left > 0; left -= 1) {
+      // Without a table, reads cause no events, so the limit of events would not end them.
+      if (SandboxError.is(this.#transactionalKeys(paths))) return
+      await this.readTogether(paths)
+    }
+  }
+
   /** Reads a whole table in one transaction. */
   async readTable(name: string): Promise<TransactionResult> {
     const table = this.#tables.get(name)

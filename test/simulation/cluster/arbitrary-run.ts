@@ -25,7 +25,8 @@ const values: Readonly<Record<string, fc.Arbitrary<string>>> = {
     key.map((of) => `leader of ${of}`),
   ),
   NAME: fc.constantFrom('users', '账户'),
-  REGIONS: count,
+  // All tables of a run have a limit together.
+  REGIONS: fc.integer({ min: 1, max: 100 }).map(String),
   REGION: count,
   SURVIVAL: fc.constantFrom('none', 'all', 'prefix', 'subset', 'random'),
   MESSAGE: fc.constantFrom(...messageKinds),

@@ -21,6 +21,10 @@ export const en = {
   endsEarly: 'The line ends too early. Possible: {possible}.',
   surplus: '"{text}" is one word too many.',
   tooLong: 'The text is too long. It can have {characters} characters.',
+  tooMuchData: 'A run can create {regions} regions, and write {vectors} vectors. Use smaller numbers.',
+  tooManyRepeated: 'Repeated bytes can take {size} MiB in this file. Use smaller numbers after "*".',
+  tooManyKeys:
+    'All put-many and delete-many of a file together can write {keys} keys and {size} MiB. Use fewer keys or shorter values.',
   tooMany: 'A run can have {actions} actions and {branches} branches.',
   runEmpty: 'The run is empty. "dingo-sandbox lab search" prints one only if a check fails.',
   noSeed: 'The run has no seed. Begin it with "{first}" and "seed WORD".',

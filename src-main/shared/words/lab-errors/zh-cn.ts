@@ -19,6 +19,10 @@ export const zhCN: Texts<typeof en> = {
   endsEarly: '这一行过早结束。可以写：{possible}。',
   surplus: '“{text}”是多余的。',
   tooLong: '文本过长，最多 {characters} 个字符。',
+  tooMuchData: '一个运行最多创建 {regions} 个 Region，写入 {vectors} 个向量。请使用更小的数字。',
+  tooManyRepeated: '这个文件中重复的字节最多占 {size} MiB。请在“*”后使用更小的数字。',
+  tooManyKeys:
+    '一个文件中所有的 put-many 和 delete-many 合计最多写入 {keys} 个键和 {size} MiB。请减少键的数量或缩短值。',
   tooMany: '一个运行最多有 {actions} 个操作和 {branches} 个分支。',
   runEmpty: '运行为空。只有在检查失败时，"dingo-sandbox lab search" 才会输出一个运行。',
   noSeed: '运行没有种子。请以 "{first}" 和 "seed WORD" 开头。',
