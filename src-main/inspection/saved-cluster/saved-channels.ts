@@ -18,7 +18,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import { RegionMapConverter } from '../region-map'
 import { notSaved } from './not-saved'
-import { unpack } from './packed'
+import { AnswerUnpacker } from './packed'
 import { SavedKeys } from './saved-keys'
 import { savedKeyAnswers } from './saved-key-answers'
 import { savedKey, savedRequest } from './saved-request'
@@ -27,7 +27,7 @@ type Answer = (request: never) => Promise<object>
 
 /** Answers from a saved cluster, as its nodes did. Every call for something else throws NOT_SAVED. */
 export class SavedChannels implements RpcChannels {
-  readonly #clock: Clock
+  readonly #unpacker: AnswerUnpacker
   readonly #hidesKeys: boolean
   readonly #answers: ReadonlyMap<string, SavedAnswer>
   /** Answers that are composed of saved ones, by the name of the method. */
@@ -35,7 +35,8 @@ export class SavedChannels implements RpcChannels {
   #regions: Promise<readonly MappedRegion[]> | undefined
 
   constructor(cluster: SavedCluster, clock: Clock) {
-    this.#clock = clock
+    const packedBytes = cluster.answers.reduce((sum, { response }) => sum + response.length, 0)
+    this.#unpacker = new AnswerUnpacker(packedBytes, clock)
     this.#hidesKeys = cluster.hidesKeys
     this.#answers = new Map(cluster.answers.map((answer) => [savedKey(answer), answer]))
     this.#composed = new Map<string, Answer>(
@@ -77,7 +78,7 @@ export class SavedChannels implements RpcChannels {
       const code = Object.hasOwn(errorCodes, answer.errorCode) ? (answer.errorCode as ErrorCode) : 'RPC_FAILED'
       throw new SandboxError(code, answer.errorMessage)
     }
-    const response = await unpack(method.output, answer.response, this.#clock, options)
+    const response = await this.#unpacker.unpack(method.output, answer, options)
     if (ids.length > 0 && !selectElements(response, new Set(ids)) && method.parent === NodeService) {
       throw dingoError(Errno.EREGION_NOT_FOUND, `${address} did not have region ${ids.join(', ')}.`)
     }

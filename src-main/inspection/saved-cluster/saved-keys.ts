@@ -13,6 +13,8 @@ import { text } from '../../shared/words/text'
 export class SavedKeys {
   readonly #cluster: Pick<SavedCluster, 'ranges' | 'unreadRanges'>
   readonly #clock: Clock
+  /** Otherwise each page of a scan would expand the whole range again. */
+  #last: { readonly saved: SavedRange; readonly read: Promise<{ readonly pairs: readonly KeyValue[] }> } | undefined
 
   constructor(cluster: Pick<SavedCluster, 'ranges' | 'unreadRanges'>, clock: Clock) {
     this.#cluster = cluster
@@ -34,7 +36,8 @@ export class SavedKeys {
         : text('sessionErrors.notAskedFor')
       throw notSaved(text('sessionErrors.rows'), why)
     }
-    const { pairs: all } = await unpack(SavedPairsSchema, saved.pairs, this.#clock)
+    if (this.#last?.saved !== saved) this.#last = { saved, read: unpack(SavedPairsSchema, saved.pairs, this.#clock) }
+    const { pairs: all } = await this.#last.read
     const wanted = all.filter(({ key }) => rangeContains(range, key))
     const last = wanted[limit - 1]
     if (wanted.length > limit && last !== undefined) return { pairs: wanted.slice(0, limit), end: keyAfter(last.key) }
