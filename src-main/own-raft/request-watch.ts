@@ -1,6 +1,7 @@
 import type { TextValue } from '../shared/words/text'
 import { text } from '../shared/words/text'
-import { checkHistory } from '../simulation/linearizability/check'
+import type { CheckLimits } from '../simulation/linearizability/check'
+import { checkHistory, SearchReserve } from '../simulation/linearizability/check'
 import type { AppendMapInput, AppendMapOutput } from '../simulation/linearizability/models/append-map'
 import { appendMapModel } from '../simulation/linearizability/models/append-map'
 import type { ClientOperation } from '../simulation/linearizability/operation'
@@ -10,6 +11,8 @@ import type { RaftViolation, ReportViolation } from './raft-violation'
 
 /** A history that needs more is not judged. */
 const MEMORY_LIMIT_BYTES = 4 * 1024 * 1024
+/** For all checks of a run together: each read starts one. */
+const RESERVE_BYTES = 64 * 1024 * 1024
 
 export interface WatchedRequest {
   readonly command: ClientCommand
@@ -31,6 +34,7 @@ export const commandText = ({ op, key, value }: ClientCommand): TextValue =>
 export class RequestWatch {
   readonly requests = new Map<number, WatchedRequest>()
   readonly #report: ReportViolation
+  readonly #limits = { memoryBytes: MEMORY_LIMIT_BYTES, reserve: new SearchReserve(RESERVE_BYTES) }
 
   constructor(report: ReportViolation) {
     this.#report = report
@@ -69,7 +73,7 @@ export class RequestWatch {
     // A confirmed write only restricts the reads that come later.
     if (!isRead && (output.type !== 'refuse' || command.op === 'get')) return
     const ofKey = [...this.requests.values()].filter((each) => each.command.key === command.key)
-    const found = isRead || mayBeRead(ofKey)(command) ? findWrongAnswer(ofKey, MEMORY_LIMIT_BYTES) : undefined
+    const found = isRead || mayBeRead(ofKey)(command) ? findWrongAnswer(ofKey, this.#limits) : undefined
     if (typeof found === 'object') this.#report(found)
   }
 }
@@ -88,7 +92,7 @@ function mayBeRead(ofKey: readonly WatchedRequest[]): (write: ClientCommand) => 
  */
 export function findWrongAnswer(
   ofKey: readonly WatchedRequest[],
-  memoryBytes: number,
+  limits: CheckLimits,
 ): RaftViolation | 'unknown' | undefined {
   const isSeen = mayBeRead(ofKey)
   const operations = ofKey.flatMap(
@@ -101,7 +105,7 @@ export function findWrongAnswer(
       return [{ ...base, outcome: 'known', output: op === 'get' ? answer.value : true, returnedAt: answer.at }]
     },
   )
-  const [partition] = checkHistory(appendMapModel, operations, { memoryBytes }).partitions
+  const [partition] = checkHistory(appendMapModel, operations, limits).partitions
   if (partition?.verdict !== 'not-linearizable') return partition?.verdict === 'unknown' ? 'unknown' : undefined
   const reads = ofKey.filter(({ command, answer }) => command.op === 'get' && answer?.isRefusal === false)
   const wrong = reads.find(({ command }) => String(command.id) === partition.blocked.client) ?? reads.at(-1)

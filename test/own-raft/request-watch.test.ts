@@ -30,7 +30,7 @@ it.each([
   ['a wrong answer', many((id) => request(id, `<${String(id)}>`, '')), `<${String(COUNT - 1)}>?`, 'linearizability'],
 ])('does not compare each request with each other one in a long log with %s', (_name, writes, read, check) => {
   looks = 0
-  const found = findWrongAnswer([...writes, request(COUNT, undefined, read)], 32_000_000)
+  const found = findWrongAnswer([...writes, request(COUNT, undefined, read)], { memoryBytes: 32_000_000 })
 
   expect(typeof found === 'object' ? found.check : found).toBe(check)
   expect(looks).toBeLessThan(30 * COUNT)

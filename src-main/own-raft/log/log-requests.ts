@@ -1,5 +1,6 @@
 import { groupBy } from '../../shared/collections'
 import { text } from '../../shared/words/text'
+import { SearchReserve } from '../../simulation/linearizability/check'
 import type { ClientCommand } from '../node-interface'
 import type { RaftRecording, RecordedRaftRequest } from '../raft-recording'
 import type { WatchedRequest } from '../request-watch'
@@ -9,6 +10,8 @@ import { badLogLine, byLoggedName } from './log-events'
 
 /** For each key. */
 const MEMORY_LIMIT_BYTES = 32 * 1024 * 1024
+/** For all keys together: a few seconds of work. */
+const RESERVE_BYTES = 48 * 1024 * 1024
 /** If a log does not name its clients, its requests are spread over this many. */
 const MOST_UNNAMED_CLIENTS = 4
 
@@ -84,6 +87,7 @@ export function recordedRequests(
  */
 export function checkLoggedAnswers(requests: readonly LogRequest[], slackMs: number, positionOf: PositionOf) {
   const violations: Array<NonNullable<RaftRecording['violation']>> = []
+  const limits = { memoryBytes: MEMORY_LIMIT_BYTES, reserve: new SearchReserve(RESERVE_BYTES) }
   let undecidedKeys = 0
   for (const ofKey of groupBy(requests, ({ command }) => command.key).values()) {
     const watched = ofKey.map(({ command, asked, answer }): WatchedRequest => {
@@ -92,7 +96,7 @@ export function checkLoggedAnswers(requests: readonly LogRequest[], slackMs: num
       const { event, ...result } = answer
       return { ...request, answer: { ...result, node: event.node, at: Math.max(asked.ms, event.ms) } }
     })
-    const found = findWrongAnswer(watched, MEMORY_LIMIT_BYTES)
+    const found = findWrongAnswer(watched, limits)
     if (found === 'unknown') undecidedKeys += 1
     if (typeof found !== 'object') continue
     const { asked, answer } = ofKey.find(({ command }) => command.id === found.wrongRequest) as LogRequest

@@ -20,6 +20,29 @@ export interface CheckLimits {
    * Default 256 MiB.
    */
   readonly memoryBytes?: number
+  /** The limit of all partitions together, which several checks can share. Default: four times `memoryBytes`. */
+  readonly reserve?: SearchReserve
+}
+
+/**
+ * Limits the work of many searches together, measured as the memory that they fill one after the other. A search draws on it
+ * only beyond a small amount for each operation, so easy histories are still judged after hard ones have used it up.
+ */
+export class SearchReserve {
+  #leftBytes: number
+
+  constructor(bytes: number) {
+    this.#leftBytes = bytes
+  }
+
+  get leftBytes(): number {
+    return this.#leftBytes
+  }
+
+  /** Takes as many of these bytes as are left. */
+  take(bytes: number): void {
+    this.#leftBytes = Math.max(0, this.#leftBytes - bytes)
+  }
 }
 
 interface PartitionResultBase<Input, Output> {
@@ -48,6 +71,9 @@ export interface LinearizabilityResult<Input, Output> {
 }
 
 const DEFAULT_MEMORY_BYTES = 256 * 1024 * 1024
+const PARTITIONS_IN_RESERVE = 4
+/** About five configurations. */
+const FREE_BYTES_PER_OPERATION = 400
 
 /**
  * Whether each operation can take effect at one moment between call and return, such that the model gives the recorded
@@ -63,9 +89,18 @@ export function checkHistory<State, Input, Output>(
   operations.forEach(validate)
   const partitions = [...partitionsOf(model, operations)]
   const deadlineMs = limits.time === undefined ? Infinity : limits.time.monotonicMs() + limits.time.limitMs
+  const { memoryBytes = DEFAULT_MEMORY_BYTES, reserve = new SearchReserve(PARTITIONS_IN_RESERVE * memoryBytes) } =
+    limits
   const results = partitions.map(([partition, members], index) => {
-    const limitMet = limitCheck(limits, deadlineMs, partitions.length - index)
-    const { order, ...found } = searchPartition(model, members, limitMet)
+    const freeBytes = FREE_BYTES_PER_OPERATION * members.length
+    const mostBytes = Math.min(memoryBytes, freeBytes + reserve.leftBytes)
+    const limitMet = limitCheck(limits, mostBytes, deadlineMs, partitions.length - index)
+    let usedBytes = freeBytes
+    const { order, ...found } = searchPartition(model, members, (bytes) => {
+      usedBytes = Math.max(usedBytes, bytes)
+      return limitMet(bytes)
+    })
+    reserve.take(usedBytes - freeBytes)
     return { partition, operations: members, linearization: order, ...found }
   })
   return { verdict: verdictOf(results), partitions: results }
@@ -92,8 +127,12 @@ function partitionsOf<Input, Output>(
 }
 
 /** An equal share of the remaining time. */
-function limitCheck(limits: CheckLimits, deadlineMs: number, partitionsLeft: number): LimitCheck {
-  const memoryLimitBytes = limits.memoryBytes ?? DEFAULT_MEMORY_BYTES
+function limitCheck(
+  limits: CheckLimits,
+  memoryLimitBytes: number,
+  deadlineMs: number,
+  partitionsLeft: number,
+): LimitCheck {
   const monotonicMs = limits.time?.monotonicMs ?? (() => 0)
   const nowMs = monotonicMs()
   const untilMs = nowMs + Math.max(0, deadlineMs - nowMs) / partitionsLeft
