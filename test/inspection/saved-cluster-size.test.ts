@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib'
 import { create } from '@bufbuild/protobuf'
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { expect, it } from 'vitest'
-import { realEnv } from '../../src-main/env/real'
+import { RealClock } from '../../src-main/env'
 import { SavedChannels } from '../../src-main/inspection/saved-cluster/saved-channels'
 import { savedRequest } from '../../src-main/inspection/saved-cluster/saved-request'
 import { NodeService } from '../../src-main/rpc/generated/dingodb/node_pb'
@@ -16,7 +16,7 @@ it('limits what all answers of a small file expand to, and counts an answer only
   const response = gzipSync(large.finish())
   const stores = Array.from({ length: 6 }, (_, place) => `store:${String(place + 1)}`)
   const answers = stores.map((address) => ({ ...savedRequest(address, getNodeInfo, {}), response }))
-  const channels = new SavedChannels(create(SavedClusterSchema, { answers }), realEnv.clock)
+  const channels = new SavedChannels(create(SavedClusterSchema, { answers }), new RealClock())
   const ask = (address: string) => channels.to(address).unary(getNodeInfo, {})
 
   const outcomes = await Promise.allSettled(['store:1', ...stores].map(ask))

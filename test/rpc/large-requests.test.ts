@@ -1,6 +1,6 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import { expect, it } from 'vitest'
-import { realEnv } from '../../src-main/env/real'
+import { RealClock } from '../../src-main/env'
 import type { CallContext } from '../../src-main/rpc/call'
 import { KvBatchGetResponseSchema, StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
 import { UnaryMethod } from '../../src-main/rpc/unary-method'
@@ -12,7 +12,7 @@ it('limits the elements of all requests in flight together, and accepts more whe
   let finish = (): void => undefined
   const finished = new Promise<void>((resolve) => (finish = resolve))
   const method = new UnaryMethod(StoreService.method.kvBatchGet, () => finished.then(() => ({})))
-  const send = (keys: number) => method.answer(requestWith(keys), {} as CallContext, realEnv.clock)
+  const send = (keys: number) => method.answer(requestWith(keys), {} as CallContext, new RealClock())
 
   await expect(send(2_100_000)).rejects.toThrow('Send fewer in one request')
   const first = send(200_000)

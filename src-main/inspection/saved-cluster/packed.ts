@@ -21,6 +21,7 @@ export async function pack(schema: DescMessage, message: Message, clock: TurnClo
 /** All parts of a file may expand to this much, and to more in a long file. Real answers expand about ten times. */
 const EXPANDED_BYTES = 128 * MEBIBYTE
 const EXPANDED_BYTES_PER_BYTE = 50
+const BEST_GZIP_RATIO = 1_032
 const ELEMENTS = 5_000_000
 const ELEMENTS_PER_BYTE = 5
 
@@ -83,8 +84,8 @@ export async function unpack<Desc extends DescMessage>(
     return await decodeInSlices(schema, bytes, clock, options.onSlice, options)
   } catch (thrown) {
     if (SandboxError.is(thrown, 'CLIENT_TOO_LARGE')) throw thrown
-    // Finding the damage may have taken as long as the largest part.
-    total?.take(DEFAULT_MAX_MESSAGE_BYTES)
+    // It may have expanded this far before the damage showed.
+    total?.take(Math.min(DEFAULT_MAX_MESSAGE_BYTES, BEST_GZIP_RATIO * packed.length))
     throw damagedSavedFile(`A part of the type ${schema.name} cannot be read`, thrown)
   }
 }
