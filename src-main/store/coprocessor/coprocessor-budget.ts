@@ -1,6 +1,6 @@
 import { MEBIBYTE } from '../../shared/budget'
 import { invalidRequest } from './code-reader'
-import type { Row, RowValue } from './operation'
+import type { Row } from './operation'
 
 /** Twice the largest answer, because values are counted by their memory. */
 const MOST_RESULT_BYTES = 128 * MEBIBYTE
@@ -26,7 +26,7 @@ export class CoprocessorBudget {
   }
 
   /** Counts a value that is needed only for a moment. @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS */
-  compute(value: RowValue | Row): void {
+  compute(value: Row[number] | Row): void {
     this.#computable -= sizeOf(value)
     if (this.#computable < 0) throw invalidRequest('rel_expr computes too much text for the rows that it reads')
   }

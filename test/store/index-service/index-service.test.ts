@@ -171,7 +171,8 @@ describe('IndexService', () => {
 
   it('refuses to repeat a vector whose many scalar fields have few bytes', async () => {
     const fields = Array.from({ length: 7_500 }, () => ({}))
-    const wide = { ...pointAt(401, 9_000), scalarData: { scalarData: { tag: { ...tag, fields } } } }
+    const wide = pointAt(401, 9_000)
+    Object.assign(wide.scalarData.scalarData.tag, { fields })
     await vectors.add(wide)
     const tooLarge = refusal('EVECTOR_EXCEED_MAX_REQUEST_SIZE')
     const vectorIds = Array.from({ length: 300 }, () => wide.id)
