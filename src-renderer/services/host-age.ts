@@ -1,8 +1,9 @@
-import { useDocumentVisibility, useIntervalFn } from '@vueuse/core'
-import { computed, onActivated, onDeactivated, readonly, ref, toValue, watch } from 'vue'
+import { useIntervalFn } from '@vueuse/core'
+import { computed, readonly, ref, toValue, watch } from 'vue'
 import type { ComputedRef, MaybeRefOrGetter, Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatCount, formatDateTime, formatDurationMs } from '../ui/format'
+import { onShownAgain, useInView } from '../ui/in-view'
 import { useMetricsStore } from './metrics-store'
 import { useOverviewStore } from './overview-store'
 import { useSessionStore } from './session-store'
@@ -63,22 +64,16 @@ export function useUpdatedAgo(takenAtMs: MaybeRefOrGetter<number | undefined>): 
 }
 
 /**
- * Calls `read` when visible data becomes old.
+ * Calls `read` when visible data becomes old, and when the user returns to it.
  *
  * @param takenAtMs server's wall time in ms; undefined if there is no data
  */
 export function onceOld(takenAtMs: MaybeRefOrGetter<number | undefined>, oldMs: number, read: () => void): void {
   const nowMs = useHostNowMs()
-  const visibility = useDocumentVisibility()
-  let isShown = true
-  onActivated(() => {
-    isShown = true
-  })
-  onDeactivated(() => {
-    isShown = false
-  })
-  watch([nowMs, visibility], () => {
+  const isInView = useInView()
+  onShownAgain(read)
+  watch(nowMs, () => {
     const then = toValue(takenAtMs)
-    if (then !== undefined && isShown && visibility.value === 'visible' && nowMs.value - then >= oldMs) read()
+    if (then !== undefined && isInView.value && nowMs.value - then >= oldMs) read()
   })
 }

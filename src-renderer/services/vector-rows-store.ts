@@ -8,6 +8,7 @@ import { LatestRequest } from './latest-request'
 import { useSessionStore } from './session-store'
 
 const PAGE_ROWS = 200
+const MOST_PER_REQUEST = 1000
 
 function rowInput({ id, values, scalars = {}, tableData, scalarTypes, expiresAtMs }: VectorRow) {
   const cells = Object.entries(scalars).map(([key, cell]) => {
@@ -32,14 +33,17 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   /** With all its numbers. `row` is undefined if the table has none with this id. */
   const selected = shallowRef<{ readonly id: bigint } & Omit<TimedVectorRow, 'times'>>()
   const form = ref<'add' | 'edit'>()
-  /** A watched write ends on Live, so its row is not in `rows`. */
-  const hasWatchedWrite = ref(false)
   let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
   /** Of the rows; undefined unless they are all of their table. */
   const wholeTableId = ref<number>()
 
-  async function read(tableId: number, from: bigint | undefined, before: readonly VectorRow[]): Promise<void> {
-    await listRequest.load(vectors.page.query({ tableId, from, limit: PAGE_ROWS }), (page) => {
+  async function read(
+    tableId: number,
+    from: bigint | undefined,
+    before: readonly VectorRow[],
+    limit = PAGE_ROWS,
+  ): Promise<void> {
+    await listRequest.load(vectors.page.query({ tableId, from, limit }), (page) => {
       rows.value = [...before, ...page.rows]
       next.value = page.next
       wholeTableId.value = listed?.from === undefined && page.next === undefined ? tableId : undefined
@@ -51,8 +55,10 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /** Reads the first page. Keeps the old rows meanwhile. @param from the lowest id */
   function list(tableId: number, from: bigint | undefined): Promise<void> {
+    // Reading the same list again should not take away the rows that the user has scrolled to.
+    const shownCount = listed?.tableId === tableId && listed.from === from ? (rows.value?.length ?? 0) : 0
     listed = { tableId, from }
-    return read(tableId, from, [])
+    return read(tableId, from, [], Math.min(MOST_PER_REQUEST, Math.max(PAGE_ROWS, shownCount)))
   }
 
   async function more(): Promise<void> {
@@ -90,7 +96,6 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /** As {@link put}, but paused at each stage. @returns the trace id */
   async function watchPut(tableId: number, row: VectorRow, replaces: boolean): Promise<string> {
-    hasWatchedWrite.value = true
     return (await vectors.watchPut.mutate({ tableId, ...rowInput(row), replaces })).traceId
   }
 
@@ -106,7 +111,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     rowRequest.forget()
     timed.clear()
     listed = wholeTableId.value = rows.value = next.value = selected.value = form.value = undefined
-    lacksScalars.value = hasWatchedWrite.value = false
+    lacksScalars.value = false
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
@@ -118,7 +123,6 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     lacksScalars,
     selected,
     form,
-    hasWatchedWrite,
     ...errors,
     list,
     more,

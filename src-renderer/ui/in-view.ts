@@ -1,5 +1,5 @@
 import { useDocumentVisibility } from '@vueuse/core'
-import { computed, getCurrentInstance, onActivated, onDeactivated, ref } from 'vue'
+import { computed, getCurrentInstance, onActivated, onDeactivated, ref, watch } from 'vue'
 import type { ComponentInternalInstance, ComputedRef } from 'vue'
 
 const isInHiddenTab = (component: ComponentInternalInstance | null): boolean =>
@@ -13,6 +13,16 @@ export function useInView(): ComputedRef<boolean> {
   onActivated(() => (isActive.value = true))
   onDeactivated(() => (isActive.value = false))
   return computed(() => isActive.value && visibility.value === 'visible')
+}
+
+/**
+ * Calls `read` whenever the user returns to the component, from another screen or another window. Every component that
+ * shows data without following its events needs this, because the data may have changed meanwhile.
+ */
+export function onShownAgain(read: () => unknown): void {
+  watch(useInView(), (isInView) => {
+    if (isInView) void read()
+  })
 }
 
 /** Keeps the last value while the component is out of view: then, the address is that of another screen. */

@@ -20,6 +20,7 @@ import NumberField from '../../ui/NumberField.vue'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 import TextField from '../../ui/TextField.vue'
 import { useUnsavedInput } from '../../ui/unsaved-input'
+import { onShownAgain } from '../../ui/in-view'
 import AddressRules from './AddressRules.vue'
 import { draftOf, hostOf, lacksPort, settingsOf, withRule, wrongAddress } from './connection-draft'
 import ConnectionTest from './ConnectionTest.vue'
@@ -51,6 +52,7 @@ const error = shallowRef<SerializedSandboxError>()
 const isConnecting = ref(false)
 
 void connections.load()
+onShownAgain(connections.load)
 // The list may arrive later, and another connection may be chosen.
 watch(
   () => saved.value?.connectionId,

@@ -19,7 +19,7 @@ import ConfirmDialog from '../../ui/ConfirmDialog.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
 import IconButton from '../../ui/IconButton.vue'
-import { useInView } from '../../ui/in-view'
+import { onShownAgain, useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
 import { mayDiscardVisible } from '../../ui/unsaved-input'
 import { useDataAddress } from './data-address'
@@ -134,6 +134,8 @@ function followKey(): void {
   if (key.value === undefined || hasVectors.value) row.clear()
   else if (row.shown === undefined || bytesToHex(row.shown.key.bytes) !== keyHex.value) void row.show(key.value)
 }
+// The store still has the row of an earlier visit.
+row.clear()
 watch([keyHex, table, () => session.generation], followKey, { immediate: true })
 watch(selection.isSeveral, (isSeveral) => isSeveral && followKey())
 
@@ -181,7 +183,17 @@ function saved(hex: string): void {
   rowsView.value?.focus()
 }
 
-const reload = () => void (vectorViews.value ?? lockList.value ?? list).read()
+function readOpenRow(): void {
+  if (key.value !== undefined && !hasVectors.value) void row.show(key.value)
+}
+
+function reload(): void {
+  void (vectorViews.value ?? lockList.value ?? list).read()
+  readOpenRow()
+}
+onShownAgain(reload)
+// The rows stay in memory while another view is open.
+watch(view, (shown) => shown === 'rows' && !hasVectors.value && reload(), { flush: 'post' })
 
 const newTable = () => void openTable('new')
 provideDataCommands({

@@ -14,6 +14,7 @@ import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
 import type { Entity } from '../../services/entity'
 import { entityWord } from '../../services/entity'
+import { onShownAgain } from '../../ui/in-view'
 
 export type Inspected =
   | { readonly kind: 'store'; readonly store: StoreView | undefined; readonly node: ClusterNodeInfo | undefined }
@@ -91,6 +92,7 @@ export function useInspected(entity: () => Entity | undefined) {
     }
   }
 
+  onShownAgain(load)
   watch(
     () => {
       const now = entity()

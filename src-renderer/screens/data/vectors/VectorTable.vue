@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, useTemplateRef, watch } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { useApiClient } from '../../../services/api-client'
@@ -7,7 +7,6 @@ import { runAction } from '../../../services/commands/run-command'
 import { useSessionStore } from '../../../services/session-store'
 import { useVectorRowsStore } from '../../../services/vector-rows-store'
 import ActionButton from '../../../ui/ActionButton.vue'
-import { useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import { useDataAddress } from '../data-address'
 import StructureView from '../StructureView.vue'
@@ -44,8 +43,6 @@ provideVectorCommands(
 async function read(): Promise<void> {
   await Promise.all([shown.value?.read(), store.select(table.tableId, selectedId.value)])
 }
-
-watch(useInView(), (isShown) => isShown && store.hasWatchedWrite && read())
 
 async function allowScalars(): Promise<void> {
   await client.vectors.allowScalars.mutate({ tableId: table.tableId })

@@ -46,7 +46,6 @@ export function useVectorSearch(tableId: number, like: () => SearchSubject | und
   }
 
   watch([() => Object.entries(like() ?? {}).join(), count], run, { immediate: true })
-  watch(isInView, (isShown) => isShown && waitsFor.value !== undefined && run())
   onScopeDispose(() => request.forget())
 
   return { found, waitsFor, error: request.error, isLoading: request.isLoading, run }

@@ -8,7 +8,7 @@ import { useOverviewStore } from '../../../services/overview-store'
 import { useTablesStore } from '../../../services/tables-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
-import { useInView } from '../../../ui/in-view'
+import { onShownAgain, useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import { useSearchInput } from './use-search-input'
 import { useWatchedSearch } from './use-watched-search'
@@ -29,6 +29,7 @@ const { search, waiting, error, record } = useWatchedSearch(
   () => input.value,
   () => isInView.value,
 )
+onShownAgain(record)
 
 const isEmpty = computed(() => search.value?.drawn.length === 0 && search.value.tableAnswer.length === 0)
 

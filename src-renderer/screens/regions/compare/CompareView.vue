@@ -17,7 +17,7 @@ import type { GridColumn } from '../../../ui/data-grid'
 import EmptyState from '../../../ui/EmptyState.vue'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { formatCount } from '../../../ui/format'
-import { useInView } from '../../../ui/in-view'
+import { onShownAgain, useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import { saveFile } from '../../../ui/save-file'
 import SelectField from '../../../ui/SelectField.vue'
@@ -157,6 +157,12 @@ const exportCsv = () => saveFile('region-differences.csv', differencesAsCsv(show
 const exportJson = () =>
   saveFile('region-differences.json', `${JSON.stringify(shown.value, undefined, 2)}\n`, 'application/json')
 
+/** In a remote cluster, the user decides when to ask all stores again. The view says how old the result is. */
+function compareOwnCluster(): void {
+  if (session.remote === undefined) void store.run()
+}
+compareOwnCluster()
+onShownAgain(compareOwnCluster)
 watchEffect(() => {
   if (comparison.value === undefined && isInView.value && !store.isRunning && store.error === undefined)
     void store.run()

@@ -105,6 +105,13 @@ describe('comparison of the coordinators with the stores', () => {
     expect((await open()).text()).toContain('The vectors of 2 regions were not counted')
   })
 
+  it('compares again when the user returns to it', async () => {
+    const earlier = await open()
+    earlier.unmount()
+    answer = () => comparisonOf([missing])
+    expect((await open()).text()).toContain('1 difference in 77 regions')
+  })
+
   it('says that everything agrees', async () => {
     answer = () => comparisonOf([])
     expect((await open()).text()).toContain('The coordinators and the stores agree')

@@ -1,0 +1,95 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import type { VueWrapper } from '@vue/test-utils'
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { h, KeepAlive, ref } from 'vue'
+import { colourRows } from '../../../../src-main/shared/colour-rows'
+import { COLOUR_INDEX } from '../../../../src-main/shared/colour-vector'
+import { bytesToHex } from '../../../../src-main/shared/hex'
+import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { closedSession, FakeApi } from '../../support/fake-api'
+import { FakeKeyspace } from '../../support/fake-keyspace'
+import { keyBytes, pair, segment } from '../../support/key-views'
+import { timesOfParts } from '../../support/some-times'
+import { detail, table } from './some-tables'
+
+const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
+const place = ref<'data' | 'other screen' | 'other page of data'>('data')
+let api: FakeApi
+let keyspace: FakeKeyspace
+let screen: VueWrapper
+
+beforeAll(() => import('../../../../src-renderer/screens/data/vectors/VectorTable.vue'))
+
+beforeEach(() => {
+  happyWindow.happyDOM.setViewport({ width: 1440 })
+  place.value = 'data'
+  api = new FakeApi()
+  keyspace = new FakeKeyspace(api)
+  keyspace.segments = [segment(100)]
+  api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [table(1)] }])
+  api.answers.set('tables.detail', () => detail(1))
+})
+
+async function open(address: string): Promise<void> {
+  await api.router.push(address)
+  const kept = () => h(KeepAlive, [place.value === 'data' ? h(DataScreen) : h('p')])
+  const page = () => (place.value === 'other page of data' ? h('p') : kept())
+  screen = mount(page, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  const capabilities = { control: true, pause: false, write: true, inspect: true }
+  useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
+  await flushPromises()
+}
+
+async function visit(other: typeof place.value): Promise<void> {
+  place.value = other
+  await flushPromises()
+  place.value = 'data'
+  await flushPromises()
+}
+
+const keys = () => screen.findAll('.row-list .key').map((cell) => cell.text())
+
+describe('Data, when the user returns to it', () => {
+  it('shows a row that was written meanwhile', async () => {
+    await open('/data/1')
+    expect(screen.text()).toContain('No rows yet')
+    keyspace.add(pair(100, 'ada', 'one'))
+    await visit('other screen')
+    expect(keys()).toEqual(['ada'])
+  })
+
+  it.for(['other screen', 'other page of data'] as const)('shows the new value of the open row: %s', async (other) => {
+    keyspace.add(pair(100, 'ada', 'earlier'))
+    await open(`/data/1?key=${bytesToHex(keyBytes(100, 'ada'))}`)
+    expect(screen.get('aside').text()).toContain('earlier')
+    keyspace.add(pair(100, 'ada', 'rewritten'))
+    await visit(other)
+    expect(screen.get('aside').text()).toContain('rewritten')
+  })
+
+  it('shows a row that was written while another view of the table was open', async () => {
+    await open('/data/1?view=structure')
+    keyspace.add(pair(100, 'ada', 'one'))
+    await api.router.push('/data/1')
+    await flushPromises()
+    expect(keys()).toEqual(['ada'])
+  })
+
+  it.for(['/data/1', '/data/1?view=search&vector=1,2,3'])('shows a vector that was written meanwhile: %s', async (address) => {
+    const vectorIndex = { ...COLOUR_INDEX, hnsw: { ...COLOUR_INDEX.hnsw, maxElements: 1000 } }
+    const colours = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
+    const [first, added] = colourRows().map((row) => ({ ...row, distance: 1 }))
+    let rows = [first]
+    const times = timesOfParts({ read: 2 })
+    api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [colours] }])
+    api.answers.set('tables.detail', () => ({ ...detail(1), table: colours }))
+    api.answers.set('vectors.page', () => ({ rows, lacksScalars: false, times }))
+    api.answers.set('vectors.search', () => ({ values: [1, 2, 3], rows, lacksScalars: false, times }))
+    await open(address)
+    await expect.poll(() => screen.text()).toContain(first?.scalars?.['name'])
+    rows = [first, added]
+    await visit('other screen')
+    expect(screen.text()).toContain(added?.scalars?.['name'])
+  })
+})
