@@ -1,7 +1,8 @@
 import { defineStore } from 'pinia'
-import { shallowRef } from 'vue'
+import { markRaw, shallowRef } from 'vue'
 import type { CourseBodies, CourseWork } from '../../src-main/shared/raft-course/course-code'
 import { COURSE_END, courseSteps } from '../../src-main/shared/raft-course/course-steps'
+import { CrashMark } from './crash-mark'
 
 const STORAGE_KEY = 'dingo-sandbox raft course'
 
@@ -39,6 +40,8 @@ export const useRaftCourseStore = defineStore('raft-course', () => {
 
   return {
     work,
+    /** It is set while the code is tested. */
+    crashMark: markRaw(new CrashMark('course')),
     write: (bodies: CourseBodies) => change((before) => ({ ...before, bodies: { ...before.bodies, ...bodies } })),
     setDone: (step: number, isDone: boolean) =>
       change((before) => ({

@@ -1,10 +1,12 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useRouter } from 'vue-router'
+import type { RunRaftJob } from '../../src-main/own-raft/raft-runner'
 import type { RaftChoice } from '../../src-main/session/workbench/raft-bench'
 import { useApiClient } from './api-client'
 import { inBrowser, onWebsite } from './commands/platform'
 import { runAction } from './commands/run-command'
+import { CrashMark } from './crash-mark'
 import { useRaftBenchStore } from './raft-bench-store'
 import { raftInProgram } from './raft-in-program'
 import type { RaftSubject } from './raft-run-store'
@@ -28,12 +30,18 @@ export const useRaftTestsStore = defineStore('raftTests', () => {
   const chosen = shallowRef<BenchedRaft>()
   /** For the editor of the website, which resets it. */
   const wantedLine = ref<number>()
+  const crashMark = new CrashMark('raft')
+
+  /** Only on the website does the code run in the page, and can crash it. */
+  function marked(run: RunRaftJob): RunRaftJob {
+    return (job, options) => crashMark.during(() => run(job, options))
+  }
 
   function open(choice: RaftChoice): BenchedRaft {
     const { raftId, title } = choice
     const readCode = async () => (await client.raftBench.code.query({ raftId }))?.text
     const readText = async () => (await readCode()) ?? ''
-    const run = onWebsite() ? typedRaftRunner(readText, title) : raftInProgram(client, raftId)
+    const run = onWebsite() ? marked(typedRaftRunner(readText, title)) : raftInProgram(client, raftId)
     const inEditor = (line: number) => {
       wantedLine.value = line
       if (router.currentRoute.value.name !== 'workbench-raft') void router.push({ name: 'workbench-raft' })
@@ -50,10 +58,12 @@ export const useRaftTestsStore = defineStore('raftTests', () => {
     revision,
     () => {
       const choice = bench.view?.raft
+      const isFirstChoice = chosen.value === undefined
       chosen.value?.tests.stop()
       chosen.value = choice && (known.get(choice.location) ?? open(choice))
       if (chosen.value === undefined) return
       known.set(chosen.value.location, chosen.value)
+      if (isFirstChoice && crashMark.isLeft.value) return
       void chosen.value.tests.test()
     },
     { immediate: true },
@@ -61,7 +71,10 @@ export const useRaftTestsStore = defineStore('raftTests', () => {
   onScopeDispose(() => chosen.value?.tests.stop())
 
   return {
-    ...{ chosen, wantedLine },
+    chosen,
+    wantedLine,
+    /** Whether the saved code waits for the user, because its last test did not finish. */
+    isWithheld: crashMark.isLeft,
     /** All of them throw API errors. */
     choose: (raftId: string) => client.raftBench.choose.mutate({ raftId }),
     chooseFile: () => client.raftBench.chooseFile.mutate(),

@@ -1,9 +1,11 @@
 import { defineStore } from 'pinia'
-import { shallowRef } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
 import type { ShownStep, SpeedChoice, WorkbenchView } from '../../src-main/session/workbench/workbench-view'
 import type { RunName } from '../../src-main/workbench/run-events'
 import { mayDiscardAll } from '../ui/unsaved-input'
 import { useApiClient } from './api-client'
+import { onWebsite } from './commands/platform'
+import { CrashMark } from './crash-mark'
 import { LatestRequest } from './latest-request'
 
 /** The storage engine under test. */
@@ -15,6 +17,43 @@ export const useWorkbenchStore = defineStore('workbench', () => {
   /** Of the last defect whose steps were asked for; undefined until the engine has repeated them. */
   const steps = shallowRef<readonly ShownStep[]>()
   const replays = new LatestRequest()
+  const crashMark = new CrashMark('engine')
+
+  /** Only on the website does the user's code run in the page, and can crash it. */
+  function isTestingInPage(): boolean {
+    const { engine, error, runs = [] } = view.value ?? {}
+    return (
+      onWebsite() && engine?.kind === 'example' && error === undefined && runs.some(({ state }) => state !== 'ended')
+    )
+  }
+  watch(
+    isTestingInPage,
+    (isTesting, _before, onCleanup) => {
+      if (isTesting) onCleanup(crashMark.set())
+    },
+    { flush: 'sync' },
+  )
+
+  const wantedId = ref<string>()
+  /** The chosen example while its saved code waits for the user, because its last test did not finish. */
+  const withheld = computed(() => {
+    const wanted = view.value?.engines.find(({ engineId }) => engineId === wantedId.value)
+    return crashMark.isLeft.value && wanted?.kind === 'example' ? wanted : undefined
+  })
+
+  async function choose(engineId: string): Promise<void> {
+    wantedId.value = engineId
+    if (withheld.value === undefined) await client.workbench.choose.mutate({ engineId })
+  }
+
+  async function testWithheld(): Promise<void> {
+    if (withheld.value !== undefined) await client.workbench.choose.mutate({ engineId: withheld.value.engineId })
+  }
+
+  async function changeExample(code?: string): Promise<void> {
+    await client.workbench.changeExample.mutate({ code })
+    await testWithheld()
+  }
 
   function receive(next: WorkbenchView): void {
     latestRequest.forget()
@@ -38,13 +77,15 @@ export const useWorkbenchStore = defineStore('workbench', () => {
 
   return {
     ...{ view, error: latestRequest.error, steps, receive, load, replay, forgetSteps },
+    withheld,
     /** All of them throw API errors. */
-    choose: (engineId: string) => client.workbench.choose.mutate({ engineId }),
+    choose,
+    testWithheld,
     chooseFile: () => client.workbench.chooseFile.mutate(),
     openCode: (line: number) => client.workbench.openCode.mutate({ line }),
     /** Only in a browser tab. */
     exampleCode: () => client.workbench.exampleCode.query(),
-    changeExample: (code?: string) => client.workbench.changeExample.mutate({ code }),
+    changeExample,
     runFile: (engineId: string) => client.workbench.runFile.mutate({ engineId }),
     stopFile: () => client.workbench.stopFile.mutate(),
     testAgain: () => client.workbench.testAgain.mutate(),

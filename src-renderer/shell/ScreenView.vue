@@ -4,6 +4,7 @@ import { RouterView, useRoute } from 'vue-router'
 import { useSessionStore } from '../services/session-store'
 import ClusterNeeded from './ClusterNeeded.vue'
 import KeptScreen from './KeptScreen.vue'
+import LabGuard from './lab/LabGuard.vue'
 import { screenOf } from './screens'
 
 /** Screens stay in memory, and are recreated for another cluster. */
@@ -20,7 +21,8 @@ const isMissing = computed(
   <RouterView v-else v-slot="{ Component, route: shown }">
     <KeepAlive :key="session.generation">
       <KeptScreen v-if="Component" :key="screenOf(shown.path)?.name ?? ''" :route="shown">
-        <component :is="Component" />
+        <LabGuard v-if="screenOf(shown.path)?.name === 'lab'"><component :is="Component" /></LabGuard>
+        <component :is="Component" v-else />
       </KeptScreen>
     </KeepAlive>
   </RouterView>

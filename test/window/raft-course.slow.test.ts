@@ -66,6 +66,19 @@ describe('the course "Build your own Raft"', () => {
     await page.reload()
     await page.getByRole('link', { name: 'Done Vote for newer logs' }).waitFor()
     await page.getByText('const own = this.termAt').waitFor()
+
+    // Code that crashes the tab is saved, too. The next visit must not run it.
+    await headline(page, 'Step 7 is done')
+    const address = page.url()
+    await Promise.all([
+      page.waitForEvent('crash', patiently),
+      write(page, "return 'ab'.repeat(1e8).split('').length > 0"),
+    ])
+    const next = await page.context().newPage()
+    await next.goto(address)
+    await headline(next, 'The last test did not finish')
+    await write(next, 'return true')
+    await headline(next, 'A leader lacks a committed entry')
   })
 
   it.for([electron, inChromium])('runs typed code without network and origin, in $name', async (host, context) => {

@@ -10,6 +10,7 @@ import { runAction } from '../../services/commands/run-command'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import type { NumberedCall } from '../../services/engine-calls-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
+import UnfinishedTest from '../../services/UnfinishedTest.vue'
 import { useWorkbenchStore } from '../../services/workbench-store'
 import { numberInAddress } from '../../services/address-number'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -57,7 +58,8 @@ onActivated(() => void workbench.load())
 if (workbench.view === undefined) void workbench.load()
 
 const view = computed(() => workbench.view)
-const engine = computed(() => view.value?.engine)
+const withheld = computed(() => workbench.withheld)
+const engine = computed(() => withheld.value ?? view.value?.engine)
 const title = computed(() => engineName(engine.value?.title ?? ''))
 const name = computed(() => view.value?.observed?.name ?? title.value)
 const runs = computed(() => view.value?.runs ?? [])
@@ -108,6 +110,7 @@ async function choose(engineId: string): Promise<void> {
   await runAction(t('screen.workbench'), () => workbench.choose(engineId))
 }
 
+const testWithheld = () => runAction(t('screen.workbench'), workbench.testWithheld)
 const chooseFile = () => runAction(t('workbench.chooseFile'), workbench.chooseFile)
 const openCode = (line: number) =>
   runAction(t('workbench.code.open'), async () => (onWebsite() ? editor.value?.show(line) : workbench.openCode(line)))
@@ -209,9 +212,9 @@ provideCommands(
       @choose-file="chooseFile"
       @watch="show({ view: 'calls' })"
     />
-    <div v-else class="workbench stack" :class="{ alone: !engine }">
+    <div v-else class="workbench stack" :class="{ alone: !engine || withheld }">
       <RunList
-        v-if="engine"
+        v-if="engine && !withheld"
         :runs
         :before="view.before"
         :chosen="isShowingCalls ? 'calls' : isShowingSpeed || isShowingAll || view.error ? undefined : run?.run"
@@ -242,7 +245,8 @@ provideCommands(
             :read="workbench.exampleCode"
             :change="workbench.changeExample"
           />
-          <section v-if="view.error && crash">
+          <UnfinishedTest v-if="withheld" @run="testWithheld" />
+          <section v-else-if="view.error && crash">
             <h2 class="headline">{{ t(crash.end ? 'workbench.bug.crashed' : 'workbench.bug.silent', { name }) }}</h2>
             <CrashCard v-bind="crash" />
             <div class="actions flex gap-2">
@@ -287,7 +291,7 @@ provideCommands(
             </ActionButton>
             <ActionButton v-if="run.result" large @click="testAgain">{{ t('workbench.testAgain') }}</ActionButton>
           </RunOutcome>
-          <EnginePromises v-if="view.observed" :engine="view.observed" :needed="view.needed" />
+          <EnginePromises v-if="view.observed && !withheld" :engine="view.observed" :needed="view.needed" />
         </template>
       </div>
     </div>

@@ -1,17 +1,15 @@
 <script setup lang="ts">
 import { RouterView } from 'vue-router'
 import FailureBoundary from '../../services/FailureBoundary.vue'
+import CrashGuard from '../CrashGuard.vue'
+
+// All frames of a page share one storage, and two of them may have the same address.
+const frames = Array.from({ length: window.parent.length }, (_, place) => window.parent[place])
+const name = `frame ${String(frames.indexOf(window))} ${window.location.hash}`
 </script>
 
 <template>
-  <FailureBoundary><RouterView /></FailureBoundary>
+  <FailureBoundary>
+    <CrashGuard :name><RouterView /></CrashGuard>
+  </FailureBoundary>
 </template>
-
-<style>
-[data-embed] body {
-  background: var(--color-surface);
-
-  /* The wheel scrolls the page around the frame. */
-  overscroll-behavior-y: auto;
-}
-</style>

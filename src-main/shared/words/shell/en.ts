@@ -47,6 +47,17 @@ export const en = {
   shell: {
     askingSession: 'Loading …',
     partFailed: 'This part cannot be shown: {reason}.',
+    unfinishedTest: {
+      title: 'The last test did not finish',
+      text: 'Your code may have crashed the page, for example by using too much memory. It runs again when you change it.',
+      run: 'Run it unchanged',
+    },
+    crashed: {
+      title: 'This page may have crashed last time',
+      text: 'The run that was open may be the cause, so it has not been opened again.',
+      open: 'Open it anyway',
+      example: 'Open an example',
+    },
     chipHelp: 'Click to see details. Ctrl+click or Cmd+click opens its screen.',
     noCluster: 'No cluster is open.',
     noClusterText: 'Open one to see this screen.',

@@ -47,6 +47,17 @@ export const zhCN: Texts<typeof en> = {
   shell: {
     askingSession: '正在加载……',
     partFailed: '这部分无法显示：{reason}。',
+    unfinishedTest: {
+      title: '上一次测试没有完成',
+      text: '你的代码可能导致了页面崩溃，例如占用了太多内存。修改代码后会再次运行。',
+      run: '不修改，直接运行',
+    },
+    crashed: {
+      title: '此页面上次可能崩溃了',
+      text: '原因可能是当时打开的运行，因此没有再次打开它。',
+      open: '仍然打开',
+      example: '打开一个示例',
+    },
     chipHelp: '单击查看详情。按住 Ctrl 或 Cmd 单击可打开其页面。',
     noCluster: '没有打开的集群。',
     noClusterText: '打开一个集群即可查看此页面。',

@@ -18,6 +18,7 @@ import { useRaftCourseStore } from '../../../services/raft-course-store'
 import type { RaftSubject } from '../../../services/raft-run-store'
 import { useRaftRunStore } from '../../../services/raft-run-store'
 import { typedRaftRunner } from '../../../services/typed-raft'
+import UnfinishedTest from '../../../services/UnfinishedTest.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import CourseEditor from './CourseEditor.vue'
 import CourseResult from './CourseResult.vue'
@@ -46,7 +47,7 @@ const current = courseSteps[step - 1]
 const shown = computed(() => shownCourseCode(template, step, course.work))
 const code = computed(() => runnableCourseCode(template, shown.value.code))
 const firstCode = code.value
-const { outcome, progress } = useCourseTest(code, step)
+const { outcome, progress, isWithheld, test } = useCourseTest(code, step)
 const isStale = computed(() => outcome.value?.code !== code.value)
 const openSteps = computed(() => courseSteps.map((_, place) => place + 1).filter((each) => !isDone(each)))
 const isDone = (number: number) => course.work.done.includes(number)
@@ -127,7 +128,9 @@ defineExpose({ reset: () => editor.value?.replace(courseStarter(template, step))
       <CourseEditor ref="editor" :code="shown.code" :own="shown.own" :current="current?.part" :notes @change="write" />
     </div>
     <div class="outcome column">
+      <UnfinishedTest v-if="isWithheld" class="grow" @run="test" />
       <CourseResult
+        v-else
         class="grow"
         :outcome="example ?? outcome"
         :progress

@@ -6,6 +6,7 @@ import type { RaftSearchProgress } from '../../../../src-main/own-raft/search-ra
 import { COURSE_FILE } from '../../../../src-main/shared/raft-course/course-code'
 import { courseJob } from '../../../../src-main/shared/raft-course/course-steps'
 import { SandboxError } from '../../../../src-main/shared/sandbox-error'
+import { useRaftCourseStore } from '../../../services/raft-course-store'
 import { typedRaftRunner } from '../../../services/typed-raft'
 
 /** Of one version of the code. It has a result or an error. */
@@ -35,19 +36,25 @@ export async function testCourseCode(
   }
 }
 
-/** Tests the code at once, and again whenever it has stopped changing. A change cancels the test that is running. */
+/**
+ * Tests the code at once, unless its last test did not finish, and again whenever it has stopped changing. A change cancels the
+ * test that is running.
+ */
 export function useCourseTest(code: Readonly<Ref<string>>, step: number) {
   /** The last one, which may be of earlier code. */
   const outcome = shallowRef<CourseOutcome>()
   /** Set while the search runs: the known runs have passed. */
   const progress = shallowRef<RaftSearchProgress>()
+  const { crashMark } = useRaftCourseStore()
   let running = new AbortController()
 
   async function test(): Promise<void> {
     const { signal } = (running = new AbortController())
-    const tested = await testCourseCode(code.value, step, signal, (latest) => {
-      if (latest.runs > 0) progress.value = latest
-    })
+    const tested = await crashMark.during(() =>
+      testCourseCode(code.value, step, signal, (latest) => {
+        if (latest.runs > 0) progress.value = latest
+      }),
+    )
     if (signal.aborted) return
     progress.value = undefined
     outcome.value = tested
@@ -62,6 +69,6 @@ export function useCourseTest(code: Readonly<Ref<string>>, step: number) {
     soon.start()
   })
   onScopeDispose(() => running.abort())
-  void test()
-  return { outcome, progress }
+  if (!crashMark.isLeft.value) void test()
+  return { outcome, progress, isWithheld: crashMark.isLeft, test }
 }

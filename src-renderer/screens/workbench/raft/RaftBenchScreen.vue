@@ -13,6 +13,7 @@ import { useRaftTestsStore } from '../../../services/raft-tests-store'
 import { screenInViewKey } from '../../../services/screen-in-view'
 import ScreenFrame from '../../../services/ScreenFrame.vue'
 import { textWords } from '../../../services/text-words'
+import UnfinishedTest from '../../../services/UnfinishedTest.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import IconButton from '../../../ui/IconButton.vue'
 import LoadingNote from '../../../ui/LoadingNote.vue'
@@ -112,8 +113,8 @@ provideCommands(
     <ChooseRaft v-else-if="!raft || !state" :examples @choose="choose" @choose-file="chooseFile">
       <RouterLink class="course inline-row" :to="COURSE">{{ t('raftBench.course') }}</RouterLink>
     </ChooseRaft>
-    <div v-else class="workbench stack">
-      <RaftFindingList :state :chosen="finding?.id ?? 0" @choose="picked = $event" />
+    <div v-else class="workbench stack" :class="{ alone: store.isWithheld }">
+      <RaftFindingList v-if="!store.isWithheld" :state :chosen="finding?.id ?? 0" @choose="picked = $event" />
       <div class="middle shrinkable">
         <ExampleEditor
           v-if="onWebsite()"
@@ -122,8 +123,9 @@ provideCommands(
           :read="readExample"
           :change="store.changeExample"
         />
+        <UnfinishedTest v-if="store.isWithheld" @run="testAgain" />
         <ErrorCard
-          v-if="state.error && !finding"
+          v-else-if="state.error && !finding"
           class="error"
           :words="{
             what: t('workbench.notLoaded', { name: raft.title }),

@@ -76,20 +76,23 @@ describe('Data, when the user returns to it', () => {
     expect(keys()).toEqual(['ada'])
   })
 
-  it.for(['/data/1', '/data/1?view=search&vector=1,2,3'])('shows a vector that was written meanwhile: %s', async (address) => {
-    const vectorIndex = { ...COLOUR_INDEX, hnsw: { ...COLOUR_INDEX.hnsw, maxElements: 1000 } }
-    const colours = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
-    const [first, added] = colourRows().map((row) => ({ ...row, distance: 1 }))
-    let rows = [first]
-    const times = timesOfParts({ read: 2 })
-    api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [colours] }])
-    api.answers.set('tables.detail', () => ({ ...detail(1), table: colours }))
-    api.answers.set('vectors.page', () => ({ rows, lacksScalars: false, times }))
-    api.answers.set('vectors.search', () => ({ values: [1, 2, 3], rows, lacksScalars: false, times }))
-    await open(address)
-    await expect.poll(() => screen.text()).toContain(first?.scalars?.['name'])
-    rows = [first, added]
-    await visit('other screen')
-    expect(screen.text()).toContain(added?.scalars?.['name'])
-  })
+  it.for(['/data/1', '/data/1?view=search&vector=1,2,3'])(
+    'shows a vector that was written meanwhile: %s',
+    async (address) => {
+      const vectorIndex = { ...COLOUR_INDEX, hnsw: { ...COLOUR_INDEX.hnsw, maxElements: 1000 } }
+      const colours = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
+      const [first, added] = colourRows().map((row) => ({ ...row, distance: 1 }))
+      let rows = [first]
+      const times = timesOfParts({ read: 2 })
+      api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [colours] }])
+      api.answers.set('tables.detail', () => ({ ...detail(1), table: colours }))
+      api.answers.set('vectors.page', () => ({ rows, lacksScalars: false, times }))
+      api.answers.set('vectors.search', () => ({ values: [1, 2, 3], rows, lacksScalars: false, times }))
+      await open(address)
+      await expect.poll(() => screen.text()).toContain(first?.scalars?.['name'])
+      rows = [first, added]
+      await visit('other screen')
+      expect(screen.text()).toContain(added?.scalars?.['name'])
+    },
+  )
 })

@@ -1,0 +1,29 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { useApiClient } from '../../services/api-client'
+import { runAction } from '../../services/commands/run-command'
+import ActionButton from '../../ui/ActionButton.vue'
+import CrashGuard from '../CrashGuard.vue'
+
+/** The Lab opens the run of its address, or the last one. After a crash, an example is the way around both. */
+const { t } = useI18n()
+const client = useApiClient()
+const router = useRouter()
+
+const openExample = (open: () => void) =>
+  runAction(t('shell.crashed.example'), async () => {
+    const [first] = await client.lab.examples.query()
+    await router.replace({ path: '/lab', query: { example: first?.exampleId } })
+    open()
+  })
+</script>
+
+<template>
+  <CrashGuard name="lab">
+    <slot />
+    <template #instead="{ open }">
+      <ActionButton primary large @click="openExample(open)">{{ t('shell.crashed.example') }}</ActionButton>
+    </template>
+  </CrashGuard>
+</template>
