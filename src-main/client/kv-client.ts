@@ -9,6 +9,7 @@ import { errnoOf } from '../rpc/dingo-error'
 import { DebugService, DumpRegionResponse_ValueFlag } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { StoreService } from '../rpc/generated/dingodb/store_pb'
+import { firstThatFit } from './call-sizes'
 import type { ClientCore } from './client-core'
 import type { OperationOptions, Deadline } from './deadline'
 import { checkClientRange } from './client-core'
@@ -260,15 +261,16 @@ function checkKey(key: Uint8Array): Uint8Array {
 
 /** `take` selects the region's items for each attempt, because the region may have been split. */
 export type CallForItems<Item> = (
-  take: (route: RegionRoute) => Item[],
+  take: (route: RegionRoute, atMost?: number) => Item[],
   key: Uint8Array,
   deadline: Deadline,
 ) => Promise<void>
 
 /**
- * Calls all regions of the items concurrently. Items that a split has moved, and those beyond the limit, follow in another call.
+ * Calls all regions of the items concurrently. Items that a split has moved, and those beyond the limits of a request, follow in another call.
  *
  * @param most items of one call
+ * @param bytesOf the size of an item in a request; by default that of its key
  * @throws the first error, after all calls have ended
  */
 export async function forEachRegion<Item>(
@@ -278,6 +280,7 @@ export async function forEachRegion<Item>(
   options: OperationOptions,
   call: CallForItems<Item>,
   most = Infinity,
+  bytesOf = (item: Item) => keyOf(item).length,
 ): Promise<void> {
   const deadline = core.deadline(options)
   const groups = await groupByRegion(core, items, keyOf, deadline)
@@ -286,8 +289,9 @@ export async function forEachRegion<Item>(
       for (let pending = group; pending[0] !== undefined;) {
         let rest = pending
         const all = pending
-        const take = (route: RegionRoute): Item[] => {
-          const taken = all.filter((item) => rangeContains(route.range, keyOf(item))).slice(0, most)
+        const take = (route: RegionRoute, atMost = most): Item[] => {
+          const inRegion = all.filter((item) => rangeContains(route.range, keyOf(item)))
+          const taken = firstThatFit(inRegion, Math.min(most, atMost), bytesOf)
           const isTaken = new Set(taken)
           rest = all.filter((item) => !isTaken.has(item))
           return taken

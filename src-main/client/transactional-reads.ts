@@ -16,16 +16,18 @@ import { VersionService } from '../rpc/generated/dingodb/version_pb'
 import { dingoError } from '../rpc/dingo-error'
 import { wireRangeOf } from '../rpc/messages/region'
 import { Budget } from '../shared/budget'
-import { keyAfter, smallerKey } from '../shared/bytes'
+import { compareBytes, keyAfter, smallerKey } from '../shared/bytes'
 import type { KeyValue } from '../shared/bytes'
 import { rangeContains } from '../shared/model/key-range'
 import type { KeyRange } from '../shared/model/key-range'
 import { SandboxError } from '../shared/sandbox-error'
 import { storeKeyText } from '../shared/store-key'
 import { text } from '../shared/words/text'
+import { RowsPerRead } from './call-sizes'
 import type { ClientCore } from './client-core'
 import { checkClientRange } from './client-core'
 import type { OperationOptions } from './deadline'
+import type { CallForItems } from './kv-client'
 import { forEachRegion } from './kv-client'
 import type { RegionRoute } from './region-route'
 import { ScanProgress } from './scan-progress'
@@ -34,7 +36,7 @@ import { ScanProgress } from './scan-progress'
 export interface TransactionalScanOptions extends OperationOptions {
   /** Leaves the values empty. */
   readonly keysOnly?: boolean | undefined
-  /** Rows per call, 1 to 2,048. Default 200: rows can be large, and stores have no lower limit in bytes. */
+  /** Rows per call, 1 to 2,048. Default 200, and fewer if an answer would be too large. */
   readonly pageSize?: number | undefined
   /** Ends after this many rows. Default: never. */
   readonly limit?: number | undefined
@@ -100,33 +102,38 @@ export class TransactionalReads {
   async get(keys: readonly Uint8Array[], options: OperationOptions = {}): Promise<KeyValue[]> {
     const found: KeyValue[] = []
     const limited = { budget: new Budget('rows'), ...options }
-    for (let from = 0; from < keys.length; from += KEYS_PER_CALL) {
-      const some = keys.slice(from, from + KEYS_PER_CALL)
-      await forEachRegion(
-        this.#core,
-        some,
-        (key) => key,
-        limited,
-        async (take, key, deadline) => {
-          const { response } = await this.#core.throttledCaller.call(
+    const perRead = new RowsPerRead(KEYS_PER_CALL)
+    for (let pending = keys; pending.length > 0;) {
+      const some = pending.slice(0, KEYS_PER_CALL)
+      const unanswered: Uint8Array[] = []
+      const ask: CallForItems<Uint8Array> = async (take, key, deadline) => {
+        let sent: Uint8Array[] = []
+        const { response } = await perRead.read(some.length, (rows) =>
+          this.#core.throttledCaller.call(
             {
               method: StoreService.method.txnBatchGet,
               methodIn: (route) => serviceOf(route).txnBatchGet,
               key,
               effect: 'read',
-              request: (context, route) => ({
-                context: { ...context, isolationLevel: newestCommitted.isolationLevel },
-                keys: take(route),
-                startTs: newestCommitted.startTs,
-              }),
+              request: (context, route) => {
+                sent = take(route, rows)
+                return {
+                  context: { ...context, isolationLevel: newestCommitted.isolationLevel },
+                  keys: sent,
+                  startTs: newestCommitted.startTs,
+                }
+              },
             },
             deadline,
-          )
-          checkUnlocked(response.txnResult)
-          // A missing row has an entry without a value. No row has an empty value.
-          for (const row of response.kvs) if (row.value.length > 0) found.push({ key: row.key, value: row.value })
-        },
-      )
+          ),
+        )
+        checkUnlocked(response.txnResult)
+        // A missing row has an entry without a value. No row has an empty value.
+        for (const row of response.kvs) if (row.value.length > 0) found.push({ key: row.key, value: row.value })
+        for (const rest of keysAfterAnswer(sent, response.kvs)) unanswered.push(rest)
+      }
+      await forEachRegion(this.#core, some, (key) => key, limited, ask)
+      pending = unanswered.concat(pending.slice(KEYS_PER_CALL))
     }
     return found
   }
@@ -216,6 +223,7 @@ export class TransactionalReads {
     let left = limit
     let lostRegions = 0
     const progress = new ScanProgress()
+    const perRead = new RowsPerRead(pageSize)
     while (left > 0 && rangeContains(range, start)) {
       const deadline = this.#core.deadline(options)
       const firstKey = await this.#core.firstHeldKey({ start, end: range.end }, deadline)
@@ -223,18 +231,20 @@ export class TransactionalReads {
       start = firstKey
       let { end } = range
       try {
-        const { response, ...store } = await this.#core.throttledCaller.call(
-          {
-            method: methodOf(StoreService.method),
-            methodIn: (route) => methodOf(serviceOf(route)),
-            key: firstKey,
-            effect: 'read',
-            request: (context, route) => {
-              end = smallerKey(range.end, route.range.end)
-              return request(context, { start: firstKey, end }, Math.min(pageSize, left))
+        const { response, ...store } = await perRead.read(left, (rows) =>
+          this.#core.throttledCaller.call(
+            {
+              method: methodOf(StoreService.method),
+              methodIn: (route) => methodOf(serviceOf(route)),
+              key: firstKey,
+              effect: 'read',
+              request: (context, route) => {
+                end = smallerKey(range.end, route.range.end)
+                return request(context, { start: firstKey, end }, rows)
+              },
             },
-          },
-          deadline,
+            deadline,
+          ),
         )
         const items = itemsOf(response)
         const hasMore = response.hasMore || response.streamMeta?.hasMore === true
@@ -249,6 +259,14 @@ export class TransactionalReads {
       }
     }
   }
+}
+
+/** A store answers the keys in their order, and stops at 60 MiB without saying so. */
+function keysAfterAnswer(sent: readonly Uint8Array[], answered: readonly KeyValue[]): readonly Uint8Array[] {
+  const last = answered.at(-1)
+  const lastSent = sent[answered.length - 1]
+  if (last === undefined || lastSent === undefined || compareBytes(last.key, lastSent) !== 0) return []
+  return sent.slice(answered.length)
 }
 
 type PageResponse = Message & Pick<TxnScanResponse, 'hasMore' | 'endKey' | 'streamMeta'>

@@ -112,6 +112,7 @@ export class TransactionCommit {
         deadline.callOptions(),
         (take, key) => this.#prewriteRegion(take, key, deadline).catch(this.#refuse),
         MOST_KEYS_OF_CALL,
+        ({ key, value }) => key.length + value.length,
       )
     const isPrimary = (write: Mutation) => !this.#isSecondary(write)
     await prewrite([...writes.filter(isPrimary), ...writes.filter((write) => isFirst(write) && !isPrimary(write))])

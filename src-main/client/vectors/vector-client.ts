@@ -1,17 +1,20 @@
+import { create, toBinary } from '@bufbuild/protobuf'
 import { groupBy } from '../../shared/collections'
 import type { NearRow, VectorRow } from '../../shared/model/vector-row'
-import { checkRowId, checkRowValues } from '../../shared/model/vector-row'
+import { checkRowId, checkRowValues, MAX_VECTOR_WRITE_BYTES, mostVectorBytes } from '../../shared/model/vector-row'
 import type { WatchedSearch } from '../../shared/model/watched-search'
 import { SandboxError } from '../../shared/sandbox-error'
 import { DEFAULT_SCHEMA } from '../../shared/table-description'
 import { text } from '../../shared/words/text'
 import { errnoOf } from '../../rpc/dingo-error'
+import { VectorWithIdSchema } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { IndexService } from '../../rpc/generated/dingodb/index_pb'
 import type { RangeDistribution } from '../../rpc/generated/dingodb/meta_pb'
 import { EntityType, MetaService } from '../../rpc/generated/dingodb/meta_pb'
 import { toNumber } from '../../rpc/int64'
 import { scalarDataMessage, vectorRowMessage, vectorRowOf } from '../../rpc/messages/vector-row'
+import { isAnswerTooLarge, RowsPerRead } from '../call-sizes'
 import type { ClientCore } from '../client-core'
 import type { Deadline, OperationOptions } from '../deadline'
 import { InspectionClient, isSandboxVersion } from '../inspection-client'
@@ -112,6 +115,7 @@ export class VectorClient {
     checkRowId(row.id)
     checkRowValues(table, row.values)
     scalarDataMessage(table.index, row)
+    checkVectorSize(table, row)
     if ((row.expiresAtMs ?? Infinity) > this.#core.clock.wallTimeMs()) return
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.expired'))
   }
@@ -128,9 +132,10 @@ export class VectorClient {
       const { id, expiresAtMs } = row
       checkRowId(id)
       checkRowValues(table, row.values)
+      checkVectorSize(table, row)
       if (ids.has(id)) throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.idTwice', { id: String(id) }))
       ids.add(id)
-      return { id, expiresAtMs, message: vectorRowMessage(table.index, row) }
+      return { id, expiresAtMs, bytes: mostVectorBytes(row), message: vectorRowMessage(table.index, row) }
     })
     const fragile = rows.find(crashesDingoDb)
     if (fragile !== undefined && !isSandboxVersion(await new InspectionClient(this.#core).versionTag(options))) {
@@ -166,22 +171,26 @@ export class VectorClient {
     { idsOnly = false, ...options }: OperationOptions & Pick<VectorListOptions, 'idsOnly'> = {},
   ): Promise<Array<VectorRow | undefined>> {
     const found = new Map<bigint, VectorRow>()
-    await this.#inRegions(table, itemsOf(ids), options, async (take, key, deadline) => {
-      const { response } = await this.#core.caller.call(
-        {
-          method: IndexService.method.vectorBatchQuery,
-          key,
-          effect: 'read',
-          request: (context, route) => ({
-            context,
-            ...omittedParts(table, idsOnly),
-            vectorIds: take(route).map(({ id }) => id),
-          }),
-        },
-        deadline,
+    const perRead = new RowsPerRead(Infinity)
+    const ask: CallForItems<{ readonly id: bigint }> = async (take, key, deadline) => {
+      const { response } = await perRead.read(Math.min(ids.length, vectorsPerCall(table)), (rows) =>
+        this.#core.caller.call(
+          {
+            method: IndexService.method.vectorBatchQuery,
+            key,
+            effect: 'read',
+            request: (context, route) => ({
+              context,
+              ...omittedParts(table, idsOnly),
+              vectorIds: take(route, rows).map(({ id }) => id),
+            }),
+          },
+          deadline,
+        ),
       )
       for (const vector of response.vectors) found.set(vector.id, vectorRowOf(vector))
-    })
+    }
+    await this.#inRegions(table, itemsOf(ids), options, ask)
     return ids.map((id) => found.get(id))
   }
 
@@ -219,7 +228,27 @@ export class VectorClient {
 
   /** Asks every region, and returns the nearest of all, the nearest first. A read-only client needs `isRequested`. */
   async search(table: VectorTable, values: VectorRow['values'], options: NearestOptions = {}): Promise<NearRow[]> {
-    return searchVectors(this.#core, table, values, options)
+    try {
+      return await searchVectors(this.#core, table, values, options)
+    } catch (thrown) {
+      if (!isAnswerTooLarge(thrown)) throw thrown
+    }
+    // A search has no pages, so it asks only for the ids, whose rows can be read in several calls.
+    const nearest = await searchVectors(this.#core, { ...table, withoutScalars: true }, values, {
+      ...options,
+      withoutValues: true,
+    })
+    const rows = await this.get(
+      table,
+      nearest.map(({ id }) => id),
+      options,
+    )
+    return nearest.flatMap((near, at) => {
+      const row = rows[at]
+      // It was deleted after the search.
+      if (row === undefined) return []
+      return { ...row, values: options.withoutValues === true ? near.values : row.values, distance: near.distance }
+    })
   }
 
   /** A {@link search} whose leaders record their steps. @throws SandboxError RPC_FAILED unless the stores are those of this program */
@@ -227,14 +256,22 @@ export class VectorClient {
     return watchVectorSearch(this.#core, table, values, options)
   }
 
-  #inRegions<Item extends { readonly id: bigint }>(
+  #inRegions<Item extends { readonly id: bigint; readonly bytes?: number }>(
     table: VectorTable,
     items: readonly Item[],
     options: OperationOptions,
     call: CallForItems<Item & { readonly key: Uint8Array }>,
   ): Promise<void> {
     const withKeys = items.map((item) => ({ ...item, key: keyOfVector(table, item.id) }))
-    return forEachRegion(this.#core, withKeys, ({ key }) => key, options, call, vectorsPerCall(table))
+    return forEachRegion(
+      this.#core,
+      withKeys,
+      ({ key }) => key,
+      options,
+      call,
+      vectorsPerCall(table),
+      ({ bytes = 0 }) => bytes,
+    )
   }
 
   async #regions(table: VectorTable, deadline: Deadline): Promise<RangeDistribution[]> {
@@ -256,6 +293,14 @@ export class VectorClient {
       return vectorTableOf(schema, answer.indexDefinitionWithId)
     })
   }
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if no request can hold the row */
+function checkVectorSize({ index }: VectorTable, row: VectorRow): void {
+  const most = MAX_VECTOR_WRITE_BYTES
+  if (mostVectorBytes(row) <= most) return
+  const bytes = toBinary(VectorWithIdSchema, create(VectorWithIdSchema, vectorRowMessage(index, row))).length
+  if (bytes > most) throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.longRow', { bytes, most }))
 }
 
 const idOf = ({ schemaId, indexId }: VectorTable) => ({ indexId: commonId(EntityType.INDEX, schemaId, indexId) })

@@ -11,6 +11,7 @@ import { text } from '../../shared/words/text'
 import { VectorFilter, VectorFilterType } from '../../rpc/generated/dingodb/common_pb'
 import { IndexService } from '../../rpc/generated/dingodb/index_pb'
 import { vectorRowMessage, vectorRowOf } from '../../rpc/messages/vector-row'
+import { RowsPerRead } from '../call-sizes'
 import type { ClientCore } from '../client-core'
 import type { Deadline, OperationOptions } from '../deadline'
 import type { RegionRoute } from '../region-route'
@@ -211,15 +212,16 @@ export async function* scanVectors(
 ): AsyncGenerator<VectorRow, void, undefined> {
   const { idsOnly = false } = options
   let left = options.limit ?? Infinity
+  const perRead = new RowsPerRead(vectorsPerCall(table))
   for (const partition of table.partitions) {
     const [range] = rangesOf({ ...table, partitions: [partition] }, options)
     for (let key = range?.start; range && key && left > 0 && compareBytes(key, range.end) < 0;) {
       const first = vectorIdOf(key) > 0n ? vectorIdOf(key) : 1n
-      const wanted = Math.min(left, vectorsPerCall(table))
       const { end } = vectorIdsOf(range)
       if (first >= end) break
-      const page = { vectorIdStart: first, vectorIdEnd: end - 1n, maxScanCount: BigInt(wanted) }
-      const { vectors, route } = await readPage(core, key, { ...page, ...omittedParts(table, idsOnly) }, options)
+      const page = { vectorIdStart: first, vectorIdEnd: end - 1n, ...omittedParts(table, idsOnly) }
+      const from: Uint8Array = key
+      const { vectors, route, wanted } = await perRead.read(left, (count) => readPage(core, from, page, count, options))
       // Each page must make progress, even if a node answers other ids.
       const rows = vectors.filter(({ id }) => id >= first && id < end).slice(0, wanted)
       yield* rows.map(vectorRowOf)
@@ -230,10 +232,15 @@ export async function* scanVectors(
   }
 }
 
-async function readPage(core: ClientCore, key: Uint8Array, page: object, options: OperationOptions) {
+async function readPage(core: ClientCore, key: Uint8Array, page: object, wanted: number, options: OperationOptions) {
   const { response, route } = await core.caller.call(
-    { method: IndexService.method.vectorScanQuery, key, effect: 'read', request: (context) => ({ context, ...page }) },
+    {
+      method: IndexService.method.vectorScanQuery,
+      key,
+      effect: 'read',
+      request: (context) => ({ context, ...page, maxScanCount: BigInt(wanted) }),
+    },
     core.deadline(options),
   )
-  return { vectors: response.vectors, route }
+  return { vectors: response.vectors, route, wanted }
 }

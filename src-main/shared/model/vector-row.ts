@@ -31,6 +31,9 @@ export interface NearRow extends VectorRow {
   readonly distance: number
 }
 
+/** DingoDB's limit for the vectors of one write, in bytes. */
+export const MAX_VECTOR_WRITE_BYTES = 32 * 1024 * 1024
+
 /** The most results that the page asks for. */
 export const MOST_SIMILAR = 100
 
@@ -39,6 +42,19 @@ export function nameKeyOf(scalars: ScalarCells = {}): string | undefined {
   const keys = Object.keys(scalars).filter((key) => typeof scalars[key] === 'string')
   const usual = ['name', 'title', 'label'].flatMap((word) => keys.filter((key) => key.toLowerCase() === word))
   return usual[0] ?? keys.sort()[0]
+}
+
+/** An upper bound of the bytes that the row takes in a request. It is much faster than encoding the row. */
+export function mostVectorBytes({ values, scalars = {}, tableData }: VectorRow): number {
+  const items: ScalarItem[] = Object.entries(scalars).flat(2)
+  if (tableData !== undefined) items.push(tableData.tableKey, tableData.tableValue)
+  return items.reduce((sum: number, item) => sum + mostItemBytes(item), 64 + 5 * values.length)
+}
+
+/** A character takes up to 3 bytes in UTF-8. A number, or the tags and lengths around an item, take up to 24. */
+function mostItemBytes(item: ScalarItem): number {
+  if (typeof item === 'string') return 24 + 3 * item.length
+  return 24 + (item instanceof Uint8Array ? item.length : 0)
 }
 
 const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)

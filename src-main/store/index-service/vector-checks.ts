@@ -6,6 +6,7 @@ import { assert } from '../../shared/assert'
 import type { Replica } from '../../shared/model/replica'
 import type { VectorIndexDefinition } from '../../shared/model/vector-index'
 import { isBinaryIndex } from '../../shared/model/vector-index'
+import { MAX_VECTOR_WRITE_BYTES } from '../../shared/model/vector-row'
 import { isVectorId, VECTOR_ID_END, vectorIdsOf } from '../../shared/vector-key'
 import { text } from '../../shared/words/text'
 
@@ -13,7 +14,6 @@ import { text } from '../../shared/words/text'
 
 /** The most vectors or ids in a request, and the most results of a query. */
 export const MAX_VECTORS_AT_ONCE = 4_096
-const MAX_REQUEST_BYTES = 32 * 1024 * 1024
 
 /** Of a region that `regionHandler` has accepted for a method about vectors. */
 export function indexDefinitionOf({ id, vectorIndex }: Replica): VectorIndexDefinition {
@@ -35,8 +35,8 @@ export function checkVectorCount(field: string, count: number, most = MAX_VECTOR
 
 /** @throws SandboxError DINGODB_ERROR EVECTOR_EXCEED_MAX_REQUEST_SIZE */
 export function checkVectorBytes(bytes: number): void {
-  if (bytes <= MAX_REQUEST_BYTES) return
-  const words = text('vectorRequests.tooLarge', { bytes, most: MAX_REQUEST_BYTES })
+  if (bytes <= MAX_VECTOR_WRITE_BYTES) return
+  const words = text('vectorRequests.tooLarge', { bytes, most: MAX_VECTOR_WRITE_BYTES })
   throw dingoError(Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE, words)
 }
 
