@@ -1,6 +1,7 @@
 import { counted } from '../shared/counted'
 import type { RegionDifference } from '../shared/region-differences'
-import { differenceKinds, differencesAsCsv, filterDifferences } from '../shared/region-differences'
+import { differencesAsCsv } from '../shared/differences-csv'
+import { differenceKinds, filterDifferences } from '../shared/region-differences'
 import { english, text } from '../shared/words/text'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import type { ClusterComparison } from '../inspection/compare-cluster'

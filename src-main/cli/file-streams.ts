@@ -28,6 +28,14 @@ export async function* readParts(path: string, signal: AbortSignal): AsyncGenera
   }
 }
 
+/** It is false for `-`, pipes and devices. It is also false for a path that cannot be read, which {@link readParts} then reports. */
+export async function isRegularFile(path: string): Promise<boolean> {
+  // On macOS, a file that is opened as /dev/stdin or /dev/fd/N continues where it was left.
+  if (path === '-' || /^\/dev\/(?:stdin|fd\/)/.test(path)) return false
+  const found = await stat(path).catch(() => undefined)
+  return found?.isFile() ?? false
+}
+
 /**
  * Replaces an existing file when the new one is complete. Until then, its name ends with `.partial`.
  *

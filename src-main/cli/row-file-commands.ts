@@ -1,7 +1,8 @@
 import { noBytes } from '../shared/bytes'
 import { counted } from '../shared/counted'
 import { formatOfFile, rowFileFormats } from '../shared/row-files/file-table'
-import { inBatches, readRows } from '../shared/row-files/read-rows'
+import { readRows } from '../shared/row-files/read-rows'
+import { inBatches } from '../shared/row-files/row-batches'
 import { rowWriter } from '../shared/row-files/write-rows'
 import { isUnreadable } from '../shared/rows/cells'
 import { printableLine } from '../shared/visible-text'
@@ -98,13 +99,15 @@ and "" is the empty text. If some rows cannot be written, they are listed with t
 and the exit status is 1.
 
 For a vector table, a CSV file has the columns id and vector, such as "[0.5, 1]", and any others as scalar values; or only
-numbers. Columns named 0, 1, 2 and so on can replace vector. JSON lines are rows as for "put", or lists of numbers.
+numbers. Columns named 0, 1, 2 and so on can replace vector. Each column gets one type: text, unless all its values have no
+quotes and can be written back the same from another type. JSON lines are rows as for "put", or lists of numbers.
 A .npy file has one vector in each row.`,
   options: [
     schemaOption,
     { name: 'format', placeholder: 'csv|json|npy', help: 'default: by the name of the file, or else csv' },
     { name: 'replace', help: 'replace existing rows with the same key (default: refuse the new ones)' },
     { name: 'first-id', placeholder: 'ID', help: 'number the vectors that have no id from here (default: 1)' },
+    { name: 'no-header', help: 'the first line of a CSV file is a vector, even if it is 0,1,2' },
     { name: 'check', help: 'check the file without writing anything' },
     ...writingOptions,
   ],
@@ -119,6 +122,9 @@ A .npy file has one vector in each row.`,
     return withClient(world, options, isDry ? 'reads' : 'writes', async (client, { reader }) => {
       const search = [reader, name, options.text('schema'), world.signal] as const
       const table = (await findVectorTable(...search)) ?? (await findOwnTable(...search))
+      if (options.flag('no-header') && (format !== 'csv' || !('indexId' in table))) {
+        throw refused('--no-header needs a CSV file and a vector table')
+      }
       const work = { replaces: options.flag('replace'), isDry, signal: world.signal }
       let [accepted, refusals] = [0, 0]
       /** Others of its batch may be written if one fails. */
@@ -145,7 +151,7 @@ A .npy file has one vector in each row.`,
       }
       try {
         if ('indexId' in table) {
-          for await (const batch of vectorBatches(table, format, options, world.readParts(path))) {
+          for await (const batch of vectorBatches(table, format, path, options, world)) {
             await take(batch, (rows) => importVectors(client, table, rows, work))
           }
         } else {

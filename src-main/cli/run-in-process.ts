@@ -11,7 +11,7 @@ import { startNodeThread } from '../lab/start-node-thread'
 import { signalHandler } from '../shared/signal-handler'
 import type { CommandWorld } from './command'
 import { COMPLETE, exitStatus } from './command'
-import { openWriter, readParts, withReadableError } from './file-streams'
+import { isRegularFile, openWriter, readParts, withReadableError } from './file-streams'
 import { ProcessOutput, readLines, readWhole, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
 import { run } from './run'
 import { programName } from './program-name'
@@ -52,6 +52,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
     listFolder: (path) => readdir(path).catch(() => []),
     readParts: (path) => readParts(path, signal),
+    isRegularFile,
     openWriter,
     env: hostEnv(),
     startProgram: (args) => startProgram(args, signal),

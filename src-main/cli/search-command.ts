@@ -1,7 +1,10 @@
 import { jsonText } from '../shared/exact-json'
 import type { ScalarCells, VectorRow } from '../shared/model/vector-row'
 import { WATCH_LIMITS } from '../shared/model/watched-search'
-import { parseScalarWord, parseVectorId, parseVectorValues, scalarCellsJson } from '../shared/row-files/vector-json'
+import { declaredType } from '../shared/model/vector-index'
+import { parseScalarWord, typeOfWord } from '../shared/row-files/scalar-words'
+import { parseVectorId, parseVectorValues, scalarCellsJson } from '../shared/row-files/vector-json'
+import { printableLine } from '../shared/visible-text'
 import { shortFloat } from '../shared/short-float'
 import { SandboxError } from '../shared/sandbox-error'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
@@ -89,7 +92,7 @@ export const searchCommand: Command = {
             `{"id":"${String(id)}","distance":${jsonText(shortFloat(distance))},"scalars":${scalarCellsJson(scalars)}}`,
         )
         await output.write(`{"results":[${results.join()}]}\n`)
-      } else if (rows.length === 0) output.note('No vector was found.')
+      } else if (rows.length === 0) output.note(nothingFound(readFilter(table, options)))
       else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows)}\n`)
       await timer.print()
       return exitStatus.ok
@@ -108,9 +111,19 @@ function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells
   const cells = options.texts('where').map((given) => {
     const [, key, word = ''] = /^([^=]+)=(.*)$/s.exec(given) ?? []
     if (key === undefined) throw refused(`--where "${given}" has no value`, 'Give NAME=VALUE, such as colour=red')
-    return [key, /^"(.*)"$/s.exec(word)?.[1] ?? parseScalarWord(index, key, word)] as const
+    return [
+      key,
+      /^"(.*)"$/s.exec(word)?.[1] ?? parseScalarWord(key, word, declaredType(index, key) ?? typeOfWord(word)),
+    ] as const
   })
   const filter = Object.fromEntries(cells)
   if (Object.keys(filter).length < cells.length) throw refused('--where names a scalar value twice')
   return filter
+}
+
+/** Shows the filter as JSON, because a value with another type is the usual reason. */
+function nothingFound(filter: ScalarCells): string {
+  if (Object.keys(filter).length === 0) return 'No vector was found.'
+  const values = printableLine(scalarCellsJson(filter))
+  return `No vector was found with ${values}. Types must match, too: 2 is a whole number, 2.0 is not, and '"2"' is a text.`
 }

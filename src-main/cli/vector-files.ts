@@ -1,17 +1,19 @@
 // What `table export` and `table import` do with a vector table.
 import { counted } from '../shared/counted'
+import { mostVectorBytes } from '../shared/model/vector-row'
 import { formatOfFile } from '../shared/row-files/file-table'
 import type { FileVector, VectorFileFormat } from '../shared/row-files/read-vectors'
 import { readVectors } from '../shared/row-files/read-vectors'
+import { batchesWithin } from '../shared/row-files/row-batches'
 import { parseVectorId, vectorRowJson } from '../shared/row-files/vector-json'
 import { printableLine } from '../shared/visible-text'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
-import { vectorsPerCall } from '../client/vectors/vector-reads'
 import type { CommandWorld } from './command'
 import { exitStatus, printResult, WRITE_CHARACTERS } from './command'
 import { shortName } from './find-table'
 import type { ParsedOptions } from './options'
 import { refused } from './options'
+import { peekableFile } from './peekable-file'
 
 /** The leader adds a batch to its index before it answers, and must do so within the time limit. */
 const BATCH_VECTORS = 256
@@ -20,16 +22,16 @@ const BATCH_VECTORS = 256
 export async function* vectorBatches(
   table: VectorTable,
   format: VectorFileFormat,
+  path: string,
   options: ParsedOptions,
-  file: AsyncIterable<Uint8Array>,
+  world: CommandWorld,
 ): AsyncGenerator<readonly FileVector[], void, undefined> {
-  let batch: FileVector[] = []
-  for await (const vector of readVectors(file, format, table, parseVectorId(options.text('first-id') ?? '1'))) {
-    if (batch.push(vector) < Math.min(BATCH_VECTORS, vectorsPerCall(table))) continue
-    yield batch
-    batch = []
-  }
-  if (batch.length > 0) yield batch
+  const vectors = readVectors(await peekableFile(world, path), format, table, {
+    firstId: parseVectorId(options.text('first-id') ?? '1'),
+    noHeader: options.flag('no-header'),
+    onNote: (note) => world.output.note(printableLine(note)),
+  })
+  yield* batchesWithin(vectors, BATCH_VECTORS, ({ row }) => (row === undefined ? 0 : mostVectorBytes(row)))
 }
 
 /** Writes JSON lines, which keep every field that was read. @returns the exit status */

@@ -1,10 +1,12 @@
 import { pushAll } from '../shared/collections'
+import { MEBIBYTE } from '../shared/budget'
 import { bytesToHex } from '../shared/hex'
 import { KeyedQueue } from '../shared/queues'
 import type { FileRow } from '../shared/row-files/read-rows'
 import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
 import { text } from '../shared/words/text'
+import { DEFAULT_MAX_MESSAGE_BYTES } from '../rpc/call-errors'
 import { errnoOf } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
@@ -26,6 +28,9 @@ export interface ImportOptions extends OperationOptions {
   /** Only checks the values of the rows. */
   readonly isDry: boolean
 }
+
+/** The key and the rest of the request must fit into the same message. */
+const MOST_ROW_BYTES = DEFAULT_MAX_MESSAGE_BYTES - MEBIBYTE / 4
 
 interface PlacedRow extends RowPair {
   readonly line: number
@@ -53,6 +58,10 @@ export async function importRows(
     else {
       await refusing(line, refused, () => {
         const pair = pairOfRow(table, cells)
+        const bytes = pair.value.length
+        if (bytes > MOST_ROW_BYTES) {
+          throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.longRow', { bytes, most: MOST_ROW_BYTES }))
+        }
         placed.push({ line, keys: pair.keys.map((key) => keys.encode(key)), value: pair.value })
       })
     }

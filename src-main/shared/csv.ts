@@ -1,20 +1,19 @@
-type Cell = string | number | undefined
+import Papa from 'papaparse'
+
+/** One line of CSV (RFC 4180), with its line break. As in PostgreSQL, null is an empty field, and the empty text is `""`. */
+export const csvLine = (fields: ReadonlyArray<string | null>): string =>
+  `${Papa.unparse([fields], { quotes: needsQuotes })}\r\n`
+
+/** Some programs remove blanks around a field without quotes. */
+const needsQuotes = (field: string): boolean => /^$|^\s|\s$/.test(field)
+
+/** The cells that OWASP recommends to escape (CSV Injection), except signed numbers, which would no longer be numbers. */
+const FORMULA = /^(?![+-]\d+(?:\.\d+)?(?:e[+-]?\d+)?$)[=+\-@\t\r\n]/i
 
 /** Comma-separated values (RFC 4180) with a line of headings. Spreadsheets run no cell as a formula. */
-export function csvText(headings: readonly string[], rows: ReadonlyArray<readonly Cell[]>): string {
-  return [headings, ...rows].map((row) => `${row.map(cellText).join(',')}\r\n`).join('')
-}
-
-function cellText(cell: Cell): string {
-  const text = withoutFormula(String(cell ?? ''))
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
-}
-
-/**
- * An apostrophe makes spreadsheets show the rest as text, as OWASP recommends (CSV Injection). Signed numbers need none,
- * and would no longer be numbers.
- */
-function withoutFormula(text: string): string {
-  const isFormula = /^[=+\-@\t\r\n]/.test(text) && !/^[+-]?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text)
-  return isFormula ? `'${text}` : text
+export function csvText(
+  headings: readonly string[],
+  rows: ReadonlyArray<ReadonlyArray<string | number | undefined>>,
+): string {
+  return `${Papa.unparse([headings, ...rows], { escapeFormulae: FORMULA })}\r\n`
 }

@@ -1,5 +1,4 @@
 import { groupBy } from './collections'
-import { csvText } from './csv'
 
 /** Problems that a comparison of the coordinators with the stores finds, the most serious first. */
 export const differenceKinds = [
@@ -95,19 +94,3 @@ export function filterDifferences(
       (wanted === '' || String(each.regionId) === wanted || each.tableName?.toLowerCase().includes(wanted) === true),
   )
 }
-
-const columns = ['severity', 'problem', 'region', 'table', 'store', 'coordinators_say', 'store_says']
-
-export const differencesAsCsv = (differences: readonly RegionDifference[]): string =>
-  csvText(
-    columns,
-    differences.map((each) => [
-      each.severity,
-      each.kind,
-      each.regionId,
-      each.tableName,
-      each.storeId,
-      each.coordinators,
-      each.store,
-    ]),
-  )

@@ -122,6 +122,7 @@ export class CommandLine {
         return Promise.resolve()
       },
       readParts: (path) => Readable.from([path === '-' ? this.standardInput : (this.files.get(path) ?? bytes(''))]),
+      isRegularFile: (path) => Promise.resolve(path !== '-'),
       openWriter: (path) => {
         const parts: Uint8Array[] = []
         return Promise.resolve({

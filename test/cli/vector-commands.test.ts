@@ -138,3 +138,82 @@ describe('--time', () => {
     expect('commit' in times.parts).toBe(/^(?:put|delete)/.test(words))
   })
 })
+
+describe('table import', () => {
+  let tables = 0
+
+  /** Imports into a new table. @returns the outcome, and the scalar values as `scan` prints them */
+  async function imported(content: string, options = '', definition = '--vector 1') {
+    const table = `file${String((tables += 1))}`
+    await printed(`table create ${table} --index flat ${definition}`)
+    line.files.set('file', Buffer.from(content))
+    const outcome = await run(`table import ${table} file ${options}`.trim())
+    const rows = (await printed(`scan --table ${table}`)).trim().split('\n').slice(1)
+    return { ...outcome, table, scalars: rows.map((row) => row.split('\t')[2]) }
+  }
+
+  const csvOf = (cells: readonly string[]) => `vector,a\n${cells.map((cell) => `[1],${cell}\n`).join('')}`
+
+  it.each([
+    ['4e87209 12', 'STRING', '"4e87209" "12"'],
+    ['"73928e03" "7"', 'STRING', '"73928e03" "7"'],
+    ['1.9 1.10', 'STRING', '"1.9" "1.10"'],
+    ['1 1.0', 'STRING', '"1" "1.0"'],
+    ['7 007 -0', 'STRING', '"7" "007" "-0"'],
+    ['1 9223372036854775809', 'STRING', '"1" "9223372036854775809"'],
+    ['true 1', 'STRING', '"true" "1"'],
+    ['1.5 Infinity', 'STRING', '"1.5" "Infinity"'],
+    ['-1 9007199254740993', 'INT64', '-1 9007199254740993'],
+    ['1 2.5', 'DOUBLE', '1.0 2.5'],
+    ['1.0 2.5', 'DOUBLE', '1.0 2.5'],
+    ['True False', 'BOOL', 'true false'],
+  ])('gives the CSV column %s the type %s, and says so', async (cells, type, stored) => {
+    const { scalars, stderr } = await imported(csvOf(cells.split(' ')))
+    expect(scalars).toEqual(stored.split(' ').map((cell) => `{"a":${cell}}`))
+    expect(stderr).toContain(`a is ${type}`)
+  })
+
+  it('chooses a type by the last line of standard input, too', async () => {
+    await printed('table create piped --vector 1 --index flat')
+    line.standardInput = Buffer.from(csvOf([...Array.from({ length: 300 }, () => '12'), 'x']))
+    expect(await printed('table import piped -')).toBe('Wrote 301 rows to piped.\n')
+    expect(await printed('get 1 --table piped')).toContain('{"a":"12"}')
+  })
+
+  it('finds a text that looks like a number with --where', async () => {
+    const { table } = await imported(csvOf(['4e87209', '12']))
+    expect(await printed(`search ${table} --vector [1] --where a=4e87209`)).toContain('4e87209')
+    expect((await run(`search ${table} --vector [1] --where a=12`)).stderr).toContain('{"a":12}')
+  })
+
+  it('refuses numbers that it would have to change', async () => {
+    const cells = ['1e999', '1e-999', '123456789012345678901', '[9007199254740993,0.5]']
+    const file = cells.map((cell) => `{"vector":[1],"a":${cell}}\n`).join('')
+    expect((await imported(file, '--format json')).stdout).toContain('4 rows refused')
+    const declared = await imported(csvOf(['4e87209', '"1.10"']), '', '--vector 1 --column a:DOUBLE')
+    expect(declared.scalars).toEqual(['{"a":1.1}'])
+    expect(declared.stderr).toContain('Line 2')
+  })
+
+  it('says that it takes the line 0,1,2 for names, and imports it with --no-header', async () => {
+    const file = '0,1,2\n3,4,5\n6,7,8\n'
+    expect((await imported(file, '', '--vector 3')).stderr).toMatch(/Line 1 .* names .*--no-header/)
+    expect((await imported(file, '--no-header', '--vector 3')).stdout).toContain('Wrote 3 rows')
+  })
+
+  it('says that it leaves out a column without a name', async () => {
+    expect((await imported('vector,,a\n[1],x,y\n')).stderr).toContain('Column 2 has no name')
+  })
+
+  it.each([
+    ['csv', '"1"2\n'],
+    ['json', '{"vector":[1],"a":1,"a":2}'],
+    ['json', '{"vector":[1],"a":1,"scalars":{"a":2}}'],
+    ['json', '{"vector":[1],"a":{"hex":"00","more":1}}'],
+    ['json', '{"vector":[1],"row":{"vector":[2]}}'],
+  ])('refuses a %s row of which it would drop a part: %s', async (format, file) => {
+    const { status, scalars } = await imported(file, `--format ${format}`)
+    expect(status).not.toBe(0)
+    expect(scalars).toEqual([])
+  })
+})

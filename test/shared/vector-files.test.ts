@@ -13,7 +13,9 @@ async function read(format: VectorFileFormat, content: string | Uint8Array, of =
   const bytes = Buffer.from(content)
   const parts = Array.from({ length: Math.ceil(bytes.length / 3) }, (_, at) => bytes.subarray(3 * at, 3 * at + 3))
   const found: string[] = []
-  for await (const { line, row, error } of readVectors(Readable.from(parts), format, { name: 't', index: of }, 5n)) {
+  const file = { peek: () => Readable.from(parts), read: () => Readable.from(parts) }
+  const options = { firstId: 5n, noHeader: false, onNote: () => undefined }
+  for await (const { line, row, error } of readVectors(file, format, { name: 't', index: of }, options)) {
     found.push(row === undefined ? `${String(line)}: ${error.message}` : vectorRowJson(row))
   }
   return found
@@ -137,6 +139,7 @@ describe('a file of vectors', () => {
 
   it.each([
     ['ends early', npy('<f4', '(3, 2)', new Float32Array(5)), 'ends after 2 of its 3 rows'],
+    ['has a second array', npy('<f4', '(1, 2)', new Float32Array(4)), 'more data after'],
     ['is stored by columns', npy('<f4', '(2, 2)', new Float32Array(4), 'True'), 'is stored by columns'],
     ['has three dimensions', npy('<f4', '(1, 2, 2)', new Float32Array(4)), 'one vector in each row'],
     ['has objects of Python', npy('|O', '(2, 2)', new Float32Array(4)), 'one vector in each row'],

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { rowFileFormats } from '../../shared/row-files/file-table'
-import { BATCH_ROWS } from '../../shared/row-files/read-rows'
+import { BATCH_ROWS } from '../../shared/row-files/row-batches'
 import type { TableDescription } from '../../shared/table-description'
 import { MAX_PARTITIONS, storageEngineNames } from '../../shared/table-description'
 import { procedure, router } from '../trpc'

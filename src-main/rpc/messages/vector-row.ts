@@ -107,7 +107,10 @@ function dataOf(type: ScalarFieldType, value: ScalarItem): ScalarField['data'] |
     if (type === ScalarFieldType.DATETIME) return { case: 'datetimeData', value }
     return type === ScalarFieldType.STRING ? { case: 'stringData', value } : undefined
   }
-  if (type === ScalarFieldType.DOUBLE) return { case: 'doubleData', value: Number(value) }
+  if (type === ScalarFieldType.DOUBLE) {
+    const losesDigits = typeof value === 'bigint' && BigInt(Number(value)) !== value
+    return losesDigits ? undefined : { case: 'doubleData', value: Number(value) }
+  }
   if (type === ScalarFieldType.FLOAT32) {
     const rounded = Math.fround(Number(value))
     return Number.isFinite(rounded) === Number.isFinite(Number(value))

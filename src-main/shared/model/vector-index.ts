@@ -65,3 +65,7 @@ export const MAX_VECTOR_DIMENSION = 32_768
 
 /** Whether the vectors are bits, eight to a byte, instead of numbers. */
 export const isBinaryIndex = ({ type }: Pick<VectorIndexDefinition, 'type'>): boolean => type.startsWith('binary')
+
+/** The type that the schema of an index gives a scalar value. It is undefined if the schema does not name the value. */
+export const declaredType = ({ scalarSchema }: VectorIndexDefinition, key: string): ScalarTypeName | undefined =>
+  scalarSchema.find((column) => column.key === key)?.type

@@ -1,91 +1,66 @@
+import type { ParseResult } from 'papaparse'
+import Papa from 'papaparse'
+import { checkRowLength, fileLines } from './file-lines'
+
 /** A record of a CSV file (RFC 4180). */
 export interface CsvRecord {
   /** Where it begins, from 1. */
   readonly line: number
   /** Null for an empty field without quotes. As in PostgreSQL, `""` is the empty text. */
   readonly fields: ReadonlyArray<string | null>
-  /** Whether the file ends within quotes, or something follows a closing quote. */
+  /** The positions of the fields that have quotes. */
+  readonly quoted: readonly number[]
+  /** Whether the file ends within quotes, or something follows a closing quote. Such a record has no fields. */
   readonly isBroken: boolean
 }
 
+/** `Papa.parse` would remove a byte order mark from each text, and takes longer to start than to parse a line. */
+const parser = new Papa.Parser({ delimiter: ',', newline: '\n' })
+
+const parse = (words: string) =>
+  parser.parse(words.endsWith('\r') ? words.slice(0, -1) : words, 0, false) as ParseResult<string[]>
+
+const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[0]?.code === 'MissingQuotes'
+
 /**
- * Reads records from a text that arrives in parts. The libraries that we found either need Node's streams, or do not
- * report whether a field had quotes, which distinguishes the empty text from NULL.
+ * Reads the records of a file. The parser gets one at a time, because after a wrong quote it would take the following rows for a
+ * part of that field.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if the file is not UTF-8, or a record is too long
  */
-export class CsvReader {
-  #state: 'start' | 'plain' | 'quoted' | 'closed' = 'start'
-  #field = ''
-  #fields: Array<string | null> = []
-  #isBroken = false
-  #line = 1
-  #startLine = 1
-  #pendingLength = 0
-
-  /** Length of the unfinished record, in characters. */
-  get pendingLength(): number {
-    return this.#pendingLength
-  }
-
-  /** The line where the unfinished record begins. */
-  get pendingLine(): number {
-    return this.#startLine
-  }
-
-  /** @returns the records that end in this part */
-  *read(text: string): Generator<CsvRecord, void, undefined> {
-    /** Start of the characters that are not added to the field yet. */
-    let from = 0
-    let recordFrom = 0
-    for (let at = 0; at < text.length; at += 1) {
-      const character = text[at]
-      if (character === '\n') this.#line += 1
-      if (this.#state === 'quoted') {
-        if (character !== '"') continue
-        this.#field += text.slice(from, at)
-        this.#state = 'closed'
-      } else if (character === '"' && this.#state !== 'plain') {
-        // An opening quote, or the second one of an escaped quote (`""`).
-        if (this.#state === 'closed') this.#field += '"'
-        this.#state = 'quoted'
-        from = at + 1
-      } else if (character === ',' || character === '\n') {
-        if (this.#state === 'plain') this.#field += text.slice(from, at)
-        this.#endField(character === '\n')
-        if (character === '\n') {
-          recordFrom = at + 1
-          this.#pendingLength = 0
-          yield this.#endRecord()
-        }
-      } else if (this.#state === 'start') {
-        this.#state = 'plain'
-        from = at
-      } else if (this.#state === 'closed' && character !== '\r') this.#isBroken = true
+export async function* csvRecords(file: AsyncIterable<Uint8Array>): AsyncGenerator<CsvRecord, void, undefined> {
+  let open: { readonly line: number; words: string } | undefined
+  for await (const { line, words } of fileLines(file)) {
+    if (open === undefined) {
+      const parsed = parse(words)
+      if (endsWithinQuotes(parsed)) open = { line, words }
+      else yield recordOf(line, words, parsed)
+      continue
     }
-    if (this.#state === 'plain' || this.#state === 'quoted') this.#field += text.slice(from)
-    this.#pendingLength += text.length - recordFrom
+    open.words += `\n${words}`
+    checkRowLength(open.line, open.words.length)
+    // This line begins within quotes. Parsing the whole record for each of its lines would take quadratic time.
+    if (endsWithinQuotes(parse(`"${words}`))) continue
+    yield recordOf(open.line, open.words, parse(open.words))
+    open = undefined
   }
-
-  /** @returns the last record, if the file does not end with a line break */
-  end(): CsvRecord | undefined {
-    if (this.#state === 'start' && this.#fields.length === 0) return undefined
-    if (this.#state === 'quoted') this.#isBroken = true
-    this.#endField(true)
-    return this.#endRecord()
-  }
-
-  #endField(isLast: boolean): void {
-    const isQuoted = this.#state === 'quoted' || this.#state === 'closed'
-    const text = isLast && !isQuoted ? this.#field.replace(/\r$/, '') : this.#field
-    this.#fields.push(text === '' && !isQuoted ? null : text)
-    this.#field = ''
-    this.#state = 'start'
-  }
-
-  #endRecord(): CsvRecord {
-    const record = { line: this.#startLine, fields: this.#fields, isBroken: this.#isBroken }
-    this.#fields = []
-    this.#isBroken = false
-    this.#startLine = this.#line
-    return record
-  }
+  if (open !== undefined) yield recordOf(open.line, open.words, parse(open.words))
 }
+
+function recordOf(line: number, words: string, { data, errors }: ParseResult<string[]>): CsvRecord {
+  if (errors.length > 0) return { line, fields: [], quoted: [], isBroken: true }
+  const quoted: number[] = []
+  // The parser does not say which fields had quotes, but their lengths show where each one begins.
+  let start = 0
+  const fields = (data[0] ?? ['']).map((field, position) => {
+    const isQuoted = words[start] === '"'
+    if (isQuoted) quoted.push(position)
+    const length = isQuoted ? field.replaceAll('"', '""').length + 2 : field.length
+    start = words.indexOf(',', start + length) + 1
+    return field === '' && !isQuoted ? null : field
+  })
+  return { line, fields, quoted, isBroken: false }
+}
+
+/** Whether the record is an empty line, with which many programs end a file. */
+export const isEmptyRecord = ({ fields }: CsvRecord): boolean => fields.length === 1 && fields[0] === null

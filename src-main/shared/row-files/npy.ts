@@ -60,11 +60,11 @@ export async function* readNpyRows(file: AsyncIterable<Uint8Array>): AsyncGenera
     for (; done < layout.rows && at + layout.rowBytes <= rest.length; done++, at += layout.rowBytes) {
       yield layout.readRow(view, at)
     }
-    if (done === layout.rows) return
     rest = rest.subarray(at)
+    if (done === layout.rows && rest.length > 0) throw invalid(text('vectorTables.npyContinues'))
   }
   if (layout === undefined) throw invalid(text('vectorTables.notNpy'))
-  throw invalid(text('vectorTables.npyEnds', { done, rows: layout.rows }))
+  if (done < layout.rows) throw invalid(text('vectorTables.npyEnds', { done, rows: layout.rows }))
 }
 
 /** Undefined until the bytes contain the whole header. */

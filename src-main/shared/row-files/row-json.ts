@@ -1,3 +1,4 @@
+import { visit } from 'jsonc-parser'
 import { ExactNumber, parseExactJson } from '../exact-json'
 import { bytesToHex, hexToBytes } from '../hex'
 import type { Cell, ScalarValue } from '../rows/cells'
@@ -46,14 +47,58 @@ export function cellsOfJson(format: RowFormat, table: string, line: string): rea
     throw refused(text('tableErrors.notARowOf', { words: shortWords(line), table }), giveRow(format))
   }
   const placeOf = (name: string) => columnNamed(columns, name)
-  const row = placeOf('row') < 0 && isObject(given['row']) ? given['row'] : given
+  checkNamesDiffer(line)
+  const row = placeOf('row') < 0 ? unwrappedRow(given, ['key', 'storeKey', 'found']) : given
+  const places = new Set<number>()
   const cells = columns.map((): Cell => null)
   for (const [name, value] of Object.entries(row)) {
     const place = placeOf(name)
     if (place < 0) throw refused(text('tableErrors.noColumn', { table, column: shortWords(name) }), giveRow(format))
+    if (places.has(place)) throw nameTwice(name)
+    places.add(place)
     cells[place] = cellOf(name, value, types[place]?.kind)
   }
   return cells
+}
+
+/** The error INVALID_ARGUMENT for a row that has two values with this name. */
+export const nameTwice = (name: string): SandboxError =>
+  refused(text('tableErrors.nameTwice', { name: shortWords(name) }))
+
+/** `JSON.parse` keeps only the last of two members with the same name. @throws SandboxError INVALID_ARGUMENT if there are such members */
+export function checkNamesDiffer(json: string): void {
+  const objects: Array<Set<string>> = []
+  visit(json, {
+    onObjectBegin: () => void objects.push(new Set()),
+    onObjectEnd: () => void objects.pop(),
+    onObjectProperty(name) {
+      if (objects.at(-1)?.has(name) === true) throw nameTwice(name)
+      objects.at(-1)?.add(name)
+    },
+  })
+}
+
+/**
+ * Returns the member `row`, in which `get --json` and `scan --json` print a row, or else the object itself.
+ *
+ * @param printed the members that these commands print beside it
+ * @throws SandboxError INVALID_ARGUMENT if it has others, which would be lost
+ */
+export function unwrappedRow(
+  given: Readonly<Record<string, unknown>>,
+  printed: readonly string[],
+): Readonly<Record<string, unknown>> {
+  const { row } = given
+  if (!isObject(row) || row instanceof ExactNumber) return given
+  const other = Object.keys(given).find((name) => name !== 'row' && !printed.includes(name))
+  if (other === undefined) return row
+  throw refused(text('tableErrors.besideRow', { name: shortWords(other) }))
+}
+
+/** Reads what {@link bytesJson} writes. @returns undefined for anything else, also if it has more members */
+export function bytesOfJson(value: unknown): Uint8Array | undefined {
+  if (!isObject(value) || typeof value['hex'] !== 'string') return undefined
+  return Object.keys(value).every((name) => name === 'hex' || name === 'text') ? hexToBytes(value['hex']) : undefined
 }
 
 const LONGEST_QUOTE = 200
@@ -99,8 +144,7 @@ function scalarOf(name: string, value: unknown, kind: ValueKind | undefined): Sc
   if (typeof value === 'string' || typeof value === 'boolean') return value
   // `encodeRow` must refuse a number for a column of text or bytes, but would accept its digits as text.
   if (value instanceof ExactNumber) return kind === 'text' || kind === 'bytes' ? Number(value.text) : value.text
-  const { hex, problem } = isObject(value) ? value : {}
-  const bytes = typeof hex === 'string' && problem === undefined ? hexToBytes(hex) : undefined
+  const bytes = bytesOfJson(value)
   if (bytes !== undefined) return bytes
   throw refused(text('tableErrors.columnCannotBe', { column: name, value: shortWords(JSON.stringify(value)) }))
 }

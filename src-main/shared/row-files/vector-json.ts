@@ -1,5 +1,5 @@
 import { ExactNumber, jsonText, parseExactJson } from '../exact-json'
-import { bytesToHex, hexToBytes } from '../hex'
+import { bytesToHex } from '../hex'
 import type { VectorIndexDefinition } from '../model/vector-index'
 import { isBinaryIndex, isScalarTypeName } from '../model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../model/vector-row'
@@ -8,10 +8,8 @@ import { SandboxError } from '../sandbox-error'
 import { shortFloat } from '../short-float'
 import type { Text } from '../words/text'
 import { text } from '../words/text'
-import { shortWords } from './row-json'
+import { bytesOfJson, checkNamesDiffer, nameTwice, shortWords, unwrappedRow } from './row-json'
 
-const WHOLE_NUMBER = /^-?(?:0|[1-9]\d{0,18})$/
-const JSON_NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?$/i
 const PRINTED_NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 
 const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
@@ -92,15 +90,18 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
  */
 export function parseVectorRow(index: VectorIndexDefinition, words: string, defaultId?: bigint): VectorRow {
   const json = jsonOf(words)
-  const row = Array.isArray(json) ? { vector: json } : isRecord(json) && isRecord(json['row']) ? json['row'] : json
+  const row = Array.isArray(json) ? { vector: json } : isRecord(json) ? unwrappedRow(json, ['id', 'found']) : json
   const notARow = () => invalid(text('vectorTables.notARow', { words: shortWords(words) }))
   if (!isRecord(row)) throw notARow()
+  checkNamesDiffer(words)
   const { id: given, vector, scalars = {}, ...others } = row
   const word = given instanceof ExactNumber ? given.text : given
   const id = typeof word === 'string' ? parseVectorId(word) : word === undefined ? defaultId : undefined
   if (id === undefined || vector === undefined || !isRecord(scalars)) throw notARow()
   // Without `scalars`, the row is from the user's own file, whose columns can have any name.
   const { rest, ...details } = 'scalars' in row ? detailsOfJson(others) : { rest: others }
+  const twice = Object.keys(rest).find((name) => Object.hasOwn(scalars, name))
+  if (twice !== undefined) throw nameTwice(twice)
   return { id, values: valuesOfJson(index, vector), scalars: cellsOfJson({ ...rest, ...scalars }), ...details }
 }
 
@@ -123,14 +124,12 @@ function detailsOfJson({ scalarTypes, tableData, expiresAtMs, ...rest }: Readonl
   return { rest, ...details }
 }
 
-const bytesOfJson = (value: unknown): Uint8Array | undefined =>
-  isRecord(value) && typeof value['hex'] === 'string' ? hexToBytes(value['hex']) : undefined
-
 /** Parses the output of {@link scalarCellsJson}. @throws SandboxError INVALID_ARGUMENT */
 export function parseScalarCells(words: string): ScalarCells {
   const json = jsonOf(words)
-  if (isRecord(json)) return cellsOfJson(json)
-  throw invalid(text('vectorTables.notScalars'))
+  if (!isRecord(json)) throw invalid(text('vectorTables.notScalars'))
+  checkNamesDiffer(words)
+  return cellsOfJson(json)
 }
 
 function cellsOfJson(members: Readonly<Record<string, unknown>>): ScalarCells {
@@ -142,22 +141,26 @@ function cellsOfJson(members: Readonly<Record<string, unknown>>): ScalarCells {
 
 function itemOf(key: string, value: unknown): ScalarItem {
   if (typeof value === 'string' || typeof value === 'boolean') return value
-  if (value instanceof ExactNumber) return numberOf(value.text)
-  const special = isRecord(value) ? value['number'] : undefined
+  if (value instanceof ExactNumber) return parseScalarNumber(key, value.text)
+  const special = isRecord(value) && Object.keys(value).length === 1 ? value['number'] : undefined
   if (special === 'NaN' || special === 'Infinity' || special === '-Infinity') return Number(special)
   const bytes = bytesOfJson(value)
   if (bytes === undefined) throw invalid(text('vectorTables.scalarType', { key }))
   return bytes
 }
 
-const numberOf = (word: string): bigint | number => (WHOLE_NUMBER.test(word) ? BigInt(word) : Number(word))
-
-/** A scalar value without quotes, as in CSV. It is a text if the schema says so, or if it does not look like another type. */
-export function parseScalarWord({ scalarSchema }: VectorIndexDefinition, key: string, word: string): ScalarItem {
-  const type = scalarSchema.find((column) => column.key === key)?.type
-  if (type === 'STRING' || type === 'DATETIME') return word
-  if (/^(?:[Tt]rue|[Ff]alse)$/.test(word)) return word.toLowerCase() === 'true'
-  return JSON_NUMBER.test(word) ? numberOf(word) : word
+/**
+ * Reads a number of JSON. A whole number keeps all its digits.
+ *
+ * @param key the name of the value, for errors
+ * @throws SandboxError INVALID_ARGUMENT if it would become Infinity or 0
+ */
+export function parseScalarNumber(key: string, word: string): bigint | number {
+  const number = Number(word)
+  if (!Number.isFinite(number) || (number === 0 && /^[^e]*[1-9]/i.test(word))) {
+    throw invalid(text('vectorTables.numberRange', { key, word: shortWords(word) }))
+  }
+  return /^-?\d+$/.test(word) ? BigInt(word) : number
 }
 
 /** As a list in JSON. */

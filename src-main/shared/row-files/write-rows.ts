@@ -1,3 +1,4 @@
+import { csvLine } from '../csv'
 import { bytesToHex } from '../hex'
 import type { Cell, RowValue } from '../rows/cells'
 import { cellText, isUnreadable } from '../rows/cells'
@@ -40,23 +41,18 @@ const columnsOf = ({ rows: { columns, types } }: FileTable): readonly WrittenCol
 function csvWriter(table: FileTable): RowWriter {
   const columns = columnsOf(table)
   const { timeZone } = table.rows
-  const line = (fields: readonly string[]) => `${fields.join(',')}\r\n`
   return {
-    head: line(columns.map(({ name }) => csvField(name))),
+    head: csvLine(columns.map(({ name }) => name)),
     row: (cells) =>
-      line(
+      csvLine(
         columns.map(({ index, kind }) => {
           const cell = withZone(cells[index] ?? null, kind, timeZone)
-          if (cell === null) return ''
-          return csvField(isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell))
+          if (cell === null) return null
+          return isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
         }),
       ),
   }
 }
-
-/** Some programs remove blanks around a field without quotes. */
-const csvField = (text: string): string =>
-  text === '' || /[",\r\n]|^\s|\s$/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
 
 function jsonWriter(table: FileTable): RowWriter {
   const columns = columnsOf(table)

@@ -188,6 +188,24 @@ describe('a file from another program', () => {
     expect(noRow).toEqual([3, expect.stringMatching(/^"\[3\]" is not a row of SHOP\.ALL\./)])
   })
 
+  it('loses no row after one with wrong quotes', async () => {
+    const rows = await read('csv', 'id,name\n1,"a\nb"c\n2,d\n3,"e"\n')
+    expect(rows.map(({ line, cells }) => [line, cells?.[6]])).toEqual([
+      [2, undefined],
+      [4, 'd'],
+      [5, 'e'],
+    ])
+  })
+
+  it.each([
+    '{"id": 1, "id": 2}',
+    '{"id": 1, "ID": 2}',
+    '{"id": 1, "row": {"id": 2}}',
+    '{"id": 1, "data": {"hex": "00", "more": 1}}',
+  ])('has no row of which a part would be dropped: %s', async (file) => {
+    expect(await read('json', file)).toMatchObject([{ error: { code: 'INVALID_ARGUMENT' } }])
+  })
+
   it('is refused before a row with many fields fills the memory, such as if all line breaks are CR', async () => {
     const part = new TextEncoder().encode(`id,${'x'.repeat(1024 * 1024)}\r`)
     async function* parts() {
@@ -199,6 +217,7 @@ describe('a file from another program', () => {
   it.each([
     ['1,a\n', 'SHOP.ALL has no column 1. The first line must name columns of the table: id, ok, '],
     [`${'x'.repeat(300)}\n`, `SHOP.ALL has no column ${'x'.repeat(200)}….`],
+    ['"id"x\n1\n', 'The quotes in this row do not match.'],
     ['id,ID\n', 'The first line names the column id twice.'],
     [hex('69640ab0a1'), 'The file is not UTF-8 text. Save it as UTF-8 and try again.'],
   ])('is refused if its columns or its encoding are invalid (%#)', async (file, message) => {

@@ -52,5 +52,7 @@ export const zhCN: Texts<typeof en> = {
   npyLayout: '数组的每一行必须是一个向量，由 float32 或 float64 等类型的数组成。',
   npyByColumns: '该数组按列存储。请保存 numpy.ascontiguousarray(array) 的结果。',
   npyEnds: '文件共有 {rows} 行，但在 {done} 行之后就结束了。',
+  npyContinues: '文件在数组之后还有数据。请把所有向量保存为一个数组。',
+  numberRange: '标量值 {key} 无法存为数字：{word} 超出范围。请以文本形式给出。',
   boundaries: '各分区的起始 ID 必须递增。',
 }

@@ -1,0 +1,19 @@
+import { csvText } from './csv'
+import type { RegionDifference } from './region-differences'
+
+const columns = ['severity', 'problem', 'region', 'table', 'store', 'coordinators_say', 'store_says']
+
+/** Writes one line for each difference, in English. */
+export const differencesAsCsv = (differences: readonly RegionDifference[]): string =>
+  csvText(
+    columns,
+    differences.map((each) => [
+      each.severity,
+      each.kind,
+      each.regionId,
+      each.tableName,
+      each.storeId,
+      each.coordinators,
+      each.store,
+    ]),
+  )
