@@ -1,10 +1,12 @@
 import { SandboxError } from '../shared/sandbox-error'
+import type { NodeFault } from '../shared/model/node-fault'
+import type { NodeIdentity } from '../rpc/messages/node-identity'
 import type { Store } from '../shared/model/store'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { Silence } from '../inspection/node-silence'
 import { silenceOf, timeoutForAllMs } from '../inspection/node-silence'
-import { contactStore } from '../inspection/store-identity'
+import { identifyStore } from '../inspection/store-identity'
 import { versionOf } from '../session/connections/reach-cluster'
 
 /** Slower nodes count as away. */
@@ -18,6 +20,8 @@ export interface NodeCheck {
   readonly otherNode: boolean
   /** Such as `DingoDB 4.0.0`; undefined if it does not say. */
   readonly version: string | undefined
+  /** The faults that it reports about itself; undefined if there are none. */
+  readonly faults: readonly NodeFault[] | undefined
 }
 
 /** @throws SandboxError CANCELLED */
@@ -40,10 +44,10 @@ export async function checkStore(
 ): Promise<NodeCheck> {
   const options = { signal, timeoutMs: timeoutForAllMs(CALL_TIMEOUT_MS, storeCount) }
   const version = client.inspection.node(addressOf(store.serverLocation) ?? '').versionTag('store', options)
-  return checkNode(contactStore(client, store, options), version)
+  return checkNode(identifyStore(client, store, options), version)
 }
 
-async function checkNode(contact: Promise<unknown>, version: Promise<string>): Promise<NodeCheck> {
+async function checkNode(contact: Promise<NodeIdentity | undefined>, version: Promise<string>): Promise<NodeCheck> {
   const [answer, tag] = await Promise.allSettled([contact, version])
   const error = answer.status === 'rejected' ? SandboxError.from(answer.reason) : undefined
   if (error?.code === 'CANCELLED') throw error
@@ -53,5 +57,6 @@ async function checkNode(contact: Promise<unknown>, version: Promise<string>): P
     silence: error && silenceOf(error),
     otherNode: error?.code === 'NODE_NOT_THE_SAME',
     version: tag.status === 'fulfilled' ? versionOf(tag.value) : undefined,
+    faults: answer.status === 'fulfilled' ? answer.value?.faults : undefined,
   }
 }

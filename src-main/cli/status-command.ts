@@ -5,6 +5,7 @@ import type { GetCoordinatorMapResponse } from '../rpc/generated/dingodb/coordin
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
+import { faultConditions } from '../inspection/node-faults'
 import { readConditions } from '../inspection/read-conditions'
 import { missingStores } from '../inspection/region-jobs'
 import { isUnknownMethod } from '../rpc/dingo-error'
@@ -55,9 +56,17 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
     name: job.name,
     missingStoreIds: missingStores(job, stores),
   }))
+  const faults = faultConditions([
+    ...coordinators.map((coordinator) => ({ ...coordinator, storeId: undefined })),
+    ...stores.map(({ id, serverLocation }, index) => ({
+      storeId: id,
+      address: addressOf(serverLocation) ?? '',
+      faults: checks[index]?.faults,
+    })),
+  ])
   return {
-    /** As those of `doctor`, but only about the whole cluster. */
-    findings: conditions.map((condition) => conditionFinding(condition, reader.nowMs)),
+    /** As those of `doctor`, but only about the whole cluster, and what nodes report about themselves. */
+    findings: [...conditions, ...faults].map((condition) => conditionFinding(condition, reader.nowMs)),
     coordinators,
     blockedJobs: blocked.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
     stores: stores.map((store, index) => ({ ...storeStatus(store, replicas, leaders), ...checks[index] })),
@@ -77,9 +86,9 @@ function coordinatorStatus(client: ClusterClient, map: GetCoordinatorMapResponse
   const addresses = map.coordinatorLocations.map((location) => addressOf(location) ?? '')
   return Promise.all(
     addresses.map(async (address) => {
-      const { away, version } = await checkCoordinator(client, address, signal)
+      const { away, version, faults } = await checkCoordinator(client, address, signal)
       // The leader has just answered.
-      return { address, leader: address === leader, away: away && address !== leader, version }
+      return { address, leader: address === leader, away: away && address !== leader, version, faults }
     }),
   )
 }

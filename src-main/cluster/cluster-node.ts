@@ -6,6 +6,7 @@ import { text } from '../shared/words/text'
 import type { Clock } from '../env'
 import type { AgentCommand, AgentReport } from '../tracing/agent-messages'
 import type { StopOptions } from './node/runnable-node'
+import { needsRestart } from './node/runnable-node'
 import type { LeaderChange } from './node/leader-changes'
 import type { LinkRule } from './node/node-link'
 import type { NodeConfig } from './node/node-config'
@@ -184,7 +185,7 @@ export class ClusterNode {
     })
   }
 
-  async #start(startsWithAll: boolean): Promise<NodeStartPhases | undefined> {
+  async #start(startsWithAll: boolean, damage?: SerializedSandboxError): Promise<NodeStartPhases | undefined> {
     if (this.#state === 'running') return undefined
     if (this.#state === 'paused') throw this.#wrongState('clusterErrors.notStarted')
     await this.#clearAway()
@@ -194,7 +195,7 @@ export class ClusterNode {
     this.#run = run
     this.#lastError = undefined
     this.#enter('starting')
-    const config = { ...this.#config, startsWithAll, hasLostData, diskDelayMs: this.#parts.diskDelayMs() }
+    const config = { ...this.#config, startsWithAll, hasLostData, damage, diskDelayMs: this.#parts.diskDelayMs() }
     const phases = await run.handle.start(config, this.#parts.links()).catch((thrown: unknown) => {
       // A failed start has cleaned up.
       run.end()
@@ -288,6 +289,7 @@ export class ClusterNode {
         if (this.#run !== run || run.wanted !== 'running') return
         this.#lastError = error.serialize()
         this.#enter('failed')
+        if (needsRestart(error)) this.#restartDamaged(run, error)
       },
       onWarning: this.#parts.onWarning,
       onStoreRequest: this.#parts.onStoreRequest,
@@ -298,6 +300,16 @@ export class ClusterNode {
     })
     const run: NodeRun = { handle, gone, end, wanted: 'running' }
     return run
+  }
+
+  #restartDamaged(run: NodeRun, damage: SandboxError): void {
+    const restarted = this.#queue.run(async () => {
+      // A user may have stopped or restarted it meanwhile.
+      if (this.#run === run && run.wanted === 'running') await this.#start(false, damage.serialize())
+    })
+    restarted.catch(() => {
+      // The state of the node has the error of a failed start.
+    })
   }
 
   #onExit(run: NodeRun, exit: NodeExit): void {

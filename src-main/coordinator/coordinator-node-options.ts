@@ -3,6 +3,7 @@ import type { Env } from '../env'
 import type { RaftNodeManager } from '../raft/node/raft-node-manager'
 import type { ReplicaReport } from '../rpc/messages/replica-report'
 import type { RpcChannels } from '../rpc/rpc-channel'
+import type { NodeFault } from '../shared/model/node-fault'
 import type { SandboxError } from '../shared/sandbox-error'
 import type { SchedulerMode } from '../shared/scheduling'
 import type { TraceProbe } from '../tracing/trace-probe'
@@ -64,6 +65,8 @@ export interface CoordinatorNodeOptions {
   readonly probe?: TraceProbe
   /** The coordinator has failed and must be restarted. */
   readonly onFailure: (error: SandboxError) => void
+  /** The faults that the node reports about itself. Default: none. */
+  readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
   /** An error that the coordinator recovers from. */
   readonly onWarning: (error: SandboxError) => void
 }

@@ -35,7 +35,8 @@ export class OverviewReader {
       isRemote ? readConditions(client, maps) : undefined,
     ])
     const { nowMs } = this.#reader
-    const remembered = found && memory.update(known, checks, found, nowMs)
+    const remembered =
+      found && memory.update(known, checks, { ...found, conditions: [...found.conditions, ...checks.faults] }, nowMs)
     const overview = overviewPicture({ known, checks, isRemote, nowMs, remembered, error: error?.serialize() })
     return { overview, known }
   }

@@ -10,6 +10,9 @@ import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
 import type { ClusterMaps } from './cluster-reader'
 import type { LastAnswer, Remembered, SeenCondition } from './cluster-memory'
+import type { FaultsOfNode } from './node-faults'
+import { faultConditions } from './node-faults'
+import type { NodeFaultCondition } from '../shared/cluster-conditions'
 import type { Silence } from './node-silence'
 import { areAllDown, silenceOf, timeoutForAllMs } from './node-silence'
 import type { Plain } from '../rpc/messages/plain'
@@ -36,7 +39,7 @@ export interface ClusterOverview {
   readonly tiles: readonly RegionTile[]
   /** How many regions have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  /** Empty unless the cluster is remote or saved. */
+  /** Of a local cluster, only the faults that its stores report. */
   readonly conditions: readonly SeenCondition[]
   /** The first region without a leader. */
   readonly leaderless: { readonly regionId: number; readonly voters: readonly Voter[] } | undefined
@@ -116,6 +119,8 @@ interface NodeChecks {
   readonly stores: ReadonlySet<number>
   /** How each of the other stores fails to answer, by its id. */
   readonly silences: ReadonlyMap<number, Silence | undefined>
+  /** The faults that they report about themselves. */
+  readonly faults: readonly NodeFaultCondition[]
 }
 
 interface CheckedCoordinator {
@@ -146,12 +151,15 @@ export async function checkNodes(
   const coordinators = new Map<string, CheckedCoordinator>()
   const stores = new Set<number>()
   const silences = new Map<number, Silence | undefined>()
+  const reports: FaultsOfNode[] = []
   // Failures are results here.
   await Promise.allSettled([
     ...maps.coordinators.nodes.map(async ({ id, address }) => {
       const node = inspection.node(address)
-      // DingoDB's map has no ids of coordinators.
-      const nodeId = id === 0 ? ((await node.nodeInfo(options))?.id ?? 0) : id
+      // DingoDB's map has no ids of coordinators. The session knows the faults of local ones.
+      const identity = id === 0 || isRemote ? await node.nodeInfo(options) : undefined
+      const nodeId = id || (identity?.id ?? 0)
+      reports.push({ storeId: undefined, address, faults: identity?.faults })
       coordinators.set(address, { nodeId, raft: undefined })
       const statuses = await node.raftStatus([COORDINATOR_GROUP], options).catch((thrown: unknown) => {
         // It answers, but does not have this call.
@@ -163,16 +171,18 @@ export async function checkNodes(
       coordinators.set(address, { nodeId, raft: status && lenient(plainOf<BRaftStatus>)(status) })
     }),
     ...maps.stores.map(async ({ id, serverLocation }) => {
-      const answer = inspection
-        .node(formatLocation(serverLocation))
-        .nodeInfo({ ...options, isNodeBack: returned.has(id) })
+      const address = formatLocation(serverLocation)
+      const answer = inspection.node(address).nodeInfo({ ...options, isNodeBack: returned.has(id) })
       await answer.then(
-        () => stores.add(id),
+        (identity) => {
+          stores.add(id)
+          reports.push({ storeId: id, address, faults: identity?.faults })
+        },
         (thrown: unknown) => silences.set(id, silenceOf(thrown)),
       )
     }),
   ])
-  return { coordinators, stores, silences }
+  return { coordinators, stores, silences, faults: faultConditions(reports) }
 }
 
 export interface OverviewSources {
@@ -201,7 +211,9 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
     tableCount: maps.names.tables.length + maps.names.vectorTables.length,
     tiles,
     concerns,
-    conditions: sources.remembered?.conditions ?? [],
+    conditions:
+      sources.remembered?.conditions ??
+      sources.checks.faults.map((fault) => ({ ...fault, seenSinceMs: sources.nowMs })),
     leaderless: leaderless && {
       regionId: leaderless.entry.id,
       voters: votersOf(leaderless, maps.stores, (storeId) => sources.checks.stores.has(storeId)),

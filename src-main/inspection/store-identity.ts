@@ -22,16 +22,26 @@ export const isSameStore = ({ id, type }: Store, found: NodeIdentity | undefined
  * @throws SandboxError NODE_NOT_THE_SAME for another node; the errors of NodeInspection
  */
 export async function contactStore(
-  { inspection }: Pick<ClusterClient, 'inspection'>,
+  client: Pick<ClusterClient, 'inspection'>,
   store: Store,
   options: OperationOptions,
 ): Promise<NodeInspection> {
+  await identifyStore(client, store, options)
+  return client.inspection.node(formatLocation(store.serverLocation))
+}
+
+/** Returns what a store says about itself. @throws as {@link contactStore} */
+export async function identifyStore(
+  { inspection }: Pick<ClusterClient, 'inspection'>,
+  store: Store,
+  options: OperationOptions,
+): Promise<NodeIdentity | undefined> {
   const address = formatLocation(store.serverLocation)
   if (address === '') {
     throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.neverStarted', { store: String(store.id) }))
   }
-  const node = inspection.node(address)
-  if (isSameStore(store, await node.nodeInfo(options))) return node
+  const identity = await inspection.node(address).nodeInfo(options)
+  if (isSameStore(store, identity)) return identity
   throw anotherNode(address)
 }
 

@@ -17,11 +17,15 @@ export function fromRocks(thrown: unknown, doing: EngineAction, directory: strin
   const reason = rocksReason(thrown)
   let code: ErrorCode = 'ENGINE_IO'
   if (/session is closed|Batch is destroyed/.test(reason)) code = 'ENGINE_CLOSED'
-  else if (/checksum mismatch|corrupt|truncated record|bad block|missing start of fragmented record/i.test(reason)) {
-    code = 'ENGINE_CORRUPTION'
-  }
+  else if (showsDamage(reason, directory)) code = 'ENGINE_CORRUPTION'
   return operationError('RocksDB', thrown, reason, code, doing, directory)
 }
+
+const damageWords =
+  /checksum mismatch|corrupt|truncated (?:record|block)|bad block|missing start of fragmented record|bad table magic number|too short .*to be an sstable|sst file size mismatch/i
+
+/** The name of the folder can contain any word. */
+const showsDamage = (reason: string, directory: string): boolean => damageWords.test(reason.replaceAll(directory, ''))
 
 export function fromRocksOpen(thrown: unknown, directory: string): SandboxError {
   const reason = rocksReason(thrown)
@@ -100,7 +104,8 @@ function openError(
   const place = { name: library, path: directory }
   if (isLocked) return new SandboxError('ENGINE_LOCKED', text('engines.isOpenElsewhere', place), options)
   const notOpened = text('engines.notOpened', { ...place, reason: quoted(reason) })
-  return new SandboxError('ENGINE_OPEN_FAILED', notOpened, { ...options, advice })
+  const details = { directory, ...(showsDamage(reason, directory) && { isDamaged: true }) }
+  return new SandboxError('ENGINE_OPEN_FAILED', notOpened, { details, cause, advice })
 }
 
 /** Most errors do not mean damage. */

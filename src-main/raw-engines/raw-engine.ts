@@ -1,4 +1,5 @@
 import type { KeyValue } from '../shared/bytes'
+import type { SandboxError } from '../shared/sandbox-error'
 import type { KeyBounds } from '../shared/model/key-range'
 import type { IngestOptions, IngestResult, IncompleteIngest, RangeSource, RangeSelection } from './range-transfer'
 import type { RawEngineLimits } from './limits'
@@ -127,6 +128,13 @@ export interface RawEngine extends RawReader {
   readonly supports: RawEngineSupport
   /** `default` first, then by name. */
   readonly columnFamilies: readonly string[]
+  /**
+   * Calls back with each error of the storage library, whichever call, snapshot or iterator met it. The caller still gets
+   * the error. Invalid input is not reported.
+   *
+   * @returns removes the listener
+   */
+  readonly onError: (listener: (error: SandboxError) => void) => () => void
 
   /**
    * Applies a batch atomically.
@@ -158,6 +166,13 @@ export interface RawEngine extends RawReader {
   /** Deletes the ingest's range and record atomically. */
   discardIncompleteIngest(ingest: IncompleteIngest): Promise<void>
 
+  /**
+   * Fails if a flush or compaction in the background has stopped the engine since the last check. Otherwise only the next
+   * write would show it.
+   *
+   * @throws SandboxError ENGINE_CLOSED, ENGINE_CORRUPTION, ENGINE_IO, DISK_FULL
+   */
+  checkBackgroundWork(): Promise<void>
   /** Sizes and counts, for display and scheduling. */
   properties(): Promise<RawEngineProperties>
   /**

@@ -1,3 +1,4 @@
+import type { NodeFaultKind } from './model/node-fault'
 import type { Sentences, Text } from './words/text'
 import { text } from './words/text'
 
@@ -8,8 +9,20 @@ export interface Shortage {
   readonly reason: string
 }
 
+/** The nodes that report the same kind of fault about themselves. */
+export interface NodeFaultCondition {
+  readonly kind: NodeFaultKind
+  /** A coordinator has no `storeId`. `reason` is the error as the node has worded it. */
+  readonly nodes: ReadonlyArray<{
+    readonly storeId: number | undefined
+    readonly address: string
+    readonly reason: string
+  }>
+}
+
 /** A state of the whole cluster in which nodes and regions look healthy, and something is wrong. Times are wall times in ms. */
 export type ClusterCondition =
+  | NodeFaultCondition
   /** `reason` is that of the coordinators. */
   | { readonly kind: 'read-only'; readonly shortages: readonly Shortage[]; readonly reason: string }
   | { readonly kind: 'forced-read-only'; readonly reason: string }
@@ -39,6 +52,11 @@ const MOST_STORES = 3
 /** Describes a condition, its effects, and what to do. For Overview, `doctor` and `status`. */
 export function conditionWords(condition: ClusterCondition, { time, list }: ConditionFormats): ConditionWords {
   switch (condition.kind) {
+    case 'node-damaged':
+    case 'node-failed':
+    case 'node-errors':
+    case 'node-restored':
+      return faultWords(condition, list)
     case 'read-only':
       return readOnlyWords(condition.shortages, condition.reason, list)
     case 'forced-read-only': {
@@ -74,6 +92,23 @@ export function conditionWords(condition: ClusterCondition, { time, list }: Cond
         effect: [text('conditions.gc.safePoint', { time: time(condition.safePointMs) }), text('conditions.gc.effect')],
         advice: text('conditions.gc.advance'),
       }
+  }
+}
+
+function faultWords({ kind, nodes }: NodeFaultCondition, list: ConditionFormats['list']): ConditionWords {
+  const named = nodes.slice(0, MOST_STORES).map(({ storeId, address, reason }) => ({
+    node: storeId === undefined ? `Coordinator ${address}` : `Store ${String(storeId)}`,
+    reason,
+  }))
+  const names = named.map(({ node }) => node)
+  const all = nodes.length > MOST_STORES ? `${names.join(', ')} …` : list(names)
+  // A saved cluster with hidden keys has no reasons.
+  const reasons = named.filter(({ reason }) => reason !== '').map((each) => text('conditions.nodeReason', each))
+  return {
+    severity: kind === 'node-damaged' || kind === 'node-failed' ? 'error' : 'warning',
+    title: { id: `conditions.${kind}.title`, parameters: { nodes: all, count: nodes.length } },
+    effect: [text(`conditions.${kind}.effect`), ...reasons],
+    advice: text(`conditions.${kind}.advice`),
   }
 }
 

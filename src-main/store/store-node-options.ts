@@ -11,6 +11,7 @@ import type { RpcChannels } from '../rpc/rpc-channel'
 import type { SandboxError } from '../shared/sandbox-error'
 import type { TraceProbe } from '../tracing/trace-probe'
 import type { StoreIdentity, StoreMetaManager } from './meta/store-meta-manager'
+import type { NodeFault } from '../shared/model/node-fault'
 import type { Replica } from '../shared/model/replica'
 import type { Storage } from './storage'
 import type { OpenIndex } from './vector-indexes/running-index'
@@ -51,6 +52,10 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly hostMetrics?: (() => HostMetrics | Promise<HostMetrics>) | undefined
   /** Where vector indexes run. Default: in the store's thread, in slices. */
   readonly openIndex?: OpenIndex | undefined
+  /** The faults that the node reports about itself. Default: none. */
+  readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
+  /** Called when a request finds a stored key or value that cannot be decoded. */
+  readonly onDataError?: ((error: SandboxError) => void) | undefined
   /** Default: no tracing. */
   readonly probe?: TraceProbe | undefined
   /** A part of the node has failed until a restart. The error's details name the region. */

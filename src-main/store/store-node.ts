@@ -147,6 +147,8 @@ export class StoreNode {
     const context = {
       ...{ clock, meta, regions: meta, server: meta.server, storage, controller, metrics, garbage, rawEngine, probe },
       wake: this.#context.wake,
+      faults: this.options.faults,
+      onDataError: this.options.onDataError,
       requests: this.#requests,
       reads: new ReadThrottle(clock),
       scans: this.#scans,

@@ -119,7 +119,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
         const { kind, seenSinceMs } = condition
         const { severity, title, effect, advice } = conditionWords(condition, { time: dateTime, list })
         const time = formatTime(seenSinceMs, locale.value)
-        const since = session.isSaved ? [] : [text('conditions.seenSince', { time })]
+        const since = session.isSaved || session.remote === undefined ? [] : [text('conditions.seenSince', { time })]
         return {
           ...{ id: kind, kind, about: 'cluster', tone: severity === 'error' ? 'alarm' : 'note' },
           ...{ title: textWords(t, title), effect: textWords(t, [...since, effect]), advice: textWords(t, advice) },
@@ -158,7 +158,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     const ofRegions = regionConcerns.flatMap(ofConcern)
     const all =
       session.remote === undefined
-        ? ofRegions
+        ? [...ofRegions, ...conditions().filter(({ kind }) => kind !== 'node-failed')]
         : [
             ...ofRegions,
             ...conditions(),

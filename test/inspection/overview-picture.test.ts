@@ -13,7 +13,7 @@ function storeThatReports(own: { readonly systemTotalCapacity?: bigint; readonly
   const maps = { coordinators: noCoordinators, stores, reports, names: { tables: [], vectorTables: [] } }
   const sources = {
     known: { facts: [], maps, concerns: {}, shares: new Map() },
-    checks: { coordinators: new Map(), stores: new Map(), silences: new Map() },
+    checks: { coordinators: new Map(), stores: new Map(), silences: new Map(), faults: [] },
     nowMs: 0,
     error: undefined,
   }

@@ -111,6 +111,8 @@ describe.each([
       if (table.length > 10_000) await writeFile(join(directory, file), table.fill(7, 3000, 6000))
     }
     const again = await open()
+    const reported: string[] = []
+    again.onError(({ code }) => reported.push(code))
     const iterator = again.iterate()
     const walk = async (): Promise<void> => {
       for (let page = await iterator.nextPage(); page.length > 0; page = await iterator.nextPage());
@@ -119,6 +121,13 @@ describe.each([
     await expect(iterator.next()).rejects.toMatchObject({ code: 'ENGINE_CORRUPTION' })
     const keys = Array.from({ length: 5000 }, (_, number) => numberKey(number))
     await expect(again.getMany(keys)).rejects.toMatchObject({ code: 'ENGINE_CORRUPTION' })
+    expect(reported).toEqual(['ENGINE_CORRUPTION', 'ENGINE_CORRUPTION'])
+    if (name !== 'rocks') return
+    // A compaction that fails stops the engine.
+    await again.checkBackgroundWork()
+    await fillEngine(again, 5000, 100)
+    await expect(again.compact()).rejects.toMatchObject({ code: 'ENGINE_CORRUPTION' })
+    await expect(again.checkBackgroundWork()).rejects.toMatchObject({ code: 'ENGINE_CORRUPTION' })
   })
 
   it('refuses a directory with a damaged manifest and unlocks it', async () => {

@@ -17,6 +17,11 @@ describe.each([
     expect(from(new Error(sentence), 'writeBatch', '/data').code).toBe('DISK_OPEN_FILE_LIMIT')
   })
 
+  it('does not take the name of the folder for damage', () => {
+    const sentence = 'IO error: While pread: /corrupt/000012.sst: Input/output error'
+    expect(from(new Error(sentence), 'readKey', '/corrupt').code).toBe('ENGINE_IO')
+  })
+
   it('reports other errors as ENGINE_IO', () => {
     expect(
       from(new Error('IO error: While fsync: /data/000012.log: Input/output error'), 'writeBatch', '/data').code,

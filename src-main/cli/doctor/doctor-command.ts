@@ -3,6 +3,7 @@ import { counted } from '../../shared/counted'
 import { bytesToHex } from '../../shared/hex'
 import { wallTimeText } from '../../shared/timestamp'
 import { isTransactionalKey } from '../../shared/store-key'
+import { nodeFaultKinds } from '../../shared/model/node-fault'
 import type { MappedRegion } from '../../shared/model/mapped-region'
 import { quoted } from '../../shared/shell-words'
 import type { ClusterClient } from '../../client/cluster-client'
@@ -31,7 +32,7 @@ import {
 import { findNodeProblems } from './node-findings'
 
 export const doctorCommand: Command = {
-  details: `Checks whether all nodes answer, and whether the cluster accepts writes, hands out timestamps and collects garbage.
+  details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
 Compares what the coordinators and the stores say about every region. Also finds
 deadlocks, and transactions that have locked rows for more than ten minutes, in the first 1,000 regions. Changes nothing.
 Asks the leaders of vector regions whether their indexes are ready, and have all stored vectors. For that, each store counts
@@ -149,7 +150,7 @@ async function checkRegions(
   })
   const leaderless = findings.find(({ problem }) => problem === 'no-leader')
   const region = facts.find(({ entry }) => entry.id === leaderless?.regionIds[0])
-  const silent = new Set(nodes.flatMap(({ storeIds }) => storeIds))
+  const silent = silentStores(nodes)
   const voters = region && votersOf(region, maps.stores, (storeId) => !silent.has(storeId))
   return [
     ...findings.map((found) =>
@@ -159,9 +160,15 @@ async function checkRegions(
   ]
 }
 
+/** A store that reports a fault still answers. */
+function silentStores(nodes: readonly DoctorFinding[]): ReadonlySet<number> {
+  const silent = nodes.filter(({ problem }) => !nodeFaultKinds.some((kind) => kind === problem))
+  return new Set(silent.flatMap(({ storeIds }) => storeIds))
+}
+
 /** Stores that answered at first, but not to the end. */
 function unreadStores({ unread }: ClusterComparison, nodes: readonly DoctorFinding[]): readonly DoctorFinding[] {
-  const known = new Set(nodes.flatMap(({ storeIds }) => storeIds))
+  const known = silentStores(nodes)
   const others = unread.filter(({ storeId }) => !known.has(storeId))
   if (others.length === 0) return []
   const details = others.map(({ storeId, error }) => `${String(storeId)}: ${error.message}`)

@@ -74,8 +74,13 @@ export function conditionFinding(condition: ClusterCondition, nowMs: number): Do
     details: [english(text('conditions.seenAt', { time: time(nowMs) }))],
     advice: english(advice),
     regionIds: [],
-    storeIds: condition.kind === 'read-only' ? condition.shortages.map(({ storeId }) => storeId) : [],
+    storeIds: storeIdsOf(condition),
   }
+}
+
+function storeIdsOf(condition: ClusterCondition): readonly number[] {
+  if ('nodes' in condition) return condition.nodes.flatMap(({ storeId }) => storeId ?? [])
+  return condition.kind === 'read-only' ? condition.shortages.map(({ storeId }) => storeId) : []
 }
 
 const MOST_DETAILS = 5

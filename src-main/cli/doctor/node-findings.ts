@@ -1,6 +1,8 @@
 import type { ClusterClient } from '../../client/cluster-client'
 import { addressOf } from '../../client/cluster-client'
 import type { ClusterReader } from '../../inspection/cluster-reader'
+import type { FaultsOfNode } from '../../inspection/node-faults'
+import { faultConditions } from '../../inspection/node-faults'
 import type { Silence } from '../../inspection/node-silence'
 import { areAllDown } from '../../inspection/node-silence'
 import { COORDINATOR_GROUP } from '../../inspection/overview'
@@ -13,17 +15,15 @@ import { english, text } from '../../shared/words/text'
 import type { Store } from '../../shared/model/store'
 import { checkCoordinator, checkStore } from '../node-checks'
 import type { DoctorFinding } from './findings'
-import { finding, listOf } from './findings'
+import { conditionFinding, finding, listOf } from './findings'
 
 /** The most nodes that the first sentence names. */
 const MOST_NAMED = 3
 
-interface FoundNode {
+interface FoundNode extends FaultsOfNode {
   /** The id of a store, or the address of a coordinator. */
   readonly name: string
   readonly detail: string
-  /** Undefined for a coordinator. */
-  readonly storeId: number | undefined
   readonly problem: NodeProblem | undefined
   /** Only of a store that sends no heartbeats. */
   readonly silence?: Silence | undefined
@@ -42,6 +42,7 @@ export async function findNodeProblems(
   const findings = [...groupBy(nodes, ({ problem }) => problem)].flatMap(([problem, found]) =>
     problem === undefined ? [] : findingOf(problem, found),
   )
+  for (const condition of faultConditions(nodes)) findings.push(conditionFinding(condition, reader.nowMs))
   const versions = groupBy(
     nodes.filter(({ version }) => version !== undefined),
     ({ version }) => version,
@@ -81,8 +82,17 @@ async function checkCoordinators(client: ClusterClient, signal: AbortSignal): Pr
   const problem = areAllDown([statuses?.[0]?.raftStatus], silentCount)
     ? 'coordinator-offline'
     : 'coordinator-not-reached'
-  return checked.map(({ address, away, version }) => {
-    return { name: address, detail: address, storeId: undefined, problem: away ? problem : undefined, version, leads }
+  return checked.map(({ address, away, version, faults }) => {
+    return {
+      name: address,
+      address,
+      faults,
+      detail: address,
+      storeId: undefined,
+      problem: away ? problem : undefined,
+      version,
+      leads,
+    }
   })
 }
 
@@ -104,13 +114,23 @@ async function checkStores(
     await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
     checked = await look()
   }
-  return checked.map(({ store, away, silence, otherNode, version }) => {
+  return checked.map(({ store, away, silence, otherNode, version, faults }) => {
     const isOffline = store.state !== 'STORE_NORMAL'
     const problem = isOffline ? 'store-offline' : otherNode ? 'other-node' : away ? 'store-not-reached' : undefined
     const heartbeat = problem === undefined ? '' : `: ${heartbeatText(store, reader.nowMs)}`
     const name = String(store.id)
-    const detail = `${name} at ${addressOf(store.serverLocation) ?? 'no address'}${heartbeat}`
-    return { name, detail, storeId: store.id, problem, silence: isOffline ? silence : undefined, version }
+    const address = addressOf(store.serverLocation) ?? 'no address'
+    const detail = `${name} at ${address}${heartbeat}`
+    return {
+      name,
+      address,
+      faults,
+      detail,
+      storeId: store.id,
+      problem,
+      silence: isOffline ? silence : undefined,
+      version,
+    }
   })
 }
 

@@ -1,3 +1,4 @@
+import type { SerializedSandboxError } from '../../shared/sandbox-error'
 import type { NodeId } from '../../raft/core/model/node-id'
 import type { RemotePermission } from '../../rpc/node-access'
 import { remoteAccesses } from '../../rpc/node-access'
@@ -44,6 +45,8 @@ export interface NodeConfig {
   /** The stores known at the start. The node learns of others from the coordinators. */
   readonly stores: readonly NodeMember[]
   readonly settings: NodeSettings
+  /** The damage that the last run found. The store then replaces its files, if the others have its data. */
+  readonly damage?: SerializedSandboxError | undefined
   /**
    * Whether all nodes of the cluster start now. Then no leader can rely on leases that this node has granted
    * (docs/raft-node.md, Reads). Default false.

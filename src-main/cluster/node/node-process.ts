@@ -11,6 +11,8 @@ import type { MessageToNode } from './node-messages'
 import { NodeMessageHandler } from './node-message-handler'
 import type { NodeConfig } from './node-config'
 import { parseNodeConfig } from './node-config'
+import type { NodeListener } from './runnable-node'
+import { needsRestart } from './runnable-node'
 import { createBundledNode } from './real-node'
 
 const USAGE = 'Usage: node-process.cjs --config FILE'
@@ -38,18 +40,34 @@ export async function runNode(
   })
   // Avoids an unhandled rejection; later callers still get the error.
   ended.catch(() => undefined)
+  let isStopping = false
   const stop = () => {
+    isStopping = true
     end(node.stop({ handOver: true }))
     return ended
   }
-  const node = createBundledNode(env)(config, [], {
-    onFailure,
+  const restart = async (damage: SandboxError) => {
+    await node.kill()
+    if (isStopping) return
+    node = create({ ...config, damage: damage.serialize() }, [], listener)
+    await node.start()
+  }
+  const listener: NodeListener = {
+    onFailure: (error) => {
+      onFailure(error)
+      if (!needsRestart(error)) return
+      restart(error).catch((thrown: unknown) => {
+        end(Promise.reject(SandboxError.from(thrown)))
+      })
+    },
     onWarning,
     onShutdown: () => void stop(),
     onStoreRequest: () => Promise.reject(notOfHost()),
     onTrace: () => undefined,
     onLeaderChanges: () => undefined,
-  })
+  }
+  const create = createBundledNode(env)
+  let node = create(config, [], listener)
   await node.start()
   return { stop, ended }
 }

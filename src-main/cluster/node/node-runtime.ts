@@ -14,13 +14,14 @@ import { ControlService } from '../../rpc/generated/sandbox/control_pb'
 import { StepService as StepServiceDescription } from '../../rpc/generated/sandbox/step_pb'
 import { ServiceRegistry } from '../../rpc/service-registry'
 import { joinDiskPath } from '../disk-path'
-import { canRestore } from '../../store/region/data-elsewhere'
 import { CleanupStack } from './cleanup-stack'
 import { controlHandlers } from './control-service'
+import { DamageRepair, isDamage } from './damage-repair'
 import { EventLoopDelayMeter } from './event-loop-delay-meter'
 import { handOverGroups } from './hand-over-groups'
 import { serveInspection } from './inspection/serve-inspection'
 import { WatchStreams } from './inspection/watch-streams'
+import { KnownFaults } from './known-faults'
 import { reportLeaderChanges } from './leader-changes'
 import type { CreateNode, RunnableNode, NodeListener, StopOptions } from './runnable-node'
 import type { NodeConfig, NodeEndpoint } from './node-config'
@@ -31,7 +32,6 @@ import { openNodeEngine } from './open-node-engine'
 import type { NodeStartPhases, NodeStatus } from './node-status'
 import type { NodeSurroundings } from './node-surroundings'
 import type { RoleNode } from './role-node'
-import { setDataAside } from './set-data-aside'
 import { createRoleNode, regionsWithoutRaft } from './role-node'
 import { TracingLock } from './step/tracing-lock'
 import { StepService } from './step/step-service'
@@ -64,9 +64,10 @@ export class NodeRuntime implements RunnableNode {
   readonly #parts: NodeParts = {}
   readonly #watches = new WatchStreams()
   readonly #servers: NodeServers
+  readonly #faults: KnownFaults
+  readonly #repair: DamageRepair
   #startedMs = 0
   #lastError: SandboxError | undefined
-  #hasFailed = false
   #isKilled = false
   #starting: Promise<NodeStartPhases> | undefined
   #ending: Promise<void> | undefined
@@ -99,14 +100,16 @@ export class NodeRuntime implements RunnableNode {
         this.#gate.pass(() => {
           if (this.#ending !== undefined) return
           this.#lastError = error
-          this.#hasFailed = true
+          this.#faults.failure = error
           listener.onFailure(error)
+          this.#repair.note(error)
         })
       },
       onWarning: (error) => {
         this.#gate.pass(() => {
           if (this.#isKilled) return
           this.#lastError ??= error
+          this.#faults.noteError(error)
           listener.onWarning(error)
         })
       },
@@ -117,6 +120,14 @@ export class NodeRuntime implements RunnableNode {
         if (!this.#isKilled) listener.onLeaderChanges(changes)
       },
     }
+    this.#faults = new KnownFaults(env)
+    this.#repair = new DamageRepair({
+      env: this.#env,
+      config,
+      faults: this.#faults,
+      listener: this.#listener,
+      openNetwork: () => this.#openNetwork(),
+    })
     const { onWarning } = this.#listener
     this.#servers = new NodeServers({ surroundings, config, gate: this.#gate, cleanups: this.#cleanups, onWarning })
   }
@@ -175,7 +186,7 @@ export class NodeRuntime implements RunnableNode {
     return Promise.resolve({
       nodeId: this.#config.nodeId,
       role: this.#config.role,
-      state: this.#ending !== undefined ? 'stopping' : this.#hasFailed ? 'failed' : 'running',
+      state: this.#ending !== undefined ? 'stopping' : this.#faults.failure ? 'failed' : 'running',
       uptimeMs: this.#env.clock.monotonicMs() - this.#startedMs,
       regionCount: withoutRaft + closed + groups.filter(({ hasFailed }) => !hasFailed).length,
       leaderCount: withoutRaft + groups.filter(({ isLeader }) => isLeader).length,
@@ -187,14 +198,17 @@ export class NodeRuntime implements RunnableNode {
 
   async #start(): Promise<NodeStartPhases> {
     this.#startedMs = this.#env.clock.monotonicMs()
+    const { damage, role } = this.#config
+    if (damage !== undefined) {
+      await this.#repair.resume(SandboxError.deserialize(damage))
+      this.#checkAlive()
+    }
     try {
       return await this.#openOrClose()
     } catch (thrown) {
-      if (!canRestore(thrown) || this.#isKilled || this.#ending !== undefined) throw thrown
-      const { name, directory } = this.#config
-      const aside = await setDataAside(this.#disk, directory)
-      const words = text('dataErrors.setAside', { node: name, reason: thrown.text ?? thrown.message, directory: aside })
-      this.#listener.onWarning(new SandboxError('RAFT_LOG_DAMAGED', words, { details: thrown.details }))
+      const error = SandboxError.from(thrown)
+      if (!isDamage(error) || role !== 'store' || this.#isKilled || this.#ending !== undefined) throw thrown
+      await this.#repair.setAside(error)
       return await this.#openOrClose()
     }
   }
@@ -225,6 +239,9 @@ export class NodeRuntime implements RunnableNode {
       cleanups: this.#cleanups,
       listener: this.#listener,
     })
+    rawEngine.onError((error) => {
+      this.#repair.note(error)
+    })
     this.#checkAlive()
     const engineMs = elapsedMs()
 
@@ -243,6 +260,7 @@ export class NodeRuntime implements RunnableNode {
       network,
       probe: this.#tracing,
       listener: this.#listener,
+      faults: this.#faults,
       openIndex: this.#surroundings.openIndex,
     })
     this.#parts.role = roleNode
@@ -274,6 +292,7 @@ export class NodeRuntime implements RunnableNode {
     this.#cleanups.push(() => {
       this.#meter.stop()
     })
+    this.#repair.started(network, raftManager)
     return { engineMs, nodeMs, serveMs: elapsedMs() }
   }
 
@@ -365,6 +384,7 @@ export class NodeRuntime implements RunnableNode {
     this.#disk.slowDown(0)
     this.#gate.open()
     this.#watches.close()
+    this.#repair.stop()
     this.#parts.role?.endWaitingCalls()
     this.#stepService.close()
     this.#tracing.detach()

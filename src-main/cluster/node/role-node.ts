@@ -7,12 +7,14 @@ import type { Env } from '../../env'
 import type { TraceProbe } from '../../tracing/trace-probe'
 import type { RaftNodeManager } from '../../raft/node/raft-node-manager'
 import type { ServiceRegistry } from '../../rpc/service-registry'
+import type { NodeFault } from '../../shared/model/node-fault'
 import type { GarbageCollector } from '../../store/garbage-collector'
 import type { LockWaits } from '../../store/service/lock-waits'
 import type { StoreMetrics } from '../../store/inspection/store-metrics'
 import { StoreNode } from '../../store/store-node'
 import type { OpenIndex } from '../../store/vector-indexes/running-index'
 import type { VectorIndexes } from '../../store/vector-indexes/vector-indexes'
+import type { KnownFaults } from './known-faults'
 import { resolveOldLocks } from './resolve-old-locks'
 import { hostMetrics } from './host-metrics'
 import type { NodeListener } from './runnable-node'
@@ -48,6 +50,7 @@ export interface RoleNodeParts {
   readonly network: NodeNetwork
   readonly probe: TraceProbe
   readonly listener: NodeListener
+  readonly faults: KnownFaults
   readonly openIndex?: OpenIndex | undefined
 }
 
@@ -68,7 +71,7 @@ export function createRoleNode(parts: RoleNodeParts): RoleNode {
 }
 
 function createStore(parts: RoleNodeParts): RoleNode {
-  const { env, config, rawEngine, raftManager, network, probe, listener, openIndex } = parts
+  const { env, config, rawEngine, raftManager, network, probe, listener, faults, openIndex } = parts
   const { settings } = config
   const store = new StoreNode({
     env,
@@ -90,10 +93,21 @@ function createStore(parts: RoleNodeParts): RoleNode {
     hostMetrics: () => hostMetrics(env, config.directory),
     openIndex,
     probe,
+    faults: () => currentFaults(parts),
+    onDataError: (error) => {
+      faults.noteError(error)
+    },
     ...listener,
   })
   network.addresses.learned = store.meta.server
   return store
+}
+
+async function currentFaults({ rawEngine, faults }: RoleNodeParts): Promise<readonly NodeFault[]> {
+  await rawEngine.checkBackgroundWork().catch(() => {
+    // The listener of the engine's errors has added it to the faults.
+  })
+  return faults.list()
 }
 
 /** More often if versions are kept for less than four minutes. */
@@ -101,7 +115,8 @@ function gcIntervalMs({ keepVersionsMs }: NodeSettings): number {
   return keepVersionsMs === 0 ? 60_000 : Math.min(60_000, Math.max(1_000, Math.round(keepVersionsMs / 4)))
 }
 
-function createCoordinator({ env, config, rawEngine, raftManager, network, probe, listener }: RoleNodeParts): RoleNode {
+function createCoordinator(parts: RoleNodeParts): RoleNode {
+  const { env, config, rawEngine, raftManager, network, probe, listener } = parts
   const { settings } = config
   const coordinator = new CoordinatorNode({
     env,
@@ -118,6 +133,7 @@ function createCoordinator({ env, config, rawEngine, raftManager, network, probe
     channels: network.channels,
     resolveOldLocks: resolveOldLocks(env, config, network.channels),
     hasLostData: config.hasLostData,
+    faults: () => currentFaults(parts),
     probe,
     settings: {
       storeOfflineMs: settings.storeOfflineMs,

@@ -17,6 +17,9 @@ export interface NodeListener {
   readonly onLeaderChanges: (changes: readonly LeaderChange[]) => void
 }
 
+/** Whether a node with this failure asks its owner to start it again, with the failure as `NodeConfig.damage`. */
+export const needsRestart = ({ details }: SandboxError): boolean => details['needsRestart'] === true
+
 export interface StopOptions {
   /** Whether to transfer leaderships to other stores first. */
   readonly handOver: boolean

@@ -6,6 +6,7 @@ import type { CoordinatorService } from '../../rpc/generated/dingodb/coordinator
 import { RaftControlOp } from '../../rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { NodeService } from '../../rpc/generated/dingodb/node_pb'
+import { nodeFaultsMessage } from '../../rpc/messages/node-identity'
 import { nodeAddress } from '../../rpc/node-address'
 import type { CoordinatorNodeOptions } from '../coordinator-node-options'
 import { META_REGION_ID } from '../meta/meta-table'
@@ -17,7 +18,8 @@ export function nodeHandlers(
   service: GetServiceContext,
 ): ServiceHandlers<typeof NodeService> {
   return {
-    getNodeInfo: () => ({
+    getNodeInfo: async () => ({
+      ...nodeFaultsMessage(await node.faults?.()),
       nodeInfo: {
         id: BigInt(node.coordinatorId),
         role: ClusterRole.COORDINATOR,

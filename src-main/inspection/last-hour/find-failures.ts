@@ -1,4 +1,4 @@
-import type { ClusterCondition } from '../../shared/cluster-conditions'
+import type { ClusterCondition, NodeFaultCondition } from '../../shared/cluster-conditions'
 import { resourceOf } from '../../shared/cluster-conditions'
 import type { FailureKind, HourFinding } from '../../shared/last-hour'
 import type { ClusterOverview, StoreView } from '../overview'
@@ -24,7 +24,7 @@ export const found = (kind: FailureKind, more: Partial<FoundFailure> = {}): Foun
 export function failuresOfNodes(overview: ClusterOverview, stores: SilentStores): readonly FoundFailure[] {
   const { conditions, coordinators } = overview
   return [
-    ...conditions.map(failureOfCondition),
+    ...conditions.flatMap((condition) => ('nodes' in condition ? [] : failureOfCondition(condition))),
     ...stores.next(overview),
     ...coordinators
       .filter(({ answers }) => !answers)
@@ -70,7 +70,7 @@ export class SilentStores {
   }
 }
 
-function failureOfCondition(condition: ClusterCondition): FoundFailure {
+function failureOfCondition(condition: Exclude<ClusterCondition, NodeFaultCondition>): FoundFailure {
   if (condition.kind !== 'read-only') return found(condition.kind)
   const { shortages } = condition
   const resources = new Set(shortages.map(resourceOf))

@@ -119,11 +119,13 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
   readonly name: string
   readonly supports: RawEngineSupport
   readonly columnFamilies: readonly string[]
+  readonly onError: RawEngine['onError']
   readonly exportRange: RawEngine['exportRange']
   readonly ingestRange: RawEngine['ingestRange']
   readonly incompleteIngests: RawEngine['incompleteIngests']
   readonly discardIncompleteIngest: RawEngine['discardIncompleteIngest']
   readonly approximateSize: RawEngine['approximateSize']
+  readonly checkBackgroundWork: RawEngine['checkBackgroundWork']
   readonly properties: RawEngine['properties']
   readonly inspect: RawEngine['inspect']
   readonly findPlace: RawEngine['findPlace']
@@ -144,10 +146,12 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
     this.name = engine.name
     this.supports = engine.supports
     this.columnFamilies = engine.columnFamilies
+    this.onError = engine.onError
     this.ingestRange = (...given) => engine.ingestRange(...given)
     this.incompleteIngests = () => engine.incompleteIngests()
     this.discardIncompleteIngest = (ingest) => engine.discardIncompleteIngest(ingest)
     this.approximateSize = (...given) => engine.approximateSize(...given)
+    this.checkBackgroundWork = () => engine.checkBackgroundWork()
     this.properties = () => engine.properties()
     this.inspect = () => engine.inspect()
     this.findPlace = (...given) => engine.findPlace(...given)

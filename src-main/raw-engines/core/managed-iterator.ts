@@ -18,6 +18,8 @@ export interface HandleOwner {
   readonly handles: Set<Handle>
   /** @throws SandboxError ENGINE_CLOSED, ENGINE_HANDLE_CLOSED */
   assertUsable(): void
+  /** Passes an error of the driver to the listeners of the engine. */
+  reportError(error: SandboxError): void
 }
 
 /** Protects a driver's cursor: one call at a time, none after close, and no close during a call. */
@@ -100,6 +102,7 @@ export class ManagedIterator implements RawIterator {
       page = await this.#reading
     } catch (thrown) {
       this.#failure = SandboxError.from(thrown, 'ENGINE_IO')
+      this.#owner.reportError(this.#failure)
       throw this.#failure
     } finally {
       this.#reading = undefined

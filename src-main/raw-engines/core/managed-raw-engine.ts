@@ -1,6 +1,7 @@
 import { pushAll } from '../../shared/collections'
 import type { KeyBounds } from '../../shared/model/key-range'
 import type { KeyValue } from '../../shared/bytes'
+import { Emitter } from '../../shared/emitter'
 import { SandboxError } from '../../shared/sandbox-error'
 import { visibleFamilies } from '../column-family'
 import { checkKey, checkRange, checkValue, copyRange, rawEngineLimits } from '../limits'
@@ -32,6 +33,8 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
   readonly name: string
   readonly supports: RawEngineSupport
   readonly columnFamilies: readonly string[]
+  readonly #errors = new Emitter<SandboxError>()
+  readonly onError = this.#errors.event
   readonly #ingester: RangeIngester
   #closing: Promise<void> | undefined
 
@@ -116,6 +119,10 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     await this.#ingester.discard(ingest)
   }
 
+  async checkBackgroundWork(): Promise<void> {
+    await this.run(async () => this.driver.checkBackgroundWork?.())
+  }
+
   async properties(): Promise<RawEngineProperties> {
     const operationsUnderWay = this.callsInFlight
     const { columnFamilies, diskBytes, native } = await this.run(() => this.driver.properties())
@@ -163,6 +170,10 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     throw new SandboxError('ENGINE_CLOSED', text('engines.closedIn', { name, path: directory }), {
       details: { directory },
     })
+  }
+
+  reportError(error: SandboxError): void {
+    this.#errors.fire(error)
   }
 
   #checkedRange(range: KeyBounds, columnFamily: string | undefined): KeyBounds & { readonly family: string } {

@@ -29,6 +29,8 @@ export abstract class ManagedReader<TSnapshot> implements RawReader, HandleOwner
   /** @throws SandboxError ENGINE_CLOSED, ENGINE_HANDLE_CLOSED */
   abstract assertUsable(): void
 
+  abstract reportError(error: SandboxError): void
+
   async get(key: Uint8Array, options?: ReadOptions): Promise<Uint8Array | undefined> {
     this.assertUsable()
     const family = this.checkFamily(options?.columnFamily)
@@ -77,6 +79,9 @@ export abstract class ManagedReader<TSnapshot> implements RawReader, HandleOwner
     this.#callsInFlight += 1
     try {
       return await call()
+    } catch (thrown) {
+      this.reportError(SandboxError.from(thrown, 'ENGINE_IO'))
+      throw thrown
     } finally {
       this.#callsInFlight -= 1
       if (this.#callsInFlight === 0) this.#idle?.()
@@ -113,6 +118,10 @@ export class ManagedSnapshot<TSnapshot> extends ManagedReader<TSnapshot> impleme
     this.engine.assertUsable()
     if (this.#closing === undefined) return
     throw new SandboxError('ENGINE_HANDLE_CLOSED', text('engines.closedSnapshot'))
+  }
+
+  reportError(error: SandboxError): void {
+    this.engine.reportError(error)
   }
 
   async #close(): Promise<void> {

@@ -59,6 +59,8 @@ export interface RawDriver<TSnapshot> {
   sync?(): Promise<void>
   compact(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void>
   approximateSize(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
+  /** Only for libraries that work in the background. See `RawEngine.checkBackgroundWork`. */
+  checkBackgroundWork?(): Promise<void>
   properties(): Promise<DriverProperties>
   /** Only with `supports.inspection`. */
   inspect?(): Promise<RocksInspection>

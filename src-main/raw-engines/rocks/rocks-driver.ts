@@ -46,6 +46,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   /** One at a time, because the system reports a failure only once. */
   readonly #syncs = new SerialQueue()
   readonly #writeBufferBytes: number
+  #backgroundErrors = 0
   #lastSearch: Promise<unknown> = Promise.resolve()
 
   constructor(
@@ -183,6 +184,14 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     } catch (thrown) {
       throw fromRocks(thrown, 'estimateSize', this.directory)
     }
+  }
+
+  async checkBackgroundWork(): Promise<void> {
+    const count = Number(await this.#root.getProperty('rocksdb.background-errors'))
+    if (count === this.#backgroundErrors) return
+    this.#backgroundErrors = count
+    // RocksDB only counts these errors. A flush fails with the one that has stopped it.
+    await this.flush()
   }
 
   async properties(): Promise<DriverProperties> {

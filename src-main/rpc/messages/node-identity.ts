@@ -1,4 +1,6 @@
 import type { DingoName } from '../../shared/model/dingo-name'
+import type { NodeFault } from '../../shared/model/node-fault'
+import { nodeFaultKinds } from '../../shared/model/node-fault'
 import { ClusterRole } from '../generated/dingodb/common_pb'
 import type { GetNodeInfoResponse } from '../generated/dingodb/node_pb'
 import { enumName } from './enums'
@@ -7,8 +9,29 @@ import { enumName } from './enums'
 export interface NodeIdentity {
   readonly id: number
   readonly role: DingoName<keyof typeof ClusterRole>
+  /** Missing if it reports none. Nodes of DingoDB never do. */
+  readonly faults?: readonly NodeFault[]
 }
 
+/** In characters. Another machine chooses the text. */
+const LONGEST_REASON = 1_000
+
 /** Undefined if the answer describes no node. */
-export const nodeIdentityOf = ({ nodeInfo }: Pick<GetNodeInfoResponse, 'nodeInfo'>): NodeIdentity | undefined =>
-  nodeInfo && { id: Number(nodeInfo.id), role: enumName(ClusterRole, nodeInfo.role) }
+export function nodeIdentityOf(answer: Pick<GetNodeInfoResponse, 'nodeInfo' | 'sandbox'>): NodeIdentity | undefined {
+  const { nodeInfo, sandbox } = answer
+  if (nodeInfo === undefined) return undefined
+  const identity = { id: Number(nodeInfo.id), role: enumName(ClusterRole, nodeInfo.role) }
+  if (sandbox === undefined) return identity
+  const faults = sandbox.faults.slice(0, nodeFaultKinds.length).map(({ kind, errmsg }) => ({
+    // A kind of a newer version is a fault, too.
+    kind: nodeFaultKinds.find((known) => known === kind) ?? 'node-errors',
+    reason: errmsg.slice(0, LONGEST_REASON),
+  }))
+  return { ...identity, faults }
+}
+
+/** Returns the part of GetNodeInfoResponse with the faults. A healthy node answers exactly as DingoDB does. */
+export function nodeFaultsMessage(faults: readonly NodeFault[] = []) {
+  if (faults.length === 0) return {}
+  return { sandbox: { faults: faults.map(({ kind, reason }) => ({ kind, errmsg: reason })) } }
+}

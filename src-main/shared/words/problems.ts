@@ -1,3 +1,4 @@
+import type { NodeFaultKind } from '../model/node-fault'
 import type { RegionConcern } from '../region-choices'
 import type { DifferenceKind } from '../region-differences'
 import { problemsZhCN } from './problems-zh-cn'
@@ -18,7 +19,13 @@ export type NodeProblem =
   | 'old-locks'
   | 'locks-hold-gc'
 /** The problems of a whole cluster. Their texts are in `conditions`. */
-export type ConditionKind = 'read-only' | 'forced-read-only' | 'timestamps-stalled' | 'gc-stopped' | 'safe-point-stuck'
+export type ConditionKind =
+  | NodeFaultKind
+  | 'read-only'
+  | 'forced-read-only'
+  | 'timestamps-stalled'
+  | 'gc-stopped'
+  | 'safe-point-stuck'
 export type RegionProblem = DifferenceKind | RegionConcern
 export type ProblemKind = RegionProblem | NodeProblem
 
@@ -295,11 +302,11 @@ export const problemWords = {
 } as const
 
 const seriousness: readonly string[] = [
-  ...(['read-only', 'forced-read-only'] satisfies ConditionKind[]),
+  ...(['read-only', 'forced-read-only', 'node-damaged', 'node-failed'] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {
     const before: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {
       'region-on-no-store': ['timestamps-stalled'],
-      'old-locks': ['gc-stopped', 'safe-point-stuck'],
+      'old-locks': ['node-errors', 'node-restored', 'gc-stopped', 'safe-point-stuck'],
     }
     return [...(before[kind] ?? []), kind]
   }),

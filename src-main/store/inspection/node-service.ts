@@ -6,6 +6,7 @@ import { ClusterRole } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { LogDetailSchema, NodeService } from '../../rpc/generated/dingodb/node_pb'
 import { LogLevel } from '../../rpc/generated/dingodb/node_pb'
+import { nodeFaultsMessage } from '../../rpc/messages/node-identity'
 import type { RegionController } from '../controller/region-controller'
 import type { StoreReplicas } from '../meta/store-region-meta'
 import type { Replica } from '../../shared/model/replica'
@@ -20,14 +21,16 @@ export function createNodeService({
   server,
   controller,
   wake,
-}: Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'wake'> & {
+  faults,
+}: Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'wake' | 'faults'> & {
   readonly controller: Pick<RegionController, 'isCreating'>
 }): ServiceHandlers<typeof NodeService> {
   let logLevel = LogLevel.INFO
   let logDetail: MessageInitShape<typeof LogDetailSchema> = {}
 
   return {
-    getNodeInfo: () => ({
+    getNodeInfo: async () => ({
+      ...nodeFaultsMessage(await faults?.()),
       nodeInfo: {
         id: BigInt(server.storeId),
         role: ClusterRole.STORE,

@@ -26,20 +26,25 @@ export const isAssignedTo = (entry: RegionEntry, storeId: number): boolean =>
 /** Whether no leader has reported to the coordinators yet. A region that comes from a split has data from the start. */
 export const isWithoutData = ({ state, epoch }: RegionEntry): boolean => state === 'REGION_NEW' && epoch.version === 1
 
-/** Whether a store with a damaged Raft log can start empty and copy its data from other stores. */
+/** Whether a store with damaged files can start empty and copy its data from other stores. */
 export const canRestore = (thrown: unknown): thrown is SandboxError =>
-  SandboxError.is(thrown, 'RAFT_LOG_DAMAGED') && thrown.details['canRestore'] === true
+  SandboxError.is(thrown) && thrown.details['canRestore'] === true
+
+/** A store that asks the others whether they have its data. */
+export type AskingStore = Pick<StoreNodeOptions, 'env' | 'storeId' | 'coordinators' | 'stores'> & {
+  readonly hasRegions: boolean
+}
 
 /**
  * Asks the other stores whether all regions of this one have a leader and a majority without it. Repeats this for up to
  * 20 seconds.
  *
- * @param damage the error of the Raft log
+ * @param damage the error of the Raft log or the raw engine
  * @returns the same error, whose details contain the answer for {@link canRestore}
  */
 export async function withDataElsewhere(
   damage: SandboxError,
-  store: StoreNodeOptions & { readonly hasRegions: boolean },
+  store: AskingStore,
   signal: AbortSignal,
 ): Promise<SandboxError> {
   const { stores, env } = store
@@ -57,8 +62,9 @@ export async function withDataElsewhere(
   })
 }
 
-async function areLedElsewhere(
-  { storeId, coordinators, hasRegions }: StoreNodeOptions & { readonly hasRegions: boolean },
+/** Asks once whether all regions of a store have a leader and a majority without it. Never rejects. */
+export async function areLedElsewhere(
+  { storeId, coordinators, hasRegions }: AskingStore,
   stores: RpcChannels,
 ): Promise<boolean> {
   const options = { timeoutMs: CALL_TIMEOUT_MS }

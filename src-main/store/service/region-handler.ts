@@ -16,7 +16,7 @@ import type { StoreReplicas } from '../meta/store-region-meta'
 import type { Replica } from '../../shared/model/replica'
 import { isPlaceholder } from '../../shared/model/key-range'
 import type { Storage, StorageContext } from '../storage'
-import type { StoreContext } from '../store-node-options'
+import type { StoreContext, StoreNodeOptions } from '../store-node-options'
 import type { VectorIndexes } from '../vector-indexes/vector-indexes'
 import type { StoreLocations } from './region-hints'
 import { withHints } from './region-hints'
@@ -30,10 +30,11 @@ import { beginRequestTrace } from './service-trace'
 import { timeInfoOf } from './time-info'
 import type { TransactionStreams } from './transaction-streams'
 import { usedKeysCounter } from './used-keys'
+import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 
 /** The parts of a store that its services use. */
-export interface StoreServiceContext {
+export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | 'onDataError'> {
   readonly clock: Clock
   readonly regions: StoreReplicas
   readonly storage: Storage
@@ -153,6 +154,7 @@ export function regionHandler<Name extends RegionMethodName>(
       }
     } catch (thrown) {
       metrics.errors++
+      if (SandboxError.is(thrown, 'ENGINE_CORRUPTION')) context.onDataError?.(thrown)
       const error = region === undefined ? thrown : withHints(thrown, region, server)
       if (serviceTrace !== undefined) await serviceTrace.respondError(region, error, clock.monotonicMs() - startedMs)
       throw error

@@ -4,6 +4,7 @@ import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engin
 import { simulatedEnv } from '../../../src-main/env/simulated'
 import { noProbe } from '../../../src-main/tracing/trace-probe'
 import type { RaftGroupOptions } from '../../../src-main/raft/node/raft-node-manager'
+import { KnownFaults } from '../../../src-main/cluster/node/known-faults'
 import type { NodeConfig } from '../../../src-main/cluster/node/node-config'
 import { DEFAULT_NODE_SETTINGS } from '../../../src-main/cluster/node/node-settings'
 import type { RoleNodeParts } from '../../../src-main/cluster/node/role-node'
@@ -31,6 +32,7 @@ async function settingsOfGroup(readMode: ReadMode) {
   const node = createRoleNode({
     ...{ env, config, raftManager, probe: noProbe, network: { addresses: {} } as RoleNodeParts['network'] },
     rawEngine: await RawMemEngine.open({ columnFamilies: COLUMN_FAMILIES.coordinator }),
+    faults: new KnownFaults(env),
     listener: { ...silentListener, onStoreRequest: () => Promise.reject(unreached) },
   })
   await expect(node.start()).rejects.toBe(unreached)

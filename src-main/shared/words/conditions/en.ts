@@ -3,6 +3,28 @@ export const en = {
   seenSince: 'Seen since {time}.',
   seenAt: 'Seen at {time}; the cluster does not report when it began.',
   reason: 'Store {store} reports: “{reason}”.',
+  nodeReason: '{node} reports: “{reason}”',
+  'node-damaged': {
+    title: '{nodes} has damaged files | {nodes} have damaged files',
+    effect: 'Requests that need the damaged data fail there. A damaged node gives up its leaderships where it can.',
+    advice:
+      'Check the disk. A store copies its data from the others by itself, as soon as each of its regions has a majority without it. For a coordinator, stop it, move its folder away and start it again, if two others are running. If the node has the only copy, export what is still readable, and restore its folder from a backup.',
+  },
+  'node-failed': {
+    title: 'A part of {nodes} has stopped | Parts of {nodes} have stopped',
+    effect: 'The node still answers, but at least one of its replicas does not work.',
+    advice: 'Remove the cause, then restart the node.',
+  },
+  'node-errors': {
+    title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',
+    effect: 'Requests or work in the background have failed there.',
+    advice: 'Check the disk and the messages of the node. This warning ends five minutes after the last error.',
+  },
+  'node-restored': {
+    title: '{nodes} has set damaged files aside | {nodes} have set damaged files aside',
+    effect: 'The other stores had all the data, and send it again.',
+    advice: 'Check the disk. Then delete the folder with the old files, which ends this warning.',
+  },
   readOnly: {
     disk: 'The whole cluster refuses writes, because store {stores} is short of disk space | The whole cluster refuses writes, because stores {stores} are short of disk space',
     memory:

@@ -4,6 +4,28 @@ export const zhCN: Messages['conditions'] = {
   seenSince: '自 {time} 起观察到此状态。',
   seenAt: '观察时间为 {time}；集群不提供开始时间。',
   reason: 'Store {store} 报告：“{reason}”。',
+  nodeReason: '{node} 报告：“{reason}”',
+  'node-damaged': {
+    title: '{nodes} 的文件已损坏',
+    effect: '需要这些数据的请求会在该节点上失败。文件损坏的节点会尽量交出 Leader 身份。',
+    advice:
+      '请检查磁盘。只要每个 Region 在没有它时仍有多数派，Store 就会自动从其他 Store 复制数据。如果是 Coordinator，且另有两个正在运行，请停止它，移走其文件夹，再启动。如果该节点保存着唯一的副本，请导出仍可读取的数据，再从备份恢复其文件夹。',
+  },
+  'node-failed': {
+    title: '{nodes} 的部分功能已停止',
+    effect: '节点仍有响应，但至少有一个副本无法工作。',
+    advice: '请排除原因，然后重启该节点。',
+  },
+  'node-errors': {
+    title: '{nodes} 在最近五分钟内出过错',
+    effect: '该节点上有请求或后台任务失败。',
+    advice: '请检查磁盘和该节点的消息。最后一次出错五分钟后，此警告会消失。',
+  },
+  'node-restored': {
+    title: '{nodes} 已移走损坏的文件',
+    effect: '其他 Store 保存着全部数据，会重新发送。',
+    advice: '请检查磁盘，然后删除存放旧文件的文件夹，此警告随即消失。',
+  },
   readOnly: {
     disk: '整个集群拒绝写入，因为 Store {stores} 磁盘空间不足',
     memory: '整个集群拒绝写入，因为 Store {stores} 内存不足',
