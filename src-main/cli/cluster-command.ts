@@ -33,6 +33,7 @@ const folderErrors: ReadonlySet<string> = new Set<ErrorCode>([
   'WORKSPACE_VERSION',
   'WORKSPACE_MISMATCH',
 ])
+const endedStates: ReadonlySet<ClusterNodeInfo['state']> = new Set(['stopped', 'killed', 'failed'])
 /** The largest cluster has 14 nodes. */
 const MOST_THREADS = 14
 
@@ -40,7 +41,7 @@ export const clusterCommand: Command = {
   details: `When the cluster is ready, the command prints one line of JSON with all addresses to standard output. SIGINT or
 SIGTERM stops the cluster cleanly; a second signal ends it at once. If a node fails, its error is printed to standard error,
 and the others continue as long as they can. If the folder of the cluster is removed or moved, the cluster ends with
-WORKSPACE_GONE.`,
+WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`,
   options: [
     { name: 'coordinators', placeholder: 'N', help: 'number of coordinators, 1 to 5 (default: 3)' },
     { name: 'stores', placeholder: 'N', help: 'number of stores, 1 to 9 (default: 3)' },
@@ -202,9 +203,25 @@ async function runCluster(
       problemLine({ code: 'CLUSTER_NOT_READY', message: `The cluster works without ${names}.`, details: {} }, json),
     )
   }
-  await untilAborted(signal)
+  await Promise.race([untilAborted(signal), failWithoutNodes(host, signal)])
   output.note('Stopping the cluster. Press Ctrl+C again to quit at once.')
   return exitStatus.ok
+}
+
+/** Never resolves. @throws SandboxError CLUSTER_NOT_READY as soon as all nodes have ended or failed, unless on request */
+function failWithoutNodes(host: ClusterHost, stopping: AbortSignal): Promise<never> {
+  return new Promise((_resolve, reject) => {
+    const check = () => {
+      const nodes = host.nodes()
+      if (stopping.aborted || nodes.some(({ state }) => !endedStates.has(state))) return
+      const failed = nodes.filter(({ state }) => state === 'failed').map(({ name }) => name)
+      const cause = failed.length === 0 ? 'All were stopped.' : `These have failed: ${failed.join(', ')}.`
+      const message = `No node of the cluster is running any more. ${cause} Start the cluster again.`
+      reject(new SandboxError('CLUSTER_NOT_READY', message, { details: { failed } }))
+    }
+    host.subscribe(check)
+    check()
+  })
 }
 
 function readyEvent(host: ClusterHost, report: ClusterStartReport) {

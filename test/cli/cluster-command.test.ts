@@ -1,7 +1,8 @@
 import { mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ClusterHost } from '../../src-main/cluster/cluster-host'
 import { CommandLine } from './support'
 
 let directory: string
@@ -36,6 +37,19 @@ describe('command cluster', () => {
     } finally {
       await rm(moved, { recursive: true, force: true })
     }
+  })
+
+  it('does not end with status 0 when no node is running any more', async () => {
+    const line = new CommandLine()
+    const start = vi.spyOn(ClusterHost.prototype, 'start')
+    onTestFinished(() => start.mockRestore())
+    line.onWrite = async () => {
+      const host = start.mock.contexts[0] as ClusterHost
+      for (const { nodeId } of host.nodes()) await host.killNode(nodeId)
+    }
+    const { status, stderr } = await line.run('cluster', ...SMALL, '--data-dir', directory)
+    expect(status).not.toBe(0)
+    expect(stderr).toMatch(/^CLUSTER_NOT_READY: No node of the cluster is running any more\./m)
   })
 
   it('refuses a folder that contains another cluster', async () => {
