@@ -38,6 +38,17 @@ export interface TestReport {
   readonly isPartial: boolean
 }
 
+/** The engine or Raft that a report is about. */
+export interface TestSubject {
+  readonly suite: string
+  /** The folder of the saved failures. With a summary, it gets a README.md. */
+  readonly folder: string
+  /** The words that name it in the commands of the report. */
+  readonly words: string
+  /** The files have these instead, because others read them. */
+  readonly sharedWords: string
+}
+
 type World = Pick<CommandWorld, 'program'>
 
 /** With these, a summary stays far below the 1 MiB that GitHub accepts from a step. */
@@ -49,15 +60,16 @@ const LONGEST_LINK = 16_000
 /**
  * Writes the files of `--junit` and `--summary`, also if the code does not load.
  *
- * @param folder of the saved failures. With a summary, it gets a README.md
  * @returns whether the test has passed
  */
 export async function writeTestReports(
   world: CommandWorld,
   options: ParsedOptions,
-  { suite, folder }: { readonly suite: string; readonly folder: string },
-  test: Promise<TestReport>,
+  subject: TestSubject,
+  running: Promise<TestReport>,
 ): Promise<boolean> {
+  const { suite, folder } = subject
+  const test = running.then((report) => sharedReport(report, subject))
   const file = options.text(summaryOption.name)
   const append = async (markdown: string) => {
     if (file !== undefined) await world.appendFile(file, Buffer.from(markdown))
@@ -77,6 +89,20 @@ export async function writeTestReports(
     await world.replaceFile(`${folder}/README.md`, Buffer.from(`${page.join('\n\n')}\n`))
   }
   return hasPassed
+}
+
+function sharedReport(report: TestReport, { words, sharedWords }: TestSubject): TestReport {
+  const shared = (text: string) => text.split(words).join(sharedWords)
+  return {
+    ...report,
+    notes: report.notes.map(shared),
+    defects: report.defects.map((each) => ({ ...each, details: shared(each.details), repeat: shared(each.repeat) })),
+    cases: report.cases.map((each) => {
+      const { outcome } = each
+      if (outcome?.details === undefined) return each
+      return { ...each, outcome: { ...outcome, details: shared(outcome.details) } }
+    }),
+  }
 }
 
 function verdictOf(suite: string, { defects, hasBaseline, isPartial }: TestReport): string {

@@ -70,7 +70,17 @@ function withoutStatements(value: Uint8Array): Uint8Array {
     const end = match.index + whole.length - 1
     hidden.fill(STAR, end - text.length, end)
   }
-  return hidden
+  // JSON that is cut off, or has another form than expected.
+  return mentionsPassword(Buffer.from(hidden).toString('latin1')) ? new Uint8Array(value.length).fill(STAR) : hidden
+}
+
+/** Also looks behind escapes and Base64, without relying on the form of the text. */
+function mentionsPassword(text: string): boolean {
+  const plain = text
+    .replace(/\\u([\da-f]{4})/gi, (_escape, code: string) => String.fromCharCode(parseInt(code, 16)))
+    .replace(/\\[nrt]?/g, ' ')
+  const decoded = (plain.match(/[\w+/]{16,}/g) ?? []).map((part) => Buffer.from(part, 'base64').toString('latin1'))
+  return [plain, ...decoded].some((each) => WITH_PASSWORD.test(each))
 }
 
 /** Without escapes. Arguments of jobs are JSON in Base64. */

@@ -175,7 +175,8 @@ function logPhase(before: SessionView, view: SessionView, log: ProgramLog): void
     phase,
     directory: workspace?.directory,
     topology,
-    engine,
+    // The arguments of a command can be passwords.
+    engine: engine?.split(' ')[0],
     readyMs,
     error,
   })

@@ -33,3 +33,11 @@ export function nameOfCommand([executable = '', ...args]: readonly string[]): st
   }
   return own
 }
+
+/** Whether a command is only a program, or an interpreter and its file. Any other word could be a password. */
+export function isPlainCommand(command: readonly string[]): boolean {
+  if (command.some((word) => word.includes('='))) return false
+  const [, file = ''] = command
+  const runsFile = command.length === 2 && /\.\w+$/.test(file) && nameOfCommand(command) === withoutFolders(file)
+  return command.length === 1 || runsFile
+}

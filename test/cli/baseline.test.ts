@@ -127,6 +127,16 @@ describe('engine test --baseline', () => {
 })
 
 describe('engine test --summary', () => {
+  it('writes no settings and no arguments of the engine into files', async () => {
+    const { commands, finds, read } = engineProject()
+    finds(() => [keepsDeleted])
+    const engine = ['--exec', './mine --token SECRET', '--set', 'password=SECRET']
+    const { stdout } = await commands.run('engine', 'test', ...engine, '--summary', 'a.md', '--junit', 'a.xml')
+    expect(stdout).toContain('--set password=SECRET')
+    expect(read('a.md')).toContain('--engine exec:COMMAND --set NAME=VALUE')
+    expect([...commands.files.keys()].map(read).join()).not.toContain('SECRET')
+  })
+
   it('shows texts of the engine literally, and stays short', async () => {
     const { test, finds, read } = engineProject()
     const details = ['```', '<script>', ...Array.from({ length: 1_000 }, () => 'x'.repeat(200))]

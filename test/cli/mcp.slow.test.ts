@@ -181,6 +181,19 @@ describe('mcp', () => {
     expect(await ask('test_engine')).toMatch(/<\/data>[^]*dingodb-sandbox:\/\/workbench\?operations=/)
   })
 
+  it('shows no settings of an engine and no arguments of a command', async () => {
+    const line = new CommandLine()
+    const code = changedCode(classicMistakes['never saves its vote'])
+    line.runRaftJob = (_source, job) => withNodes(code, (nodes) => doRaftJob(nodes, job, { monotonicMs: () => 0 }))
+    const findings = [{ title: 'Wrong', operations: "# dingo-sandbox operations 1\nget default 'a'\n" }]
+    line.runEngine = () => Promise.resolve({ findings, checks: 9, notes: [], skipped: undefined, tookMs: 1 })
+    const engine = ['--engine', 'exec:./engine --token SECRET', '--set', 'password=SECRET', '--set', 'SECRET==']
+    const { client, ask } = await connectAssistant(line, ...engine, '--raft', 'exec:env TOKEN=SECRET ./raft')
+    const seen = [JSON.stringify(await client.listTools()), await ask('test_engine'), await ask('test_raft')].join()
+    expect(seen).toMatch(/engine test exec:COMMAND --set NAME=VALUE[^]*raft test --exec COMMAND/)
+    expect(seen).not.toContain('SECRET')
+  })
+
   it('reports progress, and stops the engine when the call is cancelled', async () => {
     const line = new CommandLine()
     const cancel = new AbortController()

@@ -64,6 +64,22 @@ it('shows accounts of the SQL layer without their password hashes', async () => 
   expect(page.pairs).toHaveLength(1)
 })
 
+it.each([
+  `{"query":"CREATE USER ada\\nIDENTIFIED BY 's3cret`,
+  `{"queries":["CREATE USER ada IDENTIFIED BY 's3cret'"]}`,
+  `{"user":"ada","password":"s3cret"}`,
+  `{"rawArgs":"${Buffer.from('[{"password":"s3cret"}]').toString('base64')}`,
+  `SET PASSWORD FOR ada = 's3cret'`,
+])('hides the whole of a DDL job with a password that has an unexpected form: %s', async (job) => {
+  const { cluster, run, keyspace } = await setUp()
+  const hex = '7400000000000000036d'
+  const batch = new RawWriteBatch()
+  putCommitted(batch, Buffer.from(hex, 'hex'), Buffer.from(job), 57_649_294_154_661_888n)
+  await cluster.data.write(batch)
+  const { value = [] } = await run(keyspace.value({ kind: 'raw', hex }))
+  expect(Buffer.from(value).toString()).toBe('*'.repeat(job.length))
+})
+
 it('hides statements with passwords in DDL jobs, and shows the others', async () => {
   const { cluster, run, keyspace, reader, client } = await setUp()
   const job = (query: string, args: string) =>

@@ -1,7 +1,15 @@
 import type { Command } from '../command'
 import { exitStatus, jsonLine } from '../command'
 import { refused } from '../options'
-import { engineCommand, engineWords, namedEngine, setOption, timeLimit, timeOption } from './engine-command'
+import {
+  engineCommand,
+  engineWords,
+  namedEngine,
+  setOption,
+  timeLimit,
+  timeOption,
+  sharedEngineName,
+} from './engine-command'
 import { programCommand } from '../own-code'
 import type { SavedFinding } from './findings'
 import { resultText, saveFinding } from './findings'
@@ -52,7 +60,11 @@ export const compareEnginesCommand: Command = engineCommand({
       for (const finding of result.findings) {
         const again = finding.seed === undefined ? '' : ` --seed ${String(finding.seed)}`
         const repeat = `engine compare ${engine.words} --with ${quoted(otherText)}${again}`
-        saved.push(await saveFinding(world, kind, finding, () => programCommand(world, repeat)))
+        const shared = programCommand(
+          world,
+          `engine compare ${engine.sharedWords} --with ${sharedEngineName(otherText)}${again}`,
+        )
+        saved.push(await saveFinding(world, kind, finding, () => programCommand(world, repeat), shared))
       }
       pushAll(findings, saved)
       const whole = { ...result, findings: saved }

@@ -5,6 +5,8 @@ import type { Command } from '../command'
 import { rawEngineFrom } from '../engine-option'
 import type { Option, ParsedOptions } from '../options'
 import { ownCodeCommand } from '../own-code'
+import { isPlainCommand } from '../../shared/command-name'
+import { EXECUTABLE } from '../../cluster/user-engine'
 
 export const setOption: Option = {
   name: 'set',
@@ -33,11 +35,25 @@ export interface NamedEngine {
   readonly spec: RawEngineSpec
   /** For commands that use it again, with its settings. */
   readonly words: string
+  /** For assistants and reports: with placeholders for settings and arguments, which can be passwords. */
+  readonly sharedWords: string
 }
 
 /** @throws SandboxError INVALID_ARGUMENT */
 export function namedEngine(text: string, options: ParsedOptions): NamedEngine {
   const settings = options.texts('set')
   const words = [text, ...settings.flatMap((setting) => ['--set', setting])].map(quoted).join(' ')
-  return { spec: rawEngineFrom(text, settings), words }
+  const code = sharedEngineName(text)
+  return {
+    spec: rawEngineFrom(text, settings),
+    words,
+    sharedWords: settings.length === 0 ? code : `${code} --set NAME=VALUE`,
+  }
+}
+
+/** Quotes an engine for a command that others read. A program with arguments becomes a placeholder. @throws SandboxError INVALID_ARGUMENT */
+export function sharedEngineName(text: string): string {
+  const spec = rawEngineFrom(text, [])
+  const isPlain = typeof spec === 'string' || 'module' in spec || isPlainCommand(spec.command)
+  return isPlain ? quoted(text) : `${EXECUTABLE}COMMAND`
 }

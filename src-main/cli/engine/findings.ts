@@ -29,12 +29,14 @@ export interface SavedFinding extends Finding {
  *
  * @param run that found it
  * @param repeat returns the command that repeats it
+ * @param sharedRepeat is written into the file, if the command does not name that. It has no settings: others read the file
  */
 export async function saveFinding(
   { createFile }: Pick<CommandWorld, 'createFile'>,
   run: string,
   finding: Finding,
   repeat: (file: string) => string,
+  sharedRepeat?: string,
 ): Promise<SavedFinding> {
   const { title, expected, actual, details = [] } = findingInEnglish(finding)
   const lines = [title, ...(expected === undefined ? [] : comparison(expected, actual)), ...details]
@@ -42,7 +44,7 @@ export async function saveFinding(
   const text = findingFile(run, finding, comments)
   const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(text)).toString(16).padStart(8, '0')}.ops`
   const command = repeat(file)
-  const note = command.includes(file) ? '' : `# Repeat it: ${command}\n`
+  const note = sharedRepeat === undefined ? '' : `# Repeat it: ${sharedRepeat}\n`
   try {
     await createFile(file, Buffer.from(text + note))
   } catch (thrown) {

@@ -74,7 +74,13 @@ export const testCommand: Command = engineCommand({
       ...{ seed, timeMs },
       json: options.flag('json'),
     })
-    const report = { suite: `engine ${text}`, folder: ENGINE_FAILURES }
+    const { words, sharedWords } = engine
+    const report = {
+      suite: `engine ${words === sharedWords ? text : sharedWords}`,
+      folder: ENGINE_FAILURES,
+      words,
+      sharedWords,
+    }
     const test = (signal?: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
     if (!options.flag('watch')) return (await test()) ? exitStatus.ok : exitStatus.failed
     if (typeof engine.spec === 'string') throw refused(`--watch needs an engine of your own, not ${engine.spec}`)

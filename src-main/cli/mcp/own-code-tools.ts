@@ -28,12 +28,12 @@ const SEARCH_SHARE = 0.4
 const MOST_PRINTED = 1_000
 
 /** `engine test`, without saving files. */
-export const engineTool = ({ spec, words }: NamedEngine, { website }: AssistantSettings) =>
+export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: AssistantSettings) =>
   assistantTool({
     name: 'test_engine',
     title: 'Test the storage engine',
     description:
-      `Tests the storage engine ${words} as it is on disk now, and shows the shortest operation list that makes it fail, with the ` +
+      `Tests the storage engine ${sharedWords} as it is on disk now, and shows the shortest operation list that makes it fail, with the ` +
       'expected and actual results. It stops at the first such defect. Call it again after changing the code.',
     input: {
       only: z.array(z.enum(runNames)).min(1).optional().describe('Only these kinds of test. Default: all'),
@@ -91,7 +91,7 @@ export const engineTool = ({ spec, words }: NamedEngine, { website }: AssistantS
         ],
         next: [
           ...runLink(link && linkedAddress(link), website),
-          `To save it as a file for the Workbench: ${programCommand(world, `engine test ${words}`)}`,
+          `To save it as a file for the Workbench: ${programCommand(world, `engine test ${sharedWords}`)}`,
         ],
       }
     },
@@ -112,7 +112,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
     name: 'test_raft',
     title: 'Test the Raft',
     description:
-      `Tests the Raft ${raft.testWords} as it is on disk now, with lost messages, crashes and power cuts. Shows the shortest run ` +
+      `Tests the Raft ${raft.sharedWords} as it is on disk now, with lost messages, crashes and power cuts. Shows the shortest run ` +
       'that breaks a rule, and what to change. Call it again after changing the code.',
     input: {
       seconds: z.int().min(1).max(300).default(10).describe('How long to search. Shortening a run takes extra time'),
@@ -127,7 +127,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
       const { signal, output } = world
       if (await isCourseFile(world, raft)) {
         await testCourseFile(world, raft, signal, { advances: false })
-        const command = programCommand(world, `raft test ${raft.testWords}`)
+        const command = programCommand(world, `raft test ${raft.sharedWords}`)
         return {
           lines: [],
           next: [`This is a course file. Once a step passes, start the next one with: ${command}`],
@@ -161,7 +161,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
         }
       }
       const link = await linkToRaftRecording(raft.name, recording)
-      const again = `raft test ${raft.testWords} --seed ${String(seed + (result.found?.inRun ?? 1) - 1)}${ignoreWords(ignore)}`
+      const again = `raft test ${raft.sharedWords} --seed ${String(seed + (result.found?.inRun ?? 1) - 1)}${ignoreWords(ignore)}`
       return {
         lines: [
           `FAILED: ${raftVerdictTitle(recording)}. The shortest run found has ${counted(recording.steps, 'step')}:`,

@@ -3,7 +3,7 @@ import { codeFilesOf, wordsOfCommand } from '../../cluster/user-engine'
 import { PYTHON, raftCompilers } from '../../own-raft/process/raft-languages'
 import type { RaftSource } from '../../own-raft/process/run-raft-job'
 import type { RunRaftJob } from '../../own-raft/raft-runner'
-import { nameOfCommand, withoutFolders } from '../../shared/command-name'
+import { isPlainCommand, nameOfCommand, withoutFolders } from '../../shared/command-name'
 import type { RaftCheck } from '../../shared/raft-checks'
 import { raftChecks } from '../../shared/raft-checks'
 import { textOfFile } from '../../shared/file-kind'
@@ -50,6 +50,8 @@ export interface NamedRaft {
   /** For commands that use it again. */
   readonly testWords: string
   readonly replayWords: string
+  /** As `testWords`, for assistants and reports: without the arguments of a command, which can be passwords. */
+  readonly sharedWords: string
 }
 
 /** @param command of `--exec`, which replaces the file @throws SandboxError INVALID_ARGUMENT */
@@ -66,6 +68,7 @@ export function namedRaft(file: string, command: string | undefined): NamedRaft 
       files: files.length > 0 ? files : [resolve('*')],
       testWords: words,
       replayWords: words,
+      sharedWords: isPlainCommand(source.command) ? words : '--exec COMMAND',
     }
   }
   const [path, ending] = [resolve(file), extname(file)]
@@ -74,6 +77,7 @@ export function namedRaft(file: string, command: string | undefined): NamedRaft 
     name: withoutFolders(file),
     files: [path],
     testWords: quoted(file),
+    sharedWords: quoted(file),
     replayWords: `--raft ${quoted(file)}`,
   }
   const compiler = raftCompilers[ending]

@@ -61,7 +61,13 @@ export const testRaftCommand: Command = ownCodeCommand('Raft', {
       keepsGoing: keepsGoing(options),
       baseline: await readBaseline(world, options, 'raft', raft.testWords + ignoreWords(rules.ignoredChecks)),
     })
-    const report = { suite: `Raft ${raft.title}`, folder: RAFT_FAILURES }
+    const { testWords: words, sharedWords } = raft
+    const report = {
+      suite: `Raft ${words === sharedWords ? raft.title : raft.name}`,
+      folder: RAFT_FAILURES,
+      words,
+      sharedWords,
+    }
     const test = (signal: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
     if (!options.flag('watch')) return (await test(world.signal)) ? exitStatus.ok : exitStatus.failed
     await testAtEachChange(world, { files: raft.files, json }, test)

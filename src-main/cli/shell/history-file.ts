@@ -4,6 +4,7 @@ import { printableLine } from '../../shared/visible-text'
 import { quoted } from '../../shared/shell-words'
 import type { Command } from '../command'
 import type { ParsedOptions } from '../options'
+import { EXECUTABLE } from '../../cluster/user-engine'
 
 export const MOST_HISTORY_LINES = 1_000
 
@@ -28,18 +29,36 @@ export async function addToHistory(path: string, line: string): Promise<void> {
     .catch(() => undefined)
 }
 
-/** Their values are data, or settings of engines. */
-const secretOptions = ['set', 'exec', 'where', 'vector']
+/** Placeholders of options that take numbers, names, addresses or keys. Any other option may take a secret. */
+const harmlessPlaceholders: ReadonlySet<string> = new Set(
+  'ADDRESS CHECK DIR E ENGINE FILE HOST ID KEY KIND MS N NAME PORT REGION RUN S SECONDS SIZE STORE TIME TYPE'.split(
+    ' ',
+  ),
+)
+const isHarmless = (placeholder: string): boolean =>
+  placeholder.match(/[A-Z]+/g)?.every((part) => harmlessPlaceholders.has(part)) ?? true
+/** A row that lacks its quotes becomes several words, and the first of them looks like a key. */
+const plainKey = /^[\p{L}\p{N}_:./@ -]+$/u
 
-/** A command without what may be secret: values, and the settings of engines. Undefined if it has none. */
+/** Returns the line without its comment, which can contain anything. */
+export const withoutComment = (line: string, words: readonly string[]): string =>
+  line.includes('#') ? words.map(quoted).join(' ') : line
+
+/**
+ * Reduces a command to what is known to be harmless, or returns undefined if all of it is. Call it only for a command that
+ * has succeeded: in any other, a value may be in the place of a name.
+ */
 export function withoutSecrets(path: readonly string[], command: Command, options: ParsedOptions): string | undefined {
-  if (secretOptions.some((name) => options.flag(name))) return path.join(' ')
+  const used = command.options.filter(({ name }) => options.flag(name))
+  const texts = [...options.words, ...used.flatMap(({ name }) => options.texts(name))]
+  const isKnown = used.every(({ placeholder = '' }) => isHarmless(placeholder))
+  if (!isKnown || options.flag('help') || texts.some((text) => text.startsWith(EXECUTABLE))) return path.join(' ')
   if (path.at(-1) !== 'put') return undefined
   // Without its options, the recalled line would write to another cluster, table or key.
-  const given = command.options.flatMap(({ name, placeholder }) =>
+  const given = used.flatMap(({ name, placeholder }) =>
     options.texts(name).flatMap((value) => (placeholder === undefined ? [`--${name}`] : [`--${name}`, value])),
   )
   // A single word is a row or a value.
-  const key = options.words.length > 1 ? options.words.slice(0, 1) : []
+  const key = options.words.length === 2 ? options.words.slice(0, 1).filter((word) => plainKey.test(word)) : []
   return `${[...path, ...given, ...key].map(quoted).join(' ')} `
 }

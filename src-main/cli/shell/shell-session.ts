@@ -11,7 +11,7 @@ import { commandOverview, helpOrVersion } from '../help'
 import { clusterOptions, nearestName, ParsedOptions, refused } from '../options'
 import { parseCommand, run } from '../run'
 import { ShellCommandOutput } from './command-output'
-import { withoutSecrets } from './history-file'
+import { withoutComment, withoutSecrets } from './history-file'
 import { KeptConnection } from './kept-connection'
 import { ourLine, ourWords } from './other-tools'
 import type { ShellCluster } from './own-cluster'
@@ -184,7 +184,7 @@ export class ShellSession {
 
   async #dispatch(words: Words, world: CommandWorld, abort: () => void): Promise<number> {
     const [name = '', ...rest] = words
-    if (shellCommandNames.includes(name) && name !== 'watch') this.#harmless = (line) => line
+    if (shellCommandNames.includes(name) && name !== 'watch') this.#harmless = () => name
     if (name === 'use') return this.#use(rest, world)
     if (name === 'watch') return this.#watch(rest, world)
     if (name === 'clear') {
@@ -225,7 +225,23 @@ export class ShellSession {
     }
     const typed = await parseCommand(words)
     const { path } = typed.listed
-    this.#harmless = (line) => withoutSecrets(path, typed.command, typed.options) ?? line
+    this.#harmless = () => begin ?? path.join(' ')
+    const status = await this.#runParsed(words, typed, world, paged, begin)
+    const isAnswer = status === exitStatus.notFound && first === 'get' && typed.options.words.length === 1
+    if (begin === undefined && (status === exitStatus.ok || isAnswer))
+      this.#harmless = (line) => withoutSecrets(path, typed.command, typed.options) ?? withoutComment(line, words)
+    return status
+  }
+
+  async #runParsed(
+    words: Words,
+    typed: Awaited<ReturnType<typeof parseCommand>>,
+    world: CommandWorld,
+    paged?: PagedOutput,
+    begin?: string,
+  ): Promise<number> {
+    const [first = ''] = words
+    const { path } = typed.listed
     if (typed.options.flag('help')) return run(words, world)
     if (onlyOutside.test(path.join(' ')))
       throw refused(`${first} cannot run in the shell`, 'Run it in another terminal')
@@ -266,6 +282,7 @@ export class ShellSession {
         return shortName((await findVectorTable(...search)) ?? (await findTable(...search)))
       })
     this.#table = name === undefined ? undefined : await find(name)
+    if (name !== undefined) this.#harmless = (line) => withoutComment(line, ['use', name])
     return exitStatus.ok
   }
 

@@ -34,6 +34,7 @@ import { removeDataNow } from './remove-data'
 import { MOST_FILE_BYTES } from './file-limit'
 import { encodeSavedCluster } from './saved-file'
 import { savedHour } from './saved-hour'
+import { mayHavePasswords } from '../passwords'
 
 export interface SaveOptions {
   /** Shown when the cluster is opened. */
@@ -244,6 +245,7 @@ function withoutBoundaries(key: Uint8Array, value: Uint8Array, order: KeyOrder):
 function isSampled({ range, tableId }: Region, names: Catalogue): boolean {
   if (isEmptyRange(range)) return false
   const table = names.table(tableId)
+  if (mayHavePasswords(range.start, table)) return false
   return table === undefined ? !isTransactionalKey(range.start) : !ACCOUNTS.test(table.schema)
 }
 

@@ -7,10 +7,10 @@ import { endOfChild, endWithParent, hasProcessGroups, killProcessGroup } from '.
 import { SilenceWatchdog } from '../../env/silence'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
-import { quotedLine } from '../../shared/shell-words'
 import type { NodeAnswer, NodeFailure, NodeInput, RaftNodes } from '../node-interface'
 import { inputLine, quotedValue, readAnswerLine } from '../node-interface'
 import { raftInterrupted, raftNotStarted } from '../supervise-raft-job'
+import { nameOfCommand } from '../../shared/command-name'
 
 /** A node that does not answer for so long is stuck. Without the time in which it waited for a processor. */
 export const RAFT_SILENT_MS = 10_000
@@ -91,7 +91,7 @@ export class ProcessNodes implements RaftNodes {
       })
     }
     if (this.#failure === undefined || !this.#hasExtraLine) return
-    throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.moreAnswers', { file: quotedLine(this.#command) }))
+    throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.moreAnswers', { file: nameOfCommand(this.#command) }))
   }
 
   /** Kills the process with all that it has started. May be called again. */
