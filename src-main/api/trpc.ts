@@ -4,6 +4,7 @@ import type { Sandbox } from '../session/open-sandbox'
 import { errorForPage } from './error-shape'
 import type { EventHub } from './events/event-hub'
 import { transformer } from '../shared/transformer'
+import { expectWellFormed } from '../shared/well-formed-text'
 
 /** Resolves with an absolute path; undefined if the user cancels. */
 export type ChooseDirectory = () => Promise<string | undefined>
@@ -38,4 +39,22 @@ const trpc = initTRPC.context<ApiContext>().create({
 })
 
 export const router = trpc.router
-export const procedure = trpc.procedure
+
+/** Refuses a mutation with a text that UTF-8 cannot represent, because a name or a value would be stored changed. */
+export const procedure = trpc.procedure.use(async (call) => {
+  if (call.type === 'mutation' && call.path !== FAILURE_REPORT) expectWellFormedTexts(await call.getRawInput())
+  return call.next()
+})
+
+/** The page cuts its texts anywhere, and the log escapes half a character. */
+const FAILURE_REPORT = 'system.reportFailure'
+
+function expectWellFormedTexts(input: unknown): void {
+  // The loop also visits what is added meanwhile, and each part only once: an input can have cycles.
+  const parts = new Set([input])
+  for (const part of parts) {
+    if (typeof part === 'string') expectWellFormed(part)
+    if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part)) continue
+    for (const member of Object.values(part)) parts.add(member)
+  }
+}

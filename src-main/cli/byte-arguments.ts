@@ -10,6 +10,7 @@ import type { TableReader } from './find-table'
 import { findOwnTable } from './find-table'
 import type { Option, ParsedOptions } from './options'
 import { refused } from './options'
+import { encodeExactly } from '../shared/well-formed-text'
 
 export const hexOption: Option = { name: 'hex', help: 'read and print keys and values in hex' }
 
@@ -53,7 +54,7 @@ export function bytesOf(what: string, word: string, options: ParsedOptions, outp
     if (/^[0\\]x(?:[0-9a-f]{2})+$/i.test(word) && !options.flag('json')) {
       output.note(`${what} "${word}" is read as text. Add --hex if it is hex.`)
     }
-    return new TextEncoder().encode(word)
+    return encodeExactly(word)
   }
   const bytes = hexToBytes(word)
   if (bytes === undefined) {

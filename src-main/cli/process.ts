@@ -11,6 +11,8 @@ import { CLEAR_LINE } from '../env/real'
 import type { Clock, Disk } from '../env'
 import type { Output } from './command'
 import { exitStatus } from './command'
+import { InputDecoder } from './input-text'
+import { KeySplitter } from './key-splitter'
 
 /** Progress of shorter steps would only flicker. */
 const QUIET_MS = 1_000
@@ -120,22 +122,23 @@ export async function readWhole(
 const tooLong = (part: string, most: string): SandboxError =>
   new SandboxError('INVALID_ARGUMENT', `The ${part} has more than ${most}. Shorten it.`)
 
-/** Yields each line as soon as it is complete. */
+/** Yields each line as soon as it is complete. Invalid bytes are marked, as {@link InputDecoder} does it. */
 export async function* readLines(input: Readable, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
-  const decoder = new TextDecoder()
+  const decoder = new InputDecoder()
   let rest = ''
   for await (const chunk of chunksOf(input, signal)) {
-    const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/)
+    const lines = (rest + decoder.decode(chunk)).split(/\r?\n/)
     rest = lines.pop() ?? ''
     if (rest.length > MOST_LINE_CHARACTERS) throw tooLong('line', `${String(MOST_LINE_CHARACTERS)} characters`)
     yield* lines
   }
+  rest += decoder.end()
   if (rest !== '') yield rest
 }
 
 export type TerminalInput = Readable & Pick<ReadStream, 'isTTY' | 'setRawMode'>
 
-/** Yields each key. A terminal does not echo them meanwhile. */
+/** Yields each key, with all characters of its escape sequence. A terminal does not echo them meanwhile. */
 export async function* terminalKeys(
   input: TerminalInput,
   signal: AbortSignal,
@@ -144,7 +147,8 @@ export async function* terminalKeys(
   const isTerminal = input.isTTY
   if (isTerminal) input.setRawMode(true)
   try {
-    for await (const chunk of chunksOf(input, signal)) yield* chunk.toString()
+    const keys = new KeySplitter()
+    for await (const chunk of chunksOf(input, signal)) yield* keys.split(chunk).map(({ sequence }) => sequence)
   } finally {
     if (isTerminal) input.setRawMode(false)
   }

@@ -13,6 +13,8 @@ import { fullName } from './find-table'
 import type { ParsedOptions } from './options'
 import { refused } from './options'
 import { expectColumns, rowKeys } from './table-rows'
+import { expectWellFormed } from '../shared/well-formed-text'
+import { decodeInput } from './input-text'
 
 /** Whether keys are given as bytes, also those of rows. */
 export const isRaw = (options: ParsedOptions): boolean =>
@@ -52,8 +54,8 @@ export async function readRowArgument(options: ParsedOptions, world: CommandWorl
   const given = options.words.length + (options.text('value-file') === undefined ? 0 : 1)
   const mayBeRow = options.text('table') !== undefined && options.text('key-file') === undefined && given === 1
   if (!mayBeRow || options.flag('hex')) return undefined
-  const [row] = await readBytes(options, world, 'ROW')
-  return new TextDecoder().decode(row)
+  const [row = noBytes] = await readBytes(options, world, 'ROW')
+  return expectWellFormed(decodeInput(row))
 }
 
 /**

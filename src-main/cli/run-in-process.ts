@@ -15,6 +15,7 @@ import { isRegularFile, openWriter, readParts, withReadableError } from './file-
 import { ProcessOutput, readLines, readWhole, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
 import { run } from './run'
 import { programName } from './program-name'
+import { markReplaced } from './input-text'
 
 const LAB_WORKER = join(__dirname, 'lab-worker.cjs')
 const PROGRAM_FOLDER = join(__dirname, '..', '..')
@@ -86,7 +87,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
       return runShell(options, { ...worldWith(signal), withSignal: worldWith }, terminal)
     },
   })
-  const status = await run(args, worldWith(interrupt.signal)).finally(stopWatching)
+  const status = await run(args.map(markReplaced), worldWith(interrupt.signal)).finally(stopWatching)
   // Work that takes no signal would keep the process alive.
   if (interrupt.signal.aborted || args[0] === COMPLETE) process.exit(status)
   return status

@@ -4,6 +4,7 @@ import type { ListedCommand } from './command-list'
 import { commands } from './command-list'
 import { commandHelp, commandGroup, helpOrVersion } from './help'
 import { nearestName, helpOption, ParsedOptions, refused } from './options'
+import { isWellFormed } from '../shared/well-formed-text'
 
 /** Prints errors to standard error. @returns the exit status */
 export async function run(args: readonly string[], world: CommandWorld): Promise<number> {
@@ -38,6 +39,13 @@ async function runCommand(args: readonly string[], world: CommandWorld): Promise
 export async function parseCommand(
   args: readonly string[],
 ): Promise<{ readonly listed: ListedCommand; readonly command: Command; readonly options: ParsedOptions }> {
+  const damaged = args.findIndex((word) => !isWellFormed(word))
+  if (damaged >= 0) {
+    throw refused(
+      `Word ${String(damaged + 1)} of the command is not valid UTF-8, or has the replacement character U+FFFD`,
+      'Convert it to UTF-8. For keys and values with other bytes, use --hex, --key-file or --value-file',
+    )
+  }
   const listed = findCommand(args)
   const command = await listed.load()
   const known = [...command.options, helpOption]

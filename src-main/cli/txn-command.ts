@@ -22,6 +22,7 @@ import type { ParsedOptions } from './options'
 import { refused, writingOptions } from './options'
 import type { RequestTimer } from './time-option'
 import { requestTimer, showTimeOption } from './time-option'
+import { decodeInput } from './input-text'
 
 const forms = [
   'begin',
@@ -287,5 +288,5 @@ function resultText(result: StatementResult, show: (bytes: Uint8Array) => string
 }
 
 async function* linesOf(file: Uint8Array): AsyncGenerator<string> {
-  yield* new TextDecoder().decode(file).split('\n')
+  yield* decodeInput(file).split('\n')
 }

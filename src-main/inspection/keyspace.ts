@@ -37,6 +37,7 @@ import type { KeyLine, KeyLineChoice } from './key-line'
 import { keyLine } from './key-line'
 import type { PairPageRequest } from './pair-page'
 import { readPairs } from './pair-page'
+import { encodeExactly } from '../shared/well-formed-text'
 
 /** Text is encoded as UTF-8, even if it begins with `0x`. */
 export type TypedBytes = string | { readonly hex: string }
@@ -389,7 +390,7 @@ const LONGEST_QUOTE = 64
 
 /** @throws SandboxError INVALID_ARGUMENT */
 export function readTyped(typed: TypedBytes): Uint8Array {
-  if (typeof typed === 'string') return new TextEncoder().encode(typed)
+  if (typeof typed === 'string') return encodeExactly(typed)
   const bytes = hexToBytes(typed.hex)
   if (bytes !== undefined) return bytes
   const shown = typed.hex.length <= LONGEST_QUOTE ? typed.hex : `${typed.hex.slice(0, LONGEST_QUOTE)}…`

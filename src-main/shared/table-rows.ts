@@ -5,6 +5,7 @@ import { newTableCodec, parseSqlType, rowFormatOf } from './rows/row-columns'
 import { TimeZone } from './rows/time-zone'
 import type { TableDescription } from './table-description'
 import { columnsOf, keyColumnsOf } from './table-description'
+import { encodeExactly } from './well-formed-text'
 
 /** How a table that is created from the description stores its rows. Undefined for a key-value table. */
 export function describedRows(description: TableDescription): RowFormat | undefined {
@@ -32,7 +33,5 @@ export function describedRows(description: TableDescription): RowFormat | undefi
  */
 export function partitionBoundary(description: TableDescription, value: Cell): Uint8Array {
   const rows = describedRows(description)
-  return rows === undefined
-    ? new TextEncoder().encode(String(value))
-    : encodeKeyPrefix(rows, [value], newTableCodec(rows))
+  return rows === undefined ? encodeExactly(String(value)) : encodeKeyPrefix(rows, [value], newTableCodec(rows))
 }

@@ -12,6 +12,7 @@ import { protectStoredInput } from '../ui/unsaved-input'
 import { toApiError, useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 import { useTableJobsStore } from './table-jobs-store'
+import { isWellFormed } from '../../src-main/shared/well-formed-text'
 
 export interface DraftColumn {
   /** Stable while rows move. */
@@ -88,7 +89,9 @@ export function descriptionOf(form: TableForm): TableDescription {
   const namespace = form.isTransactional ? { namespace: 'x' as const } : {}
   if (form.kind === 'keyValue') {
     const keys = new Set(form.splitKeys.split(/[\s,]+/).filter((key) => key !== ''))
-    const boundaries = [...keys].map((key) => new TextEncoder().encode(key)).sort(compareBytes)
+    const boundaries = [...keys]
+      .map((key) => (isWellFormed(key) ? new TextEncoder().encode(key) : new Uint8Array()))
+      .sort(compareBytes)
     return { name: form.name, partitions: { boundaries }, ...namespace }
   }
   const { name, schema, columns, partitioning, count, boundaries, replicas, engine } = form

@@ -1,6 +1,7 @@
 import { bytesToHex, hexToBytes } from '../../src-main/shared/hex'
 import { decodeText, visibleText } from '../../src-main/shared/visible-text'
 import type { TypedBytes } from '../../src-main/inspection/keyspace'
+import { isWellFormed } from '../../src-main/shared/well-formed-text'
 
 export type BytesForm = 'text' | 'hex'
 
@@ -13,10 +14,15 @@ export interface BytesInput {
 
 export const NO_INPUT: BytesInput = { form: 'text', text: '' }
 
-/** Undefined if hex is invalid. */
+/** Undefined if hex is invalid, or if the text has half of a surrogate pair. */
 export function bytesOfInput({ form, text, filled }: BytesInput): Uint8Array | undefined {
-  return filled ?? (form === 'hex' ? hexToBytes(text.trim()) : new TextEncoder().encode(text))
+  if (filled !== undefined) return filled
+  if (form === 'hex') return hexToBytes(text.trim())
+  return isWellFormed(text) ? new TextEncoder().encode(text) : undefined
 }
+
+/** Says why {@link bytesOfInput} has returned no bytes for an input of this form. */
+export const problemOfForm = (form: BytesForm): 'notHex' | 'notText' => (form === 'hex' ? 'notHex' : 'notText')
 
 /** Converts an input to the form that the API takes. */
 export function typedOfInput({ form, text, filled }: BytesInput): TypedBytes {

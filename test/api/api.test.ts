@@ -296,3 +296,10 @@ describe('the event stream', () => {
     expect(letGo).toHaveBeenCalledWith('abort', expect.anything())
   })
 })
+
+it('refuses to store a text with half of a surrogate pair', async () => {
+  expect((await call('tables.create', { name: 't', columns: [{ name: 'a\ud800', sqlType: 'INT' }] })).text).toContain(
+    'not valid UTF-8',
+  )
+  expect((await call('system.reportFailure', { message: 'a\ud800', stack: '' })).status).toBe(200)
+})

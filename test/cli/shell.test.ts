@@ -88,6 +88,15 @@ describe('a shell that reads a pipe', () => {
     expect(await piped(setUp(), 'put wb 1\nput wb\nget wb')).toMatchObject({ status: 2, stdout: '' })
   })
 
+  it('refuses a line that is not UTF-8, and accepts a real replacement character', async () => {
+    const line = setUp()
+    line.standardInput = Buffer.from('put wb \xef\xbf\xbd\n# caf\xe9\nget wb\nput wcaf\xe9 one\nget wb\n', 'latin1')
+    const { status, stdout, stderr } = await line.run('shell')
+    expect({ status, stdout }).toEqual({ status: 2, stdout: '\uFFFD\n' })
+    expect(stderr).toContain('is not valid UTF-8')
+    expect((await line.run('scan', 'wa', 'wz', '--keys')).stdout).not.toContain('caf')
+  })
+
   it.each([['--saved'], ['--connection']])('does not write to the default cluster if it has %s', async (option) => {
     const line = setUp()
     expect((await piped(line, 'put wb 1', option, 'x')).stderr).toContain('the shell is read-only')
@@ -148,6 +157,22 @@ describe('a shell in a terminal', () => {
   it('saves where a value was written, and not what a search compares with', async () => {
     const { history } = await typed(setUp(), 'put 7762 00 --hex --coordinators a:1', 'search t --where pin=1234')
     expect(history).toEqual(['put --hex --coordinators a:1 7762 ', 'search'])
+  })
+
+  it.each([
+    ['put {id:1,pw:SECRET, name:Ada}', 'put'],
+    ['put wb{id:1,pw:SECRET, name:Ada}', 'put '],
+    ['put wb --ttl SECRET x', 'put'],
+    ['get wb SECRET', 'get'],
+    ['get wb # SECRET', 'get wb'],
+    ['watch get wb SECRET', 'get'],
+    ['use t SECRET', 'use'],
+    ['begin SECRET', 'begin'],
+    ['help SECRET', 'help'],
+    ['engine test "exec:./engine --password SECRET" --help', 'engine test'],
+    ['scan wa wz --limit 5', 'scan wa wz --limit 5'],
+  ])('saves only the harmless part of %j', async (text, saved) => {
+    expect((await typed(setUp(), text)).history).toEqual([saved])
   })
 
   it.each(['begin', 'MULTI', 'use nothing'])('does not run the lines pasted after %j, which fails', async (first) => {

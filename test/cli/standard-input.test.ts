@@ -1,6 +1,7 @@
-import { PassThrough } from 'node:stream'
+import { PassThrough, Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
-import { readWhole } from '../../src-main/cli/process'
+import { readLines, readWhole } from '../../src-main/cli/process'
+import { isWellFormed } from '../../src-main/shared/well-formed-text'
 
 describe('readWhole', () => {
   it('reads standard input to its end', async () => {
@@ -36,4 +37,13 @@ describe('readWhole', () => {
       expect(input.destroyed).toBe(true)
     },
   )
+})
+
+it('tells lines that are not UTF-8 from all others, however their bytes arrive', async () => {
+  const bytes = Buffer.concat([Buffer.from('\ufeff键😀\ufffd\r\n'), Buffer.from('caf\xe9\n\xe9\x94', 'latin1')])
+  for (const parts of [[bytes], [...bytes].map((byte) => Buffer.of(byte))]) {
+    const lines: string[] = []
+    for await (const line of readLines(Readable.from(parts), new AbortController().signal)) lines.push(line)
+    expect(lines.map((line) => isWellFormed(line) && line)).toEqual(['键😀\ufffd', false, false])
+  }
 })

@@ -8,6 +8,8 @@ import type { TestedEngineView } from '../../src-main/workbench/run-events'
 import type { CommandWorld, ConnectionOptions } from '../../src-main/cli/command'
 import type { KnownConnection } from '../../src-main/session/connections/saved-connections'
 import { commands } from '../../src-main/cli/command-list'
+import type { TerminalInput } from '../../src-main/cli/process'
+import { readLines, terminalKeys } from '../../src-main/cli/process'
 import { run } from '../../src-main/cli/run'
 import { runShell } from '../../src-main/cli/shell/run-shell'
 import type { ShellTerminal } from '../../src-main/cli/shell/shell-world'
@@ -139,7 +141,7 @@ export class CommandLine {
         this.started.push(args)
         return Promise.resolve(0)
       },
-      readLines: () => this.inputLines ?? Readable.from(new TextDecoder().decode(this.standardInput).split('\n')),
+      readLines: () => this.inputLines ?? readLines(Readable.from([this.standardInput]), new AbortController().signal),
       readStandardInput: () => Promise.resolve(this.standardInput),
       connect: (options) => {
         this.connections.push(options)
@@ -181,7 +183,7 @@ export class CommandLine {
         return { post: this.serveLab(received), end }
       },
       processors: 1,
-      readKeys: () => Readable.from([...this.keys]),
+      readKeys: () => terminalKeys(Readable.from([this.keys]) as TerminalInput, new AbortController().signal),
       signal: this.interrupt.signal,
       runShell: (options) =>
         runShell(options, { ...world, withSignal: (signal) => ({ ...world, signal }) }, this.terminal),

@@ -180,3 +180,22 @@ it('shows where the time went if a request times out', async () => {
   expect(stderr).toMatch(/^\[.{62}\] [\d,.]+ ms$/m)
   expect(stderr).toMatch(/^(?:Retries|Finding the region) took /m)
 })
+
+it('does not commit a transaction with a key that is not text', async () => {
+  line.files.set('script', Buffer.from(`begin\nput a 1\nput caf\xe9 1\ncommit\nbegin\nscan\nrollback`, 'latin1'))
+  const { status, stdout, stderr } = await cluster.run(line.run('txn', 'script', '--table', 'accounts'))
+  expect({ status, stdout }).toEqual({ status: 1, stdout: '(no rows)\nrolled back\n' })
+  expect(stderr).toMatch(/line 3: .*not valid UTF-8/)
+})
+
+it.each([
+  ['columns', ['--column', 'id:int', '--column', 'name:varchar', '--key', 'id'], '{"id":1,"name":"caf\xe9"}'],
+  ['columns', ['--column', 'id:int', '--column', 'name:varchar', '--key', 'id'], '{"id":1,"name":"caf\\ud800"}'],
+  ['vectors', ['--vector', '2'], '{"id":1,"vector":[1,2],"name":"caf\\ud800"}'],
+])('does not put a row into a table with %s if it is not text', async (_kind, options, row) => {
+  expect(await cluster.run(line.run('table', 'create', 'people', ...options))).toMatchObject({ status: 0 })
+  line.standardInput = Buffer.from(row, 'latin1')
+  const { status, stderr } = await cluster.run(line.run('put', '-', '--table', 'people'))
+  expect(stderr).toContain('not valid UTF-8')
+  expect(status).toBe(2)
+})

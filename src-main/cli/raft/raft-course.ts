@@ -19,12 +19,14 @@ import type { CommandWorld } from '../command'
 import type { NamedRaft } from './named-raft'
 import { readRaftCode, withNamedRaft } from './named-raft'
 import { raftRecordingText, raftVerdictTitle } from './recording-text'
+import { isWellFormed } from '../../shared/well-formed-text'
+import { decodeInput } from '../input-text'
+import { refused } from '../options'
 
 // The course "Build your own Raft" for a file in the learner's editor. Its first line names the step.
 
-const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
 const encode = (code: string) => new TextEncoder().encode(code)
-const readTemplate = async (world: CommandWorld) => decode(await world.readExampleRaft(COURSE_FILE))
+const readTemplate = async (world: CommandWorld) => decodeInput(await world.readExampleRaft(COURSE_FILE))
 
 /** The file with which the course begins. */
 export async function firstCourseFile(world: CommandWorld): Promise<Uint8Array> {
@@ -34,7 +36,7 @@ export async function firstCourseFile(world: CommandWorld): Promise<Uint8Array> 
 
 /** Empty if it cannot be read: its test then says why. */
 async function readModule(world: CommandWorld, { source }: NamedRaft): Promise<string> {
-  return 'module' in source ? await world.readFile(source.module).then(decode, () => '') : ''
+  return 'module' in source ? await world.readFile(source.module).then(decodeInput, () => '') : ''
 }
 
 export const isCourseFile = async (world: CommandWorld, raft: NamedRaft): Promise<boolean> =>
@@ -86,6 +88,8 @@ export async function testCourseFile(
   await output.write(`passed  Step ${String(step)} is done. ${survived}\n${wrapped(task.learned)}\n`)
   // The learner may have saved again meanwhile.
   if (!advances || signal.aborted || (await readModule(world, raft)) !== code) return true
+  if (!isWellFormed(code))
+    throw refused(`${raft.title} is not valid UTF-8, so the next step cannot be added`, 'Save it as UTF-8')
   const next = `${raft.title} is now at step ${String(step + 1)}: ${taskOf(step + 1)?.title ?? 'the last test, a longer search'}.`
   await output.write(`${next} Your code is unchanged; let your editor load the file again.\n`)
   await world.replaceFile(module, encode(withCourseMarker(withCourseStarter(template, code, step + 1), step + 1)))

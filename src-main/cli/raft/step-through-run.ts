@@ -3,8 +3,18 @@ import type { CommandWorld } from '../command'
 import type { CodeAtPlace } from './named-raft'
 import { raftMomentText, raftVerdictLines } from './recording-text'
 
-/** An arrow key sends several characters, which end with `[C` for right and `[D` for left. */
-const moves: Readonly<Record<string, number>> = { '\r': 1, '\n': 1, ' ': 1, '[C': 1, b: -1, '[D': -1, c: Infinity }
+/** Terminals have two sequences for each arrow key. They end with C for right and D for left. */
+const moves: Readonly<Record<string, number>> = {
+  '\r': 1,
+  '\n': 1,
+  ' ': 1,
+  '\u001b[C': 1,
+  '\u001bOC': 1,
+  b: -1,
+  '\u001b[D': -1,
+  '\u001bOD': -1,
+  c: Infinity,
+}
 const quitKeys = ['q', '\u0003', '\u0004']
 
 /** The user goes forth and back through a run, until they quit. */
@@ -24,10 +34,8 @@ export async function stepThroughRaftRun(
   }
   output.note('Enter or →: next step, b or ←: back, c: to the end, q: quit')
   await show()
-  let before = ''
   for await (const key of world.readKeys()) {
-    const move = moves[before + key] ?? moves[key] ?? 0
-    before = key
+    const move = moves[key] ?? 0
     if (quitKeys.includes(key)) return
     if (move > 0 && position === last) output.note('This is the last step. b or ←: back, q: quit')
     const next = Math.min(last, Math.max(0, position + move))

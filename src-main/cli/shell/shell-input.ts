@@ -4,6 +4,7 @@ import type { CommandWorld } from '../command'
 import { refused } from '../options'
 import { ourWords } from './other-tools'
 import type { ShellTerminal } from './shell-world'
+import { encodeExactly } from '../../shared/well-formed-text'
 
 /** Where a shell reads its lines: a terminal or a pipe. */
 export type LineSource = (prompt: string, signal: AbortSignal) => Promise<string | undefined>
@@ -56,7 +57,7 @@ export function commandInput(
     const lines: string[] = []
     for await (const line of readLines()) lines.push(line)
     if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the input was cancelled.')
-    return new TextEncoder().encode(lines.join('\n'))
+    return encodeExactly(lines.join('\n'))
   }
   return {
     readLines,

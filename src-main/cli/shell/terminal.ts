@@ -2,14 +2,16 @@ import { createInterface } from 'node:readline'
 import { PassThrough } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { WriteStream } from 'node:tty'
+import type { TerminalKey } from '../key-splitter'
+import { KeySplitter } from '../key-splitter'
 import { addToHistory, MOST_HISTORY_LINES, readHistory } from './history-file'
 import { pagerCommand, programPager, simplePager } from './pagers'
 import type { LineCompleter, Pager, ShellTerminal } from './shell-world'
 
 const CTRL_C = '\u0003'
+const ESCAPE = '\u001b'
 const STANDARD_OUTPUT = 1
-/** Keys after Enter, Ctrl+C or Ctrl+D are for the next prompt. The editor would add them to the line that has ended. */
-const untilEndOfLine = /^[^]*?(?:\r\n?|\n|\cC|\cD|$)/
+const controlCharacter = /\p{Cc}/u
 
 /** Takes over the terminal of this process. Undefined unless both standard input and output are a terminal. */
 export async function openProcessTerminal(
@@ -28,8 +30,10 @@ class ProcessTerminal implements ShellTerminal {
   /** `process.stdout` would escape the sequences that move the cursor. */
   readonly #screen = new WriteStream(STANDARD_OUTPUT)
   #history: string[]
-  /** Input that has not been read yet. */
-  #typed = ''
+  /** Input that has not been read yet: keys, and the runs of text between them. */
+  #typed: Array<TerminalKey | string> = []
+  /** Input that came together with the last line. It is for the next prompt: a pager would take its letters for keys. */
+  #pasted: Array<TerminalKey | string> = []
   #hasEnded = false
   #wake = (): void => undefined
 
@@ -47,23 +51,21 @@ class ProcessTerminal implements ShellTerminal {
     }
     process.stdout.on('resize', resize)
     resize()
-    process.stdin.setEncoding('utf8').on('end', end).on('error', end)
-    process.stdin.on('data', (text: string) => {
-      if (this.onInterrupt !== undefined && text.includes(CTRL_C)) {
-        this.discardInput()
-        this.draw('^C\n')
-        this.onInterrupt()
-      } else this.#typed += text
+    const splitter = new KeySplitter()
+    process.stdin.on('end', end).on('error', end)
+    process.stdin.on('data', (bytes: Buffer) => {
+      const keys = splitter.split(bytes)
+      for (const key of keys) this.#receive(key, key === keys.at(-1))
       this.#wake()
     })
     this.#listen(true)
   }
 
   async readLine(prompt: string, signal: AbortSignal, completer?: LineCompleter): Promise<string | undefined> {
-    const input = new PassThrough()
+    this.#typed = this.#pasted.splice(0).concat(this.#typed)
     let completing: Promise<void> | undefined
     const editor = createInterface({
-      input,
+      input: new PassThrough(),
       output: this.#screen,
       terminal: true,
       prompt,
@@ -107,30 +109,33 @@ class ProcessTerminal implements ShellTerminal {
     if (signal.aborted) end()
     else editor.prompt()
     while (await this.#hasInput(ended.signal)) {
-      const [part = ''] = untilEndOfLine.exec(this.#typed) ?? []
-      this.#typed = this.#typed.slice(part.length)
-      input.write(part)
+      // Not through `input`: Node 20 appends characters that arrive together to the line, wherever the cursor is.
+      const next = this.#typed.shift() ?? ''
+      if (typeof next === 'string') editor.write(next)
+      else editor.write(next.sequence.startsWith(ESCAPE) ? '' : next.sequence, next)
       // Only the editor knows whether the line has ended: it ignores Alt+Enter, for example.
       await setImmediate()
       await completing
     }
     end()
     editor.close()
+    this.#pasted = this.#typed.splice(0)
     if (line === undefined && !signal.aborted) this.draw('\n')
     return line === CTRL_C ? this.readLine(prompt, signal, completer) : line
   }
 
   async readKey(signal: AbortSignal): Promise<string | undefined> {
     if (!(await this.#hasInput(signal))) return undefined
-    const [key = ''] = this.#typed
-    this.#typed = this.#typed.slice(key.length)
+    const next = this.#typed.shift() ?? ''
+    if (typeof next !== 'string') return next.sequence
+    const [key = ''] = next
+    if (next !== key) this.#typed.unshift(next.slice(key.length))
     return key
   }
 
   discardInput(): boolean {
-    const hadText = this.#typed.trim() !== ''
-    this.#typed = ''
-    return hadText
+    const discarded = [...this.#pasted.splice(0), ...this.#typed.splice(0)]
+    return discarded.some((part) => typeof part === 'string' && part.trim() !== '')
   }
 
   remember(line: string): Promise<void> {
@@ -168,6 +173,22 @@ class ProcessTerminal implements ShellTerminal {
     this.#listen(false)
   }
 
+  /** @param isLast whether no other key came together with it. Otherwise a tab is pasted text, and completes nothing */
+  #receive(key: TerminalKey, isLast: boolean): void {
+    const { sequence } = key
+    if (this.onInterrupt !== undefined && sequence.includes(CTRL_C)) {
+      this.discardInput()
+      this.draw('^C\n')
+      this.onInterrupt()
+      return
+    }
+    const isText = sequence === '\t' ? !isLast : !controlCharacter.test(sequence)
+    const before = this.#typed.at(-1)
+    if (!isText) this.#typed.push(key)
+    else if (typeof before === 'string') this.#typed[this.#typed.length - 1] = before + sequence
+    else this.#typed.push(sequence)
+  }
+
   #listen(listens: boolean): void {
     if (this.#hasEnded) return
     process.stdin.setRawMode(listens)
@@ -177,13 +198,13 @@ class ProcessTerminal implements ShellTerminal {
 
   /** Waits for input. False at the end of input, or if the signal aborts. */
   async #hasInput(signal: AbortSignal): Promise<boolean> {
-    while (this.#typed === '' && !this.#hasEnded && !signal.aborted) {
+    while (this.#typed.length === 0 && !this.#hasEnded && !signal.aborted) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve
         signal.addEventListener('abort', this.#wake)
       })
       signal.removeEventListener('abort', this.#wake)
     }
-    return this.#typed !== '' && !signal.aborted
+    return this.#typed.length > 0 && !signal.aborted
   }
 }

@@ -9,6 +9,7 @@ import { text } from '../../shared/words/text'
 import type { ScalarField, VectorWithId, VectorWithIdSchema } from '../generated/dingodb/common_pb'
 import { ScalarFieldType, ValueType } from '../generated/dingodb/common_pb'
 import { enumName, enumValue } from './enums'
+import { expectWellFormed } from '../../shared/well-formed-text'
 
 function itemOfField({ data }: ScalarField): ScalarItem | [] {
   if (data.case === 'intData') return BigInt(data.value)
@@ -65,7 +66,10 @@ export function scalarDataMessage(
 ) {
   const cells = Object.entries(scalars).map(([key, cell]) => {
     const own = Object.hasOwn(scalarTypes, key) ? scalarTypes[key] : undefined
-    return [key, cellMessage(key, cell, scalarSchema.find((column) => column.key === key)?.type ?? own)] as const
+    return [
+      expectWellFormed(key),
+      cellMessage(key, cell, scalarSchema.find((column) => column.key === key)?.type ?? own),
+    ] as const
   })
   return { scalarData: Object.fromEntries(cells) }
 }
@@ -104,6 +108,7 @@ function dataOf(type: ScalarFieldType, value: ScalarItem): ScalarField['data'] |
   if (typeof value === 'boolean') return type === ScalarFieldType.BOOL ? { case: 'boolData', value } : undefined
   if (value instanceof Uint8Array) return type === ScalarFieldType.BYTES ? { case: 'bytesData', value } : undefined
   if (typeof value === 'string') {
+    expectWellFormed(value)
     if (type === ScalarFieldType.DATETIME) return { case: 'datetimeData', value }
     return type === ScalarFieldType.STRING ? { case: 'stringData', value } : undefined
   }

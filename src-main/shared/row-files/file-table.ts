@@ -7,6 +7,7 @@ import { TimeZone } from '../rows/time-zone'
 import { SandboxError } from '../sandbox-error'
 import { decodeText } from '../visible-text'
 import { text } from '../words/text'
+import { encodeExactly } from '../well-formed-text'
 
 export const rowFileFormats = ['csv', 'json', 'sql'] as const
 
@@ -53,7 +54,7 @@ export function pairOfCells([key = null, value = null]: readonly Cell[]): KeyVal
 function bytesOfCell(cell: Cell, column: string): Uint8Array {
   if (cell instanceof Uint8Array) return cell
   if (typeof cell === 'string' && (cell !== '' || column === 'value')) {
-    return (/^0x(?:[0-9a-f]{2})*$/i.test(cell) && hexToBytes(cell)) || new TextEncoder().encode(cell)
+    return (/^0x(?:[0-9a-f]{2})*$/i.test(cell) && hexToBytes(cell)) || encodeExactly(cell)
   }
   throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongValue', { column }), {
     advice: text(cell === null || cell === '' ? 'data.form.needs.value' : 'data.form.needs.text'),

@@ -13,6 +13,7 @@ import type { CodecVersion, RowColumn, RowFormat, ValueKind } from './row-column
 import { hasLengthInKey, widthOf } from './row-columns'
 import type { StoredValue } from './stored-value'
 import { storedValue } from './stored-value'
+import { isWellFormed } from '../well-formed-text'
 
 export interface RowVersions {
   readonly codecVersion: CodecVersion
@@ -155,6 +156,8 @@ export function storedCell(
   const needs = text(`data.form.needs.${type.isList ? 'list' : type.kind}`)
   if (isUnreadable(cell)) throw refused(index, column, needs)
   const one = (value: ScalarValue): StoredValue => {
+    if (typeof value === 'string' && !isWellFormed(value))
+      throw refused(index, column, text('tableErrors.notWellFormed'))
     const stored = storedValue(value, type.kind, format)
     if (stored !== undefined) return format.hasStoredValues ? stored : uniform(stored, index, column, type.kind)
     const problem = type.kind === 'timestamp' ? localTimeProblem(String(value).trim(), format.timeZone) : undefined

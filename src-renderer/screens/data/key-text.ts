@@ -2,12 +2,12 @@ import { bytesToHex } from '../../../src-main/shared/hex'
 import { LONGEST_KEY } from '../../../src-main/shared/model/key-range'
 import type { KeyInput } from '../../../src-main/inspection/keyspace'
 import type { BytesInput } from '../../ui/typed-bytes'
-import { bytesOfInput, typedOfInput } from '../../ui/typed-bytes'
+import { bytesOfInput, problemOfForm, typedOfInput } from '../../ui/typed-bytes'
 
 /** Namespace and partition id. */
 const TABLE_PREFIX = 9
 
-export type KeyProblem = 'empty' | 'notHex' | 'tooLong'
+export type KeyProblem = 'empty' | 'notHex' | 'notText' | 'tooLong'
 
 export type ParsedKey =
   | { readonly input: KeyInput; readonly problem?: undefined }
@@ -16,7 +16,7 @@ export type ParsedKey =
 /** @param tableId undefined for a whole key of the store */
 export function parseKey(typed: BytesInput, tableId: number | undefined): ParsedKey {
   const bytes = bytesOfInput(typed)
-  if (bytes === undefined) return { problem: 'notHex' }
+  if (bytes === undefined) return { problem: problemOfForm(typed.form) }
   if (bytes.length === 0) return { problem: 'empty' }
   const prefix = tableId === undefined ? 0 : TABLE_PREFIX
   if (bytes.length + prefix > LONGEST_KEY) return { problem: 'tooLong' }

@@ -1,5 +1,5 @@
-import { bytesToHex, hexToBytes } from '../../../src-main/shared/hex'
-import { typeableText } from '../../ui/typed-bytes'
+import { bytesToHex } from '../../../src-main/shared/hex'
+import { bytesOfInput, problemOfForm, typeableText } from '../../ui/typed-bytes'
 
 export type ValueFormat = 'text' | 'hex' | 'file'
 
@@ -14,7 +14,7 @@ export interface ValueForm {
 
 export const NO_VALUE: ValueForm = { format: 'text', text: '' }
 
-export type ValueProblem = 'notHex' | 'noFile' | 'tooLong'
+export type ValueProblem = 'notHex' | 'notText' | 'noFile' | 'tooLong'
 
 /** The largest value that one request may write. */
 export const LARGEST_VALUE_BYTES = 8 * 1024 * 1024
@@ -47,8 +47,6 @@ export function parseValue(form: ValueForm): ParsedValue {
 
 function bytesOf({ format, text, file, filled }: ValueForm): ParsedValue {
   if (format === 'file') return file === undefined ? { problem: 'noFile' } : { bytes: file.bytes }
-  if (filled !== undefined) return { bytes: filled }
-  if (format === 'text') return { bytes: new TextEncoder().encode(text) }
-  const bytes = hexToBytes(text.trim())
-  return bytes === undefined ? { problem: 'notHex' } : { bytes }
+  const bytes = bytesOfInput({ form: format, text, filled })
+  return bytes === undefined ? { problem: problemOfForm(format) } : { bytes }
 }

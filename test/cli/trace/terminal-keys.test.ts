@@ -1,4 +1,4 @@
-import { PassThrough } from 'node:stream'
+import { PassThrough, Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import type { TerminalInput } from '../../../src-main/cli/process'
 import { terminalKeys } from '../../../src-main/cli/process'
@@ -32,6 +32,16 @@ describe('terminalKeys', () => {
     const keys: string[] = []
     for await (const key of terminalKeys(input, new AbortController().signal)) keys.push(key)
     expect([keys, modes]).toEqual([['o', 'c'], []])
+  })
+
+  it('yields a key of several bytes as one, however they arrive', async () => {
+    const bytes = Buffer.from('\u001b[1;5Co\r\n键\u001bc\u001bOD')
+    for (const parts of [[bytes], [...bytes].map((byte) => Buffer.of(byte))]) {
+      const keys: string[] = []
+      const input = Readable.from(parts) as TerminalInput
+      for await (const key of terminalKeys(input, new AbortController().signal)) keys.push(key)
+      expect(keys).toEqual(['\u001b[1;5C', 'o', '\r', '键', '\u001bc', '\u001bOD'])
+    }
   })
 
   it('ends when the command is interrupted, even while it waits for a key', async () => {

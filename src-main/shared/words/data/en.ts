@@ -268,11 +268,13 @@ export const en = {
     watch: 'Watch this write',
     keyProblem: {
       empty: 'Enter a key.',
+      notText: 'The text contains half of a character. Delete it, or use hex.',
       notHex: 'Hex needs two digits per byte, 0 to 9 and a to f.',
       tooLong: 'A key can have at most {most} bytes.',
     },
     valueProblem: {
       empty: 'Enter a value.',
+      notText: 'The text contains half of a character. Delete it, or use hex.',
       notHex: 'Hex needs two digits per byte, 0 to 9 and a to f.',
       noFile: 'Choose a file.',
       tooLong: 'A value can have at most 8 MiB.',

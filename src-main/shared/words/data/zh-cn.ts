@@ -260,11 +260,13 @@ export const zhCN: Texts<typeof en> = {
     watch: '观察这次写入',
     keyProblem: {
       empty: '请输入 key。',
+      notText: '文本中含有不完整的字符。请删除它，或改用十六进制。',
       notHex: '十六进制每个字节两位，只能用 0 到 9 和 a 到 f。',
       tooLong: 'key 最长 {most} 字节。',
     },
     valueProblem: {
       empty: '请输入值。',
+      notText: '文本中含有不完整的字符。请删除它，或改用十六进制。',
       notHex: '十六进制每个字节两位，只能用 0 到 9 和 a 到 f。',
       noFile: '请选择文件。',
       tooLong: '值最大 8 MiB。',

@@ -42,6 +42,8 @@ export const en = {
   lockedSince: 'Another transaction has locked {key} since.',
   valueRemoved: 'The old value of {key} cannot be restored, because the store has already removed it.',
   noColumns: 'The table {table} has no columns. Use keys and values.',
+  notWellFormed:
+    'The text is not valid UTF-8, and would be stored changed. Convert it to UTF-8, or enter its bytes in hex.',
   notHex: '"{words}" is not hex.',
   noJob: 'There is no job {job}. Jobs are kept for ten minutes after their end.',
   deletedMeanwhile: 'The table {schema}.{table} was deleted while its regions were being created.',

@@ -41,6 +41,7 @@ export const zhCN: Texts<typeof en> = {
   lockedSince: '另一个事务后来锁定了 {key}。',
   valueRemoved: '不能恢复 {key} 的旧值，因为 Store 已将其清除。',
   noColumns: '表 {table} 没有列。请使用 key 和值。',
+  notWellFormed: '这段文本不是有效的 UTF-8，保存时会被改变。请将其转换为 UTF-8，或以十六进制输入其字节。',
   notHex: '“{words}”不是十六进制。',
   noJob: '没有任务 {job}。任务结束后只保留十分钟。',
   deletedMeanwhile: '创建 Region 期间，表 {schema}.{table} 被删除了。',

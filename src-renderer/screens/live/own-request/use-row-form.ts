@@ -10,7 +10,7 @@ import { rawKey } from '../../../services/row-store'
 import { useStepRequests } from '../../../services/step-request'
 import { formatCount } from '../../../ui/format'
 import type { BytesInput } from '../../../ui/typed-bytes'
-import { bytesOfInput, NO_INPUT } from '../../../ui/typed-bytes'
+import { bytesOfInput, NO_INPUT, problemOfForm } from '../../../ui/typed-bytes'
 import type { CellInput, WrongColumn } from '../../data/cell-input'
 import { newCellInput, valueOfInput } from '../../data/cell-input'
 import { parseKey } from '../../data/key-text'
@@ -81,7 +81,7 @@ export function useRowForm(table: () => RegionTable | undefined, kind: () => 'wr
   })
   const valueProblem = computed(() => {
     const bytes = bytesOfInput(value.value)
-    return bytes === undefined ? 'notHex' : bytes.length === 0 ? 'empty' : undefined
+    return bytes === undefined ? problemOfForm(value.value.form) : bytes.length === 0 ? 'empty' : undefined
   })
   const valueError = computed(() =>
     isTried.value && valueProblem.value ? t(`data.form.valueProblem.${valueProblem.value}`) : undefined,

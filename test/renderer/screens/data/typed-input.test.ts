@@ -26,6 +26,12 @@ describe('typed key', () => {
     expect(parseKey(text(''), 7)).toEqual({ problem: 'empty' })
   })
 
+  it('refuses half of a surrogate pair in a key or a value', () => {
+    expect(parseKey(text('a\ud83d'), undefined)).toEqual({ problem: 'notText' })
+    expect(parseValue({ format: 'text', text: '\ude00a' })).toEqual({ problem: 'notText' })
+    expect(parseValue({ format: 'text', text: '😀\ufffd' })).toEqual({ bytes: utf8('😀\ufffd') })
+  })
+
   it('accepts keys up to the maximum length of stores', () => {
     expect(LONGEST_KEY).toBe(MAX_KEY_BYTES)
     expect(parseKey(text('k'.repeat(MAX_KEY_BYTES)), undefined).problem).toBeUndefined()
