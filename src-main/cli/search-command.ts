@@ -1,7 +1,7 @@
 import { jsonText } from '../shared/exact-json'
 import type { ScalarCells, VectorRow } from '../shared/model/vector-row'
 import { WATCH_LIMITS } from '../shared/model/watched-search'
-import { declaredType } from '../shared/model/vector-index'
+import { declaredType, isExactIndex } from '../shared/model/vector-index'
 import { parseScalarWord, typeOfWord } from '../shared/row-files/scalar-words'
 import { parseVectorId, parseVectorValues, scalarCellsJson } from '../shared/row-files/vector-json'
 import { printableLine } from '../shared/visible-text'
@@ -22,7 +22,7 @@ import { requestTimer, showTimeOption } from './time-option'
 
 export const searchCommand: Command = {
   details: `Prints the nearest first. A smaller distance is always nearer: l2 is the square of the distance, inner-product and cosine are
-1 minus the dot product. An HNSW index may miss some vectors; --exact finds out which.`,
+1 minus the dot product. An HNSW index may miss some vectors; --exact finds out which. On clusters of this program, --ef is 200 by default.`,
   options: [
     { name: 'like', placeholder: 'ID', help: 'find vectors similar to the one with this id, excluding itself' },
     { name: 'vector', placeholder: 'LIST', help: "search for these numbers, such as '[0.5, 1]'; - for standard input" },
@@ -68,7 +68,7 @@ export const searchCommand: Command = {
       const row = likeId === undefined ? undefined : await rowOf(client, table, likeId, signal)
       const values = row?.values ?? parseVectorValues(table.index, words)
       if (explains) {
-        const wanted = { signal, efSearch, isRequested: true, count: limit, like: row }
+        const wanted = { signal, efSearch, isWide: true, isRequested: true, count: limit, like: row }
         const watched = await client.vectors.watch(table, values, wanted)
         await output.write(options.flag('json') ? jsonLine(watched) : `${explainedSearchText(watched)}\n`)
         return exitStatus.ok
@@ -76,13 +76,18 @@ export const searchCommand: Command = {
       const timer = await requestTimer(client, options, world)
       const found = await timer.run(() =>
         timer.client.vectors.search(table, values, {
-          ...{ signal, efSearch, isRequested: true, withoutValues: true },
+          signal,
+          efSearch,
+          isWide: true,
+          isRequested: true,
+          withoutValues: true,
           count: limit,
           except: likeId,
           isExact: options.flag('exact'),
           where: readFilter(table, options),
         }),
       )
+      const isApproximate = !options.flag('exact') && !isExactIndex(table.index)
       const rows = found.map(
         ({ id, distance, scalars }) => [String(id), String(shortFloat(distance)), scalarCellsJson(scalars)] as const,
       )
@@ -91,9 +96,11 @@ export const searchCommand: Command = {
           ({ id, distance, scalars }) =>
             `{"id":"${String(id)}","distance":${jsonText(shortFloat(distance))},"scalars":${scalarCellsJson(scalars)}}`,
         )
-        await output.write(`{"results":[${results.join()}]}\n`)
+        await output.write(`{"results":[${results.join()}],"approximate":${String(isApproximate)}}\n`)
       } else if (rows.length === 0) output.note(nothingFound(readFilter(table, options)))
       else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows)}\n`)
+      if (isApproximate && !options.flag('json'))
+        output.note('The answer is approximate: the index may miss some of the nearest vectors.')
       await timer.print()
       return exitStatus.ok
     })

@@ -6,6 +6,7 @@ import type { RequestTimes } from '../shared/request-times'
 import { SandboxError } from '../shared/sandbox-error'
 import { isBinaryIndex } from '../shared/model/vector-index'
 import { text } from '../shared/words/text'
+import { isColourTable } from '../shared/colour-vector'
 import { errnoOf } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { ClusterClient, OperationOptions, VectorTable } from '../client/cluster-client'
@@ -88,7 +89,7 @@ export class ClusterVectors {
   }
 
   /**
-   * Changes nothing, so it never sends `efSearch`.
+   * Searches widely on the stores of this program. It changes nothing, so it never sends `efSearch`.
    *
    * @throws SandboxError CLIENT_NOT_FOUND for an unknown row, INVALID_ARGUMENT for numbers that do not fit the table
    */
@@ -99,7 +100,7 @@ export class ClusterVectors {
       const { like, values } = await this.#resolve(table, subject, options)
       const lacksScalars = table.withoutScalars === true
       const { result: found, times } = await this.#timedRead(({ vectors }) =>
-        vectors.search(table, values, { ...options, count, except: like?.id }),
+        vectors.search(table, values, { ...options, count, except: like?.id, isWide: true }),
       )
       return { values, like, rows: found.map(shortened), lacksScalars, times }
     } catch (thrown) {
@@ -119,7 +120,9 @@ export class ClusterVectors {
     const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : PATIENCE_MS }
     try {
       const { like, values } = await this.#resolve(table, subject, options)
-      return await this.#watching.watch(table, values, { ...options, ...wanted, like })
+      // A wide search compares all of the few colours, and would not show how an index saves work.
+      const isWide = !isColourTable(table)
+      return await this.#watching.watch(table, values, { ...options, ...wanted, like, isWide })
     } catch (thrown) {
       const waitsFor = obstacleOf(thrown)
       if (waitsFor === undefined) throw thrown

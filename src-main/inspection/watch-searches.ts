@@ -57,7 +57,7 @@ export class SearchWatching {
     checkRowValues(table, values)
     const { like, efSearch, count = 10, signal } = options
     const { index, names } = await this.#copyOf(client, table)
-    const wanted = { signal, isRequested: true, withoutValues: true, count, except: like?.id }
+    const wanted = { signal, isRequested: true, withoutValues: true, count, except: like?.id, isWide: options.isWide }
     const found = await client.vectors.search(table, values, wanted)
     const whole = tableAnswerOf(table, found, like)
     const { record } = recordSearch(index, values, { k: count, ef: efSearch, filter: (id) => id !== like?.id })

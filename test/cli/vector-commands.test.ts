@@ -53,7 +53,7 @@ describe('commands for vector tables', () => {
 
   it('explain a search', async () => {
     const lines = (await printed('search points --like 2 --limit 2 --explain')).split('\n')
-    expect(lines[0]).toMatch(/^Region \d+ on store \d+: HNSW, efSearch 10$/)
+    expect(lines[0]).toMatch(/^Region \d+ on store \d+: HNSW, efSearch 200$/)
     expect(lines[2]).toMatch(/Starts at [ab]: \d\.$/)
     expect(lines.join()).toMatch(/It compared \d of \d vectors\. Missed among the nearest: none\./)
     expect(await json('search points --vector [13,0] --explain')).toMatchObject({ answer: [{ id: '13', distance: 0 }] })
@@ -65,11 +65,18 @@ describe('commands for vector tables', () => {
       'ID  DISTANCE  SCALARS\n 1         1  {"tag":"a"}\n 4         4  {"tag":"a"}\n',
     )
     expect(await json('search points --vector [10,0] --where tag=b --ef 50')).toEqual({
+      approximate: true,
       results: [
         { id: '13', distance: 9, scalars: { tag: 'b' } },
         { id: '2', distance: 64, scalars: { tag: 'b' } },
       ],
     })
+  })
+
+  it('say that a search is approximate, unless it compares all vectors', async () => {
+    expect((await run('search points --like 2')).stderr).toContain('The answer is approximate')
+    expect((await run('search points --like 2 --exact')).stderr).toBe('')
+    expect(await json('search points --like 2 --exact')).toMatchObject({ approximate: false })
   })
 
   it('import an export again only with --replace', async () => {

@@ -35,6 +35,8 @@ export interface NearestOptions extends OperationOptions {
   readonly count?: number | undefined
   /** How many candidates HNSW keeps. DingoDB's own nodes keep it for all later searches, so a read-only client refuses it. */
   readonly efSearch?: number | undefined
+  /** Without `efSearch`, asks the stores of this program for a search that misses few vectors. DingoDB's own nodes ignore it. */
+  readonly isWide?: boolean | undefined
   /** Compares with all vectors instead of using the index. */
   readonly isExact?: boolean | undefined
   /** Only vectors with these scalar values. */
@@ -140,6 +142,9 @@ export async function countVectors(
   return count
 }
 
+/** docs/vectors.md has the recall of this width. */
+const WIDE_EF_SEARCH = 200
+
 /** Makes a search ask for its steps. @param steps the field `sandbox` of the answer */
 type SearchWatcher = (regionId: number, steps: string) => void
 
@@ -161,6 +166,7 @@ export async function searchVectors(
   // A search has only one filter. Asking for one more result instead is the same for an exact index, but HNSW would take other steps.
   const filtersId = except !== undefined && !hasWhere && (type === 'hnsw' || watcher !== undefined)
   const topN = except === undefined || filtersId ? count : Math.min(count + 1, MOST_NEAREST)
+  const wideEf = options.isWide === true ? WIDE_EF_SEARCH : 0
   const parameter = {
     topN,
     withoutVectorData: options.withoutValues === true,
@@ -168,7 +174,7 @@ export async function searchVectors(
     withoutTableData: true,
     // A flat index is exact anyway, and a node of DingoDB with binary vectors would end its process.
     useBruteForce: options.isExact === true && type !== 'flat' && type !== 'binary-flat',
-    ...(type === 'hnsw' && { search: { case: 'hnsw', value: { efSearch: efSearch ?? 0 } } as const }),
+    ...(type === 'hnsw' && { search: { case: 'hnsw', value: { efSearch: efSearch ?? 0, sandbox: wideEf } } as const }),
     ...(hasWhere && {
       vectorFilter: VectorFilter.SCALAR_FILTER,
       vectorFilterType: VectorFilterType.QUERY_PRE,

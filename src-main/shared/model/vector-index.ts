@@ -69,3 +69,7 @@ export const isBinaryIndex = ({ type }: Pick<VectorIndexDefinition, 'type'>): bo
 /** The type that the schema of an index gives a scalar value. It is undefined if the schema does not name the value. */
 export const declaredType = ({ scalarSchema }: VectorIndexDefinition, key: string): ScalarTypeName | undefined =>
   scalarSchema.find((column) => column.key === key)?.type
+
+/** Returns whether a search in this index compares all vectors, and so misses none. */
+export const isExactIndex = ({ type }: Pick<VectorIndexDefinition, 'type'>): boolean =>
+  ['flat', 'bruteforce', 'binary-flat'].includes(type)

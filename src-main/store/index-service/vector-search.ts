@@ -143,7 +143,7 @@ function searchOptionsOf(
     const tooMany = rangeResultsPerQuery(queries) + 1
     return { k: exact ? Math.min(EXACT_RANGE_RESULTS, tooMany) : tooMany, radius, exact }
   }
-  const ef = type === 'hnsw' && !exact && ofType.case === 'hnsw' ? ofType.value.efSearch : 0
+  const ef = type === 'hnsw' && !exact && ofType.case === 'hnsw' ? ofType.value.efSearch || ofType.value.sandbox : 0
   checkFieldWithin('efSearch', ef, 0, MAX_EF_SEARCH)
   return { k: after === undefined ? topN : POST_FILTER_FACTOR * topN, ef: ef === 0 ? undefined : ef, exact }
 }

@@ -74,7 +74,7 @@ export const en = {
       'A vector of only zeros has no direction. With the cosine, all rows are equally far from it, so these are arbitrary.',
     noneText: 'The table has no vectors to compare with. Add some under Rows.',
     nearer: 'The smaller the distance, the more similar.',
-    mayMiss: 'The index is a shortcut: it compares only some of the vectors, so it may miss nearby ones.',
+    mayMiss: 'The answer is approximate: the index compares only some of the vectors, so it may miss nearby ones.',
     merged: 'Each of the {count} regions was searched, and these are the nearest of all.',
     waitsFor: {
       index:

@@ -74,7 +74,7 @@ export const zhCN: Texts<typeof en> = {
     noDirection: '全为 0 的向量没有方向。按余弦计算，所有行与它的距离都相同，因此这些结果是任意的。',
     noneText: '表中没有可供比较的向量。请在“数据”视图中添加。',
     nearer: '距离越小越相似。',
-    mayMiss: '索引是一条捷径：它只比较部分向量，因此可能遗漏相近的向量。',
+    mayMiss: '结果是近似的：索引只比较部分向量，因此可能遗漏相近的向量。',
     merged: '已搜索全部 {count} 个 Region，这些是其中最接近的。',
     waitsFor: {
       index: '索引尚未就绪。只有 Region 的 leader 才有索引，新 leader 必须先构建或加载索引。',

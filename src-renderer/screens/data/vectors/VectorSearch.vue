@@ -5,6 +5,7 @@ import { useRoute, useRouter } from 'vue-router'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { indexAnswers } from '../../../../src-main/shared/index-summary'
 import { timesOfError } from '../../../../src-main/shared/request-times'
+import { isExactIndex } from '../../../../src-main/shared/model/vector-index'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import ShareButtons from '../../../services/ShareButtons.vue'
 import TimeBar from '../../../services/TimeBar.vue'
@@ -58,11 +59,10 @@ const heading = computed(() => {
   return t('vectorData.search.like', { subject: row ? vectorLabel(row) : own })
 })
 const notes = computed(() => {
-  const isExact = ['flat', 'bruteforce', 'binary-flat'].includes(table.index.type)
   const regionCount = regions.regionCount.value ?? 1
   return [
     t('vectorData.search.nearer'),
-    ...(isExact ? [] : [t('vectorData.search.mayMiss')]),
+    ...(isExactIndex(table.index) ? [] : [t('vectorData.search.mayMiss')]),
     ...(regionCount > 1 ? [t('vectorData.search.merged', { count: regionCount })] : []),
   ].reduce((first, second) => t('sentences', { first, second }))
 })
