@@ -67,6 +67,8 @@ export interface ReplicaView {
   readonly index?: IndexSummary | undefined
   /** The store that got its vote in this term. Stores of DingoDB do not report it. */
   readonly votedFor: number | undefined
+  /** The version of the store's record, which grows with each change of the replica's state. Stores of DingoDB have none. */
+  readonly recordEpoch?: number | undefined
   /** The store's record `META_REGION_<id>`, also as protobuf JSON; undefined if the store does not report it. */
   readonly record: { readonly key: string; readonly bytes: Uint8Array; readonly json: string } | undefined
 }
@@ -184,6 +186,7 @@ async function inspectReplica(
       raft,
       ...(region.vectorIndex && { index: valueOf(indexes)?.get(regionId) }),
       votedFor: votedFor > 0 ? votedFor : undefined,
+      recordEpoch: info?.sandbox?.recordEpoch,
       record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes) },
     },
     changes: changesOf(storeId, valueOf(debug)?.regionChangeRecord?.records ?? []),

@@ -11,6 +11,8 @@ export interface Replica extends Region {
   readonly state: ReplicaStateName
   /** The states that it had before, oldest first. */
   readonly earlierStates: readonly ReplicaStateName[]
+  /** The version of its saved record: 0 when the store first saves it, and one more at each change of `state`. Not `epoch`. */
+  readonly recordEpoch: number
   /** 0 for the region's first replica on this store, more for one that returned. See `memberIdOf`. */
   readonly incarnation: number
   /** True until a replica that joins a running group has received keys and members from it. */
@@ -84,6 +86,7 @@ export const replicaOfRegion = (region: Region): Replica => ({
   ...region,
   state: 'NEW',
   earlierStates: [],
+  recordEpoch: 0,
   incarnation: 0,
   isJoining: false,
   lostBeforeTerm: undefined,

@@ -33,6 +33,7 @@ export function changedReplica(base: Replica, change: ReplicaChange, locate: Loc
       name,
       state: state ?? base.state,
       earlierStates: [],
+      recordEpoch: 0,
       leaderStoreId: 0,
       lostBeforeTerm: undefined,
     }
@@ -48,6 +49,7 @@ export const inState = (replica: Replica, state: ReplicaStateName): Replica => (
   ...replica,
   state,
   earlierStates: [...replica.earlierStates, replica.state],
+  recordEpoch: replica.recordEpoch + 1,
 })
 
 /** A joining replica takes members and range from a snapshot, which may be older than its membership here. */

@@ -16,7 +16,7 @@ import { replicaOfRegion } from '../../shared/model/replica'
 export const storedRangeOf = ({ range }: Replica): KeyRange => (isPlaceholder(range) ? range : encodeRange(range))
 
 export function replicaMessage(replica: Replica): ReplicaMessage {
-  const { id, parentId, lastChangeJobId, isJoining, incarnation, frozen } = replica
+  const { id, parentId, lastChangeJobId, isJoining, incarnation, frozen, recordEpoch } = replica
   const message = messageOf(RegionSchema, {
     id,
     parentId,
@@ -26,7 +26,7 @@ export function replicaMessage(replica: Replica): ReplicaMessage {
     state: StoreRegionState[replica.state],
     historyStates: replica.earlierStates.map((state) => StoreRegionState[state]),
     disableChange: replica.isChangeDisabled,
-    sandbox: { isJoining, incarnation, frozen },
+    sandbox: { isJoining, incarnation, frozen, recordEpoch },
   })
   message.definition = definitionMessage(replica)
   return message
@@ -50,6 +50,7 @@ export function decodeReplica(bytes: Uint8Array, lostBeforeTerm: number | undefi
     ...plainOf({ id, parentId, lastChangeJobId }),
     state: stateOf(message.state),
     earlierStates: message.historyStates.map(stateOf),
+    recordEpoch: sandbox?.recordEpoch ?? message.historyStates.length,
     incarnation: sandbox?.incarnation ?? 0,
     isJoining: sandbox?.isJoining === true,
     lostBeforeTerm,

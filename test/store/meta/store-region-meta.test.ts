@@ -1,4 +1,4 @@
-import { fromBinary } from '@bufbuild/protobuf'
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
 import { describe, expect, test } from 'vitest'
 import { RawWriteBatch } from '../../../src-main/raw-engines/raw-write-batch'
 import type { RawEngine } from '../../../src-main/raw-engines/raw-engine'
@@ -6,6 +6,7 @@ import { StoreRegionState } from '../../../src-main/rpc/generated/dingodb/common
 import { RegionSchema } from '../../../src-main/rpc/generated/dingodb/store_internal_pb'
 import { MetaStorage } from '../../../src-main/store/meta/meta-storage'
 import { replicaStateMoves, appliesCommands } from '../../../src-main/shared/model/replica'
+import { decodeReplica, replicaMessage } from '../../../src-main/store/meta/replica-record'
 import { StoreRegionMeta } from '../../../src-main/store/meta/store-region-meta'
 import { definition } from '../support/region-messages'
 import { openMemory } from '../support/test-store'
@@ -114,6 +115,28 @@ describe('a region', () => {
     for (const each of [meta, (await newMeta(engine)).meta]) {
       expect(each.find(7)?.earlierStates).toEqual(['NEW', 'NORMAL', 'STANDBY'])
     }
+  })
+
+  test('raises the record epoch with each change of state, and with nothing else', async () => {
+    const { engine, meta } = await newMeta()
+    const replica = await meta.add(region(7))
+    expect((await recordOf(engine, 7))?.sandbox?.recordEpoch).toBe(0)
+    await meta.finishCreation(7)
+    await meta.updateDisableChange(7, true)
+    expect(replica.recordEpoch).toBe(1)
+    await meta.update([{ id: 7, state: 'SPLITTING' }], () => Promise.resolve())
+    await meta.updateState(7, 'NORMAL')
+    expect((await newMeta(engine)).meta.find(7)?.recordEpoch).toBe(3)
+  })
+
+  test('derives the record epoch of an older record from its history of states', async () => {
+    const { meta } = await newMeta()
+    const replica = await meta.add(region(7))
+    await meta.updateState(7, 'NORMAL')
+    await meta.updateState(7, 'STANDBY')
+    const older = replicaMessage(replica)
+    delete older.sandbox?.recordEpoch
+    expect(decodeReplica(toBinary(RegionSchema, older), undefined).recordEpoch).toBe(2)
   })
 
   test('changes a region in memory only after it is written to disk', async () => {
