@@ -13,7 +13,7 @@ const samples: ReadonlyArray<readonly [placeholder: RegExp, value: string]> = [
   [/HOST:PORT(?:,\.\.\.)?/g, '10.0.0.1:22001'],
   [/\{again\}/g, ''],
   [/\bENGINE\b|\{\w*(?:engine|words|otherText)\w*\}/g, './my-engine.mjs'],
-  [/\bRAFT\b|\{\w*(?:raftFile|testWords)\w*\}/g, './my-raft.mjs'],
+  [/\bRAFT\b|\{\w*(?:raftFile|testWords|raft_sharedWords)\w*\}/g, './my-raft.mjs'],
   [/\bCOMMAND\b/g, 'status'],
   [/(?<=--bug )NAME/g, 'double-writes'],
   [/\bSTORE\b/g, 'store-4'],
