@@ -1,5 +1,6 @@
 import { basename, resolve, sep } from 'node:path'
-import { quotedLine, wordsOfLine } from '../shared/shell-words'
+import { quotedLine } from '../shared/shell-words'
+import { wordsOfLine } from '../shared/words-of-line'
 import type { PlainData } from './plain-data'
 import type { RawEngineName } from './raw-engine-registry'
 import { rawEngineNames } from './raw-engine-registry'

@@ -1,6 +1,3 @@
-import { SandboxError } from './sandbox-error'
-import { text } from './words/text'
-
 /** A command line, split into words. */
 export interface TypedLine {
   readonly words: readonly string[]
@@ -15,7 +12,8 @@ export interface TypedLine {
   readonly operator: string | undefined
 }
 
-interface SplitOptions {
+/** How {@link typedWords} treats `~` and backslashes. */
+export interface SplitOptions {
   /** Replaces the `~` of a word that begins with `~/`. */
   readonly home?: string | undefined
   /** Treats backslashes as ordinary characters, for the paths of Windows. */
@@ -74,18 +72,6 @@ export function typedWords(line: string, { home, keepsBackslashes = false }: Spl
   const lastWordAt = word === undefined ? line.length : wordAt
   const isUnfinished = openQuote !== '' || endsWithBackslash
   return { words, lastWordAt, isUnfinished, openQuote, endsWithBackslash, operator }
-}
-
-/**
- * Splits a complete command as {@link typedWords} does.
- *
- * @throws SandboxError INVALID_ARGUMENT for an open quote, a pipe, a redirection or a second command
- */
-export function wordsOfLine(line: string, options?: SplitOptions): readonly string[] {
-  const { words, isUnfinished, operator } = typedWords(line, options)
-  if (isUnfinished) throw new SandboxError('INVALID_ARGUMENT', text('advice.closeQuote'))
-  if (operator !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('advice.quoteOperator', { operator }))
-  return words
 }
 
 /** Between double quotes, sh, fish or PowerShell would interpret these. */
