@@ -134,7 +134,7 @@ export const routes: RouteRecordRaw[] = [
   { path: '/engine', redirect: '/storage' },
   {
     path: '/:debugger(flow|trace)',
-    redirect: ({ query }) => ({ path: '/live', query: { ...query, view: 'debugger' } }),
+    redirect: ({ query }) => ({ path: '/live', query: { ...query, view: 'stages' } }),
   },
   { path: '/:rest(.*)*', redirect: '/learn' },
 ]

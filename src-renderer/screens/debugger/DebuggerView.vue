@@ -1,29 +1,27 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { criticalPath } from '../../../src-main/shared/trace-order'
+import { criticalPath, stageId } from '../../../src-main/shared/trace-order'
 import { useOwnRequestAddress } from '../../services/own-request'
 import ActionButton from '../../ui/ActionButton.vue'
-import DropdownMenu from '../../ui/DropdownMenu.vue'
+import { useOverviewStore } from '../../services/overview-store'
 import EmptyState from '../../ui/EmptyState.vue'
 import { formatDurationMs } from '../../ui/format'
-import { useLastInView } from '../../ui/in-view'
-import type { MenuItem } from '../../ui/menu-item'
-import { useDebuggerAddress } from './debugger-address'
+import { lanesOf } from './lanes'
 import { longestWait } from './longest-wait'
 import StageTable from './timeline/StageTable.vue'
 import StageWaterfall from './timeline/StageWaterfall.vue'
 import WaterfallLegend from './timeline/WaterfallLegend.vue'
-import { useTraceExport } from './use-export'
 import { useSelectedStage } from './use-selected-stage'
 
 /** Where the time of a request went: all its stages until the shown moment. */
 const emit = defineEmits<{ select: [] }>()
 const { t, locale } = useI18n()
-const address = useDebuggerAddress()
 const own = useOwnRequestAddress()
-const exportTrace = useTraceExport()
-const { request, selectedId, lanes } = useSelectedStage()
+const { request, stage: shownStage, select } = useSelectedStage()
+const overview = useOverviewStore()
+const selectedId = computed(() => shownStage.value && stageId(shownStage.value))
+const lanes = computed(() => (request.value === undefined ? [] : lanesOf(request.value, overview.overview)))
 
 const trace = computed(() => {
   const { stages = [], pausedIds = [] } = request.value ?? {}
@@ -41,37 +39,16 @@ const summary = computed(() => {
   const node = lanes.value.find((lane) => lane.nodeId === nodeId)?.label || t('tracing.client')
   return `${took} ${t('tracing.summary.longest', { stage, node, time: duration(longest.ms) })}`
 })
-const exports = computed(() =>
-  (['otlp', 'mermaid'] as const).flatMap((format, at) =>
-    (['save', 'copy'] as const).map((how): MenuItem => ({
-      id: `${format}-${how}`,
-      label: t(`tracing.export.${format}.${how}`),
-      separated: at > 0 && how === 'save',
-      run: () => void exportTrace(request.value?.summary.traceId ?? '', format, how),
-    })),
-  ),
-)
-const select = (stage: string | undefined) => address.go({ stage, side: undefined }, 'replace')
 async function choose(stage: string): Promise<void> {
   await select(stage)
   emit('select')
 }
-
-// The selection follows the moment.
-watch(
-  useLastInView(() => request.value),
-  (now, before) => {
-    const isSame = now?.summary.traceId === before?.summary.traceId
-    if (isSame && now?.stage !== before?.stage && address.stageId.value !== undefined) void select(undefined)
-  },
-)
 </script>
 
 <template>
   <section class="debugger column">
     <header class="row wrap gap-2">
       <p class="grow">{{ request ? summary : t('tracing.empty.title') }}</p>
-      <DropdownMenu v-if="request" :label="t('tracing.export.label')" :items="exports" />
       <ActionButton v-if="request && !own.unavailable()" @click="own.open()">{{
         t('tracing.own.suggest')
       }}</ActionButton>

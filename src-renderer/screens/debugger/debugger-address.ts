@@ -5,16 +5,17 @@ import { useQueryChange } from '../../services/change-query'
 /** Query parameters. */
 type AddressField = 'trace' | 'stage' | 'side'
 
-export const sides = ['stage', 'requests', 'breakpoints'] as const
+/** The lists that can take the place of the explanation. */
+const sides = ['requests', 'breakpoints'] as const
 export type SideName = (typeof sides)[number]
 
 const textIn = (value: unknown) => (typeof value === 'string' && value !== '' ? value : undefined)
 
-/** The debugger's selection, kept in the address of Live. */
+/** The selected stage and the list in the right column, kept in the address of Live. */
 export function useDebuggerAddress() {
   const route = useRoute()
   const stageId = computed(() => textIn(route.query['stage']))
-  const side = computed(() => sides.find((name) => name === route.query['side']) ?? 'stage')
+  const side = computed(() => sides.find((name) => name === route.query['side']))
 
   const go = useQueryChange<AddressField>('live')
   /** Shows another request. */

@@ -6,15 +6,20 @@ import { useSteppingActions } from '../../services/tracing-control'
 import { useTracingStore } from '../../services/tracing-store'
 import { plainBreakpointAt } from './breakpoints/breakpoint-draft'
 
-/** The breakpoint at a stage, on its node, and F9, which sets and removes it. */
-export function useBreakpoint(stage: () => StageEvent | undefined) {
-  const { t } = useI18n()
+/** Returns the breakpoint that pauses every request at this stage on its node, if there is one. */
+export function useBreakpointAt(stage: () => StageEvent | undefined) {
   const tracing = useTracingStore()
-  const actions = useSteppingActions()
-  const known = computed(() => {
+  return computed(() => {
     const event = stage()
     return event && plainBreakpointAt(tracing.state?.breakpoints ?? [], event.stage, event.nodeId)
   })
+}
+
+/** Provides F9, which sets and removes the breakpoint at a stage. */
+export function provideBreakpointCommand(stage: () => StageEvent | undefined): void {
+  const { t } = useI18n()
+  const actions = useSteppingActions()
+  const known = useBreakpointAt(stage)
 
   async function toggle(): Promise<void> {
     const event = stage()
@@ -35,5 +40,4 @@ export function useBreakpoint(stage: () => StageEvent | undefined) {
       run: toggle,
     },
   ])
-  return computed(() => known.value !== undefined)
 }

@@ -21,14 +21,18 @@ import { onEscape } from '../../ui/escape'
 import type { MenuItem } from '../../ui/menu-item'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 import WholeCluster from '../cluster/WholeCluster.vue'
-import DebuggerAside from '../debugger/DebuggerAside.vue'
 import DebuggerView from '../debugger/DebuggerView.vue'
+import StagesAside from '../debugger/StagesAside.vue'
 import TraceError from '../debugger/TraceError.vue'
+import { provideBreakpointCommand } from '../debugger/use-breakpoint'
+import { endSelectionAtNextStep, useSelectedStage } from '../debugger/use-selected-stage'
 import EventLines from './EventLines.vue'
 import IdleAside from './IdleAside.vue'
+import InsideStore from './inside/InsideStore.vue'
 import KeptLeaders from './KeptLeaders.vue'
 import LessonAside from './LessonAside.vue'
 import LessonRanges from './LessonRanges.vue'
+import { liveViews, useLiveView } from './live-view'
 import LiveHeader from './LiveHeader.vue'
 import LiveStage from './LiveStage.vue'
 import LiveTimes from './LiveTimes.vue'
@@ -56,14 +60,11 @@ const router = useRouter()
 const live = useLiveStore()
 const lesson = useLessonStore()
 const tracing = useTracingStore()
-/** Two views of the same moment. */
-const shownAs = computed({
-  get: () => (route.query['view'] === 'debugger' ? 'debugger' : 'picture'),
-  set: (next) => void router.replace({ query: { ...route.query, view: next === 'debugger' ? next : undefined } }),
-})
-const views = computed(() =>
-  (['picture', 'debugger'] as const).map((value) => ({ value, label: t(`live.view.${value}`) })),
-)
+const { view: shownAs } = useLiveView()
+const views = computed(() => liveViews.map((value) => ({ value, label: t(`live.view.${value}`) })))
+const { stage, selected } = useSelectedStage()
+endSelectionAtNextStep()
+provideBreakpointCommand(() => stage.value)
 const isSplitting = ref(false)
 const isDrawerOpen = ref(false)
 const isNarrow = useMediaQuery(NARROW)
@@ -156,6 +157,11 @@ const openData = (query: string) => void router.push(`/data/${String(region.tabl
 const openSearch = () => openData('view=search')
 /** No example vector fits every table, so the user enters one. */
 const write = () => (hasVectors.value ? openData('add') : void rows.write())
+/** After a request, the right column turns to what the cluster does next, unless the user looks at its stages. */
+const explainsRequest = computed(() => {
+  if (shownAs.value === 'stages' || selected.value !== undefined) return true
+  return !headline.isElection.value && !isAfterRequest(live.shown)
+})
 /** The explanation in the side panel while no request is shown. */
 const idleWords = computed(() => {
   if (headline.isElection.value) return vote.why.value
@@ -241,7 +247,8 @@ provideCommands([
       <RequestPhases v-if="phases" class="phases" v-bind="phases" />
       <TraceError v-if="request.error.value" :error="request.error.value" />
       <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" :table-id="region.tableId.value" />
-      <DebuggerView v-if="shownAs === 'debugger'" @select="isDrawerOpen = true" />
+      <DebuggerView v-if="shownAs === 'stages'" @select="isDrawerOpen = true" />
+      <InsideStore v-else-if="shownAs === 'inside'" />
       <LiveStage
         v-else
         :class="{ past: !live.isNow && !live.isFollowing }"
@@ -281,24 +288,25 @@ provideCommands([
       <EventLines v-else :lines="headline.lines.value" />
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
-    <WholeCluster v-if="!region.isEmpty.value && shownAs === 'picture'" class="whole" />
+    <WholeCluster v-if="!region.isEmpty.value && shownAs === 'cluster'" class="whole" />
     <template v-if="!region.isEmpty.value" #aside>
       <LessonAside v-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow" />
-      <DebuggerAside v-else-if="shownAs === 'debugger'" />
-      <RequestAside
-        v-else-if="shown && !headline.isElection.value && !isAfterRequest(live.shown)"
-        :request="shown"
-        :suggestions="[...(hasResult ? afterwards : []), ...view.suggestions.value]"
-      >
-        <LiveTimes v-if="hasResult && shown.summary.times" :times="shown.summary.times" :again="timed.again.value" />
-      </RequestAside>
-      <IdleAside
-        v-else
-        v-bind="idleWords"
-        :suggestions="[...timed.suggestions.value, ...requests, ...view.suggestions.value]"
-      >
-        <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
-      </IdleAside>
+      <StagesAside v-else :has-links="shownAs === 'stages'">
+        <RequestAside
+          v-if="shown && explainsRequest"
+          :request="shown"
+          :suggestions="[...(hasResult ? afterwards : []), ...view.suggestions.value]"
+        >
+          <LiveTimes v-if="hasResult && shown.summary.times" :times="shown.summary.times" :again="timed.again.value" />
+        </RequestAside>
+        <IdleAside
+          v-else
+          v-bind="idleWords"
+          :suggestions="[...timed.suggestions.value, ...requests, ...view.suggestions.value]"
+        >
+          <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
+        </IdleAside>
+      </StagesAside>
     </template>
   </ScreenFrame>
 </template>

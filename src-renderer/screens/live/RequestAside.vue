@@ -5,40 +5,30 @@ import { RouterLink } from 'vue-router'
 import type { RequestMoment } from '../../services/request-moment'
 import { hasEnded } from '../../services/request-moment'
 import type { MenuItem } from '../../ui/menu-item'
-import { formatBytes } from '../../ui/format'
 import TabStrip from '../../ui/TabStrip.vue'
-import StageDatumView from '../debugger/variables/StageDatumView.vue'
-import { useStageDetail } from '../debugger/variables/use-stage-detail'
+import { useSelectedStage } from '../debugger/use-selected-stage'
+import StageData from '../debugger/variables/StageData.vue'
+import StageFacts from '../debugger/variables/StageFacts.vue'
+import CodeTab from './CodeTab.vue'
+import { useLiveView } from './live-view'
 import { useLiveWords } from './live-words'
 import SuggestionList from './SuggestionList.vue'
 
-/** Explains the step of the shown moment. The slot is for the times of the request. */
+/** Explains the selected stage, or else the step of the shown moment. The slot is for the times of the request. */
 const { request, suggestions } = defineProps<{ request: RequestMoment; suggestions: readonly MenuItem[] }>()
 
-const { t, locale } = useI18n()
+const { t } = useI18n()
 const { nameOf } = useLiveWords()
-const tab = ref<'why' | 'data'>('why')
-const tabs = computed(() => (['why', 'data'] as const).map((id) => ({ id, label: t(`live.tab.${id}`) })))
-const detail = useStageDetail(() => request.stage)
-const data = computed(() => [...(detail.value?.before ?? []), ...(detail.value?.after ?? [])])
+const { view } = useLiveView()
+const { stage, selected } = useSelectedStage()
+const tab = ref<'why' | 'data' | 'code'>('why')
+const tabs = computed(() => (['why', 'data', 'code'] as const).map((id) => ({ id, label: t(`live.tab.${id}`) })))
 const kind = computed(() => {
   const { step, stages } = request
   if (step === undefined) return hasEnded(request) ? 'done' : 'running'
   return step.kind === 'leader-applies' && !stages.some(({ stage }) => stage === 'raftNode.propose')
     ? 'no-log'
     : step.kind
-})
-const facts = computed(() => {
-  const { stage } = request
-  if (stage === undefined) return []
-  const { entry } = stage
-  const size = data.value[0]?.length ?? 0
-  return [
-    { term: t('live.fact.stage'), text: stage.stage },
-    { term: t('live.fact.node'), text: nameOf(stage.nodeId) },
-    ...(entry ? [{ term: t('live.fact.entry'), text: t('live.fact.entryText', { ...entry }) }] : []),
-    ...(size > 0 ? [{ term: t('live.fact.size'), text: formatBytes(size, locale.value) }] : []),
-  ]
 })
 /** The nodes whose storage engines took part in the request. */
 const engineNodes = computed(() => [
@@ -52,36 +42,29 @@ const engineNodes = computed(() => [
   <div class="aside column">
     <TabStrip v-model="tab" :tabs="tabs" :label="t('live.explanation')" />
     <template v-if="tab === 'why'">
-      <h2>{{ t(`live.why.${kind}.title`) }}</h2>
-      <p>{{ t(`live.why.${kind}.text`) }}</p>
-      <slot />
-      <SuggestionList v-if="suggestions.length > 0" :suggestions="suggestions" />
-      <template v-if="facts.length > 0">
-        <h2>{{ t('live.inTheCode') }}</h2>
-        <dl>
-          <div v-for="{ term, text } in facts" :key="term">
-            <dt class="quiet">{{ term }}</dt>
-            <dd class="mono breaks">{{ text }}</dd>
-          </div>
-          <div v-if="engineNodes.length > 0">
-            <dt class="quiet">{{ t('live.fact.engineCalls') }}</dt>
-            <dd class="nodes breaks flex wrap">
-              <RouterLink
-                v-for="nodeId in engineNodes"
-                :key="nodeId"
-                :to="{ name: 'workbench', query: { view: 'calls', node: nodeId, trace: request.summary.traceId } }"
-                >{{ nameOf(nodeId) }}</RouterLink
-              >
-            </dd>
-          </div>
-        </dl>
+      <StageFacts v-if="selected" :stage="selected" :request />
+      <template v-else>
+        <h2>{{ t(`live.why.${kind}.title`) }}</h2>
+        <p>{{ t(`live.why.${kind}.text`) }}</p>
+        <slot />
       </template>
+      <SuggestionList v-if="!selected && suggestions.length > 0" :suggestions="suggestions" />
+      <StageFacts v-if="!selected && stage && request.step" :stage :request />
     </template>
-    <template v-else>
-      <p v-if="data.length === 0">{{ t('live.noData') }}</p>
-      <StageDatumView v-for="(datum, at) in data" :key="at" :datum="datum" :traced-key="undefined" :before="[]" />
+    <template v-else-if="tab === 'data'">
+      <StageData :stage :stages="request.stages" />
+      <p v-if="engineNodes.length > 0" class="nodes flex wrap">
+        <span class="quiet">{{ t('live.fact.engineCalls') }}</span>
+        <RouterLink
+          v-for="nodeId in engineNodes"
+          :key="nodeId"
+          :to="{ name: 'workbench', query: { view: 'calls', node: nodeId, trace: request.summary.traceId } }"
+          >{{ nameOf(nodeId) }}</RouterLink
+        >
+      </p>
     </template>
-    <RouterLink class="all" :to="{ query: { ...$route.query, view: 'debugger' } }">{{
+    <CodeTab v-else-if="stage" :stage />
+    <RouterLink v-if="view !== 'stages'" class="all" :to="{ query: { ...$route.query, view: 'stages' } }">{{
       t('live.allStages', { count: request.stages.length }, request.stages.length)
     }}</RouterLink>
   </div>
@@ -89,8 +72,8 @@ const engineNodes = computed(() => [
 
 <style scoped>
 .aside {
+  flex: 1 0 auto;
   gap: 14px;
-  min-height: 100%;
 }
 
 h2 {
@@ -101,18 +84,6 @@ h2 {
 
 p {
   line-height: 21px;
-}
-
-dl {
-  display: grid;
-  gap: 5px;
-  font-size: 12.5px;
-}
-
-dl div {
-  display: grid;
-  grid-template-columns: 88px minmax(0, 1fr);
-  gap: 10px;
 }
 
 .nodes {

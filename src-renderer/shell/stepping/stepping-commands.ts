@@ -70,7 +70,7 @@ export function provideSteppingCommands(): void {
 
   async function debug(): Promise<void> {
     const before = route.path === '/live' ? route.query : {}
-    await router.push({ path: '/live', query: { ...before, view: 'debugger' } })
+    await router.push({ path: '/live', query: { ...before, view: 'stages' } })
   }
 
   async function run(): Promise<void> {

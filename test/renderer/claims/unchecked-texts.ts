@@ -6,10 +6,10 @@ const idsOf = (names: Readonly<Record<string, string>>): readonly string[] =>
 
 /** Names of controls, headings and general explanations. No state of a cluster can make them false. */
 export const onlyExplain = idsOf({
-  'live.view': 'picture debugger',
+  'live.view': 'cluster inside stages',
   live: `
     explanation events you stage noTableText back readIt openInData next finish toNow moments clickMark vote
-    watchVote write read delete seeHistory tryIt inTheCode splitHint slowMotion tools now noData`,
+    watchVote write read delete seeHistory tryIt splitHint slowMotion tools now noData`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `
     find-leader check log replicate commit apply prove read answer read-rows lock commit-rows unlock plan report`,
@@ -31,8 +31,8 @@ export const onlyExplain = idsOf({
   'live.idle': 'title text',
   'live.client': 'coordinator',
   'live.program': 'first second',
-  'live.tab': 'why data',
-  'live.fact': 'stage node entry size engineCalls',
+  'live.tab': 'why data code',
+  'live.fact': 'stage node entry engineCalls',
   'live.message': 'actions deliver keep duplicate drop',
   'live.linkAction': 'cut repair',
   'live.load': 'off steady maximum noTable',

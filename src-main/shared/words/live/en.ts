@@ -1,7 +1,7 @@
 import { steps } from './steps-en'
 
 export const en = {
-  view: { picture: 'Picture', debugger: 'Debugger' },
+  view: { cluster: 'Cluster', inside: 'Inside a store', stages: 'Stages' },
   explanation: 'Explanation',
   events: 'Latest events',
   now: 'now',
@@ -88,7 +88,6 @@ export const en = {
   preVotesIn: 'Who would vote for {store}?',
   actionsOf: 'Actions for {store}',
   tryIt: 'Try it now',
-  inTheCode: 'In the code',
   noData: 'This step has no data.',
   allStages: '{count} stage so far | All {count} stages so far',
   splitHint: 'Draw a line between the stores',
@@ -208,13 +207,12 @@ export const en = {
     kill: 'Kill {store}, the leader',
     isolate: 'Cut {store} off from the others',
   },
-  tab: { why: 'Why', data: 'Data' },
+  tab: { why: 'Why', data: 'Data', code: 'Code' },
   fact: {
     stage: 'Stage',
     node: 'Node',
     entry: 'Entry',
     entryText: 'index {index}, term {term}',
-    size: 'Size',
     engineCalls: 'Engine calls',
   },
   line: {

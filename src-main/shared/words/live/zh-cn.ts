@@ -3,7 +3,7 @@ import type { en } from './en'
 import { steps } from './steps-zh-cn'
 
 export const zhCN: Texts<typeof en> = {
-  view: { picture: '图示', debugger: '调试器' },
+  view: { cluster: '集群', inside: 'Store 内部', stages: '阶段' },
   explanation: '说明',
   events: '最近的事件',
   now: '现在',
@@ -89,7 +89,6 @@ export const zhCN: Texts<typeof en> = {
   preVotesIn: '谁会投票给 {store}？',
   actionsOf: '{store} 的操作',
   tryIt: '现在试一试',
-  inTheCode: '对应的代码',
   noData: '这一步没有数据。',
   allStages: '到目前为止的全部 {count} 个阶段',
   splitHint: '在 Store 之间画一条线',
@@ -209,13 +208,12 @@ export const zhCN: Texts<typeof en> = {
     kill: '终止 leader {store}',
     isolate: '断开 {store} 与其他 Store 的连接',
   },
-  tab: { why: '原因', data: '数据' },
+  tab: { why: '原因', data: '数据', code: '代码' },
   fact: {
     stage: '阶段',
     node: '节点',
     entry: '条目',
     entryText: 'index {index}，term {term}',
-    size: '大小',
     engineCalls: '引擎调用',
   },
   line: {

@@ -45,7 +45,7 @@ export const en = {
     took: 'The request took {time}, in 1 stage. | The request took {time}, in {count} stages.',
     longest: 'The answer waited longest for {stage} on {node}: {time}.',
   },
-  side: { stage: 'Stage', requests: 'Requests', breakpoints: 'Breakpoints' },
+  side: { requests: 'Earlier requests', breakpoints: 'Breakpoints | 1 breakpoint | {count} breakpoints' },
   empty: {
     title: 'No request selected',
     text: 'Write a row step by step, or enter your own request. The tab “Requests” lists earlier ones, and records other clients.',
@@ -91,6 +91,7 @@ export const en = {
     noData: 'This stage has no data.',
   },
   fact: {
+    title: 'This stage',
     node: 'Node',
     from: 'from',
     to: 'to',

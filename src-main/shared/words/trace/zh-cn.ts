@@ -43,7 +43,7 @@ export const zhCN: Texts<typeof en> = {
     took: '该请求用时 {time}，经过 {count} 个阶段。',
     longest: '应答等待最久的是 {node} 上的 {stage}：{time}。',
   },
-  side: { stage: '阶段', requests: '请求', breakpoints: '断点' },
+  side: { requests: '之前的请求', breakpoints: '{count} 个断点' },
   empty: {
     title: '没有选中请求',
     text: '单步写入一行，或输入自己的请求。“请求”标签页列出之前的请求，也可以记录其他客户端的请求。',
@@ -85,6 +85,7 @@ export const zhCN: Texts<typeof en> = {
     noData: '这个阶段没有数据。',
   },
   fact: {
+    title: '这个阶段',
     node: '节点',
     from: '来自',
     to: '发往',

@@ -1,16 +1,26 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { nameNodes } from '../../../../src-main/shared/words/name-nodes'
 import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import { runCommand } from '../../../services/commands/run-command'
 import type { Entity } from '../../../services/entity'
-import { useOverviewStore } from '../../../services/overview-store'
 import EntityChip from '../../../services/EntityChip.vue'
-import { formatDurationMs, formatTime } from '../../../ui/format'
+import { nodeLabel } from '../../../services/node-label'
+import { useOverviewStore } from '../../../services/overview-store'
+import type { RequestMoment } from '../../../services/request-moment'
+import { textWords } from '../../../services/text-words'
+import ActionButton from '../../../ui/ActionButton.vue'
+import TraceError from '../TraceError.vue'
+import { useBreakpointAt } from '../use-breakpoint'
 
-const { stage, beganAtMs } = defineProps<{ stage: StageEvent; beganAtMs: number }>()
+/** Says why a stage happens, where and when, and offers a breakpoint at it. */
+const { stage } = defineProps<{ stage: StageEvent; request: RequestMoment }>()
 
-const { t, locale } = useI18n()
+const { t } = useI18n()
 const overview = useOverviewStore()
+const breakpoint = useBreakpointAt(() => stage)
+const label = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('tracing.client')
 
 function entityOf(nodeId: number): Entity {
   const isCoordinator = overview.overview?.coordinators.some((coordinator) => coordinator.nodeId === nodeId) === true
@@ -19,15 +29,22 @@ function entityOf(nodeId: number): Entity {
 const entry = computed(() => {
   if (stage.entry === undefined || stage.nodeId === 0) return undefined
   const { regionId, term, index } = stage.entry
-  return { entity: { kind: 'entry', regionId, storeId: stage.nodeId, index } as const, label: `#${term}.${index}` }
+  return {
+    entity: { kind: 'entry', regionId, storeId: stage.nodeId, index } as const,
+    label: t('live.fact.entryText', { index, term }),
+  }
 })
-const duration = (ms: number) => formatDurationMs(Math.max(0, ms), locale.value)
 </script>
 
 <template>
-  <dl class="flex wrap small">
-    <div>
-      <dt>{{ t('tracing.fact.node') }}</dt>
+  <section class="stage-facts stack">
+    <h2>{{ t('tracing.fact.title') }}</h2>
+    <p class="copyable breaks">{{ textWords(t, nameNodes(stage.cause, label)) }}</p>
+    <TraceError v-if="stage.error" :error="stage.error" />
+    <dl>
+      <dt>{{ t('live.fact.stage') }}</dt>
+      <dd class="mono breaks">{{ stage.stage }}</dd>
+      <dt>{{ t('live.fact.node') }}</dt>
       <dd>
         <EntityChip v-if="stage.nodeId !== 0" :entity="entityOf(stage.nodeId)" />
         <template v-else>{{ t('tracing.client') }}</template>
@@ -39,56 +56,60 @@ const duration = (ms: number) => formatDurationMs(Math.max(0, ms), locale.value)
           <EntityChip :entity="entityOf(stage.peerId)" />
         </template>
       </dd>
-    </div>
-    <div v-if="stage.regionId !== undefined && stage.regionId > 0">
-      <dt>{{ t('tracing.fact.region') }}</dt>
-      <dd><EntityChip :entity="{ kind: 'region', regionId: stage.regionId }" /></dd>
-    </div>
-    <div v-if="entry">
-      <dt>{{ t('tracing.fact.entry') }}</dt>
-      <dd><EntityChip :entity="entry.entity" :label="entry.label" /></dd>
-    </div>
-    <div>
-      <dt>{{ t('tracing.fact.began') }}</dt>
-      <dd class="mono">
-        {{ formatTime(stage.startedAtMs, locale) }}
-        <span class="quiet">+{{ duration(stage.startedAtMs - beganAtMs) }}</span>
-      </dd>
-    </div>
-    <div>
-      <dt>{{ t('tracing.fact.took') }}</dt>
-      <dd class="mono">{{ duration(stage.endedAtMs - stage.startedAtMs - stage.heldMs) }}</dd>
-    </div>
-    <div v-if="stage.fate">
-      <dt>{{ t('tracing.fact.message') }}</dt>
-      <dd class="by-person">{{ t(`tracing.fate.${stage.fate}`) }}</dd>
-    </div>
-  </dl>
+      <template v-if="stage.regionId !== undefined && stage.regionId > 0">
+        <dt>{{ t('tracing.fact.region') }}</dt>
+        <dd><EntityChip :entity="{ kind: 'region', regionId: stage.regionId }" /></dd>
+      </template>
+      <template v-if="entry">
+        <dt>{{ t('live.fact.entry') }}</dt>
+        <dd><EntityChip :entity="entry.entity" :label="entry.label" /></dd>
+      </template>
+      <template v-if="stage.fate">
+        <dt>{{ t('tracing.fact.message') }}</dt>
+        <dd class="by-person">{{ t(`tracing.fate.${stage.fate}`) }}</dd>
+      </template>
+    </dl>
+    <ActionButton :aria-pressed="breakpoint !== undefined" @click="runCommand('tracing.breakpoint')">{{
+      t(breakpoint ? 'tracing.variables.removeBreakpoint' : 'tracing.variables.setBreakpoint')
+    }}</ActionButton>
+  </section>
 </template>
 
 <style scoped>
-dl {
-  gap: var(--space-1) var(--space-4);
-  padding-bottom: var(--space-2);
+.stage-facts {
+  gap: 14px;
+  justify-items: start;
 }
 
-dl > div {
-  display: inline-flex;
-  align-items: center;
-  gap: 6px;
+h2 {
+  font-size: var(--text-large);
+  font-weight: 620;
+  line-height: 21px;
+}
+
+p {
+  line-height: 21px;
+}
+
+dl {
+  display: grid;
+  grid-template-columns: 88px minmax(0, 1fr);
+  gap: 5px 10px;
+  font-size: 12.5px;
 }
 
 dt {
   color: var(--color-text-muted);
 }
 
-.by-person {
-  color: var(--color-done-by-person);
+dd {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 0 6px;
 }
 
-dd {
-  display: inline-flex;
-  align-items: center;
-  gap: 6px;
+.by-person {
+  color: var(--color-done-by-person);
 }
 </style>

@@ -26,7 +26,7 @@ async function openStage(traceId: string): Promise<void> {
     const { stages } = await client.tracing.trace.query({ traceId })
     const name = call?.kind === 'write' ? 'rawEngine.write' : 'rawEngine.get'
     const found = stages.find(({ stage, nodeId }) => stage === name && nodeId === store.nodeId)
-    await router.push({ name: 'live', query: { view: 'debugger', trace: traceId, stage: found && stageId(found) } })
+    await router.push({ name: 'live', query: { view: 'stages', trace: traceId, stage: found && stageId(found) } })
   })
 }
 

@@ -56,7 +56,7 @@ async function open(query: string, state: TracingState): Promise<VueWrapper> {
 const query = () => door.router.currentRoute.value.query
 const callsOf = (procedure: string) =>
   door.calls.filter((call) => call.procedure === procedure).map(({ input }) => input)
-const variables = (screen: VueWrapper) => screen.get('.variables').text()
+const variables = (screen: VueWrapper) => screen.get('.stage-facts').text()
 
 function heldAt(stageName: string, isMessage = false): TracingState {
   const event = scene.stages.findLast(({ stage }) => stage === stageName)
@@ -72,7 +72,7 @@ describe('debugger', () => {
 
   it('shows the stage of the moment, and why it happens', async () => {
     const screen = await open('', heldAt('raftNode.commit'))
-    expect(variables(screen)).toContain('raftNode.commitpaused here')
+    expect(variables(screen)).toContain('StageraftNode.commit')
     expect(variables(screen)).toContain('Why raftNode.commit.')
     expect(screen.get('[aria-live=polite].unseen').text()).toBe(
       'S2 is paused at raftNode.commit. The request failed: Why raftNode.commit.',
@@ -86,7 +86,7 @@ describe('debugger', () => {
     expect(variables(screen)).toContain('client.kvPut')
     useTracingStore().receive(heldAt('raftNode.commit'))
     await expect.poll(() => query()['stage']).toBeUndefined()
-    expect(variables(screen)).toContain('raftNode.commitpaused here')
+    expect(variables(screen)).toContain('StageraftNode.commit')
   })
 
   it('does not return to Live when the request goes on while another screen is visible', async () => {
@@ -191,7 +191,7 @@ describe('debugger', () => {
     const added = { ...(breakpoint as TracingState['breakpoints'][number]), breakpointId: 'g1', hits: 0 }
     useTracingStore().receive({ ...heldAt('raftNode.commit'), breakpoints: [added] })
     await flushPromises()
-    expect(screen.get('.variables [aria-pressed]').attributes('aria-pressed')).toBe('true')
+    expect(screen.get('.stage-facts [aria-pressed]').attributes('aria-pressed')).toBe('true')
     await runCommand('tracing.breakpoint')
     expect(callsOf('tracing.removeBreakpoint')).toEqual([{ breakpointId: 'g1' }])
   })

@@ -154,7 +154,7 @@ describe('engine calls', () => {
     await screen.findAll('[role=row]')[1]?.trigger('click')
     await flushPromises()
     await press(screen, 'Show the request in the debugger')
-    expect(api.router.currentRoute.value.fullPath).toBe('/live?view=debugger&trace=a1&stage=20001.7')
+    expect(api.router.currentRoute.value.fullPath).toBe('/live?view=stages&trace=a1&stage=20001.7')
   })
 
   it('speaks Chinese', async () => {

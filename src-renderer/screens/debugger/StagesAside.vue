@@ -1,0 +1,89 @@
+<script setup lang="ts">
+import { ChevronLeft } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useLiveStore } from '../../services/live-store'
+import { useTracingStore } from '../../services/tracing-store'
+import DropdownMenu from '../../ui/DropdownMenu.vue'
+import type { MenuItem } from '../../ui/menu-item'
+import { mayDiscardVisible } from '../../ui/unsaved-input'
+import BreakpointList from './breakpoints/BreakpointList.vue'
+import { useDebuggerAddress } from './debugger-address'
+import type { SideName } from './debugger-address'
+import RequestList from './RequestList.vue'
+import { useTraceExport } from './use-export'
+
+/** Live's right column: the explanation in its slot, or the list of breakpoints or of earlier requests. */
+defineProps<{ hasLinks: boolean }>()
+
+const { t } = useI18n()
+const live = useLiveStore()
+const tracing = useTracingStore()
+const { side, go, show } = useDebuggerAddress()
+const exportTrace = useTraceExport()
+const traceId = computed(() => live.shown?.request?.summary.traceId)
+const breakpoints = computed(() => tracing.state?.breakpoints ?? [])
+const exports = computed(() =>
+  (['otlp', 'mermaid'] as const).flatMap((format, at) =>
+    (['save', 'copy'] as const).map((how): MenuItem => ({
+      id: `${format}-${how}`,
+      label: t(`tracing.export.${format}.${how}`),
+      separated: at > 0 && how === 'save',
+      run: () => void exportTrace(traceId.value ?? '', format, how),
+    })),
+  ),
+)
+
+async function open(next: SideName | undefined): Promise<void> {
+  if (await mayDiscardVisible()) await go({ side: next }, 'replace')
+}
+</script>
+
+<template>
+  <div class="side column" :class="{ 'full-height': side }">
+    <button v-if="side" class="link inline-row rigid" type="button" @click="open(undefined)">
+      <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.explanation') }}
+    </button>
+    <RequestList v-if="side === 'requests'" :traces="tracing.state?.traces ?? []" :trace-id @choose="show" />
+    <BreakpointList v-else-if="side === 'breakpoints'" :breakpoints />
+    <slot v-else />
+    <footer v-if="hasLinks" class="row wrap rigid">
+      <button class="link" type="button" :aria-current="side === 'breakpoints'" @click="open('breakpoints')">
+        {{ t('tracing.side.breakpoints', { count: breakpoints.length }, breakpoints.length) }}
+      </button>
+      <button class="link" type="button" :aria-current="side === 'requests'" @click="open('requests')">
+        {{ t('tracing.side.requests') }}
+      </button>
+      <DropdownMenu v-if="traceId" :label="t('tracing.export.label')" :items="exports">
+        <span class="link">{{ t('tracing.export.label') }}</span>
+      </DropdownMenu>
+    </footer>
+  </div>
+</template>
+
+<style scoped>
+.side {
+  gap: 10px;
+  min-height: 100%;
+}
+
+.link {
+  align-self: start;
+  padding: 0;
+  border: 0;
+  background: none;
+  color: var(--color-accent);
+  font-weight: 550;
+  line-height: 28px;
+}
+
+.link[aria-current='true'] {
+  color: var(--color-text);
+}
+
+footer {
+  justify-content: space-between;
+  gap: 0 10px;
+  margin-top: auto;
+}
+</style>
