@@ -11,7 +11,7 @@ export const lessonParts = ['see', 'guess', 'do', 'keep'] as const
 export type LessonPart = (typeof lessonParts)[number]
 
 /** The subject of a lesson. `stores` and `ranges` are on Live, `storage` is on Storage, and `search` has a screen of its own. */
-export const lessonPictures = ['stores', 'ranges', 'storage', 'search', 'lab'] as const
+export const lessonPictures = ['stores', 'inside', 'ranges', 'storage', 'search', 'lab'] as const
 export type LessonPicture = (typeof lessonPictures)[number]
 
 /** The search for a row in the storage engine of a store. */

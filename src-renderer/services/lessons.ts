@@ -50,6 +50,7 @@ export function openForLesson(isDrawerOpen: Ref<boolean>, lesson: () => LessonPr
 
 const routeOfPicture = {
   stores: 'live',
+  inside: 'live',
   ranges: 'live',
   storage: 'storage',
   search: 'search-lesson',
@@ -69,6 +70,7 @@ export function useStartLesson(): (lessonId: string, step?: number) => Promise<b
   return (lessonId, step) =>
     runAction(t('learn.lessons'), async () => {
       await lessons.start.mutate({ lessonId, step })
-      await router.push({ name: screenOfLesson(store.lessons.find((lesson) => lesson.lessonId === lessonId)) })
+      const lesson = store.lessons.find((each) => each.lessonId === lessonId)
+      await router.push({ name: screenOfLesson(lesson), query: lesson?.picture === 'inside' ? { view: 'inside' } : {} })
     })
 }
