@@ -17,6 +17,7 @@ import { en as heatAdvice } from './heat-advice/en'
 import { glossary } from './glossary/en'
 import { en as timeBar } from './time-bar/en'
 import { en as history } from './history/en'
+import { en as stageSentence } from './stage-sentences/en'
 import { programTexts } from './program-texts'
 import { en as shell } from './shell/en'
 
@@ -85,6 +86,7 @@ export const en = {
   cluster,
   savedCluster,
   timeBar,
+  stageSentence,
   vectorData,
   regions,
   history,

@@ -1,0 +1,71 @@
+import { useI18n } from 'vue-i18n'
+import { engineOfRequest } from '../../../src-main/shared/request-engine'
+import type { Messages } from '../../../src-main/shared/words/messages'
+import type { TextId } from '../../../src-main/shared/words/text'
+import type { StageEvent } from '../../../src-main/tracing/stage-event'
+import { nodeLabel } from '../../services/node-label'
+import { useOverviewStore } from '../../services/overview-store'
+import { useSessionStore } from '../../services/session-store'
+import { useEngineName } from '../workbench/engine-name'
+
+type OtherSentence = keyof Messages['stageSentence']['instead']
+
+const sentenceOfCause: Readonly<Partial<Record<TextId, OtherSentence>>> = {
+  'causes.engine.newReader.only-replica': 'openReader',
+  'causes.engine.newReader.leader': 'openReader',
+  'causes.engine.newReader.local': 'openReader',
+  'causes.service.respondError': 'sendError',
+  'causes.client.failed': 'getError',
+  'causes.client.unknown': 'getNothing',
+  'causes.raft.sendSnapshot': 'sendSnapshot',
+  'causes.raft.receiveSnapshot': 'receiveSnapshot',
+  'causes.raft.askToLead': 'askToLead',
+  'causes.raft.campaign': 'askedToLead',
+}
+
+function otherSentenceOf({ stage, cause, operation }: StageEvent): OtherSentence | undefined {
+  if (cause.id === 'causes.raft.message') return stage === 'raft.receive' ? 'receiveMessage' : 'sendMessage'
+  const isDelete = operation?.includes('Delete') === true
+  if (isDelete && stage === 'client.kvPut') return 'sendDelete'
+  if (isDelete && stage === 'engine.asyncWrite') return 'passDelete'
+  return sentenceOfCause[cause.id]
+}
+
+/** Short sentences for all stages. Both functions take the stages of the request, which name its engine. */
+export function useStageSentence() {
+  const { t } = useI18n()
+  const overview = useOverviewStore()
+  const session = useSessionStore()
+  const engineName = useEngineName()
+  const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('stageSentence.client')
+
+  function rawEngineOf(stages: readonly StageEvent[]): string {
+    const title = engineOfRequest(stages) === 'memory' ? 'memory' : session.view?.engine
+    if (title === 'memory') return t('stageSentence.memory')
+    return title === undefined ? t('stageSentence.rawEngine') : engineName(title)
+  }
+
+  function predicateOf(event: StageEvent, stages: readonly StageEvent[]): string {
+    const { stage, peerId, cause } = event
+    const other = otherSentenceOf(event)
+    const family = cause.parameters['family']
+    return t(other === undefined ? `stageSentence.of.${stage}` : `stageSentence.instead.${other}`, {
+      peer: peerId === undefined ? '' : nameOf(peerId),
+      rawEngine: stage.startsWith('rawEngine.') ? rawEngineOf(stages) : '',
+      family: typeof family === 'string' ? family : '',
+    })
+  }
+
+  /** Returns a sentence without its node: "Waits for its disk". */
+  function stageSentence(event: StageEvent, stages: readonly StageEvent[]): string {
+    const does = predicateOf(event, stages)
+    return does.charAt(0).toUpperCase() + does.slice(1)
+  }
+
+  /** Returns a sentence with its node: "S1 waits for its disk". */
+  function stageHeadline(event: StageEvent, stages: readonly StageEvent[]): string {
+    return t('stageSentence.headline', { node: nameOf(event.nodeId), does: predicateOf(event, stages) })
+  }
+
+  return { stageSentence, stageHeadline }
+}
