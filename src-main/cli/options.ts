@@ -38,7 +38,7 @@ export const clusterOptions: readonly Option[] = [
   {
     name: 'timeout',
     placeholder: 'MS',
-    help: 'time limit in ms (default: 10000, or 30000 to create something or to read all regions)',
+    help: 'time limit in ms (default: 10000, or 30000 to create or drop something, or to read all regions)',
   },
   { name: 'saved', placeholder: 'FILE', help: 'read a file of "snapshot save" instead of a running cluster' },
   { name: 'json', help: 'print JSON instead of text' },

@@ -29,6 +29,7 @@ import {
   replicasOption,
 } from './creation-options'
 import { fullName } from './find-table'
+import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion-wait'
 import type { ParsedOptions } from './options'
 import { givenTimeoutMs, clusterOptions, refused, writingOptions } from './options'
 import { readRegions } from './read-regions'
@@ -118,9 +119,12 @@ dingo-sandbox region create mine w0000001 w0000002`,
 
 const dropCommand: Command = {
   details: `"table drop" also drops the regions of the table. To drop one of them alone, add --force.
-An empty region that a cancelled or failed split has left behind needs no --force while all its stores answer.`,
+An empty region that a cancelled or failed split has left behind needs no --force while all its stores answer.
+
+${deletionDetails}`,
   options: [
     { name: 'force', help: 'drop it even if it belongs to a table, which can then no longer store keys in that range' },
+    noDeletionWaitOption,
     ...writingOptions,
   ],
   async run(options, world) {
@@ -129,14 +133,16 @@ An empty region that a cancelled or failed split has left behind needs no --forc
       const { signal } = world
       const isForced = options.flag('force')
       const { entry: region } = await findRegion(client, regionId, signal)
-      if (isPlanned(region) && !isForced) await dropOrphan(client, regionId, { signal })
-      else {
-        if (isPlanned(region)) await expectNoSplit(client, regionId, { signal })
-        if (!isForced) await expectNoTable(reader, region)
-        await client.regions.drop(regionId, { signal })
-      }
-      const json = { id: String(regionId), dropped: true }
-      return printResult(world, options, json, () => `Dropped region ${String(regionId)}.`)
+      const dropped = { name: `region ${String(regionId)}`, json: { id: String(regionId) } }
+      return dropAndReport(client, options, world, dropped, async (waiting) => {
+        if (isPlanned(region) && !isForced) await dropOrphan(client, regionId, { signal })
+        else {
+          if (isPlanned(region)) await expectNoSplit(client, regionId, { signal })
+          if (!isForced) await expectNoTable(reader, region)
+          await client.regions.drop(regionId, { signal })
+        }
+        if (waiting.wait) await client.regions.awaitDeletion('region', [regionId], waiting)
+      })
     })
   },
 }

@@ -23,6 +23,7 @@ import {
   readReplicas,
   replicasOption,
 } from './creation-options'
+import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion-wait'
 import { findOwnTable, findTable, findVectorTable, fullName, shortName } from './find-table'
 import type { Option, ParsedOptions } from './options'
 import { givenTimeoutMs, clusterOptions, refused, writingOptions } from './options'
@@ -229,21 +230,18 @@ const showCommand: Command = {
 }
 
 const dropCommand: Command = {
-  details: nameDetails,
-  options: [schemaOption, ...writingOptions],
+  details: `${nameDetails}
+
+${deletionDetails}`,
+  options: [schemaOption, noDeletionWaitOption, ...writingOptions],
   async run(options, world) {
     const [name = ''] = options.expectWords('NAME')
     return withClient(world, options, 'writes', async (client, { reader }) => {
       const search = [reader, name, options.text('schema'), world.signal] as const
       const table = (await findVectorTable(...search)) ?? (await findOwnTable(...search))
-      if ('indexId' in table) await client.vectors.drop(table, { signal: world.signal })
-      else await client.tables.drop(table, { signal: world.signal })
-      const dropped = shortName(table)
-      return printResult(
-        world,
-        options,
-        { table: dropped, dropped: true },
-        () => `Dropped table ${printableLine(dropped)}.`,
+      const dropped = { name: `table ${printableLine(shortName(table))}`, json: { table: shortName(table) } }
+      return dropAndReport(client, options, world, dropped, (waiting) =>
+        'indexId' in table ? client.vectors.drop(table, waiting) : client.tables.drop(table, waiting),
       )
     })
   },

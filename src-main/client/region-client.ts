@@ -23,10 +23,13 @@ import type { MappedRegion } from '../shared/model/mapped-region'
 import type { ClientCore, MapOptions } from './client-core'
 import { checkClientRange } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
+import { findMappedRegion } from './find-mapped-region'
 import type { ChangeRegionOptions } from './region-changes'
 import { awaitRegionChange, findRegionChange } from './region-changes'
 import type { LeaderWait } from './region-creations'
 import { awaitLeaders, awaitStores } from './region-creations'
+import type { DeletionOptions } from './region-deletions'
+import { awaitDeletion, DELETION_TIMEOUT_MS } from './region-deletions'
 import type { RegionRoute } from './region-route'
 import { listedRouteOf } from './region-route'
 import { storageEngineOf } from './table-description'
@@ -133,7 +136,8 @@ export class RegionClient {
       )
     } catch (thrown) {
       // The first attempt may have created it.
-      if (errnoOf(thrown) === undefined || (await this.#find(id, deadline)) === undefined) throw thrown
+      if (errnoOf(thrown) === undefined || (await findMappedRegion(this.#core, id, deadline)) === undefined)
+        throw thrown
     }
     if (options.wait ?? true) await this.#waitForLeader(id, options, deadline)
     return id
@@ -289,6 +293,20 @@ export class RegionClient {
     }
   }
 
+  /**
+   * Waits until dropped regions count as deleted.
+   *
+   * @param what the regions belong to, for the errors
+   * @throws as {@link awaitDeletion}
+   */
+  async awaitDeletion(
+    what: 'table' | 'region',
+    regionIds: readonly number[],
+    options: DeletionOptions = {},
+  ): Promise<void> {
+    await awaitDeletion(this.#core, what, regionIds, this.#core.deadline(options, DELETION_TIMEOUT_MS), options)
+  }
+
   async #waitForChange(regionId: number, options: ChangeRegionOptions): Promise<void> {
     if (options.wait === true) await awaitRegionChange(this.#core, regionId, options)
   }
@@ -311,23 +329,11 @@ export class RegionClient {
   }
 
   async #query(regionId: number, deadline: Deadline): Promise<MappedRegion> {
-    const region = await this.#find(regionId, deadline)
+    const region = await findMappedRegion(this.#core, regionId, deadline)
     if (region !== undefined) return region
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noRegion', { region: regionId }), {
       details: { regionId },
     })
-  }
-
-  async #find(regionId: number, deadline: Deadline): Promise<MappedRegion | undefined> {
-    try {
-      const request = { regionId }
-      const { region } = await this.#core.ask(CoordinatorService.method.queryRegion, request, deadline)
-      // Some coordinators return an empty region for an unknown id.
-      return region === undefined || region.id === 0n ? undefined : mappedRegionOf(region)
-    } catch (thrown) {
-      if (errnoOf(thrown) === Errno.EREGION_NOT_FOUND) return undefined
-      throw thrown
-    }
   }
 }
 

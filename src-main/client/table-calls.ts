@@ -11,6 +11,8 @@ import { toNumber } from '../rpc/int64'
 import type { ClientCore } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { awaitLeaders } from './region-creations'
+import type { DeletionOptions } from './region-deletions'
+import { awaitDeletion } from './region-deletions'
 import { addressOf } from './region-route'
 import { commonId } from './table-description'
 
@@ -125,8 +127,29 @@ export async function awaitTable(
       const ready = regions.length - waiting.length
       if (ready !== before) onProgress?.({ ready, total })
       before = ready
-      return ready >= total ? undefined : waiting.map(({ id }) => toNumber(id?.entityId ?? 0n, 'The id of a region'))
+      return ready >= total ? undefined : waiting.map(regionIdIn)
     },
     progress: () => text('regionErrors.regionsWithLeader', { ready: Math.max(0, before), total, table: name }),
   })
+}
+
+const regionIdIn = ({ id }: RangeDistribution): number => toNumber(id?.entityId ?? 0n, 'The id of a region')
+
+/** How to drop a table or a vector table. */
+export interface DropTableOptions extends DeletionOptions {
+  /** Waits until more than half of the stores of each region have deleted it. Default false: only until the coordinators accept. */
+  readonly wait?: boolean | undefined
+}
+
+/** Drops a table, and waits for its stores if the options say so. @throws as {@link awaitDeletion} */
+export async function dropAndAwaitTable(
+  core: ClientCore,
+  deadline: Deadline,
+  table: { readonly read: () => Promise<RangeDistribution[]>; readonly drop: () => Promise<unknown> },
+  options: DropTableOptions,
+): Promise<void> {
+  // Afterwards, the coordinators no longer say which regions the table had.
+  const regions = options.wait === true ? await table.read() : []
+  await table.drop()
+  await awaitDeletion(core, 'table', regions.map(regionIdIn), deadline, options)
 }

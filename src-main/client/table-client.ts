@@ -10,11 +10,13 @@ import { toNumber } from '../rpc/int64'
 import type { ClientCore } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { replicasToCreate } from './region-client'
-import type { NamedSchema, RegionProgress } from './table-calls'
+import { DELETION_TIMEOUT_MS } from './region-deletions'
+import type { DropTableOptions, NamedSchema, RegionProgress } from './table-calls'
 import {
   absentAs,
   awaitTable,
   creationTimeoutMs,
+  dropAndAwaitTable,
   listInSchemas,
   readSchemas,
   schemaIdOf,
@@ -121,16 +123,22 @@ export class TableClient {
   }
 
   /**
-   * The cluster deletes the regions afterwards.
+   * Without `wait`, the cluster deletes the regions afterwards.
    *
    * @param which a name; or a table, so that a newer one with the same name is kept
+   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN if too few stores have finished in time; the cluster continues
    */
   async drop(
     which: string | DefinedTable,
-    options: OperationOptions & { readonly schema?: string | undefined } = {},
+    options: DropTableOptions & { readonly schema?: string | undefined } = {},
   ): Promise<void> {
-    const deadline = this.#core.deadline(options)
+    const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
     const table = typeof which === 'string' ? await this.#named(which, options.schema, deadline) : which
+    const calls = { read: () => this.#regions(table, deadline), drop: () => this.#drop(table, deadline) }
+    await dropAndAwaitTable(this.#core, deadline, calls, options)
+  }
+
+  async #drop(table: DefinedTable, deadline: Deadline): Promise<void> {
     const request = { tableIds: [tableIdOf(table.schemaId, table.tableId)] }
     try {
       await this.#core.change(MetaService.method.dropTables, request, deadline)

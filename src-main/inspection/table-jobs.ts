@@ -6,14 +6,11 @@ import type { MappedRegion } from '../shared/model/mapped-region'
 import { storeIdsOf } from '../shared/model/region'
 import type { Clock } from '../env'
 import type { ClusterClient } from '../client/cluster-client'
-import { Deadline } from '../client/deadline'
-import { PollPace } from '../client/deadline'
-import { PASSING_ERRORS } from '../client/region-creations'
 import type { CreateTableOptions, DefinedTable } from '../client/table-client'
 import type { CatalogueTable } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import type { TableJob } from './tables'
-import { readRegionsById, readTableRegions } from './tables'
+import { readTableRegions } from './tables'
 
 /** Jobs are listed for this long after their end. */
 const KEPT_FOR_MS = 600_000
@@ -133,7 +130,7 @@ class JobProgress {
   }
 
   /** Does nothing after the end. */
-  step(step: Partial<Pick<TableJob, 'tableId' | 'regions' | 'ready' | 'error'>>): void {
+  step(step: Partial<Pick<TableJob, 'tableId' | 'regions' | 'ready' | 'deletion' | 'error'>>): void {
     if (this.endedAtMs !== undefined) return
     const next = { ...this.#job, ...step }
     const isDue = this.#clock.monotonicMs() - this.#reportedAtMs >= REPORT_INTERVAL_MS
@@ -220,7 +217,7 @@ const isBeingDeleted = ({ entry: { state } }: MappedRegion): boolean =>
   state === 'REGION_DELETE' || state === 'REGION_DELETING' || state === 'REGION_DELETED'
 
 /**
- * Drops a table, and resolves when the coordinators have removed its regions.
+ * Drops a table, and resolves when more than half of the stores of each region have deleted it.
  *
  * @param writer sends only the change, as in {@link runCreation}
  * @throws SandboxError CANCELLED, and the errors of TableClient.drop
@@ -235,23 +232,17 @@ export async function runDrop(
   const { client, signal } = progress
   await (table.vectors ? writer.vectors.drop(table.vectors, { signal }) : writer.tables.drop(table, { signal }))
   reader.forgetTables()
-  const pace = new PollPace(
-    new Deadline(reader.clock, WAIT_AT_MOST_MS, { signal }),
-    text('requestErrors.droppingTable'),
-  )
-  let leftIds = regionIds
-  while (leftIds.length > 0) {
-    try {
-      const left = (await readRegionsById(client, leftIds, { signal })).map(jobRegion)
-      leftIds = left.map(({ regionId }) => regionId)
-      progress.step({ regions: left, ready: regionIds.length - left.length, error: undefined })
-    } catch (thrown) {
-      const error = SandboxError.from(thrown)
-      if (!PASSING_ERRORS.has(error.code)) throw error
-      progress.step({ error: error.serialize() })
-    }
-    if (leftIds.length > 0) await pace.pause()
-  }
+  await client.regions.awaitDeletion('table', regionIds, {
+    signal,
+    timeoutMs: WAIT_AT_MOST_MS,
+    onProgress: ({ left, count }) => {
+      const ready = regionIds.length - left.length
+      progress.step({ regions: left.map(jobRegion), ready, deletion: count, error: undefined })
+    },
+    onObstacle: (obstacle) => {
+      progress.step({ error: obstacle.serialize() })
+    },
+  })
   reader.forgetTables()
 }
 

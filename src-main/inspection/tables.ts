@@ -23,6 +23,7 @@ import { keyRangeOf } from '../rpc/messages/region'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import { CreateTablesRequestSchema, ReservedSchemaIds, TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
+import type { DeletionCount } from '../client/region-deletions'
 import type { DefinedTable } from '../client/table-client'
 import { codecForNewRows, createTablesRequest, rowColumnsOf, storageEngineName } from '../client/table-description'
 import type { TableKeys } from '../client/table-description'
@@ -67,6 +68,8 @@ export interface TableJob {
   /** The number of regions that have a leader or, when dropping, are gone. */
   readonly ready: number
   readonly total: number
+  /** While a drop waits for the stores, their reports for the slowest region. DingoDB does not count them. */
+  readonly deletion?: DeletionCount | undefined
   /** While the job runs, what delays it. */
   readonly error: SerializedSandboxError | undefined
 }

@@ -11,6 +11,9 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
   /** Newest first. */
   const jobs = computed(() => [...byId.value.values()].sort((one, other) => other.startedAtMs - one.startedAtMs))
 
+  /** The deletion that the user waits for in a dialog. */
+  const awaitedDropId = shallowRef<string>()
+
   /** Newer than the answer to the current request. */
   let received = new Map<string, TableJob>()
 
@@ -34,5 +37,5 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
     byId.value = new Map()
   }
 
-  return { jobs, byId, receive, load, clear }
+  return { jobs, byId, awaitedDropId, receive, load, clear }
 })

@@ -70,6 +70,7 @@ export const useTablesStore = defineStore('tables', () => {
   async function drop(tableId: number): Promise<TableJob> {
     const job = await client.tables.drop.mutate({ tableId })
     receiveAnswered(job)
+    jobs.awaitedDropId = job.jobId
     return job
   }
 

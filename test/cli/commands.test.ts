@@ -257,7 +257,7 @@ describe('commands for tables', () => {
     expect((await line.run('table', 'create', 'FEW')).stderr).toBe(
       'The cluster has 2 stores, so each region gets 2 replicas instead of 3.',
     )
-    expect(await line.json('table', 'drop', 'people')).toEqual({ table: 'people', dropped: true })
+    expect(await line.json('table', 'drop', 'people')).toEqual({ table: 'people', dropped: true, confirmed: false })
     expect((await line.run('table', 'show', 'people')).status).toBe(3)
   })
 

@@ -52,7 +52,7 @@ describe('a split in DingoDB that waits for a store', () => {
     expect(await run('jobs cancel 1098 --force')).toContain('Region 80060 is left')
     expect(await run('doctor')).toContain('Drop the empty region: "region drop 80060".')
     expect(await run('region show 80060')).toContain('cancelled or failed has left this region behind')
-    expect(await run('region drop 80060')).toBe('Dropped region 80060.\n')
+    expect(await run('region drop 80060')).toMatch(/^Dropped region 80060\.\nDingoDB deletes the data later/)
     expect(await run('doctor')).toMatch(/^No problems found/)
   })
 
@@ -64,7 +64,7 @@ describe('a split in DingoDB that waits for a store', () => {
     await cluster.stop(cluster.store(20_001))
     expect(await run('region drop 80060')).toContain('too few of its stores')
     expect(cluster.regions.has(newRegionId)).toBe(true)
-    expect(await run('region drop 80060 --force')).toBe('Dropped region 80060.\n')
+    expect(await run('region drop 80060 --force')).toMatch(/^Dropped region 80060\.\nDingoDB deletes the data later/)
   })
 
   it('is not called left over when it has just succeeded, and the map is behind', async () => {

@@ -71,7 +71,7 @@ describe('the program dingo-sandbox as a client', () => {
     )
     expect(await json('table', 'show', 'people')).toMatchObject({ replicas: 1, partitionStrategy: 'hash' })
     expect(await runHere('table', 'drop', 'people')).toEqual(done('Dropped table people.\n'))
-    expect(await json('table', 'drop', 'things')).toEqual({ table: 'things', dropped: true })
+    expect(await json('table', 'drop', 'things')).toEqual({ table: 'things', dropped: true, confirmed: true })
     expect(await json('table', 'list')).toEqual({ tables: [] })
     expect((await runHere('table', 'show', 'people')).status).toBe(3)
     expect((await runHere('table', 'drop', 'people', '--json')).status).toBe(3)
@@ -94,7 +94,11 @@ describe('the program dingo-sandbox as a client', () => {
     )
     expect(await json('region', 'show', id)).toMatchObject({ id, state: 'NORMAL', leaderStoreId: '20001' })
     expect(await runHere('region', 'drop', id)).toEqual(done(`Dropped region ${id}.\n`))
-    expect(await json('region', 'drop', String(other['id']))).toEqual({ id: other['id'], dropped: true })
+    expect(await json('region', 'drop', String(other['id']))).toEqual({
+      id: other['id'],
+      dropped: true,
+      confirmed: true,
+    })
     expect((await runHere('region', 'show', '987654321')).status).toBe(3)
   })
 

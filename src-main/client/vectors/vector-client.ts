@@ -21,8 +21,17 @@ import { InspectionClient, isSandboxVersion } from '../inspection-client'
 import type { CallForItems } from '../kv-client'
 import { forEachRegion, requestTtl } from '../kv-client'
 import { replicasForVectors, replicasToCreate } from '../region-client'
-import type { NamedSchema } from '../table-calls'
-import { absentAs, awaitTable, creationTimeoutMs, listInSchemas, schemaIdOf, schemaNamed } from '../table-calls'
+import { DELETION_TIMEOUT_MS } from '../region-deletions'
+import type { DropTableOptions, NamedSchema } from '../table-calls'
+import {
+  absentAs,
+  awaitTable,
+  creationTimeoutMs,
+  dropAndAwaitTable,
+  listInSchemas,
+  schemaIdOf,
+  schemaNamed,
+} from '../table-calls'
 import type { CreateTableOptions } from '../table-client'
 import { commonId } from '../table-description'
 import type { NearestOptions, VectorIdBounds, VectorListOptions } from './vector-reads'
@@ -94,11 +103,13 @@ export class VectorClient {
     return this.#named(name, await schemaNamed(this.#core, options.schema ?? DEFAULT_SCHEMA, deadline), deadline)
   }
 
-  /** The cluster deletes the regions afterwards. */
-  async drop(table: VectorTable, options: OperationOptions = {}): Promise<void> {
-    const deadline = this.#core.deadline(options)
+  /** Works like `TableClient.drop`: without `wait`, the cluster deletes the regions afterwards. */
+  async drop(table: VectorTable, options: DropTableOptions = {}): Promise<void> {
+    const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
     // The first attempt may have dropped it.
-    await absentAs(Errno.EINDEX_NOT_FOUND, () => this.#core.change(MetaService.method.dropIndex, idOf(table), deadline))
+    const drop = () =>
+      absentAs(Errno.EINDEX_NOT_FOUND, () => this.#core.change(MetaService.method.dropIndex, idOf(table), deadline))
+    await dropAndAwaitTable(this.#core, deadline, { read: () => this.#regions(table, deadline), drop }, options)
   }
 
   async regions(table: VectorTable, options: OperationOptions = {}): Promise<RangeDistribution[]> {

@@ -24,6 +24,7 @@ import LoadingNote from '../../ui/LoadingNote.vue'
 import { mayDiscardVisible } from '../../ui/unsaved-input'
 import { useDataAddress } from './data-address'
 import DataTimes from './DataTimes.vue'
+import DeletionDialog from './DeletionDialog.vue'
 import NewRow from './NewRow.vue'
 import NewTable from './new-table/NewTable.vue'
 import IncompleteTables from './IncompleteTables.vue'
@@ -327,6 +328,7 @@ provideDataCommands({
     >
       <KeyNames :keys="keysToDelete" />
     </ConfirmDialog>
+    <DeletionDialog />
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">
         <VectorAside v-if="vectors" :table="vectors" :can-write="canChangeTable" @close="isDrawerOpen = false" />

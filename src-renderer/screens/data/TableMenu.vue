@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { useColourExample } from '../../services/colour-example'
 import { runAction } from '../../services/commands/run-command'
+import { useJobCount } from '../../services/job-count'
 import { useKeyLineStore } from '../../services/key-line-store'
 import { useTableJobsStore } from '../../services/table-jobs-store'
 import { useTablesStore } from '../../services/tables-store'
@@ -23,6 +24,7 @@ const { t, locale } = useI18n()
 const tables = useTablesStore()
 const line = useKeyLineStore()
 const jobs = useTableJobsStore()
+const countOf = useJobCount()
 const { isSuggested, isCreating, open } = useColourExample()
 
 const hasSchemas = computed(() => tables.tables.some(({ schema }) => schema !== tables.tables[0]?.schema))
@@ -65,7 +67,7 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
     </template>
     <p v-for="job in running" :key="job.jobId" class="job small quiet" role="status">
       {{ t(`newTable.job.${job.kind}`, { table: job.table }) }}
-      {{ t(`newTable.job.count.${job.kind}`, { ready: job.ready, total: job.total }) }}
+      {{ countOf(job) }}
     </p>
     <RouterLink
       to="/data/all"

@@ -86,6 +86,7 @@ export class FakeCluster {
       throw dingoError(Errno.ERAFT_NOTLEADER, 'I follow.', { leaderLocation: { host: 'coordinator', port: 2 } })
     }
     registry.add(CoordinatorService, {
+      hello: () => ({}),
       scanRegions: index === 0 ? follower : (request) => this.#scanRegions(request.key, request.rangeEnd),
       getRegionMap: () => {
         this.wholeReads += 1

@@ -329,5 +329,11 @@ export const en = {
     typeName: 'Enter {table} to confirm',
     looking: 'Checking what will be deleted …',
     do: 'Delete table',
+    reported: 'has deleted it',
+    notReported: 'has not reported yet',
+    rule: 'The table counts as deleted when more than half of the stores of each region have reported. A store that is down finishes when it returns.',
+    onDingoDb:
+      'DingoDB removes the regions from its map within about a minute. It does not wait for its stores, so they may keep the rows longer.',
+    inBackground: 'Continue in the background',
   },
 } as const

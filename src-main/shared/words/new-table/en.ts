@@ -107,6 +107,8 @@ export const en = {
       givenUp: 'continues in the cluster',
     },
     count: { create: '{ready} of {total} regions are ready', drop: '{ready} of {total} regions are deleted' },
+    deletedOn:
+      'Deleted on {finished} of {count} store; needs {needed} | Deleted on {finished} of {count} stores; needs {needed}',
     noLeader: 'no leader',
     moreRegions: 'and {count} more',
   },

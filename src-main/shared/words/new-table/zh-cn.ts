@@ -105,6 +105,7 @@ export const zhCN: Texts<typeof en> = {
       givenUp: '在集群中继续进行',
     },
     count: { create: '{total} 个 Region 中已就绪 {ready} 个', drop: '{total} 个 Region 中已删除 {ready} 个' },
+    deletedOn: '已在 {count} 个 Store 中的 {finished} 个上删除；需要 {needed} 个',
     noLeader: '没有 leader',
     moreRegions: '另有 {count} 个 Region',
   },

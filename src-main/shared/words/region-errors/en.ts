@@ -95,6 +95,13 @@ export const en = {
   withoutLeader: 'Region {region} has no leader',
   regionsWithLeader: '{ready} of {total} regions of table {table} have a leader',
   tableIncomplete: 'The table {table} is not complete',
+  beingDeleted: {
+    table: 'The table is being deleted: {progress}.',
+    region: 'The region is being deleted: {progress}.',
+  },
+  storesFinished: '{count} of {stores} has finished; {needed} | {count} of {stores} have finished; {needed}',
+  storesNeeded: '{count} is needed | {count} are needed',
+  deletionUnknown: 'it is unknown how many stores have finished',
   unfinished: '{progress}.',
   unfinishedAfter: '{progress} after {time} ms.',
   notCreated: 'Region {region} cannot be created: {reason}',

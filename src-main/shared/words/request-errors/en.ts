@@ -61,7 +61,7 @@ export const en = {
   noRegionLeader: 'Region {region} has no leader that can be reached.',
   findingRegion: 'Finding the region of key {key}',
   ending: 'Ending the transaction {transaction}',
-  droppingTable: 'Dropping the table',
+  waitingForDeletion: 'Waiting for the deletion',
   newerLock: 'A newer transaction has locked the key {key}.',
   notSent: '{method} was not sent. {reason}',
   mayChange: 'It may change the cluster, but this client is read-only. Allow writing first.',

@@ -62,7 +62,7 @@ export const zhCN: Texts<typeof en> = {
   noRegionLeader: 'Region {region} 没有可连接的 Leader。',
   findingRegion: '查找 key {key} 所属的 Region',
   ending: '结束事务 {transaction}',
-  droppingTable: '删除表',
+  waitingForDeletion: '等待删除完成',
   newerLock: '一个较新的事务锁定了 key {key}。',
   notSent: '没有发送 {method}。{reason}',
   mayChange: '它可能更改集群，而此客户端是只读的。请先允许写入。',

@@ -255,6 +255,22 @@ describe('deleting a table', () => {
     expect(path()).toBe('/data/2')
   })
 
+  it('shows how many stores have finished, until the table counts as deleted', async () => {
+    const dropping = { jobId: 'j2', kind: 'drop', table: 'users', tableId: 1 } as const
+    const dialog = () => document.querySelector('[role=dialog]')?.textContent
+    api.answers.set('tables.dropPreview', preview(0))
+    await open('/data/1?view=structure')
+    await press('Delete table …')
+    await press('Delete table')
+    const deletion = { finishedStoreIds: [20_001], storeIds: [20_001, 20_002, 20_003], needed: 2 }
+    useTableJobsStore().receive(job({ ...dropping, deletion }))
+    await flushPromises()
+    expect(dialog()).toContain('Deleted on 1 of 3 stores; needs 2')
+    useTableJobsStore().receive(job({ ...dropping, state: 'done' }))
+    await flushPromises()
+    expect(dialog()).toBeUndefined()
+  })
+
   it('asks for no name if there are no rows, and for one if their number is unknown', async () => {
     api.answers.set('tables.dropPreview', preview(0))
     await open('/data/1?view=structure')

@@ -1,0 +1,56 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ErrorCard from '../../services/ErrorCard.vue'
+import { useJobCount } from '../../services/job-count'
+import { useSessionStore } from '../../services/session-store'
+import StoreBadge from '../../services/StoreBadge.vue'
+import { useTableJobsStore } from '../../services/table-jobs-store'
+import ActionButton from '../../ui/ActionButton.vue'
+import ModalDialog from '../../ui/ModalDialog.vue'
+import StatusBadge from '../../ui/StatusBadge.vue'
+
+/** Follows the deletion that the user has confirmed, until the table counts as deleted. */
+const { t } = useI18n()
+const session = useSessionStore()
+const jobs = useTableJobsStore()
+const countOf = useJobCount()
+
+const job = computed(() => jobs.byId.get(jobs.awaitedDropId ?? ''))
+const open = computed({
+  get: () => job.value?.state === 'running' || job.value?.state === 'failed',
+  set: () => (jobs.awaitedDropId = undefined),
+})
+const isRunning = computed(() => job.value?.state === 'running')
+const stores = computed(() => {
+  const count = job.value?.deletion
+  return (count?.storeIds ?? []).map((storeId) => ({ storeId, isDone: count?.finishedStoreIds.includes(storeId) }))
+})
+</script>
+
+<template>
+  <ModalDialog v-if="job" v-model:open="open" :title="t('newTable.job.drop', { table: job.table })">
+    <div class="stack gap-3">
+      <template v-if="isRunning">
+        <p class="medium" role="status">{{ countOf(job) }}</p>
+        <ul v-if="stores.length > 0" class="stack gap-2">
+          <li v-for="{ storeId, isDone } in stores" :key="storeId" class="row gap-3">
+            <StoreBadge :store-id />
+            <StatusBadge :state="isDone ? 'ok' : 'waiting'">{{
+              t(isDone ? 'data.deleteTable.reported' : 'data.deleteTable.notReported')
+            }}</StatusBadge>
+          </li>
+        </ul>
+        <p class="quiet">
+          {{ t(session.remote && !job.deletion ? 'data.deleteTable.onDingoDb' : 'data.deleteTable.rule') }}
+        </p>
+      </template>
+      <ErrorCard v-if="job.error" :error="job.error" />
+    </div>
+    <template #footer>
+      <ActionButton @click="open = false">{{
+        t(isRunning ? 'data.deleteTable.inBackground' : 'action.close')
+      }}</ActionButton>
+    </template>
+  </ModalDialog>
+</template>
