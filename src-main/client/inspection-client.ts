@@ -48,9 +48,8 @@ import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
 import type { NodeIdentity } from '../rpc/messages/node-identity'
 import { nodeIdentityOf } from '../rpc/messages/node-identity'
 import { askForRegionsIn } from './region-client'
+import { ALL_TENANTS } from '../shared/model/region'
 
-/** The protocol's value for all tenants. */
-const ALL_TENANTS = -1
 const MAX_FINISHED_JOBS = 1_000
 
 /** For answers that are collected from all nodes. */

@@ -33,6 +33,7 @@ import { awaitDeletion, DELETION_TIMEOUT_MS } from './region-deletions'
 import type { RegionRoute } from './region-route'
 import { listedRouteOf } from './region-route'
 import { storageEngineOf } from './table-description'
+import { ALL_TENANTS } from '../shared/model/region'
 
 /** Both keys of its range start with the same namespace byte (`r`, `t`, `w` or `x`) and have at least 8 bytes. */
 export interface RegionToCreate extends Pick<Region, 'name' | 'range'> {
@@ -52,8 +53,6 @@ export interface CreateRegionOptions extends OperationOptions {
 const CREATE_TIMEOUT_MS = 30_000
 /** DingoDB's default number of replicas. */
 const USUAL_REPLICAS = 3
-/** The protocol's value for all tenants. */
-const ALL_TENANTS = -1
 
 /**
  * Every method throws SandboxError CLIENT_NOT_FOUND, CLIENT_CLOSED, CANCELLED, RPC_UNAVAILABLE, RPC_DEADLINE_EXCEEDED,

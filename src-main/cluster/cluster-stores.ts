@@ -5,7 +5,7 @@ import type { Env, Random } from '../env'
 import type { NodeId } from '../raft/core/model/node-id'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import { errnoOf } from '../rpc/dingo-error'
-import { peerOn } from '../shared/model/region'
+import { ALL_TENANTS, peerOn } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
 import { enumValue } from '../rpc/messages/enums'
 import { regionEntryOf } from '../rpc/messages/region'
@@ -22,7 +22,6 @@ import type { ClusterWorkspace } from './cluster-workspace'
 const REGISTERED_WITHIN_MS = 30_000
 /** While regions list a removed store. */
 const FORGET_EVERY_MS = 10_000
-const ALL_TENANTS = -1n
 
 const { getRegionMap, getStoreMap, updateStore, deleteStore } = CoordinatorService.method
 
@@ -126,7 +125,7 @@ export class ClusterStores {
     const { ending: signal } = this.#parts
     const { regionmap } = await this.#coordinators.call(
       getRegionMap,
-      { epoch: 0n, tenantId: ALL_TENANTS },
+      { epoch: 0n, tenantId: BigInt(ALL_TENANTS) },
       { signal, isLarge: true },
     )
     const regions = (regionmap?.regions ?? []).map(regionEntryOf).filter((region) => peerOn(region, storeId)).length

@@ -12,6 +12,7 @@ import { SandboxError } from '../../src-main/shared/sandbox-error'
 import { SimulatedCluster } from '../../src-main/simulation/cluster/simulated-cluster'
 import { CommandLine } from '../cli/support'
 import { TestCluster } from '../support/test-cluster'
+import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 
 const STORE = 20_001
 const MISMATCH = 'block checksum mismatch in 000017.sst'
@@ -138,6 +139,42 @@ test('a damaged store with the only copy keeps serving, and doctor names the err
   const { status, stdout } = await cluster.run(line.run('doctor'))
   expect(status).toBe(5)
   expect(stdout).toMatch(/^Error: Store 20001 has damaged files\. .*block checksum mismatch in 000017\.sst/)
+})
+
+/** Regions of other tenants are in a region map only on request. */
+async function createTenantRegion({ simulated }: TestCluster, storeIds: readonly number[]): Promise<number> {
+  const { regionId } = await simulated
+    .createChannels()
+    .to(simulated.host.addresses().coordinators[0] ?? '')
+    .unary(CoordinatorService.method.createRegion, {
+      regionName: 'of a tenant',
+      tenantId: 7n,
+      range: {
+        startKey: Uint8Array.of(0x77, 0, 0, 0, 0, 0, 0, 0, 9),
+        endKey: Uint8Array.of(0x77, 0, 0, 0, 0, 0, 0, 0, 10),
+      },
+      replicaNum: BigInt(storeIds.length),
+      storeIds: storeIds.map(BigInt),
+    })
+  return Number(regionId)
+}
+
+test("a damaged store keeps its files if it has the only copy of another tenant's region", async () => {
+  const { cluster, failOnce, wait, hasSetAside } = await setUp()
+  expect(await cluster.run(createTenantRegion(cluster, [STORE]))).toBeGreaterThan(0)
+  await wait(15_000)
+  await failOnce(STORE)
+  await wait(30_000)
+  expect(hasSetAside(STORE)).toBe(false)
+})
+
+test("a damaged store gets its replica of another tenant's region back", async () => {
+  const { cluster, stores, partsOf, failOnce, wait, hasSetAside } = await setUp()
+  await cluster.run(createTenantRegion(cluster, stores))
+  await wait(15_000)
+  await failOnce(STORE)
+  await wait(30_000)
+  expect([hasSetAside(STORE), [...partsOf(STORE).raftManager.nodes].length]).toEqual([true, 2])
 })
 
 test('a damaged coordinator gives up its leadership, and is named', async () => {

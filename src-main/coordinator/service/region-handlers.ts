@@ -1,6 +1,6 @@
 import { noBytes } from '../../shared/bytes'
 import type { RegionEntry } from '../../shared/model/region'
-import { storeIdsOf } from '../../shared/model/region'
+import { ALL_TENANTS, storeIdsOf } from '../../shared/model/region'
 import type { IndexParameter, Region as RegionMessage, RegionMetrics } from '../../rpc/generated/dingodb/common_pb'
 import { inSlices } from '../../env/in-slices'
 import { dingoError } from '../../rpc/dingo-error'
@@ -40,9 +40,6 @@ import { nextTableId } from '../model/tables'
 import { planTransfer } from '../model/plan-transfer'
 import { requestFields } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
-
-/** The tenant id of a request that wants the regions of all tenants. */
-const ALL_TENANTS = -1
 
 /** Handlers of CoordinatorService for regions. */
 export function regionHandlers(service: GetServiceContext): ServiceHandlers<typeof CoordinatorService> {

@@ -4,6 +4,9 @@ import type { KeyRange } from './key-range'
 import type { Peer } from './peer'
 import type { VectorIndexDefinition } from './vector-index'
 
+/** The tenant id with which a request asks for the regions of all tenants. Without it, a region map has only those of tenant 0. */
+export const ALL_TENANTS = -1
+
 /**
  * A range of keys with its own Raft group. This is what coordinators, stores and clients agree on (`RegionDefinition` in
  * DingoDB's common.proto). The coordinators keep it in a {@link RegionEntry}, each store in a `Replica`.

@@ -2,7 +2,7 @@ import { nodeAddress } from '../../rpc/node-address'
 import { regionEntryOf } from '../../rpc/messages/region'
 import { maxOf } from '../../shared/collections'
 import type { Region, RegionEntry } from '../../shared/model/region'
-import { peerOn } from '../../shared/model/region'
+import { ALL_TENANTS, peerOn } from '../../shared/model/region'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { askRaftPosition } from '../../rpc/raft-position'
 import type { RpcChannels } from '../../rpc/rpc-channel'
@@ -26,10 +26,6 @@ export const isAssignedTo = (entry: RegionEntry, storeId: number): boolean =>
 /** Whether no leader has reported to the coordinators yet. A region that comes from a split has data from the start. */
 export const isWithoutData = ({ state, epoch }: RegionEntry): boolean => state === 'REGION_NEW' && epoch.version === 1
 
-/** Whether a store with damaged files can start empty and copy its data from other stores. */
-export const canRestore = (thrown: unknown): thrown is SandboxError =>
-  SandboxError.is(thrown) && thrown.details['canRestore'] === true
-
 /** A store that asks the others whether they have its data. */
 export type AskingStore = Pick<StoreNodeOptions, 'env' | 'storeId' | 'coordinators' | 'stores'> & {
   readonly hasRegions: boolean
@@ -40,7 +36,7 @@ export type AskingStore = Pick<StoreNodeOptions, 'env' | 'storeId' | 'coordinato
  * 20 seconds.
  *
  * @param damage the error of the Raft log or the raw engine
- * @returns the same error, whose details contain the answer for {@link canRestore}
+ * @returns the same error, with the answer as `canRestore` in its details
  */
 export async function withDataElsewhere(
   damage: SandboxError,
@@ -69,20 +65,25 @@ export async function areLedElsewhere(
 ): Promise<boolean> {
   const options = { timeoutMs: CALL_TIMEOUT_MS }
   const isLed = async ({ id, peers }: Region): Promise<boolean> => {
-    const others = peers.filter((peer) => peer.storeId !== storeId && reachable(peer.serverLocation) !== undefined)
+    const voters = peers.filter(({ role }) => role === 'voter')
+    const others = voters.filter((peer) => peer.storeId !== storeId && reachable(peer.serverLocation) !== undefined)
     const positions = await Promise.all(
       others.map(async ({ serverLocation }) => askRaftPosition(stores.to(nodeAddress(serverLocation)), id, options)),
     )
     // A leader may not have noticed yet that it has lost its majority. Without one, the replica could not be restored.
     const answers = positions.filter((position) => position !== undefined && position.lastIndex > 0)
     const term = maxOf(answers.map((position) => position?.term ?? 0))
-    const voters = peers.filter(({ role }) => role === 'voter').length
     return (
-      answers.length * 2 > voters && answers.some((position) => position?.isLeader === true && position.term === term)
+      answers.length * 2 > voters.length &&
+      answers.some((position) => position?.isLeader === true && position.term === term)
     )
   }
   try {
-    const { regionmap } = await coordinators.call(CoordinatorService.method.getRegionMap, {}, options)
+    const { regionmap } = await coordinators.call(
+      CoordinatorService.method.getRegionMap,
+      { tenantId: BigInt(ALL_TENANTS) },
+      options,
+    )
     const entries = (regionmap?.regions ?? []).map(regionEntryOf)
     // The others may wait for this store before they elect the first leader of a region without data.
     const own = entries.filter((entry) => isAssignedTo(entry, storeId) && !isWithoutData(entry))

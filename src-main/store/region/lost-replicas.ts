@@ -9,7 +9,7 @@ import { GROUP_START } from '../../raft/node/node-recovery'
 import { regionEntryOf } from '../../rpc/messages/region'
 import type { Peer } from '../../shared/model/peer'
 import type { Region, RegionEntry } from '../../shared/model/region'
-import { peerOn } from '../../shared/model/region'
+import { ALL_TENANTS, peerOn } from '../../shared/model/region'
 import { reachable } from '../meta/store-meta-manager'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { dingoError } from '../../rpc/dingo-error'
@@ -184,7 +184,11 @@ export class LostReplicas {
 
   async #listRegions(): Promise<readonly RegionEntry[]> {
     const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#closing.signal }
-    const { regionmap } = await this.#context.coordinators.call(CoordinatorService.method.getRegionMap, {}, options)
+    const { regionmap } = await this.#context.coordinators.call(
+      CoordinatorService.method.getRegionMap,
+      { tenantId: BigInt(ALL_TENANTS) },
+      options,
+    )
     return (regionmap?.regions ?? []).map(regionEntryOf)
   }
 
