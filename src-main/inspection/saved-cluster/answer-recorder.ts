@@ -10,7 +10,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { errorIn } from '../../client/region-caller'
 import type { KeyOrder } from './key-order'
 import { pack } from './packed'
-import { removeData } from './remove-data'
+import { HIDDEN_REASON, removeData } from './remove-data'
 import type { SavedRequest } from './saved-request'
 import { savedKey, savedRequest } from './saved-request'
 
@@ -55,7 +55,8 @@ export class AnswerRecorder {
       response = await call
     } catch (thrown) {
       const { code, message } = SandboxError.from(thrown)
-      if (isFinal) this.#keep(create(SavedAnswerSchema, { ...saved, errorCode: code, errorMessage: message }))
+      const errorMessage = this.#order === undefined ? message : HIDDEN_REASON
+      if (isFinal) this.#keep(create(SavedAnswerSchema, { ...saved, errorCode: code, errorMessage }))
       throw thrown
     }
     if (isFinal || errorIn(response) === undefined) {

@@ -9,8 +9,18 @@ import type { KeyOrder } from './key-order'
 
 /** Fields with credentials or the names of people. */
 const SECRETS: ReadonlySet<string> = new Set(['keyring', 'git_commit_user', 'git_commit_mail'])
-/** Texts that can quote keys. */
-const WITH_KEYS: ReadonlySet<string> = new Set(['job_content', 'create_sql', 'errmsg', 'sandbox'])
+/** The texts that stay when keys are hidden: names, addresses, types, times and states. Any other text can quote a key. */
+const WITHOUT_KEYS: ReadonlySet<string> = new Set(
+  `name key columns origin_keys origin_with_keys raw_cf_names txn_cf_names host peer_id leader_peer_id resource_tag
+  sql_type element_type charset collate table_type row_format kind client_type status event
+  create_time finish_time update_time begin_time time
+  read_only_reason cluster_read_only_reason cluster_force_read_only_reason
+  git_commit_hash git_tag_name git_commit_time major_version minor_version dingo_build_type dingo_contrib_build_type`.split(
+    /\s+/,
+  ),
+)
+/** Replaces the reason of a failure, because an empty one would mean that nothing has failed. */
+export const HIDDEN_REASON = 'The reason was not saved, because it can quote keys.'
 /** Longer lists are processed in slices. */
 const SHORT_LIST = 100
 
@@ -72,7 +82,7 @@ function clearFields(schema: DescMessage, message: Message, order: KeyOrder | un
             : Object.values(value)
       for (const each of messages) inner.push({ schema: innerSchema, message: each as Message })
     } else if (isCleared(field, order !== undefined)) {
-      fields[name] = emptyOf(field)
+      fields[name] = field.name === 'index_failure' && value !== '' ? HIDDEN_REASON : emptyOf(field)
     }
   }
   return inner
@@ -88,7 +98,11 @@ function selectedIn(
 }
 
 function isCleared({ name, scalar }: DescField, hidesKeys: boolean): boolean {
-  return scalar === ScalarType.BYTES || SECRETS.has(name) || (hidesKeys && WITH_KEYS.has(name))
+  return (
+    scalar === ScalarType.BYTES ||
+    SECRETS.has(name) ||
+    (hidesKeys && scalar === ScalarType.STRING && !WITHOUT_KEYS.has(name))
+  )
 }
 
 function emptyOf({ fieldKind, scalar }: DescField): unknown {
