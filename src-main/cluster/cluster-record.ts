@@ -1,4 +1,5 @@
 import { maxOf } from '../shared/collections'
+import { nodeNameOf } from '../shared/node-number'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { Disk } from '../env'
@@ -21,6 +22,8 @@ export interface ClusterRecord {
   readonly initialStores: number
   /** The stores that were removed. Their ids are never used again. */
   readonly removedStores: readonly number[]
+  /** The removed stores whose folders are still to be deleted. Later, a folder with such a name belongs to the user. */
+  readonly undeletedStores: readonly number[]
   readonly engine: RawEngineSpec
   /** Of the last start. Not reused: a folder from another machine must not open this one to others. */
   readonly host: string
@@ -36,6 +39,12 @@ export const recordedNodes = ({
   topology,
   removedStores,
 }: Pick<ClusterRecord, 'topology' | 'removedStores'>): readonly TopologyNode[] => topologyNodes(topology, removedStores)
+
+/** Returns the names of the folders that belong to the nodes of a cluster. */
+export const nodeFolderNames = (record: ClusterRecord): readonly string[] => [
+  ...recordedNodes(record).map(({ name }) => name),
+  ...record.undeletedStores.map(nodeNameOf),
+]
 
 /** An id that the cluster never had. @throws SandboxError STORE_LIMIT */
 export function nextStoreId({ topology, removedStores }: ClusterRecord): number {
@@ -54,6 +63,7 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
     ...record,
     topology: { ...topology, stores: topology.stores - 1 },
     removedStores: [...removedStores, storeId],
+    undeletedStores: [...record.undeletedStores, storeId],
     ports: ports.filter(({ nodeId }) => nodeId !== storeId),
   }
 }
@@ -103,6 +113,7 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
       ? data.field('initialStores').wholeNumber(1)
       : topology.field('stores').wholeNumber(1),
     removedStores: readNodeIds(data.field('removedStores')),
+    undeletedStores: readNodeIds(data.field('undeletedStores')),
     engine: readRawEngineSpec(data.field('engine')),
     host: data.field('host').text(),
     settings: readNodeSettings(data.field('settings')),

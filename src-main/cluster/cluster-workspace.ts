@@ -1,4 +1,5 @@
 import { pushAll } from '../shared/collections'
+import { nameOfCommand } from '../shared/command-name'
 import { isLoopback } from '../shared/host-port'
 import { nodeNameOf } from '../shared/node-number'
 import { SerialQueue } from '../shared/queues'
@@ -19,10 +20,12 @@ import type { ClusterParts } from './cluster-parts'
 import { GREATEST_BASE_PORT, choosePorts, portsAfter, wantedPorts } from './cluster-ports'
 import type { PortChange } from './cluster-ports'
 import type { ClusterRecord } from './cluster-record'
+import type { RawEngineSpec } from './user-engine'
 import { isSameRawEngine, rawEngineTitle } from './user-engine'
 import {
   CLUSTER_RECORD_NAME,
   nextStoreId,
+  nodeFolderNames,
   readClusterRecord,
   recordedNodes,
   withoutStore,
@@ -93,19 +96,6 @@ export async function openClusterWorkspace(
     }
     const wanted = stored === undefined ? newRecord(options) : { ...stored, ...changeable(stored, options) }
     let record = wanted
-    const removedNames = () => record.removedStores.map(nodeNameOf)
-    const deleteRemovedFolders = async () => {
-      for (const name of removedNames()) {
-        const folder = joinDiskPath(directory, name)
-        const disk = nodeDisk(name)
-        if ((await disk.status(folder)) !== undefined) await disk.remove(folder)
-      }
-    }
-    if (stored !== undefined) {
-      const names = [...recordedNodes(stored).map(({ name }) => name), ...removedNames()]
-      await clearAway(names.map((name) => joinDiskPath(directory, name)))
-      await deleteRemovedFolders()
-    }
     let written: ClusterRecord | undefined
     // One write saves all changes that were made while it waited.
     const save = () =>
@@ -115,6 +105,20 @@ export async function openClusterWorkspace(
         await writeClusterRecord(env.disk, directory, next)
         written = next
       })
+    const deleteRemovedFolders = async () => {
+      for (const storeId of record.undeletedStores) {
+        const name = nodeNameOf(storeId)
+        const folder = joinDiskPath(directory, name)
+        const disk = nodeDisk(name)
+        if ((await disk.status(folder)) !== undefined) await disk.remove(folder)
+        record = { ...record, undeletedStores: record.undeletedStores.filter((each) => each !== storeId) }
+        await save()
+      }
+    }
+    if (stored !== undefined) {
+      await clearAway(nodeFolderNames(stored).map((name) => joinDiskPath(directory, name)))
+      await deleteRemovedFolders()
+    }
     const choose = async (): Promise<readonly PortChange[]> => {
       const { ports, changes } = await choosePorts(env.network, record.host, record.ports)
       record = { ...record, ports }
@@ -244,7 +248,11 @@ function checkSameCluster(directory: string, stored: ClusterRecord, { topology, 
     mismatches.push(`it has ${String(stored.topology[kind])} ${kind}, not ${String(requested)}`)
   }
   if (engine !== undefined && !isSameRawEngine(engine, stored.engine)) {
-    mismatches.push(`its engine is ${rawEngineTitle(stored.engine)}, not ${rawEngineTitle(engine)}`)
+    const own = engineName(stored.engine)
+    const given = engineName(engine)
+    mismatches.push(
+      own === given ? `its engine ${own} has another path or other arguments` : `its engine is ${own}, not ${given}`,
+    )
   }
   if (mismatches.length === 0) return
   const other = text('clusterErrors.otherCluster', { directory, differences: mismatches.join(', and ') })
@@ -253,6 +261,10 @@ function checkSameCluster(directory: string, stored: ClusterRecord, { topology, 
     details: { directory, mismatches },
   })
 }
+
+/** Leaves out the arguments of a command, which can be passwords. */
+const engineName = (engine: RawEngineSpec): string =>
+  typeof engine === 'object' && 'command' in engine ? nameOfCommand(engine.command) : rawEngineTitle(engine)
 
 async function checkEngineMayRun(
   directory: string,
@@ -274,6 +286,7 @@ function newRecord(options: ClusterOptions): ClusterRecord {
     topology,
     initialStores: topology.stores,
     removedStores: [],
+    undeletedStores: [],
     engine: options.engine ?? 'rocksdb',
     host: options.host ?? LOCAL_HOST,
     settings: {

@@ -1,8 +1,7 @@
-import { nodeNameOf } from '../shared/node-number'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { Disk } from '../env'
-import { CLUSTER_RECORD_NAME, readClusterRecord, recordedNodes } from './cluster-record'
+import { CLUSTER_RECORD_NAME, nodeFolderNames, readClusterRecord } from './cluster-record'
 import { joinDiskPath, toDiskPath } from './disk-path'
 
 /**
@@ -21,8 +20,7 @@ export async function deleteWorkspace(disk: Disk, directory: string): Promise<vo
   }
   const lock = await disk.lock(path)
   try {
-    const names = [...recordedNodes(record).map(({ name }) => name), ...record.removedStores.map(nodeNameOf)]
-    for (const name of names) {
+    for (const name of nodeFolderNames(record)) {
       const folder = joinDiskPath(path, name)
       if ((await disk.status(folder)) !== undefined) await disk.remove(folder)
     }

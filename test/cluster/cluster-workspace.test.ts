@@ -78,6 +78,23 @@ describe('openClusterWorkspace', () => {
     expect(await second.addStore()).toBe(20_003)
   })
 
+  it('keeps a later folder that only has the name of a removed store', async () => {
+    const first = await open({ topology: { coordinators: 1, stores: 2 } })
+    await first.removeStore(20_002)
+    await first.deleteRemovedFolders()
+    await first.close()
+    await disk.makeDirectory('/w/store-2/from-a-backup')
+    await open()
+    expect(await disk.status('/w/store-2/from-a-backup')).toBeDefined()
+  })
+
+  it('does not quote the arguments of an engine that differs', async () => {
+    const engineWith = (argument: string) => ({ command: ['python3', 'mine.py', argument], settings: {} })
+    await expect(reopen({ engine: engineWith('--pw=old') }, { engine: engineWith('--pw=new') })).rejects.toMatchObject({
+      details: { mismatches: ['its engine mine.py has another path or other arguments'] },
+    })
+  })
+
   it('gives a new store no port of another one, even if that is down', async () => {
     const { network } = env
     // As if store 1 had been started on the port that follows those of store 2.
