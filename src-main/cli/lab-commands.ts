@@ -13,7 +13,7 @@ import { formatRun, parseRun } from '../simulation/cluster/run-file'
 import { patienceOf } from '../simulation/cluster/shrink-attempt'
 import { storyLines } from '../lab/story-lines'
 import { counted } from '../shared/counted'
-import { textOfFile } from '../shared/file-kind'
+import { exactTextOfFile } from '../shared/file-kind'
 import { isLabLink, linkedAddress, linkedRun, runNotInLink } from '../shared/links'
 import { coveragePoints } from '../shared/coverage-points'
 import type { Command, CommandWorld } from './command'
@@ -206,7 +206,7 @@ async function readRun(options: ParsedOptions, world: CommandWorld): Promise<Sim
   const [path = ''] = options.expectWords('FILE')
   const linked = await linkedRun(path)
   if (linked !== undefined && linked.text === undefined) throw runNotInLink()
-  return parseRun(linked?.text ?? textOfFile(await world.readFile(path)))
+  return parseRun(linked?.text ?? exactTextOfFile(await world.readFile(path)))
 }
 
 function summary({ events, virtualMs, traceHash }: Result): string {

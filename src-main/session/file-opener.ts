@@ -4,7 +4,7 @@ import type { Disk } from '../env'
 import { MOST_FILE_BYTES } from '../inspection/saved-cluster/file-limit'
 import { Emitter } from '../shared/emitter'
 import type { FileKind } from '../shared/file-kind'
-import { fileKind, textOfFile } from '../shared/file-kind'
+import { exactTextOfFile, fileKind, textOfFile } from '../shared/file-kind'
 import { isLink, linkedAddress, linkedRun, RAFT_RUN_PATH } from '../shared/links'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
@@ -85,13 +85,13 @@ export class FileOpener {
         await this.#parts.savedClusters.open(content)
         return '/overview'
       case 'run':
-        await this.#parts.lab.open(textOfFile(content), true)
+        await this.#parts.lab.open(exactTextOfFile(content), true)
         return '/lab'
       case 'operations':
-        this.#parts.workbench.openFile(name, textOfFile(content))
+        this.#parts.workbench.openFile(name, exactTextOfFile(content))
         return '/workbench?view=file'
       case 'raftRun':
-        return this.#keepRaftFile(name, { run: textOfFile(content) })
+        return this.#keepRaftFile(name, { run: exactTextOfFile(content) })
       case 'raftLog': {
         // Most users never open one.
         const { packedRaftLogOf } = await import('../own-raft/log/pack-raft-log')

@@ -1,5 +1,5 @@
 import { counted } from '../../shared/counted'
-import { textOfFile } from '../../shared/file-kind'
+import { exactTextOfFile } from '../../shared/file-kind'
 import { fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
 import type { EngineTask } from '../../workbench/process/engine-job'
 import type { ProcessEvent, ReplayStep, RunResult } from '../../workbench/run-events'
@@ -31,7 +31,7 @@ export const replayCommand: Command = engineCommand({
     const engine = namedEngine(name, options)
     refuseUnusedSettings(options, [engine.spec])
     options.refuseTogether('step', ['json'])
-    const text = textOfFile(await world.readFile(file))
+    const text = exactTextOfFile(await world.readFile(file))
     const json = options.flag('json')
     const stepping = options.flag('step')
     const found = readFoundBy(text)

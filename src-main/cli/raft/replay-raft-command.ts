@@ -1,7 +1,7 @@
 import type { RaftRecording } from '../../own-raft/raft-recording'
 import { parseRaftRun } from '../../own-raft/run-text'
 import { counted } from '../../shared/counted'
-import { textOfFile } from '../../shared/file-kind'
+import { exactTextOfFile } from '../../shared/file-kind'
 import { isUnfitRun } from '../../shared/unfit-run'
 import type { Command } from '../command'
 import { exitStatus, jsonLine } from '../command'
@@ -44,7 +44,7 @@ export const replayRaftCommand: Command = ownCodeCommand('Raft', {
     if (options.flag('step') && options.flag('json')) throw refused('--step prints only text', 'Omit --step or --json')
     const raft = namedRaft(code ?? '', command)
     const rules = { ignoredChecks: ignoredRaftChecks(options) }
-    const run = textOfFile(await world.readFile(file))
+    const run = exactTextOfFile(await world.readFile(file))
     // Before a build, which can take long.
     parseRaftRun(run)
     const { output, signal } = world
