@@ -3,6 +3,7 @@ import { nameOfKey } from '../mvcc/newest-timestamps'
 import type { RawIterator, RawReader } from '../../raw-engines/raw-engine'
 import type { LockInfo, WriteInfo } from '../../rpc/generated/dingodb/store_pb'
 import { Op } from '../../rpc/generated/dingodb/store_pb'
+import { MEBIBYTE } from '../../shared/budget'
 import { compareBytes, noBytes } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
 import { shortHex } from '../../shared/hex'
@@ -17,6 +18,10 @@ import { decodeLock, decodeWrite, lockKey, transactionFamilies as families } fro
 
 /** Callers stop at the first lock, or when their answer is full. */
 const KEYS_AT_ONCE = 1000
+/** The size of the largest message. */
+const MOST_RECORD_MEBIBYTES = 64
+/** Small records count more, because each becomes several objects. */
+const BYTES_PER_RECORD = 100
 
 /** A row, or the lock that prevents reading it. */
 export type RowOrLock =
@@ -138,15 +143,29 @@ export class TransactionReader {
     return { locks, hasMore: false }
   }
 
-  /** From one version of a key up to another of the same or a later key. Newer versions come first. */
+  /**
+   * Reads from one version of a key up to another of the same or a later key. Newer versions come first.
+   *
+   * @throws SandboxError INVALID_ARGUMENT if the records would not fit into an answer
+   */
   async records(
     start: { readonly key: Uint8Array; readonly ts: bigint },
     end: { readonly key: Uint8Array; readonly ts: bigint },
   ): Promise<TransactionRecords> {
     const range = { start: encodeVersionKey(start.key, start.ts), end: encodeVersionKey(end.key, end.ts) }
+    let bytes = 0
     const read = async <Record>(columnFamily: string, decode: (entry: KeyValue) => Record): Promise<Record[]> => {
       const records: Record[] = []
-      for await (const entry of this.#reader.iterate({ columnFamily, range })) records.push(decode(entry))
+      for await (const entry of this.#reader.iterate({ columnFamily, range })) {
+        bytes += entry.key.length + entry.value.length + BYTES_PER_RECORD
+        if (bytes > MOST_RECORD_MEBIBYTES * MEBIBYTE) {
+          throw new SandboxError(
+            'INVALID_ARGUMENT',
+            text('regionErrors.tooManyRecords', { size: MOST_RECORD_MEBIBYTES }),
+          )
+        }
+        records.push(decode(entry))
+      }
       return records
     }
     return {

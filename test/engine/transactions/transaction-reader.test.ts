@@ -210,3 +210,17 @@ describe('a lock', () => {
     expect(bytesToHex(encodeVersionKey(key, startTs))).toBe('6163633100000000fbff5fa23a5ffffffe')
   })
 })
+
+it('stops reading the records of a range when they no longer fit into an answer', async () => {
+  const entry = { key: encodeVersionKey(account(1), 1n), value: new Uint8Array(1024 * 1024) }
+  const endless = {
+    *iterate() {
+      for (let count = 0; count < 1_000; count++) yield entry
+      throw new Error('It has read a gigabyte.')
+    },
+  }
+  const reader = new TransactionReader(endless as unknown as RawEngine)
+  await expect(reader.records({ key: ACCOUNTS.start, ts: 1n }, { key: ACCOUNTS.end, ts: 1n })).rejects.toThrow(
+    'more than 64 MiB',
+  )
+})

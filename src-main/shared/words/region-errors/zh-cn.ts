@@ -6,6 +6,7 @@ export const zhCN: Texts<typeof en> = {
   noStore: '集群中没有 Store {store}。',
   readOnly: '集群处于只读状态（{reason}）。',
   noReason: '未说明原因',
+  tooManyRecords: '此范围内的事务记录超过 {size} MiB。请缩小范围。',
   tooManyRegions: '此请求会超出每个集群 {count} 个 Region 的上限。',
 
   beingChanged: '任务 {job}（{name}）正在更改 Region {region}。',
