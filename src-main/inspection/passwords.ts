@@ -4,14 +4,16 @@ import { decodeRow } from '../shared/rows/decode-row'
 import { isTransactionalKey, partitionIdOf, USER_KEY_AT } from '../shared/store-key'
 import type { TableNames } from './key-view'
 import { DDL_PARTITION } from './sql-catalogue-keys'
+import { JSON_STRING } from '../shared/json-string'
 
 type NamedTable = NonNullable<ReturnType<TableNames['tableOfPartition']>>
 
 const HASH_COLUMN = 'AUTHENTICATION_STRING'
 const STAR = '*'.charCodeAt(0)
 /** The value of a JSON field, which is a text. */
-const JSON_TEXT = /":\s*"((?:[^"\\]|\\.)*)"/g
-const BASE64 = /^[\w+/]{16,}=*$/
+const JSON_TEXT = new RegExp(String.raw`":\s*(${JSON_STRING})`, 'g')
+/** Here and below, `{16,}` would overflow the stack on long texts. */
+const BASE64 = /^[\w+/]{16}[\w+/]*=*$/
 /** Statements such as CREATE USER ... IDENTIFIED BY, SET PASSWORD, and JSON with a password. */
 const WITH_PASSWORD = /\bidentified\b|\bset\s+password\b|\bpassword\b[\s"'`]*[:=(]|authentication_string/i
 
@@ -64,7 +66,8 @@ function withoutStatements(value: Uint8Array): Uint8Array {
   let hidden = value
   // One character for each byte.
   for (const match of Buffer.from(value).toString('latin1').matchAll(JSON_TEXT)) {
-    const [whole, text = ''] = match
+    const [whole, withQuotes = ''] = match
+    const text = withQuotes.slice(1, -1)
     if (!WITH_PASSWORD.test(plainText(text))) continue
     if (hidden === value) hidden = value.slice()
     const end = match.index + whole.length - 1
@@ -79,7 +82,9 @@ function mentionsPassword(text: string): boolean {
   const plain = text
     .replace(/\\u([\da-f]{4})/gi, (_escape, code: string) => String.fromCharCode(parseInt(code, 16)))
     .replace(/\\[nrt]?/g, ' ')
-  const decoded = (plain.match(/[\w+/]{16,}/g) ?? []).map((part) => Buffer.from(part, 'base64').toString('latin1'))
+  const decoded = (plain.match(/[\w+/]{16}[\w+/]*/g) ?? []).map((part) =>
+    Buffer.from(part, 'base64').toString('latin1'),
+  )
   return [plain, ...decoded].some((each) => WITH_PASSWORD.test(each))
 }
 

@@ -1,10 +1,12 @@
+import { JSON_STRING } from '../../../src-main/shared/json-string'
+
 export interface JsonToken {
   readonly text: string
   /** Punctuation and names, which are less important than values. */
   readonly isQuiet: boolean
 }
 
-const TOKENS = /"(?:[^"\\]|\\.)*"?|[{}[\],:]|[^\s{}[\],:"]+/g
+const TOKENS = new RegExp(String.raw`${JSON_STRING}|"[^]*|[{}[\],:]|[^\s{}[\],:"]+`, 'g')
 
 /**
  * Splits JSON for display, and keeps its digits, names and order. The end may be missing.

@@ -2,6 +2,7 @@ import type { RaftRecording, RecordedRaftMessage } from '../../../../src-main/ow
 import { messageVerdict } from '../../../../src-main/shared/message-verdict'
 import { numberedNodeId } from '../../../../src-main/shared/node-number'
 import type { TrackState } from '../run-picture'
+import { JSON_STRING } from '../../../../src-main/shared/json-string'
 
 /** The stage and the time bar know nodes by the ids of stores. */
 export const raftNodeId = ({ names }: RaftRecording, name: string): number =>
@@ -53,13 +54,14 @@ export function messagesAt(
 }
 
 const MOST_CONTENT = 400
+const FIELDS_AND_COMMAS = new RegExp(String.raw`"(\w+)":|${JSON_STRING}|,`, 'g')
 
 /** The message that arrives at a position, such as `vote {term: 1, granted: true}`. */
 export function arrivingContent({ messages }: RaftRecording, position: number): string | undefined {
   const line = messages.find(({ arrivedAt }) => arrivedAt.includes(position))?.line
   const content = line
     ?.replace(/^\S+ -> \S+ /, '')
-    .replace(/"(\w+)":|"(?:[^"\\]|\\.)*"|,/g, (found, field?: string) =>
+    .replace(FIELDS_AND_COMMAS, (found, field?: string) =>
       field === undefined ? found.replace(/^,/, ', ') : `${field}: `,
     )
   return content !== undefined && content.length > MOST_CONTENT ? `${content.slice(0, MOST_CONTENT)}…` : content
