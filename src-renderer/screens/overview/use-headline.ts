@@ -1,7 +1,6 @@
 import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { pushAll } from '../../../src-main/shared/collections'
 import type { RemoteOverview } from '../../../src-main/inspection/remote-overview'
 import type { ClusterProblem } from '../../services/problem-words'
 import { useComparisonStore } from '../../services/comparison-store'
@@ -44,7 +43,8 @@ export function useHealthHeadline(
     if (stores.length > 0 && stores.every(({ answers }) => !answers)) sentences.push(t('overview.onlyCoordinators'))
     if (sentences.length === 0) {
       const [note] = problems()
-      pushAll(sentences, [...(note === undefined ? [] : [note.title]), healthy(known)])
+      if (note !== undefined) sentences.push(note.title)
+      sentences.push(healthy(known))
       // The first comparison takes ten seconds if it finds something.
       const isOpen = note === undefined && comparison.isRunning && comparison.comparison === undefined
       if (isOpen && known.regionCount > 0) sentences.push(t('overview.stillComparing'))

@@ -79,7 +79,7 @@ export const en = {
   enterTimeZone: 'Enter a name such as Asia/Shanghai.',
   keyOfRegion: 'Enter a key between its first and its last one.',
   useSql: 'Change it with SQL.',
-  useOwner: 'Change it with the program that has created it.',
+  useOwner: 'Change it with the program that created it.',
   decideAgain: 'Look at its locks, and decide again.',
   enterHex: 'Enter two hex digits per byte, for instance 72 00 0a.',
   giveRow: 'Give it as JSON: {example}',

@@ -22,7 +22,7 @@ export const en = {
   },
   'node-restored': {
     title: '{nodes} has set damaged files aside | {nodes} have set damaged files aside',
-    effect: 'The other stores had all the data, and send it again.',
+    effect: 'The other stores have all the data, and send it a new copy.',
     advice: 'Check the disk. Then delete the folder with the old files, which ends this warning.',
   },
   readOnly: {

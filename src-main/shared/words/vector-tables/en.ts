@@ -56,6 +56,6 @@ export const en = {
   npyByColumns: 'The array is stored by columns. Save it as numpy.ascontiguousarray(array).',
   npyEnds: 'The file ends after {done} of its {rows} rows.',
   npyContinues: 'The file has more data after its array. Save all vectors as one array.',
-  numberRange: 'The scalar value {key} cannot be stored as a number: {word} is out of range. Give it as a text.',
+  numberRange: 'The scalar value {key} cannot be stored as a number: {word} is out of range. Give it as text.',
   boundaries: 'The ids at which partitions start must be in ascending order.',
 } as const
