@@ -9,7 +9,7 @@ export const exampleTable = {
   partitions: { boundaries: [encode('g'), encode('m')] },
 } satisfies TableDescription
 
-/** Short, so that a log entry shows key and value. Without `ada`: the first lesson writes her. */
+/** Short, so that a log entry shows key and value. Without `ada`: the first step-by-step write adds her. */
 const rows = {
   alan: 'green',
   barbara: 'gold',

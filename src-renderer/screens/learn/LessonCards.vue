@@ -18,7 +18,7 @@ const { lessons, next } = defineProps<{
 const emit = defineEmits<{ start: [lessonId: string] }>()
 
 /** The number of placeholders that are shown until the lessons are loaded. */
-const LESSONS = 19
+const LESSONS = 22
 
 const { t } = useI18n()
 const session = useSessionStore()

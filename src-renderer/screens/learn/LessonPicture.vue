@@ -39,7 +39,29 @@ const colours = [
 
 <template>
   <svg viewBox="0 0 270 104" aria-hidden="true">
-    <template v-if="lessonId === 'one-write'">
+    <template v-if="lessonId === 'inside-a-store'">
+      <StoreDrawing :ordinal="1" :x="52" :y="52" />
+      <rect v-for="y in [14, 42]" :key="y" class="region one" x="84" :y width="102" height="20" rx="6" />
+      <rect class="found" x="84" y="70" width="102" height="20" rx="6" />
+      <path class="own" d="M135 6V80m-4.5-4.5 4.5 4.5 4.5-4.5" />
+    </template>
+    <template v-else-if="lessonId === 'three-engines'">
+      <rect v-for="y in [16, 30, 44]" :key="y" class="region one" x="52" :y width="46" height="10" rx="4" />
+      <rect class="region one" x="112" y="16" width="46" height="38" rx="7" />
+      <rect class="region whole" x="172" y="16" width="46" height="38" rx="7" />
+      <text x="75" y="71">Raft</text>
+      <text x="135" y="71">Rocks</text>
+      <text x="195" y="71">Mem</text>
+    </template>
+    <template v-else-if="lessonId === 'a-table-is-born'">
+      <rect class="missing" x="44" y="28" width="44" height="32" rx="7" />
+      <path class="quiet" d="M94 44h12m-4-4 4 4-4 4M164 44h12m-4-4 4 4-4 4" />
+      <rect class="region one" x="113" y="28" width="44" height="32" rx="7" />
+      <path class="quiet" d="M122 38h26M122 44h26M122 50h26" />
+      <rect class="region whole" x="182" y="28" width="44" height="32" rx="7" />
+      <path class="lost" d="m199 39 10 10m0-10-10 10" />
+    </template>
+    <template v-else-if="lessonId === 'one-write'">
       <!-- The card's button is below S3. -->
       <path class="quiet" d="M74 46H118" />
       <path class="own" d="M152 46C176 46 176 23 200 23M152 46C176 46 176 69 200 69" />

@@ -11,9 +11,9 @@ describe('Live says only what is true', () => {
   let player: LivePlayer | undefined
   afterAll(() => player?.close())
 
-  it('in the second lesson, which has a write and two elections', async () => {
+  it('in the lesson about leaders, which has a write and two elections', async () => {
     player = new LivePlayer()
-    expect(await player.lesson(lessons[1]!, 3, 400)).toBe('')
+    expect(await player.lesson(lessons.find(({ lessonId }) => lessonId === 'choose-a-leader')!, 3, 400)).toBe('')
     expect([...player.met]).toEqual(expect.arrayContaining(['live.needsVotes', 'live.writeDone', 'Restart {other}']))
   })
 })
