@@ -2,15 +2,19 @@ import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import type { TableDescription } from '../shared/table-description'
 import { checkTable, DEFAULT_SCHEMA, invalidTable, partitionCountOf } from '../shared/table-description'
+import type { AskedTable, TableRegionKeys } from '../shared/table-stages'
+import { MOST_SHOWN_REGIONS } from '../shared/table-stages'
 import type { ClusterClient, VectorTableDescription } from '../client/cluster-client'
 import type { CreateTableOptions } from '../client/table-client'
 import { exampleTable, writeExampleRows } from './example-table'
 import { definedVectorTable, managedBySql } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
+import { regionKeys } from './region-keys'
+import type { JobDescription, JobProgress } from './table-jobs'
 import { runCreation, runDrop, TableJobs } from './table-jobs'
-import type { DropPreview, SchemaNode, TableDetail, TablePreview } from './table-answers'
+import type { DropPreview, PlannedRegionView, SchemaNode, TableDetail, TablePreview } from './table-answers'
 import type { TableJob } from './tables'
-import { previewTable, readDropPreview, readTableDetail, tableTree } from './tables'
+import { previewTable, readDropPreview, readTableDetail, readTableRegions, tableTree } from './tables'
 
 export interface TableCompleteness {
   /** Tables, schemas and indexes of the SQL layer that could not be read. */
@@ -19,15 +23,37 @@ export interface TableCompleteness {
   readonly sqlError: SerializedSandboxError | undefined
 }
 
+/** With `each`, a job pauses at each stage of its trace. */
+type JobStep = 'each' | false
+
+/** The part of `ClusterStepping` that traces jobs. This layer does not know the tracer. */
+export interface TableTracer {
+  traceTable(
+    operation: 'CreateTable' | 'DropTable',
+    table: AskedTable,
+    step: JobStep,
+    work: (traceId: string) => Promise<void>,
+  ): Promise<{ readonly traceId: string }>
+}
+
 export class ClusterTableViews {
   readonly #reader: ClusterReader
   readonly #client: () => ClusterClient
+  readonly #tracing: () => TableTracer | undefined
   readonly #jobs: TableJobs
   /** Calls back at every step of a job. @returns stops it */
   readonly onJob: TableJobs['onJob']
 
-  /** @param client creates and drops tables; its deadlines may pause, those of the reader must not */
-  constructor(reader: ClusterReader, client: () => ClusterClient = reader.client) {
+  /**
+   * @param client creates and drops tables; its deadlines may pause, those of the reader must not
+   * @param tracing records the jobs; undefined if the cluster's nodes cannot be traced
+   */
+  constructor(
+    reader: ClusterReader,
+    client: () => ClusterClient = reader.client,
+    tracing: () => TableTracer | undefined = () => undefined,
+  ) {
+    this.#tracing = tracing
     this.#reader = reader
     this.#client = client
     this.#jobs = new TableJobs(reader.clock)
@@ -55,22 +81,25 @@ export class ClusterTableViews {
     return previewTable(this.#reader.client(), description)
   }
 
-  async create(description: TableDescription): Promise<TableJob> {
+  async create(description: TableDescription, step: JobStep = false): Promise<TableJob> {
     const client = this.#reader.client()
     const writer = this.#client()
-    const { problems, replicas } = await previewTable(client, description)
+    const { problems, replicas, regions } = await previewTable(client, description)
     const allProblems = [...checkTable(description), ...problems]
     if (allProblems.length > 0) throw invalidTable(description.name, allProblems)
     const { schema = DEFAULT_SCHEMA, name: table } = description
     const total = partitionCountOf(description)
     const job = { client, kind: 'create', schema, table, tableId: undefined, total } as const
-    return this.#jobs.begin(job, (progress) =>
+    return this.#begin(job, regions.map(plannedKeys), step, (progress) =>
       runCreation(progress, (options) => writer.tables.create({ ...description, replicas }, options), this.#reader),
     )
   }
 
   /** As {@link create}, for a vector table with one partition. */
-  async createVectors(description: Pick<VectorTableDescription, 'name' | 'dimension' | 'metric' | 'type'>) {
+  async createVectors(
+    description: Pick<VectorTableDescription, 'name' | 'dimension' | 'metric' | 'type'>,
+    step: JobStep = false,
+  ) {
     const client = this.#reader.client()
     const writer = this.#client()
     const { name } = description
@@ -83,7 +112,9 @@ export class ClusterTableViews {
       return { ...definedVectorTable(vectors), vectors }
     }
     const job = { client, kind: 'create', schema: DEFAULT_SCHEMA, table: name, tableId: undefined, total: 1 } as const
-    return this.#jobs.begin(job, (progress) => runCreation(progress, create, this.#reader))
+    return this.#begin(job, [{ from: '', to: '', areIds: true }], step, (progress) =>
+      runCreation(progress, create, this.#reader),
+    )
   }
 
   /** Creates the table `people` with its rows, in the background. */
@@ -109,15 +140,45 @@ export class ClusterTableViews {
    *
    * @throws SandboxError CLIENT_NOT_FOUND, INVALID_ARGUMENT for a table of the SQL layer
    */
-  async drop(tableId: number): Promise<TableJob> {
+  async drop(tableId: number, step: JobStep = false): Promise<TableJob> {
     const client = this.#reader.client()
     const writer = this.#client()
     const table = await this.#reader.freshTable(tableId)
     if (table.source !== 'coordinator') throw managedBySql(table)
-    const { regionIds } = await readDropPreview(client, table)
+    const regions = (await readTableRegions(client, table))
+      .map(({ entry }) => entry)
+      .sort((one, other) => one.id - other.id)
+    const regionIds = regions.map(({ id }) => id)
+    const keys = regions.flatMap((region) => regionKeys(region, table) ?? [])
     const { schema, name } = table
     const job = { client, kind: 'drop', schema, table: name, tableId, total: regionIds.length } as const
-    return this.#jobs.begin(job, (progress) => runDrop(progress, writer, table, regionIds, this.#reader))
+    return this.#begin(job, keys, step, (progress) => runDrop(progress, writer, table, regionIds, this.#reader))
+  }
+
+  /**
+   * Starts a job. It is traced, so that users can look at it later, unless it is large and runs at full speed.
+   *
+   * @param keys of the table's regions, in the order of their ids
+   */
+  async #begin(
+    job: JobDescription,
+    keys: readonly TableRegionKeys[],
+    step: JobStep,
+    work: (progress: JobProgress) => Promise<void>,
+  ): Promise<TableJob> {
+    const tracing = this.#tracing()
+    if (tracing === undefined || (step === false && job.total > MOST_SHOWN_REGIONS)) return this.#jobs.begin(job, work)
+    const progress = this.#jobs.add(job)
+    const operation = job.kind === 'create' ? 'CreateTable' : 'DropTable'
+    const begun = await tracing.traceTable(operation, { name: job.table, keys }, step, (traceId) => {
+      progress.step({ traceId })
+      const done = work(progress)
+      progress.follow(done)
+      return done
+    })
+    // The work has not begun if the trace is paused at its first stage.
+    progress.step(begun)
+    return progress.job
   }
 
   /** Empty without a cluster. */
@@ -139,4 +200,8 @@ export class ClusterTableViews {
   forget(): void {
     this.#jobs.forgetEnded()
   }
+}
+
+function plannedKeys({ from, to, hashOf }: PlannedRegionView): TableRegionKeys {
+  return hashOf === undefined ? { from, to } : { hashPart: hashOf.remainder, hashParts: hashOf.count }
 }

@@ -3,6 +3,7 @@ import { USER_KEY_AT } from '../shared/store-key'
 import { VECTOR_ID_END, vectorIdOf, vectorIdsOf } from '../shared/vector-key'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
+import type { TableRegionKeys } from '../shared/table-stages'
 import { layoutOf } from '../client/table-description'
 import type { CatalogueTable } from './catalogue'
 import { boundaryText } from './key-view'
@@ -11,10 +12,7 @@ import { boundaryText } from './key-view'
  * The keys of its table that a region has: a range, whose open ends are empty, or a part of all hashes. Undefined if the
  * table does not say. With `areIds`, the ends are the ids of vectors.
  */
-export type RegionKeys =
-  | { readonly from: string; readonly to: string; readonly areIds?: true }
-  | { readonly hashPart: number; readonly hashParts: number }
-  | undefined
+export type RegionKeys = TableRegionKeys | undefined
 
 /** By partition id. Tables are objects of a cache, so their keys are decoded once. */
 const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>>()

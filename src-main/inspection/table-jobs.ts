@@ -21,7 +21,7 @@ const REPORT_INTERVAL_MS = 1_000
 const WAIT_AT_MOST_MS = 7 * 24 * 3_600_000
 
 /** The constant part of a job. */
-interface JobDescription extends Pick<TableJob, 'kind' | 'schema' | 'table' | 'tableId' | 'total'> {
+export interface JobDescription extends Pick<TableJob, 'kind' | 'schema' | 'table' | 'tableId' | 'total'> {
   /** The client with which the job began. It may have closed since. */
   readonly client: ClusterClient
 }
@@ -41,6 +41,13 @@ export class TableJobs {
 
   /** @param work resolves when the job is done */
   begin(description: JobDescription, work: (progress: JobProgress) => Promise<void>): TableJob {
+    const progress = this.add(description)
+    progress.follow(work(progress))
+    return progress.job
+  }
+
+  /** Lists a new job. The caller gives it its work with `follow`. */
+  add(description: JobDescription): JobProgress {
     // Pages may still show jobs from before a restart.
     const jobId = `${String(Math.floor(this.#clock.wallTimeMs()))}-${String(++this.#count)}`
     const progress = new JobProgress(jobId, description, this.#clock, (job) => {
@@ -48,15 +55,7 @@ export class TableJobs {
     })
     this.#jobs.push(progress)
     this.#forgetOld()
-    void work(progress).then(
-      () => {
-        progress.end('done')
-      },
-      (thrown: unknown) => {
-        progress.fail(thrown)
-      },
-    )
-    return progress.job
+    return progress
   }
 
   /** Newest first. */
@@ -93,7 +92,7 @@ export class TableJobs {
   }
 }
 
-class JobProgress {
+export class JobProgress {
   readonly client: ClusterClient
   /** Monotonic; undefined while the job runs. */
   endedAtMs: number | undefined
@@ -129,8 +128,20 @@ class JobProgress {
     return this.#givingUp.signal
   }
 
+  /** Ends the job when `work` ends. */
+  follow(work: Promise<void>): void {
+    void work.then(
+      () => {
+        this.end('done')
+      },
+      (thrown: unknown) => {
+        this.fail(thrown)
+      },
+    )
+  }
+
   /** Does nothing after the end. */
-  step(step: Partial<Pick<TableJob, 'tableId' | 'regions' | 'ready' | 'deletion' | 'error'>>): void {
+  step(step: Partial<Pick<TableJob, 'traceId' | 'tableId' | 'regions' | 'ready' | 'deletion' | 'error'>>): void {
     if (this.endedAtMs !== undefined) return
     const next = { ...this.#job, ...step }
     const isDue = this.#clock.monotonicMs() - this.#reportedAtMs >= REPORT_INTERVAL_MS
@@ -181,8 +192,8 @@ export async function runCreation(
   reader: ClusterReader,
 ): Promise<void> {
   const { client, signal } = progress
-  const { total } = progress.job
-  const table = await create({ wait: false, signal })
+  const { total, traceId } = progress.job
+  const table = await create({ wait: false, signal, traceId })
   progress.step({ tableId: table.tableId })
   reader.forgetTables()
   const look = async () => {
@@ -230,7 +241,8 @@ export async function runDrop(
   reader: ClusterReader,
 ): Promise<void> {
   const { client, signal } = progress
-  await (table.vectors ? writer.vectors.drop(table.vectors, { signal }) : writer.tables.drop(table, { signal }))
+  const options = { signal, traceId: progress.job.traceId }
+  await (table.vectors ? writer.vectors.drop(table.vectors, options) : writer.tables.drop(table, options))
   reader.forgetTables()
   await client.regions.awaitDeletion('table', regionIds, {
     signal,

@@ -54,6 +54,8 @@ export interface TableJob {
   readonly schema: string
   readonly table: string
   readonly tableId: number | undefined
+  /** Its trace, which Live shows. Remote clusters, the example table and tables with more than 64 regions have none. */
+  readonly traceId?: string | undefined
   readonly state: 'running' | 'done' | 'failed' | 'given-up'
   readonly startedAtMs: number
   readonly elapsedMs: number

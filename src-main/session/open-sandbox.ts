@@ -198,7 +198,11 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     // Also if the check that noticed it can connect again.
     if (phase === 'running' && remote?.error !== undefined) lastHour.noteNoAnswer()
   })
-  const tables: ClusterTableViews = new ClusterTableViews(reader, () => stepping.running().client)
+  const tables: ClusterTableViews = new ClusterTableViews(
+    reader,
+    () => stepping.running().client,
+    () => (session.view.remote === undefined ? stepping.running() : undefined),
+  )
   session.onChange(({ phase }) => {
     if (phase !== 'closed') return
     // It can be as large as the cluster's metadata.

@@ -160,11 +160,15 @@ export const transferStages = [
 /** Work that belongs to no request. A leader passes `index.build` before each part of a region's vectors. */
 const backgroundStages = ['index.build'] as const
 
+/** Our own client passes these when it creates or deletes a table. */
+const tableClientStages = ['client.askCoordinator', 'client.result'] as const
+
 export type PartStageName = (typeof partStages)[number]
 export type StageName =
   | (typeof putStages)[number]
   | (typeof getStages)[number]
   | (typeof transactionCallStages)[number]
+  | (typeof tableClientStages)[number]
   | (typeof createStages)[number]
   | (typeof dropStages)[number]
   | (typeof splitStages)[number]
@@ -179,6 +183,7 @@ export const stageNames: readonly StageName[] = [
     ...putStages,
     ...getStages,
     ...transactionCallStages,
+    ...tableClientStages,
     ...createStages,
     ...dropStages,
     ...splitStages,
@@ -274,10 +279,10 @@ export const stagesOfOperation: Readonly<Record<OperationName, ReadonlySet<Stage
   TxnPessimisticRollback: transactions,
   TxnCheckTxnStatus: transactions,
   TxnResolveLock: transactions,
-  CreateTable: new Set(coordinatorCreation),
-  DropTable: new Set(coordinatorDrop),
-  CreateRegion: new Set(createStages),
-  DropRegion: new Set(dropStages),
+  CreateTable: new Set(['client.askCoordinator', ...coordinatorCreation, 'coordinator.applyReport', 'client.result']),
+  DropTable: new Set(['client.askCoordinator', ...coordinatorDrop, 'coordinator.applyReport', 'client.result']),
+  CreateRegion: new Set([...createStages, 'coordinator.applyReport']),
+  DropRegion: new Set([...dropStages, 'coordinator.applyReport']),
   SplitRegion: new Set<StageName>([...splitStages, ...partStages]),
   MergeRegion: new Set<StageName>([...mergeStages, ...partStages]),
   AddPeer: peerChanges,

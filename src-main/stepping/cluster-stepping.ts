@@ -24,6 +24,8 @@ import type { TraceableNodes } from '../cluster/traceable-nodes'
 import { RegionLocations } from './region-locations'
 import { MAX_PARTITIONS, MAX_REPLICAS, storageEngineNames } from '../shared/table-description'
 import type { RequestTrace } from '../tracing/trace-probe'
+import type { AskedTable } from '../shared/table-stages'
+import { traceTableRequest } from '../tracing/table-request'
 import { compareBytes } from '../shared/bytes'
 import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
@@ -127,6 +129,22 @@ export class ClusterStepping {
     })
   }
 
+  /**
+   * Starts to create or delete a table, in a trace of its own.
+   *
+   * @param step with `each`, it pauses at each stage
+   * @param work sends the request with this trace id, and resolves when the table is usable or counts as deleted
+   */
+  traceTable(
+    operation: 'CreateTable' | 'DropTable',
+    table: AskedTable,
+    step: 'each' | false,
+    work: (traceId: string) => Promise<void>,
+  ): Promise<{ readonly traceId: string }> {
+    const tracedWork = (trace: RequestTrace) => traceTableRequest(trace, table, () => work(trace.traceId))
+    return this.controller.runWork(operation, undefined, tracedWork, { step, key: table.name })
+  }
+
   #stepThrough(name: OperationName, operation: ComposedOperation): Promise<{ readonly traceId: string }> {
     return this.controller.runWork(name, undefined, (trace, onRouted) => this.#send(operation, trace, onRouted), {
       step: 'each',
@@ -156,7 +174,7 @@ export class ClusterStepping {
     const table = readTableOperation(request)
     if (table !== undefined) {
       onRouted({ regionId: undefined, key: table.name })
-      await table.run(this.client, trace)
+      await traceTableRequest(trace, { name: table.name, keys: [] }, () => table.run(this.client, trace))
       return
     }
     await this.#send(readComposedOperation(request), trace, onRouted)

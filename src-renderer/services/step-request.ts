@@ -1,6 +1,9 @@
 import type { KeyInput, WantedExpiry } from '../../src-main/inspection/keyspace'
+import type { TableJob } from '../../src-main/inspection/tables'
 import { compareBytes } from '../../src-main/shared/bytes'
 import { deleteRequest, getRequest, putRequest, replaceRequest } from '../../src-main/shared/composed-request'
+import { SandboxError } from '../../src-main/shared/sandbox-error'
+import type { TableDescription } from '../../src-main/shared/table-description'
 import { useApiClient } from './api-client'
 import { useHostNowMs } from './host-age'
 import { useSteppingActions } from './tracing-control'
@@ -11,7 +14,7 @@ import { useSteppingActions } from './tracing-control'
  * @param step `each`: they pause at each stage; false: they run at full speed
  */
 export function useStepRequests(step: 'each' | false = 'each') {
-  const { keyspace } = useApiClient()
+  const { keyspace, tables, vectors } = useApiClient()
   const actions = useSteppingActions()
   const nowMs = useHostNowMs()
 
@@ -53,5 +56,21 @@ export function useStepRequests(step: 'each' | false = 'each') {
     return actions.run(operation, json, step)
   }
 
-  return { put, replace, get, remove }
+  /** Creates a table, and pauses at the first step whatever `step` is. */
+  const createTable = async (table: TableDescription): Promise<string> =>
+    traceIdOf(await tables.createInSteps.mutate(table))
+
+  /** Creates a vector table, and pauses at the first step whatever `step` is. */
+  const createVectorTable = async (table: Parameters<typeof vectors.create.mutate>[0]): Promise<string> =>
+    traceIdOf(await vectors.createInSteps.mutate(table))
+
+  /** Deletes a table or a vector table, and pauses at the first step whatever `step` is. */
+  const dropTable = async (tableId: number): Promise<string> => traceIdOf(await tables.dropInSteps.mutate({ tableId }))
+
+  return { put, replace, get, remove, createTable, createVectorTable, dropTable }
+}
+
+function traceIdOf({ traceId }: TableJob): string {
+  if (traceId === undefined) throw new SandboxError('INTERNAL', 'A job that runs step by step has no trace.')
+  return traceId
 }

@@ -31,19 +31,18 @@ const search = z.strictObject({
   like: z.union([z.strictObject({ id: vectorId }), z.strictObject({ name }), z.strictObject({ values })]),
   count: z.int().min(1).max(MOST_SIMILAR),
 })
+const newTable = z.strictObject({
+  name,
+  dimension: z.int().min(1).max(MAX_VECTOR_DIMENSION),
+  metric: z.enum(['l2', 'inner-product', 'cosine']),
+  type: z.enum(['hnsw', 'flat']),
+})
 
 export const vectorsRouter = router({
   /** The topic `tableJob` reports progress. `tables.drop` drops it. */
-  create: procedure
-    .input(
-      z.strictObject({
-        name,
-        dimension: z.int().min(1).max(MAX_VECTOR_DIMENSION),
-        metric: z.enum(['l2', 'inner-product', 'cosine']),
-        type: z.enum(['hnsw', 'flat']),
-      }),
-    )
-    .mutation(({ ctx, input }) => ctx.tables.createVectors(input)),
+  create: procedure.input(newTable).mutation(({ ctx, input }) => ctx.tables.createVectors(input)),
+  /** As `create`, but it pauses at each stage of the job's trace. */
+  createInSteps: procedure.input(newTable).mutation(({ ctx, input }) => ctx.tables.createVectors(input, 'each')),
   /** Creates the example `colours` unless it exists. Returns its id when it has all its rows. */
   createColours: procedure.mutation(({ ctx }) => ctx.vectors.createColours()),
   page: procedure

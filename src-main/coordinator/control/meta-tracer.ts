@@ -3,6 +3,8 @@ import { toBinary } from '@bufbuild/protobuf'
 import type { TraceProbe, RequestTrace } from '../../tracing/trace-probe'
 import { stage } from '../../tracing/stage'
 import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
+import type { Job } from '../../shared/model/job'
+import type { RegionInMap } from '../../shared/table-stages'
 import { commandsOf } from '../../shared/model/job'
 import type { OperationName, StageName } from '../../shared/stages'
 import type { CallContext } from '../../rpc/call'
@@ -12,6 +14,7 @@ import { MetaDraft } from '../meta/meta-state'
 import { jobs, lastIdOf, regions } from '../meta/meta-table'
 import { text } from '../../shared/words/text'
 import type { ControlFunction, MetaControl } from './meta-control'
+import { mapData, regionIdsOf, regionsInMap } from './traced-regions'
 import { TracedJobs } from './traced-jobs'
 
 const validations: Readonly<Partial<Record<OperationName, StageName>>> = {
@@ -57,22 +60,26 @@ export class MetaTracer {
     const isAsked = mark !== undefined || this.#probe.isOn
     const request = { operation: asked.operation, regionId: asked.regionId, key: undefined, mark }
     const trace = isAsked ? this.#probe.begin(request) : undefined
-    if (trace !== undefined) await this.#preview(trace, asked, plan)
+    let map = trace === undefined ? [] : await this.#preview(trace, asked, plan)
     // The trace ends when all of them are carried out (tracing/controller/trace-store.ts).
     let commands = 0
     return stage(
       trace,
       'coordinator.commitMeta',
-      () => ({ before: [], cause: text('causes.coordinator.commit') }),
+      () => ({ before: [], after: mapData(map), cause: text('causes.coordinator.commit') }),
       () =>
         this.#control.run((draft) => {
           const lastJobId = lastIdOf(draft, IdEpochType.ID_NEXT_JOB)
           const answer = plan(draft)
-          if (trace !== undefined) commands = this.#followJobs(draft, lastJobId, trace)
+          if (trace === undefined) return answer
+          const planned = jobsAfter(draft, lastJobId)
+          this.jobs.follow(planned, trace)
+          commands = planned.flatMap(commandsOf).length
+          map = regionsInMap(draft, regionIdsOf(asked.operation, planned))
           return answer
         }),
       (answer) => ({
-        after: [jsonDatum('answer', 'meta', answer)],
+        after: [jsonDatum('answer', 'meta', answer), ...mapData(map)],
         cause: text('causes.coordinator.committed', { commands }),
       }),
     )
@@ -81,13 +88,18 @@ export class MetaTracer {
   /**
    * Shows the change before it is made, and pauses there: the leader plans and commits it in one step that cannot be paused. Changes
    * nothing.
+   *
+   * @returns the regions that the change creates or drops, as they will be
    */
   async #preview<Method extends DescMethodUnary>(
     trace: RequestTrace,
     { operation, method, request }: MetaCall<Method>,
     plan: ControlFunction<unknown>,
-  ): Promise<void> {
+  ): Promise<readonly RegionInMap[]> {
     const draft = new MetaDraft(this.#control.state)
+    const lastJobId = lastIdOf(draft, IdEpochType.ID_NEXT_JOB)
+    const regionIds = () => regionIdsOf(operation, jobsAfter(draft, lastJobId))
+    const presentMap = () => regionsInMap(new MetaDraft(this.#control.state), regionIds())
     try {
       await stage(
         trace,
@@ -97,14 +109,15 @@ export class MetaTracer {
           cause: text('causes.coordinator.validate', { method: method.name }),
         }),
         () => plan(draft),
-        (answer) => ({ after: [jsonDatum('answer', 'meta', answer)] }),
+        (answer) => ({ after: [jsonDatum('answer', 'meta', answer), ...mapData(presentMap())] }),
       )
     } catch {
       // The refusal that counts is the one on the latest state, when the change is made.
-      return
+      return []
     }
+    const map = regionsInMap(draft, regionIds())
     const planned = draft.list(regions).filter(({ id }) => this.#control.state.get(regions, id) === undefined)
-    if (planned.length === 0) return
+    if (planned.length === 0) return map
     const definitions = planned.map(definitionMessage)
     // The plan has them already: this stage shows them, and pauses before they are committed.
     await stage(
@@ -112,17 +125,16 @@ export class MetaTracer {
       'coordinator.planRegions',
       () => ({
         before: [],
-        after: [jsonDatum('regions', 'meta', definitions)],
+        after: [
+          jsonDatum('regions', 'meta', definitions),
+          ...mapData(map.map((region) => ({ ...region, state: undefined }))),
+        ],
         cause: text('causes.coordinator.plan'),
       }),
       () => undefined,
     )
-  }
-
-  /** Traces the jobs after `lastJobId`. @returns the number of their commands */
-  #followJobs(draft: MetaDraft, lastJobId: number, trace: RequestTrace): number {
-    const planned = draft.list(jobs).filter(({ id }) => id > lastJobId)
-    this.jobs.follow(planned, trace)
-    return planned.flatMap(commandsOf).length
+    return map
   }
 }
+
+const jobsAfter = (draft: MetaDraft, lastJobId: number): Job[] => draft.list(jobs).filter(({ id }) => id > lastJobId)

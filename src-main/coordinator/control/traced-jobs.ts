@@ -6,7 +6,7 @@ import type { Job } from '../../shared/model/job'
 import type { RegionEntry } from '../../shared/model/region'
 import { storeIdsOf } from '../../shared/model/region'
 import { SandboxError } from '../../shared/sandbox-error'
-import type { OperationName } from '../../shared/stages'
+import { tableOperations } from '../../shared/stages'
 import { stage } from '../../tracing/stage'
 import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
 import type { RequestTrace } from '../../tracing/trace-probe'
@@ -15,11 +15,10 @@ import { archivedJobs, jobs, regions } from '../meta/meta-table'
 import { isFreezing } from '../model/plan-merge'
 import { text } from '../../shared/words/text'
 import type { ControlFunction, MetaControl } from './meta-control'
+import { regionIdsOf, TracedRegions } from './traced-regions'
 
 /** Most jobs to trace at the same time. The oldest are dropped. */
 const MOST_JOBS = 256
-/** Their jobs end when stores have accepted the commands, before these are carried out. */
-const endAtStores: ReadonlySet<OperationName> = new Set(['CreateTable', 'CreateRegion', 'DropTable', 'DropRegion'])
 
 /** The effect of the next step of the jobs. */
 interface Effect {
@@ -32,11 +31,13 @@ interface Effect {
 export class TracedJobs {
   readonly #control: MetaControl
   readonly #traces = new Map<number, RequestTrace>()
+  readonly #regions: TracedRegions
   /** Stages of {@link advance}, by trace. */
   readonly #advancing = new Map<string, Promise<void>>()
 
   constructor(control: MetaControl) {
     this.#control = control
+    this.#regions = new TracedRegions(control)
   }
 
   /** The trace of a job; undefined if it is not traced. */
@@ -45,11 +46,17 @@ export class TracedJobs {
   }
 
   follow(planned: readonly Job[], trace: RequestTrace): void {
+    this.#regions.follow(regionIdsOf(trace.operation, planned), trace)
     for (const { id } of planned.slice(-MOST_JOBS)) this.#traces.set(id, trace)
     for (const oldest of this.#traces.keys()) {
       if (this.#traces.size <= MOST_JOBS) break
       this.#traces.delete(oldest)
     }
+  }
+
+  /** Applies the report of a store as {@link advance} does. It also traces what the report does to new and dropped regions. */
+  applyReport(plan: ControlFunction<void>, storeId: number, replicas: readonly ReplicaReport[]): Promise<void> {
+    return this.#regions.applyReport(plan, storeId, replicas, () => this.advance(plan, replicas))
   }
 
   /**
@@ -58,7 +65,8 @@ export class TracedJobs {
    * @param replicas that a store has reported
    */
   async advance(plan: ControlFunction<void>, replicas: readonly ReplicaReport[] = []): Promise<void> {
-    if (this.#traces.size === 0) return this.#control.runIfNeeded(plan)
+    const hasChanges = [...this.#traces.values()].some(({ operation }) => !tableOperations.has(operation))
+    if (!hasChanges) return this.#control.runIfNeeded(plan)
     const { changed, decidedMerge } = this.#effectOf(plan)
     const jobId = decidedMerge ?? (changed.length === 0 ? undefined : this.#jobOfReport(replicas))
     const trace = jobId === undefined ? undefined : this.#traces.get(jobId)
@@ -89,10 +97,11 @@ export class TracedJobs {
   committed(): void {
     for (const [jobId, trace] of this.#traces) {
       const { state } = this.#control
-      if (endAtStores.has(trace.operation) || state.get(jobs, jobId) !== undefined) continue
+      if (state.get(jobs, jobId) !== undefined) continue
       this.#traces.delete(jobId)
       const job = state.get(archivedJobs, jobId)
-      if (job === undefined) continue
+      // A job that creates regions ends when the stores have accepted its commands, before these are carried out.
+      if (job === undefined || tableOperations.has(trace.operation)) continue
       const ending = trace.enter('coordinator.finishJob', () => ({
         before: [bytesDatum('job', JobSchema.typeName, toBinary(JobSchema, jobMessage(job)))],
         cause: text('causes.coordinator.finishJob', { status: job.status }),
@@ -110,7 +119,7 @@ export class TracedJobs {
       const trace = this.#traces.get(jobId)
       const job = this.#control.state.get(jobs, jobId)
       // While replicas freeze, only the decision counts.
-      if (trace !== undefined && !endAtStores.has(trace.operation) && !(job && isFreezing(job))) return jobId
+      if (trace !== undefined && !tableOperations.has(trace.operation) && !(job && isFreezing(job))) return jobId
     }
     return undefined
   }

@@ -51,10 +51,11 @@ export async function storeHeartbeat(
     })
     if (listed !== undefined) reports.list(store.id, listed)
     const allRegionIds = isPartial ? listed : replicas.map(({ regionId }) => regionId)
-    await tracer.jobs.advance((draft) => {
+    const plan = (draft: MetaDraft) => {
       applyRegionReport(draft, context, store.id, replicas, allRegionIds)
       advanceJobs(draft, context)
-    }, replicas)
+    }
+    await tracer.jobs.applyReport(plan, store.id, replicas)
   }
   const unknown = (listed ?? []).filter((regionId) => reports.replicaOn(store.id, regionId) === undefined)
   const epoch = counterOf(control.state, IdEpochType.EPOCH_STORE)

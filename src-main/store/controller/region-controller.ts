@@ -10,6 +10,8 @@ import { backOffMs } from '../../shared/back-off'
 import { KeyedQueue, Slots } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import { bytesDatum } from '../../tracing/stage-data'
+import type { StageDatum } from '../../tracing/stage-event'
+import { tableDatum } from '../../tracing/table-request'
 import type { OperationName } from '../../shared/stages'
 import { peerOperation } from '../../shared/stages'
 import type { Tracer } from '../../tracing/stage'
@@ -302,7 +304,7 @@ export class RegionController {
     } catch (thrown) {
       failure = SandboxError.from(thrown)
     }
-    pending.tracedStage?.leave(() => ({ error: failure }))
+    this.#leaveStage(pending, failure)
     // The command runs again after the next start.
     if (signal.aborted) return 'ended'
     // If the command ended here, the store would forget the replica, but still have it in its log.
@@ -336,10 +338,11 @@ export class RegionController {
     const pending = this.#pending.get(command.id)
     if (pending !== undefined && !signal.aborted) {
       this.#note(pending, stage)
-      pending.tracedStage?.leave()
+      this.#leaveStage(pending)
       pending.tracedStage = pending.trace?.enter(stage, () => ({
         before: [
           bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, regionCommandMessage(command))),
+          ...this.#recordData(command),
         ],
         cause: text('causes.region.step', { command: command.type, regionId: command.regionId }),
       }))
@@ -348,6 +351,19 @@ export class RegionController {
     }
     if (!signal.aborted) return
     throw new SandboxError('CANCELLED', 'The store is stopping. The region command continues after the next start.')
+  }
+
+  #leaveStage({ command, tracedStage }: PendingCommand, error?: SandboxError): void {
+    tracedStage?.leave(() => ({ after: this.#recordData(command), error }))
+  }
+
+  /** The saved record of a replica that is created or deleted, as it is now. Other commands change it through the log. */
+  #recordData(command: RegionCommand): StageDatum[] {
+    if (command.type !== 'CMD_CREATE' && !REMOVALS.includes(command.type)) return []
+    const replica = this.#context.meta.find(command.regionId)
+    const region = command.type === 'CMD_CREATE' ? command.region : replica
+    const record = { storeEngine: region?.storeEngine, state: replica?.state, recordEpoch: replica?.recordEpoch }
+    return [tableDatum('record', record)]
   }
 
   /** Notes an event of a command, which {@link #record} writes later. */

@@ -8,6 +8,8 @@ export const en = {
       again:
         'The client tries again: attempt {attempt}, at {address}, for region {region} (epoch {epoch}). Result of the previous attempt: {reason}',
     },
+    askCoordinator: 'Only the coordinators change the list of tables, so the client asks their leader about {table}.',
+    tableDone: 'The coordinators say that all regions of the table are finished, and the client returns.',
     answered: 'The region answered, and the client returns the result.',
     unknown: 'The client does not know whether the request had an effect. {reason}',
     failed: 'The request failed: {reason}',
@@ -22,6 +24,9 @@ export const en = {
     push: 'The job sends {command} for region {regionId} to {storeId} until the store accepts it.',
     applyReport:
       'A store has reported the change. The coordinators update all regions concerned in one step, so the region map never has a gap.',
+    leaderReported: '{storeId} has reported that it leads region {regionId}. From now on, clients can use the region.',
+    deletionReported:
+      '{storeId} has reported that its replica of region {regionId} is deleted. More than half of the stores must do so.',
     decideMerge:
       'Every replica of the source has reported that it accepts no more requests. The coordinators save the decision to merge. From now on, it cannot be cancelled.',
     finishJob: 'The stores have reported the result of the last command, so the job ends: {status}.',

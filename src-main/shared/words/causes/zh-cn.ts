@@ -9,6 +9,8 @@ export const zhCN: Texts<typeof en> = {
       again:
         '客户端重试：第 {attempt} 次，发往 {address}，Region {region}（epoch {epoch}）。上一次尝试的结果：{reason}',
     },
+    askCoordinator: '只有 Coordinator 能修改表的列表，所以客户端把关于 {table} 的请求发给它们的 Leader。',
+    tableDone: 'Coordinator 表示这张表的所有 Region 都已完成，客户端返回。',
     answered: 'Region 已应答，客户端返回结果。',
     unknown: '客户端不知道请求是否生效。{reason}',
     failed: '请求失败：{reason}',
@@ -20,6 +22,8 @@ export const zhCN: Texts<typeof en> = {
     committed: 'Coordinator 已在自己的 Raft 组中提交这次变更。任务中给 Store 的命令数：{commands}。',
     push: '任务把 Region {regionId} 的 {command} 发给 {storeId}，直到该 Store 接受。',
     applyReport: '一个 Store 报告了这次更改。Coordinator 同时更新所有相关的 Region，因此 Region 映射表不会出现空缺。',
+    leaderReported: '{storeId} 已上报它是 Region {regionId} 的 Leader。从现在起，客户端可以使用这个 Region。',
+    deletionReported: '{storeId} 已上报它的 Region {regionId} 副本已删除。需要超过半数的 Store 上报。',
     decideMerge: '源 Region 的所有副本都已报告不再接受请求。Coordinator 保存合并的决定，此后不能再取消。',
     finishJob: 'Store 已报告最后一条命令的结果，任务结束：{status}。',
   },

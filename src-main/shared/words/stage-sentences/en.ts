@@ -22,7 +22,8 @@ export const en = {
       rollback: 'asks to remove its locks',
       checkStatus: 'asks about another transaction',
       resolveLock: 'asks to remove an old lock',
-      result: 'gets the answer',
+      askCoordinator: 'Asks the coordinator',
+    result: 'gets the answer',
     },
     service: { validate: 'checks the request', respond: 'sends the answer' },
     storage: {

@@ -18,7 +18,8 @@ export const zhCN: Texts<typeof en> = {
       rollback: '请求清除自己的锁',
       checkStatus: '查询另一个事务的状态',
       resolveLock: '请求清除旧锁',
-      result: '收到应答',
+      askCoordinator: '向 Coordinator 发送请求',
+    result: '收到应答',
     },
     service: { validate: '检查请求', respond: '发送应答' },
     storage: {

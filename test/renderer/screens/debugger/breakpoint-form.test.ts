@@ -76,10 +76,13 @@ describe('breakpoint form', () => {
     await field('Operation').wrapper.setValue('CreateTable')
     expect(field('Stage').options).toEqual([
       '',
+      'client.askCoordinator',
       'coordinator.validateTable',
       'coordinator.planRegions',
       'coordinator.commitMeta',
       'coordinator.pushRegionCmd',
+      'coordinator.applyReport',
+      'client.result',
     ])
     expect(field('Operation').note).toContain('CreateRegion')
     // Nor does it send Raft messages.
