@@ -1,5 +1,6 @@
 import { counted } from '../shared/counted'
 import type { StorageEngineName } from '../shared/table-description'
+import { storageEngineNames } from '../shared/table-description'
 import type { ClusterClient } from '../client/cluster-client'
 import type { CommandWorld } from './command'
 import type { Option, ParsedOptions } from './options'
@@ -10,13 +11,13 @@ const USUAL_REPLICAS = 3
 export const replicasOption: Option = {
   name: 'replicas',
   placeholder: 'N',
-  help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with --engine mono)',
+  help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with --engine rocks or memory)',
 }
 
 export const engineOption: Option = {
   name: 'engine',
-  placeholder: 'raft|mono',
-  help: 'raft replicates; mono keeps one replica without Raft (default: raft). Stores refuse memory, which the protocol also has',
+  placeholder: 'raft|rocks|memory',
+  help: 'raft replicates (default); rocks keeps one replica on disk; memory keeps one in memory, which a restart of its store empties',
 }
 
 /** @throws SandboxError INVALID_ARGUMENT */
@@ -28,9 +29,10 @@ export function readName(word: string): string {
 /** @throws SandboxError INVALID_ARGUMENT */
 export function readReplicas(options: ParsedOptions): number | undefined {
   const replicas = options.wholeNumber('replicas', 1, 9)
-  if (replicas !== undefined && replicas !== 1 && readEngineOption(options) === 'mono') {
+  const engine = readEngineOption(options) ?? 'raft'
+  if (replicas !== undefined && replicas !== 1 && engine !== 'raft') {
     throw refused(
-      `--engine mono has a single replica, not ${String(replicas)}`,
+      `--engine ${engine} has a single replica, not ${String(replicas)}`,
       'Omit --replicas, or use --engine raft',
     )
   }
@@ -39,13 +41,9 @@ export function readReplicas(options: ParsedOptions): number | undefined {
 
 /** @throws SandboxError INVALID_ARGUMENT */
 export function readEngineOption(options: ParsedOptions): StorageEngineName | undefined {
-  if (options.text('engine') === 'memory') {
-    throw refused(
-      'Stores do not support --engine memory',
-      'Use raft, which replicates, or mono, which has a single replica',
-    )
-  }
-  return options.choice('engine', ['raft', 'mono'])
+  // DingoDB's protocol calls it STORE_ENG_MONO_STORE.
+  if (options.text('engine') === 'mono') return 'rocks'
+  return options.choice('engine', storageEngineNames)
 }
 
 /** The given number, or the default, with a note if it is lower because there are few stores. */

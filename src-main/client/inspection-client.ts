@@ -22,6 +22,8 @@ import { epochMessage, wireRangeOf } from '../rpc/messages/region'
 import type { Job } from '../shared/model/job'
 import type { Region } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
+import type { StorageEngineName } from '../shared/table-description'
+import { servedEngines } from '../shared/table-description'
 import { lenient } from '../rpc/messages/lenient'
 import { storeOf } from '../rpc/messages/store'
 import type { KeyRange } from '../shared/model/key-range'
@@ -109,6 +111,11 @@ export class InspectionClient {
     const request = { isJustVersionInfo: true }
     const { versionInfo } = await this.#core.ask(CoordinatorService.method.hello, request, this.#core.deadline(options))
     return versionInfo?.gitTagName ?? ''
+  }
+
+  /** Returns whether the stores have this engine. DingoDB would accept a region of MemEngine, but no store would create it. */
+  async servesEngine(engine: StorageEngineName, options: OperationOptions = {}): Promise<boolean> {
+    return servedEngines(false).includes(engine) || isSandboxVersion(await this.versionTag(options))
   }
 
   /** Whether the cluster refuses writes, and why. */

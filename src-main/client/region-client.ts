@@ -24,6 +24,7 @@ import type { ClientCore, MapOptions } from './client-core'
 import { checkClientRange } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { findMappedRegion } from './find-mapped-region'
+import { InspectionClient } from './inspection-client'
 import type { ChangeRegionOptions } from './region-changes'
 import { awaitRegionChange, findRegionChange } from './region-changes'
 import type { LeaderWait } from './region-creations'
@@ -117,6 +118,7 @@ export class RegionClient {
     checkClientRange(description.range)
     const deadline = this.#core.deadline(options, CREATE_TIMEOUT_MS)
     const { engine = 'raft' } = description
+    await requireServedEngine(this.#core, engine, options)
     const replicas = await replicasToCreate(this.#core, description, deadline)
     // With an id from the start, a retry cannot create a second region.
     const allocated = await this.#core.ask(CoordinatorService.method.createRegionId, { count: 1 }, deadline)
@@ -349,6 +351,16 @@ export async function askForRegionsIn(
   checkClientRange(range)
   const request = { key: range.start, rangeEnd: range.end, limit: 0n }
   return (await core.ask(CoordinatorService.method.scanRegions, request, core.deadline(options))).regions
+}
+
+/** @throws SandboxError INVALID_ARGUMENT if the stores do not have this engine */
+export async function requireServedEngine(
+  core: ClientCore,
+  engine: StorageEngineName,
+  options: OperationOptions,
+): Promise<void> {
+  if (await new InspectionClient(core).servesEngine(engine, options)) return
+  throw new SandboxError('INVALID_ARGUMENT', text('newTable.problem.engineRefused'))
 }
 
 export async function defaultReplicas(

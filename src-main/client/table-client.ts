@@ -9,7 +9,7 @@ import { EntityType, MetaService, ReservedSchemaIds } from '../rpc/generated/din
 import { toNumber } from '../rpc/int64'
 import type { ClientCore } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
-import { replicasToCreate } from './region-client'
+import { replicasToCreate, requireServedEngine } from './region-client'
 import { DELETION_TIMEOUT_MS } from './region-deletions'
 import type { DropTableOptions, NamedSchema, RegionProgress } from './table-calls'
 import {
@@ -44,8 +44,7 @@ export interface CreateTableOptions extends OperationOptions {
 const LEFT_TO_THE_CLUSTER: ReadonlySet<TableProblem['code']> = new Set([
   'nameInvalid',
   'replicasRange',
-  'replicasOfMono',
-  'engineRefused',
+  'replicasWithoutRaft',
 ])
 
 /**
@@ -93,6 +92,7 @@ export class TableClient {
   async create(description: TableDescription, options: CreateTableOptions = {}): Promise<DefinedTable> {
     const problems = checkTable(description).filter(({ code }) => !LEFT_TO_THE_CLUSTER.has(code))
     if (problems.length > 0) throw invalidTable(description.name, problems)
+    await requireServedEngine(this.#core, description.engine ?? 'raft', options)
     const partitionCount = partitionCountOf(description)
     const deadline = this.#core.deadline(options, creationTimeoutMs(partitionCount))
     const schema = await schemaNamed(this.#core, description.schema ?? DEFAULT_SCHEMA, deadline)

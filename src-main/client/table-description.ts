@@ -31,7 +31,7 @@ const HIDDEN_COLUMN = 2
 
 const engines: Readonly<Record<StorageEngineName, StorageEngine>> = {
   raft: StorageEngine.STORE_ENG_RAFT_STORE,
-  mono: StorageEngine.STORE_ENG_MONO_STORE,
+  rocks: StorageEngine.STORE_ENG_MONO_STORE,
   memory: StorageEngine.STORE_ENG_MEMORY,
 }
 

@@ -1,5 +1,6 @@
 import type { OnNodeStep } from '../raft/node/raft-node-manager'
 import type { RaftNodeStatus } from '../raft/node/raft-node-status'
+import type { RawEngine } from '../raw-engines/raw-engine'
 import type { RequestTrace } from '../tracing/trace-probe'
 import type { EngineContext } from './engine-context'
 import type { Members } from '../shared/model/peer'
@@ -37,7 +38,8 @@ export interface RegionWrites {
    *
    * @throws SandboxError DINGODB_ERROR: ERAFT_NOT_FOUND, ERAFT_NOTLEADER (with the leader's storeId, if known),
    * ERAFT_COMMITLOG (outcome unknown), EREGION_UNAVAILABLE and EREGION_VERSION (found when applied), EREQUEST_FULL,
-   * ETSO_NOT_AVAILABLE, EKEY_NOT_FOUND (atomic compare-and-set), ESYSTEM_DISK_CAPACITY_FULL
+   * ETSO_NOT_AVAILABLE, EKEY_NOT_FOUND (atomic compare-and-set), ESYSTEM_DISK_CAPACITY_FULL,
+   * ESYSTEM_MEMORY_CAPACITY_FULL
    */
   write(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult>
 }
@@ -46,6 +48,8 @@ export interface RegionWrites {
 export interface Engine {
   readonly kind: EngineKind
   readonly supports: EngineSupport
+  /** Has the rows of this engine's regions: the store's raw engine, or one that only this engine uses. */
+  readonly rawEngine: RawEngine
 
   /**
    * Starts a stored or new replica, replacing a failed one. Call {@link campaign} to avoid waiting for the election

@@ -1,5 +1,6 @@
 // The shape of a region in the API. CONTRIBUTING.md says how to add a column to Regions.
 import { bytesToHex } from '../shared/hex'
+import { usesRaft } from '../shared/model/region'
 import type { IndexSummary } from '../shared/index-summary'
 import type { Epoch } from '../shared/model/epoch'
 import type { MeasuredSize } from '../shared/model/mapped-region'
@@ -132,7 +133,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     leaderStoreId: facts.leaderStoreId,
     storeIds: facts.storeIds,
     learnerStoreIds: facts.learnerStoreIds,
-    hasRaft: entry.storeEngine !== 'STORE_ENG_MONO_STORE',
+    hasRaft: usesRaft(entry),
     term: facts.figures?.raft?.term,
     ...(index && { index }),
   }

@@ -304,11 +304,12 @@ function undefinedIfMissing(thrown: unknown): undefined {
  */
 export async function previewTable(client: ClusterClient, description: TableDescription): Promise<TablePreview> {
   const { name, schema = DEFAULT_SCHEMA, engine } = description
-  const [schemas, known, allStores, usualReplicas] = await Promise.all([
+  const [schemas, known, allStores, usualReplicas, isServed] = await Promise.all([
     client.tables.schemas(),
     name === '' || schema === '' ? undefined : client.tables.get(name, { schema }).catch(undefinedIfMissing),
     client.inspection.stores(),
     client.regions.defaultReplicas(engine),
+    client.inspection.servesEngine(engine ?? 'raft'),
   ])
   const stores = allStores.filter(
     ({ state, inState, type }) => type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && inState === 'STORE_IN',
@@ -325,9 +326,10 @@ export async function previewTable(client: ClusterClient, description: TableDesc
   if ((known ?? vectors) !== undefined && !isWrong('name'))
     problems.push(tableProblem('name', 'nameTaken', { name, schema }))
   if (schemaId === 0) problems.push(tableProblem('schema', 'schemaUnknown', { schema }))
-  if (engine !== 'memory' && replicas > stores && !isWrong('replicas')) {
+  if (replicas > stores && !isWrong('replicas')) {
     problems.push(tableProblem('replicas', 'replicasAboveStores', { stores }))
   }
+  if (!isServed) problems.push(tableProblem('engine', 'engineRefused'))
   const isGood = ownProblems.length === 0 && problems.length === 0
   return {
     problems,

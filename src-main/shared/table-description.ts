@@ -6,9 +6,16 @@ import { SandboxError } from './sandbox-error'
 import type { Messages } from './words/messages'
 import { text } from './words/text'
 
-/** DingoDB's storage engines for regions. Stores refuse `memory`. */
-export const storageEngineNames = ['raft', 'mono', 'memory'] as const
+/** The engines of regions: RaftKvEngine, RocksEngine and MemEngine. DingoDB's stores refuse `memory`. */
+export const storageEngineNames = ['raft', 'rocks', 'memory'] as const
 export type StorageEngineName = (typeof storageEngineNames)[number]
+
+/** Returns the engines that a cluster serves. @param hasOwnNodes whether its nodes are those of this program */
+export const servedEngines = (hasOwnNodes: boolean): readonly StorageEngineName[] =>
+  hasOwnNodes ? storageEngineNames : ['raft', 'rocks']
+
+/** The memory that MemEngine may use on each store, for all its regions, in MiB. */
+export const MEM_ENGINE_MEBIBYTES = 64
 
 export interface ColumnDescription {
   readonly name: string
@@ -29,7 +36,7 @@ export interface TableDescription {
   readonly keyColumns?: readonly string[] | undefined
   /** The number of partitions, selected by the hash of a key; or the keys at which each partition but the first begins. Default 1. */
   readonly partitions?: number | { readonly boundaries: readonly Uint8Array[] } | undefined
-  /** Replicas of each region. Default: 3, or the number of stores if there are fewer; 1 with `mono`. */
+  /** Replicas of each region. Default: 3, or the number of stores if there are fewer; 1 without Raft. */
   readonly replicas?: number | undefined
   /** Default `raft`. */
   readonly engine?: StorageEngineName | undefined
@@ -103,7 +110,6 @@ export function checkTable(description: TableDescription): TableProblem[] {
     ...columnProblems(description),
     ...partitionProblems(description),
     ...replicaProblems(description),
-    ...(description.engine === 'memory' ? [tableProblem('engine', 'engineRefused')] : []),
   ]
 }
 
@@ -159,10 +165,10 @@ function partitionProblems(description: TableDescription): TableProblem[] {
   return problems
 }
 
-function replicaProblems({ replicas, engine }: TableDescription): TableProblem[] {
+function replicaProblems({ replicas, engine = 'raft' }: TableDescription): TableProblem[] {
   if (replicas === undefined) return []
   if (!Number.isInteger(replicas) || replicas < 1 || replicas > MAX_REPLICAS) {
     return [tableProblem('replicas', 'replicasRange', { least: 1, most: MAX_REPLICAS })]
   }
-  return engine === 'mono' && replicas > 1 ? [tableProblem('replicas', 'replicasOfMono')] : []
+  return engine !== 'raft' && replicas > 1 ? [tableProblem('replicas', 'replicasWithoutRaft')] : []
 }

@@ -8,6 +8,7 @@ import type { WriteDatum, WriteResult } from '../engine/write-data'
 import { stage, stageOfAnswer } from '../tracing/stage'
 import { jsonDatum } from '../tracing/stage-data'
 import type { RaftNodeStatus } from '../raft/node/raft-node-status'
+import type { RawEngine } from '../raw-engines/raw-engine'
 import { dingoError } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { Region } from '../shared/model/region'
@@ -36,7 +37,7 @@ export class Storage {
   readonly #engines = new Map<EngineKind | undefined, Engine>()
   readonly #changed = new Set<number>()
 
-  /** @param engines at most one of each kind, all on one raw engine */
+  /** @param engines at most one of each kind */
   constructor(engines: readonly Engine[]) {
     for (const engine of engines) this.#engines.set(engine.kind, engine)
   }
@@ -50,6 +51,16 @@ export class Storage {
     const names = served.map(([storeEngine]) => storeEngine).join(' and ')
     const message = `Region ${String(region.id)} needs the storage engine ${name}, but this store only has ${names}. Create the region with one of these.`
     throw dingoError(Errno.EENGINE_NOT_FOUND, message, { details: { regionId: region.id, storeEngine: name } })
+  }
+
+  /** Returns the raw engine that has the rows of a region. @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND */
+  rawEngineOf(region: RegionOfEngine): RawEngine {
+    return this.engineOf(region).rawEngine
+  }
+
+  /** Returns the raw engines of all engines, each once. */
+  rawEngines(): readonly RawEngine[] {
+    return [...new Set([...this.#engines.values()].map(({ rawEngine }) => rawEngine))]
   }
 
   /** Undefined if the replica or its engine is not here. */

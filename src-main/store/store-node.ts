@@ -2,6 +2,8 @@ import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { EngineListener } from '../engine/engine-listener'
+import type { RawEngine } from '../raw-engines/raw-engine'
+import { isPlaceholder, rangeContains } from '../shared/model/key-range'
 import { noProbe } from '../tracing/trace-probe'
 import { RegionController } from './controller/region-controller'
 import { CoordinatorTimestampProvider } from './coordinator-timestamp-provider'
@@ -81,7 +83,8 @@ export class StoreNode {
     }
     const openIndex: OpenIndex = options.openIndex ?? ((definition, seed) => new SlicedIndex(definition, seed, clock))
     const { probe = noProbe } = options
-    this.vectorIndexes = new VectorIndexes({ env, rawEngine, openIndex, probe, report, onWarning }, (id) =>
+    const rawEngineOf = (region: Replica) => this.storage.rawEngineOf(region)
+    this.vectorIndexes = new VectorIndexes({ env, rawEngineOf, openIndex, probe, report, onWarning }, (id) =>
       this.meta.find(id),
     )
     const listener = this.vectorIndexes.listenBefore(reportRegionEvents(this.meta, { report, onChanged, onFailed }))
@@ -137,6 +140,12 @@ export class StoreNode {
   regionsWithoutRaft(): ReadonlySet<number> {
     const alone = this.meta.list().filter((region) => this.storage.leadsAlone(region))
     return new Set(alone.map(({ id }) => id))
+  }
+
+  /** Returns the raw engine of the region with this key; the store's own if no region here has the key. */
+  rawEngineOfKey(key: Uint8Array): RawEngine {
+    const region = this.meta.list().find(({ range }) => !isPlaceholder(range) && rangeContains(range, key))
+    return region === undefined ? this.options.rawEngine : this.storage.rawEngineOf(region)
   }
 
   /** Call once. Until the node has started, the services return EREGION_UNAVAILABLE. */

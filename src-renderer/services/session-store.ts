@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import type { SessionView } from '../../src-main/session/session-view'
+import { servedEngines } from '../../src-main/shared/table-description'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 
@@ -25,6 +26,8 @@ export const useSessionStore = defineStore('session', () => {
   /** For a cluster in a file, and for one event of a cluster in the Lab. */
   const neverChanges = computed(() => remote.value?.savedAtMs !== undefined)
   const isSaved = computed(() => neverChanges.value && labEvent.value === undefined)
+  /** The engines that new tables of the open cluster can have. Only our own nodes can be inspected. */
+  const engines = computed(() => servedEngines(view.value?.capabilities.inspect === true))
   /** Changes with each cluster start, which makes older data invalid. */
   const generation = ref(0)
 
@@ -44,6 +47,7 @@ export const useSessionStore = defineStore('session', () => {
     neverChanges,
     isSaved,
     labEvent,
+    engines,
     generation,
     receive,
     load,

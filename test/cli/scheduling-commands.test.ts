@@ -6,7 +6,7 @@ import { storeIdsOf } from '../../src-main/shared/model/region'
 import { TestCluster } from '../support/test-cluster'
 import { CommandLine } from './support'
 
-async function start(stores: number, engine?: 'mono', coordinators = 1) {
+async function start(stores: number, engine?: 'rocks', coordinators = 1) {
   const cluster = await TestCluster.start({ coordinators, stores }, { schedulers: 'on' })
   const line = new CommandLine()
   line.connect = () =>
@@ -60,7 +60,7 @@ it('says how to add a store if no other can take the replicas', async () => {
 })
 
 it('names regions without a Raft group instead of waiting for them forever', async () => {
-  const { cluster, regionId, run } = await start(3, 'mono')
+  const { cluster, regionId, run } = await start(3, 'rocks')
   const region = await cluster.run(cluster.client.regions.get(regionId))
   expect(await run('drain', String(region.status.lastLeaderId))).toMatchObject({
     status: 1,

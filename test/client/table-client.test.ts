@@ -35,7 +35,7 @@ describe('a table', () => {
     cluster.storeCount = 2
     expect((await client.tables.create({ name: 'few' })).definition.replica).toBe(2)
     expect((await client.tables.create({ name: 'asked', replicas: 3 })).definition.replica).toBe(3)
-    expect((await client.tables.create({ name: 'alone', engine: 'mono' })).definition.replica).toBe(1)
+    expect((await client.tables.create({ name: 'alone', engine: 'rocks' })).definition.replica).toBe(1)
     expect(await client.regions.defaultReplicas()).toBe(2)
   })
 

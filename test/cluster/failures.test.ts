@@ -102,7 +102,7 @@ test('elects another leader when one is disconnected, and agrees on all acknowle
 test('reports an unreplicated region as down until its store is back', async () => {
   const cluster = await TestCluster.start({ coordinators: 1, stores: 2 })
   const { host } = cluster
-  const regionId = await cluster.createRegion('mono')
+  const regionId = await cluster.createRegion('rocks')
   const leader = await leaderOf(cluster, regionId)
   expect(storeIdsOf((await regionOf(cluster, regionId)).entry)).toEqual([leader])
 

@@ -15,7 +15,7 @@ describe('a region with a single replica on a store in its own process', () => {
     cluster = new RealCluster({ isolation: 'process', topology: { coordinators: 1, stores: 1 } })
     await cluster.start()
     const { host, client } = cluster
-    const monoId = await cluster.createRegion('mono')
+    const monoId = await cluster.createRegion('rocks')
     const replicated = { start: new TextEncoder().encode('r-raft-a'), end: new TextEncoder().encode('r-raft-z') }
     const raftId = await client.regions.create({ name: 'replicated', range: replicated, replicas: 1 })
     const engineOf = async (regionId: number) => (await client.regions.get(regionId)).entry.storeEngine

@@ -74,7 +74,7 @@ export class RealCluster {
     if (this.#directory !== undefined) await rm(this.#directory, { recursive: true, force: true })
   }
 
-  createRegion(engine?: 'mono'): Promise<number> {
+  createRegion(engine?: 'rocks'): Promise<number> {
     return createRegion(this.host, this.client, engine)
   }
 

@@ -82,7 +82,7 @@ describe('what a request must be', () => {
     ['partitions that overlap', table(partitions([6_001, 6_001], [6_002, 6_001])), 'EILLEGAL_PARAMTETERS'],
     ['a range in use', table(partitions([6_001, 5_001])), 'EILLEGAL_PARAMTETERS'],
     ['an unknown engine', table({ storeEngine: 77 }), 'EILLEGAL_PARAMTETERS'],
-    ['an engine that stores refuse', table({ storeEngine: MEMORY }), 'EILLEGAL_PARAMTETERS'],
+    ['two replicas in memory', table({ storeEngine: MEMORY, replica: 2 }), 'EILLEGAL_PARAMTETERS'],
     ['two replicas without replication', table({ storeEngine: MONO, replica: 2 }), 'EILLEGAL_PARAMTETERS'],
     ['an id beyond 53 bits', table({}, 1n << 53n), 'EILLEGAL_PARAMTETERS'],
     ['more replicas than stores', table({ replica: 4 }), 'EREGION_UNAVAILABLE'],
@@ -112,7 +112,11 @@ describe('what a request must be', () => {
     ['fewer than one replica', { range: partitionRange(7_001), replicaNum: -1n }, 'EILLEGAL_PARAMTETERS'],
     ['an unknown type of region', { range: partitionRange(7_001), regionType: 77 }, 'EILLEGAL_PARAMTETERS'],
     ['an unknown engine', { range: partitionRange(7_001), storeEngine: 77 }, 'EILLEGAL_PARAMTETERS'],
-    ['an engine that stores refuse', { range: partitionRange(7_001), storeEngine: MEMORY }, 'EILLEGAL_PARAMTETERS'],
+    [
+      'two replicas in memory',
+      { range: partitionRange(7_001), storeEngine: MEMORY, replicaNum: 2n },
+      'EILLEGAL_PARAMTETERS',
+    ],
     [
       'two replicas without replication',
       { range: partitionRange(7_001), storeEngine: MONO, replicaNum: 2n },

@@ -131,7 +131,7 @@ describe('tables and keys of a cluster', () => {
     { coordinators: 1, stores: 2 },
     async (cluster) => {
       const { tables, keyspace } = viewsOf(cluster)
-      const alone: TableDescription = { ...PEOPLE, name: 'alone', engine: 'mono' }
+      const alone: TableDescription = { ...PEOPLE, name: 'alone', engine: 'rocks' }
       const made = (await follow(tables, () => tables.create(alone))).at(-1)
       expect(made).toMatchObject({ state: 'done', ready: 3, total: 3, error: undefined })
       const tableId = made?.tableId ?? 0
@@ -148,7 +148,7 @@ describe('tables and keys of a cluster', () => {
       await keyspace.delete(key('zoe'))
       const page = await keyspace.page({ from: NONE, rangeStart: NONE, rangeEnd: NONE, limit: 10 })
       expect(page.pairs.map((pair) => pair.key.text)).toEqual(['alone/ann', 'alone/henry'])
-      expect(await tables.detail(tableId)).toMatchObject({ table: { engine: 'mono', replicas: 1 } })
+      expect(await tables.detail(tableId)).toMatchObject({ table: { engine: 'rocks', replicas: 1 } })
       const dropped = (await follow(tables, () => tables.drop(tableId))).at(-1)
       expect(dropped).toMatchObject({ state: 'done', ready: 3, regions: [] })
       expect((await keyspace.line()).segments).toEqual([])
@@ -157,17 +157,21 @@ describe('tables and keys of a cluster', () => {
 
   inCluster('reports at once why stores would reject a table', { coordinators: 1, stores: 1 }, async (cluster) => {
     const { tables } = viewsOf(cluster)
-    await expect(tables.create({ ...PEOPLE, engine: 'memory' })).rejects.toMatchObject({
-      details: { problems: [{ path: 'engine', code: 'engineRefused' }] },
+    await expect(tables.create({ ...PEOPLE, engine: 'memory', replicas: 2 })).rejects.toMatchObject({
+      details: { problems: [{ path: 'replicas', code: 'replicasWithoutRaft' }] },
     })
-    await expect(cluster.client.tables.create({ name: 'refused', engine: 'memory' })).rejects.toMatchObject({
+    await expect(
+      cluster.client.tables.create({ name: 'refused', engine: 'memory', replicas: 2 }),
+    ).rejects.toMatchObject({
       code: 'DINGODB_ERROR',
       details: { name: 'EILLEGAL_PARAMTETERS' },
-      message: expect.stringMatching(/Stores refuse regions of the storage engine STORE_ENG_MEMORY/),
+      message: expect.stringMatching(/STORE_ENG_MEMORY has one replica, not 2/),
     })
-    await expect(cluster.client.tables.create({ name: 'refused', engine: 'mono', replicas: 2 })).rejects.toMatchObject({
-      message: expect.stringMatching(/has one replica, not 2/),
-    })
+    await expect(cluster.client.tables.create({ name: 'refused', engine: 'rocks', replicas: 2 })).rejects.toMatchObject(
+      {
+        message: expect.stringMatching(/has one replica, not 2/),
+      },
+    )
     expect(await cluster.client.tables.list()).toEqual([])
     expect(await cluster.client.regions.list()).toEqual([])
   })

@@ -187,7 +187,7 @@ describe('the preview of a table', () => {
 
   it.each([undefined, 1])('plans one replica of each region for the engine mono, asked for %s', async (replicas) => {
     const { tables } = setUp()
-    const { problems, replicas: planned, requestJson } = await tables.preview({ ...PEOPLE, engine: 'mono', replicas })
+    const { problems, replicas: planned, requestJson } = await tables.preview({ ...PEOPLE, engine: 'rocks', replicas })
     expect({ problems, planned }).toEqual({ problems: [], planned: 1 })
     expect(JSON.parse(requestJson ?? '')).toMatchObject({
       table_definition_with_ids: [{ table_definition: { replica: 1, store_engine: 'STORE_ENG_MONO_STORE' } }],

@@ -52,8 +52,8 @@ it.each<[Partial<TableDescription>, string, string]>([
   [{ partitions: 1.5 }, 'partitions', 'partitionsRange'],
   [{ partitions: 1_025 }, 'partitions', 'partitionsRange'],
   [{ replicas: 0 }, 'replicas', 'replicasRange'],
-  [{ engine: 'memory' }, 'engine', 'engineRefused'],
-  [{ engine: 'mono', replicas: 2 }, 'replicas', 'replicasOfMono'],
+  [{ engine: 'memory', replicas: 2 }, 'replicas', 'replicasWithoutRaft'],
+  [{ engine: 'rocks', replicas: 2 }, 'replicas', 'replicasWithoutRaft'],
 ])('refuses a table with %o because of %s: %s', (change, path, code) => {
   expect(checkTable({ name: 'people', ...change })).toMatchObject([{ path, code }])
 })

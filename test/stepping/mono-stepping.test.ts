@@ -13,7 +13,7 @@ let regionId: number
 
 beforeEach(async () => {
   cluster = await SteppedCluster.start()
-  regionId = await cluster.createRegion('mono')
+  regionId = await cluster.createRegion('rocks')
 })
 
 const traceOf = (traceId: string) => cluster.controller.trace(traceId)

@@ -6,6 +6,7 @@ import type { Replica } from '../../src-main/shared/model/replica'
 import type { EngineListener } from '../../src-main/engine/engine-listener'
 import type { TransactionAnswers, TransactionKind } from '../../src-main/engine/transactions/transaction-request'
 import type { RaftNodeStatus } from '../../src-main/raft/node/raft-node-status'
+import type { RawEngine } from '../../src-main/raw-engines/raw-engine'
 import { dingoError } from '../../src-main/rpc/dingo-error'
 import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
 
@@ -19,6 +20,7 @@ export interface FakeEngineFiles {
 
 export interface FakeEngineOptions {
   readonly storeId: number
+  readonly rawEngine: RawEngine
   readonly listener?: EngineListener
   readonly files?: FakeEngineFiles
   /** Whether replicas win their elections at once. Default true. */
@@ -37,6 +39,7 @@ interface FakeReplica {
 export class FakeEngine implements Engine {
   readonly kind = 'raft-kv'
   readonly supports: EngineSupport = { replicated: true, durable: true }
+  readonly rawEngine: RawEngine
   readonly files: FakeEngineFiles
   /** In order, such as `addRegion 7`. */
   readonly operations: string[] = []
@@ -48,6 +51,7 @@ export class FakeEngine implements Engine {
 
   constructor(options: FakeEngineOptions) {
     this.#options = options
+    this.rawEngine = options.rawEngine
     this.files = options.files ?? { logs: new Set(), data: new Set() }
   }
 

@@ -12,10 +12,10 @@ export const putJson = (name: string, value: string): string =>
   JSON.stringify({ kv: { key: base64(keyOf(name)), value: base64(encoder.encode(value)) } })
 export const getJson = (name: string): string => JSON.stringify({ key: base64(keyOf(name)) })
 
-/** With up to three replicas, or one of the engine `mono`. */
-export function createRegion(host: ClusterHost, client: ClusterClient, engine?: 'mono'): Promise<number> {
+/** With up to three replicas, or one in an engine without Raft. */
+export function createRegion(host: ClusterHost, client: ClusterClient, engine?: 'rocks' | 'memory'): Promise<number> {
   const range = { start: keyOf(''), end: encoder.encode('r-test-.') }
-  const replicas = engine === 'mono' ? 1 : Math.min(3, host.topology.stores)
+  const replicas = engine !== undefined ? 1 : Math.min(3, host.topology.stores)
   return client.regions.create({ name: 'test', range, replicas, engine })
 }
 

@@ -56,7 +56,7 @@ export class TestCluster {
   }
 
   /** For {@link put} and {@link get}. */
-  createRegion(engine?: 'mono'): Promise<number> {
+  createRegion(engine?: 'rocks' | 'memory'): Promise<number> {
     return this.run(createRegion(this.host, this.client, engine))
   }
 

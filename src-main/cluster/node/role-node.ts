@@ -1,7 +1,8 @@
 import type { RawEngine } from '../../raw-engines/raw-engine'
+import { RawMemEngine } from '../../raw-engines/memory/raw-mem-engine'
 import { CoordinatorNode } from '../../coordinator/coordinator-node'
 import { RaftKvEngine } from '../../engine/raft-kv/raft-kv-engine'
-import { RocksEngine } from '../../engine/single-replica/single-replica-engine'
+import { MemEngine, RocksEngine } from '../../engine/single-replica/single-replica-engine'
 import { VECTOR_FAMILIES } from '../../engine/vectors/vector-records'
 import type { Env } from '../../env'
 import type { TraceProbe } from '../../tracing/trace-probe'
@@ -31,6 +32,8 @@ export interface RoleNode {
   endWaitingCalls(): void
   /** Of engines without Raft; missing in a coordinator. */
   regionsWithoutRaft?(): ReadonlySet<number>
+  /** Returns the raw engine that has the row with this key. Missing in a coordinator, which has only one. */
+  rawEngineOfKey?(key: Uint8Array): RawEngine
   /** Missing in a coordinator. */
   readonly metrics?: StoreMetrics
   /** Missing in a coordinator. */
@@ -82,6 +85,13 @@ function createStore(parts: RoleNodeParts): RoleNode {
     createEngines: (dependencies) => [
       new RaftKvEngine({ ...dependencies, env, raftManager, probe, readMode: settings.readMode }),
       new RocksEngine({ ...dependencies, env, probe, storeId: config.nodeId }),
+      new MemEngine({
+        ...dependencies,
+        env,
+        probe,
+        storeId: config.nodeId,
+        rawEngine: RawMemEngine.withoutDisk(COLUMN_FAMILIES.store),
+      }),
     ],
     coordinators: network.coordinators,
     stores: network.channels,

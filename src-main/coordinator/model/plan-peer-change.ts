@@ -18,6 +18,7 @@ import type { Job } from '../../shared/model/job'
 import { commandsOf } from '../../shared/model/job'
 import type { Peer } from '../../shared/model/peer'
 import type { Region, RegionEntry } from '../../shared/model/region'
+import { usesRaft } from '../../shared/model/region'
 import { peerOn } from '../../shared/model/region'
 import type { RegionCommand } from '../../shared/model/region-command'
 
@@ -114,9 +115,9 @@ function requireOneChange(regionId: number, storeIds: readonly number[], added: 
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused)
 }
 
-function requireReplicated({ id, storeEngine }: RegionEntry): void {
-  if (storeEngine !== 'STORE_ENG_MONO_STORE') return
-  const refused = text('regionErrors.notReplicated', { region: id })
+function requireReplicated(region: RegionEntry): void {
+  if (usesRaft(region)) return
+  const refused = text('regionErrors.notReplicated', { region: region.id, engine: region.storeEngine })
   throw dingoError(Errno.ECHANGE_PEER_STORE_ENGINE_NOT_MATCH, refused)
 }
 

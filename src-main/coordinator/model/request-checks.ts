@@ -3,8 +3,6 @@ import { dingoError } from '../../rpc/dingo-error'
 import { StorageEngine } from '../../rpc/generated/dingodb/common_pb'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 
-const { STORE_ENG_MONO_STORE, STORE_ENG_MEMORY } = StorageEngine
-
 /** Replicas of a region if the request names no number. */
 const DEFAULT_REPLICAS = 3
 /** Most ids, timestamps or other values per call. */
@@ -35,27 +33,14 @@ export function requireCount(count: number, what: string, max = MAX_COUNT): numb
 }
 
 /**
- * Refuses an engine that stores refuse, in DingoDB too. Otherwise the region would exist without ever having a leader.
- *
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
- */
-export function requireServedEngine(engine: StorageEngine): void {
-  requireKnown(StorageEngine, engine, 'storage engine')
-  if (engine !== STORE_ENG_MEMORY) return
-  const message =
-    'Stores refuse regions of the storage engine STORE_ENG_MEMORY. Use STORE_ENG_RAFT_STORE, or STORE_ENG_MONO_STORE for a single replica.'
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { storeEngine: StorageEngine[engine] } })
-}
-
-/**
  * The number of replicas of each region.
  *
  * @param asked 0 if the request names no number
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for several replicas with an engine that does not replicate
  */
 export function replicaCount(engine: StorageEngine, asked: number): number {
-  if (engine !== STORE_ENG_MONO_STORE) return asked === 0 ? DEFAULT_REPLICAS : asked
+  if (engine === StorageEngine.STORE_ENG_RAFT_STORE) return asked === 0 ? DEFAULT_REPLICAS : asked
   if (asked <= 1) return asked === 0 ? 1 : asked
-  const message = `A region of the storage engine STORE_ENG_MONO_STORE has one replica, not ${String(asked)}. Request one, or use STORE_ENG_RAFT_STORE.`
+  const message = `A region of the storage engine ${StorageEngine[engine]} has one replica, not ${String(asked)}. Request one, or use STORE_ENG_RAFT_STORE.`
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { replicas: asked } })
 }

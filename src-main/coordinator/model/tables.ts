@@ -24,7 +24,7 @@ import { documentsRefused } from './index-parameters'
 import { requireFreeRange } from './key-ranges'
 import { dropRegions } from './plan-drop'
 import { nextRegionId, planRegion, requireRoomForRegions, requireWritable } from './regions'
-import { replicaCount, requireServedEngine } from './request-checks'
+import { replicaCount, requireKnown } from './request-checks'
 import { LeaderOrder, selectStores } from './stores'
 
 /** @throws SandboxError DINGODB_ERROR ETABLE_NOT_FOUND */
@@ -141,7 +141,7 @@ function requireNewTable(view: MetaView, schema: Schema, tableId: number, name: 
 function requireDefinition(definition: TableDefinition | undefined): TableDefinition {
   if (definition === undefined) throw illegalDefinition('The request has no table definition.')
   if (definition.name === '') throw illegalDefinition(text('tableErrors.noTableName'))
-  requireServedEngine(definition.storeEngine)
+  requireKnown(StorageEngine, definition.storeEngine, 'storage engine')
   if (definition.indexParameter?.indexType === IndexType.DOCUMENT) throw documentsRefused()
   if (definition.indexParameter?.indexType === IndexType.VECTOR) {
     throw dingoError(Errno.ENOT_SUPPORT, 'A table cannot have a vector index in its definition. Call CreateIndex.')

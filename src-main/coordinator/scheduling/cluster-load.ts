@@ -1,5 +1,6 @@
 import { commandsOf } from '../../shared/model/job'
 import type { RegionEntry } from '../../shared/model/region'
+import { usesRaft } from '../../shared/model/region'
 import type { CommandType, RegionCommand } from '../../shared/model/region-command'
 import type { ControlContext } from '../coordinator-node-options'
 import type { RegionReports } from '../liveness/region-reports'
@@ -106,9 +107,9 @@ class LazyRegionLoad implements RegionLoad {
   }
 
   get obstacle(): Obstacle | undefined {
-    const { id, state, storeEngine } = this.region
+    const { id, state } = this.region
     if (state !== 'REGION_NORMAL') return 'not-normal'
-    if (storeEngine === 'STORE_ENG_MONO_STORE') return 'not-replicated'
+    if (!usesRaft(this.region)) return 'not-replicated'
     if (this.#known.busy.has(id)) return 'being-changed'
     if (this.leaderId === 0) return 'no-leader'
     return this.#sources.wasRefused(id) ? 'refused-recently' : undefined

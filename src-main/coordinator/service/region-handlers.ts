@@ -33,7 +33,7 @@ import {
   takeRegionId,
 } from '../model/regions'
 import { ReplicaDeletions } from '../model/replica-deletions'
-import { replicaCount, requireCount, requireKnown, requireServedEngine } from '../model/request-checks'
+import { replicaCount, requireCount, requireKnown } from '../model/request-checks'
 import { planSplit } from '../model/plan-split'
 import { LeaderOrder, selectStores } from '../model/stores'
 import { nextTableId } from '../model/tables'
@@ -234,7 +234,7 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName } = fields
   requireKnown(RegionType, regionType, 'type of a region')
   requireKnown(RawEngine, rawEngine, 'raw engine')
-  requireServedEngine(storeEngine)
+  requireKnown(StorageEngine, storeEngine, 'storage engine')
   const indexParameter = indexParameterFor(request)
   if (regionType === RegionType.INDEX_REGION) requireVectorRange(range, fields.partId)
   const replicas = storeIds.length > 0 ? storeIds.length : fields.replicaNum

@@ -16,6 +16,7 @@ import type { Replica } from '../../shared/model/replica'
 import type { RegionChange } from '../region-change'
 import type { Collector } from '../mvcc/region-collector'
 import { MvccReader } from '../mvcc/mvcc-reader'
+import type { RawEngine } from '../../raw-engines/raw-engine'
 import { MvccStore } from '../mvcc/mvcc-store'
 import { deleteRegionData } from '../apply/raft-record'
 import { markCovered } from '../../shared/coverage-points'
@@ -52,6 +53,10 @@ export class RaftKvEngine implements Engine {
     this.#store = new MvccStore(options.rawEngine)
     this.#readMode = options.readMode ?? 'read-index'
     this.#closed = new ClosedReplicas(options.raftManager, (region) => this.#openClosed(region))
+  }
+
+  get rawEngine(): RawEngine {
+    return this.#store.rawEngine
   }
 
   leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>> {

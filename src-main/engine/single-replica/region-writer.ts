@@ -26,6 +26,8 @@ import { RegionTransactions } from '../transactions/region-transactions'
 import { TransactionCollector } from '../transactions/transaction-collector'
 import { isTransactional } from '../transactions/transaction-records'
 import type { WriteDatum, WriteResult } from '../write-data'
+import type { MemoryLimit } from './memory-limit'
+import { bytesAddedByDatums, bytesAddedByTransaction, memoryFull } from './memory-limit'
 
 type AppliedResult = Exclude<ApplyResult, { readonly kind: 'refused' | 'nothing' }>
 
@@ -49,6 +51,8 @@ export interface RegionWriterOptions {
   readonly timestamps: TimestampProvider
   readonly probe: TraceProbe
   readonly listener?: Pick<EngineListener, 'writing' | 'written'> | undefined
+  /** Default: no limit. */
+  readonly limit?: MemoryLimit | undefined
 }
 
 /** Serializes the writes of a region without replicas, and combines those that arrive during another one. */
@@ -60,6 +64,7 @@ export class RegionWriter {
   readonly #timestamps: TimestampProvider
   readonly #probe: TraceProbe
   readonly #listener: RegionWriterOptions['listener']
+  readonly #limit: MemoryLimit | undefined
   #record: RaftRecord
   /** Raised before the write that stores it. */
   #safePoint: bigint
@@ -67,12 +72,13 @@ export class RegionWriter {
   #running: Promise<void> | undefined
   #isEnded = false
 
-  private constructor({ region, store, timestamps, probe, listener }: RegionWriterOptions, record: RaftRecord) {
+  private constructor({ region, store, timestamps, probe, listener, limit }: RegionWriterOptions, record: RaftRecord) {
     this.region = region
     this.#store = store
     this.#timestamps = timestamps
     this.#probe = probe
     this.#listener = listener
+    this.#limit = limit
     this.#record = record
     this.#safePoint = record.safePoint
     this.transactions = new RegionTransactions({
@@ -157,7 +163,8 @@ export class RegionWriter {
       const batch = this.#waiting
       this.#waiting = []
       try {
-        await this.#writeTogether(await this.#giveTimestamps(batch))
+        const timed = await this.#giveTimestamps(batch)
+        await this.#writeTogether(this.#limit === undefined ? timed : await this.#refuseBeyond(this.#limit, timed))
       } catch (error) {
         for (const { reject } of batch) reject(toWriteError(this.region.id, error))
       }
@@ -186,6 +193,22 @@ export class RegionWriter {
       timed.push({ ...write, command })
     }
     return timed
+  }
+
+  /** Rejects the writes that do not fit, and returns the others. */
+  async #refuseBeyond(limit: MemoryLimit, writes: readonly TimedWrite[]): Promise<readonly TimedWrite[]> {
+    let freeBytes = await limit.freeBytes()
+    const fitting: TimedWrite[] = []
+    for (const write of writes) {
+      const bytes = addedBytes(write)
+      if (bytes > freeBytes) {
+        write.reject(memoryFull(this.region.id))
+        continue
+      }
+      freeBytes -= bytes
+      fitting.push(write)
+    }
+    return fitting
   }
 
   async #writeTogether(writes: readonly TimedWrite[]): Promise<void> {
@@ -225,6 +248,12 @@ export class RegionWriter {
     const { traceId } = trace
     return { traceId, enter: (name, describe) => (this.#isEnded ? passedStage : trace.enter(name, describe)) }
   }
+}
+
+function addedBytes({ work, command }: TimedWrite): number {
+  if (!(work instanceof Uint8Array)) return bytesAddedByDatums(work)
+  assert(command.transaction !== undefined, 'an encoded command belongs to a transaction')
+  return bytesAddedByTransaction(command.transaction.request)
 }
 
 function toWriteError(regionId: number, error: unknown): unknown {

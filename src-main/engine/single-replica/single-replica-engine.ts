@@ -23,6 +23,7 @@ import type { ReadScope } from '../transactions/memory-locks'
 import { readSnapshot } from '../transactions/read-snapshot'
 import type { TransactionReader } from '../transactions/transaction-reader'
 import type { RequestOf, TransactionAnswers, TransactionKind } from '../transactions/transaction-request'
+import { MemoryLimit } from './memory-limit'
 import { RegionWriter } from './region-writer'
 
 /** These objects outlive the engine. */
@@ -41,12 +42,15 @@ export interface SingleReplicaEngineOptions {
 const ONLY_TERM = 1
 
 /**
- * Writes directly to the store's raw engine (MonoStoreEngine in dingo-store). Writes survive a power loss only if the
+ * Writes directly to a raw engine (MonoStoreEngine in dingo-store). Writes survive a power loss only if the
  * raw engine can sync them; RocksDB's binding cannot.
  */
 abstract class SingleReplicaEngine implements Engine {
   abstract readonly kind: EngineKind
   readonly supports: EngineSupport
+  readonly rawEngine: RawEngine
+  /** Undefined if only the disk limits the rows. */
+  protected abstract readonly limit: MemoryLimit | undefined
   readonly #options: SingleReplicaEngineOptions
   readonly #store: MvccStore
   readonly #regions = new Map<number, RegionWriter>()
@@ -55,6 +59,7 @@ abstract class SingleReplicaEngine implements Engine {
 
   constructor(options: SingleReplicaEngineOptions) {
     this.#options = options
+    this.rawEngine = options.rawEngine
     this.#store = new MvccStore(options.rawEngine)
     this.supports = { replicated: false, durable: options.rawEngine.supports.syncWrites }
   }
@@ -77,7 +82,14 @@ abstract class SingleReplicaEngine implements Engine {
     const { timestamps, storeId, listener, probe = noProbe } = this.#options
     this.#opening.add(region.id)
     try {
-      const writer = await RegionWriter.open({ region, store: this.#store, timestamps, probe, listener })
+      const writer = await RegionWriter.open({
+        region,
+        store: this.#store,
+        timestamps,
+        probe,
+        listener,
+        limit: this.limit,
+      })
       if (this.#isClosed) throw engineClosed()
       this.#regions.set(region.id, writer)
     } finally {
@@ -216,11 +228,17 @@ function notReplicated(regionId: number): SandboxError {
   })
 }
 
+/** Keeps one replica of each region in the store's raw engine, without Raft. */
 export class RocksEngine extends SingleReplicaEngine {
   readonly kind = 'rocks'
+  protected readonly limit = undefined
 }
 
-/** For tests and demonstrations, with a raw engine in memory. */
+/**
+ * Keeps one replica of each region in a raw engine in memory, which only this engine uses. The store saves the regions'
+ * metadata like any other, so they exist after a restart, and are empty.
+ */
 export class MemEngine extends SingleReplicaEngine {
   readonly kind = 'memory'
+  protected readonly limit = new MemoryLimit(this.rawEngine)
 }

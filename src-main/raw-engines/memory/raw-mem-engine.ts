@@ -27,10 +27,26 @@ export interface RawMemEngineOptions {
     | undefined
 }
 
-/** For simulations and tests. Deterministic. Without a write-ahead log, a crash loses what was written since the last flush. */
+const SUPPORT_WITHOUT_DISK: RawEngineSupport = {
+  persistent: false,
+  survivesProcessDeath: false,
+  syncWrites: false,
+  nativeColumnFamilies: true,
+  nativeDeleteRange: true,
+  inspection: false,
+  limits: rawEngineLimits,
+}
+
+/** For MemEngine, simulations and tests. Deterministic. Without a write-ahead log, a crash loses what was written since the last flush. */
 export class RawMemEngine extends ManagedRawEngine<MemorySnapshot> {
   private constructor(driver: MemoryDriver, supports: RawEngineSupport, atomicIngestBytes?: number) {
     super('memory', supports, driver, atomicIngestBytes)
+  }
+
+  /** Creates an empty engine that never touches a disk. It holds only memory, so it need not be closed. */
+  static withoutDisk(columnFamilies: readonly string[]): RawMemEngine {
+    const trees = new Map(familiesToOpen(columnFamilies).map((name) => [name, new SortedTree()]))
+    return new RawMemEngine(new MemoryDriver(trees, undefined), SUPPORT_WITHOUT_DISK)
   }
 
   /** @throws SandboxError ENGINE_LOCKED, ENGINE_OPEN_FAILED, INVALID_ARGUMENT, DISK_IO */
@@ -43,15 +59,7 @@ export class RawMemEngine extends ManagedRawEngine<MemorySnapshot> {
       for (const name of families) if (!trees.has(name)) trees.set(name, new SortedTree())
       const hasLog = storage?.writeAheadLog === true && image !== undefined
       const driver = hasLog ? await LoggedDriver.recover(trees, image, storage.disk) : new MemoryDriver(trees, image)
-      const supports: RawEngineSupport = {
-        persistent: image !== undefined,
-        survivesProcessDeath: hasLog,
-        syncWrites: false,
-        nativeColumnFamilies: true,
-        nativeDeleteRange: true,
-        inspection: false,
-        limits: rawEngineLimits,
-      }
+      const supports = { ...SUPPORT_WITHOUT_DISK, persistent: image !== undefined, survivesProcessDeath: hasLog }
       return new RawMemEngine(driver, supports, options.atomicIngestBytes)
     } catch (thrown) {
       await image?.release()

@@ -34,6 +34,10 @@ export interface Region {
   readonly revision: number
 }
 
+/** Returns whether the region's engine replicates it with Raft. RocksEngine and MemEngine have one replica and no log. */
+export const usesRaft = ({ storeEngine }: Pick<Region, 'storeEngine'>): boolean =>
+  storeEngine !== 'STORE_ENG_MONO_STORE' && storeEngine !== 'STORE_ENG_MEMORY'
+
 /** A region in the coordinators' map: what they know about it beyond its definition. */
 export interface RegionEntry extends Region {
   readonly type: RegionTypeName

@@ -48,7 +48,9 @@ export async function checkData(watch: ClusterWatch, cluster: SimulatedCluster):
     const leftover = (what: string): void => {
       watch.report('no-leftovers', text('violations.leftover', { node: nodeId, what }), nodeId)
     }
-    for (const line of await contentOf(rawEngine, META_FAMILY)) {
+    const rawEngines = role.storage.rawEngines()
+    const records = await Promise.all(rawEngines.map((each) => contentOf(each, META_FAMILY)))
+    for (const line of records.flat()) {
       const [, key = '', id] = /^meta (META_(?:REGION|RAFT|LOST)_(\d+)) /.exec(line) ?? []
       if (id !== undefined && !regions.some((region) => region.id === Number(id))) leftover(`the record ${key}`)
     }
@@ -64,8 +66,11 @@ export async function checkData(watch: ClusterWatch, cluster: SimulatedCluster):
       const timestamp = String(versionTimestamp(key))
       watch.report('timestamps-grow', text('violations.unknownVersion', { ...said, timestamp }), nodeId, region)
     }
-    const contents = await contentsOf(rawEngine, regions, { leftover, newer })
-    for (const [regionId, content] of contents) compare(regionId, nodeId, content)
+    for (const each of rawEngines) {
+      const own = regions.filter((region) => role.storage.rawEngineOf(region) === each)
+      const contents = await contentsOf(each, own, { leftover, newer })
+      for (const [regionId, content] of contents) compare(regionId, nodeId, content)
+    }
   }
 }
 

@@ -66,11 +66,13 @@ export function findPartialSnapshot(
 
 /** After all old versions were removed, each key has its newest one, or none if it was deleted. */
 export async function checkGarbage(watch: ClusterWatch): Promise<void> {
-  for (const [nodeId, { role, rawEngine }] of watch.nodes) {
+  for (const [nodeId, { role }] of watch.nodes) {
     if (!(role instanceof StoreNode)) continue
-    for (const { id, range, leaderStoreId, vectorIndex } of role.regions.list()) {
+    for (const region of role.regions.list()) {
+      const { id, range, leaderStoreId, vectorIndex } = region
       // The others may apply the last removal later. When the cluster has recovered again, they have the same data.
       if (leaderStoreId !== nodeId || isPlaceholder(range)) continue
+      const rawEngine = role.storage.rawEngineOf(region)
       let key = await findGarbage(rawEngine, range)
       if (vectorIndex !== undefined) key ??= await findVectorGarbage(rawEngine, range)
       if (key === undefined) continue

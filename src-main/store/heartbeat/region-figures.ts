@@ -76,12 +76,13 @@ export class RegionFiguresCollector {
   }
 
   async #collectGrown(regionIds: readonly number[]): Promise<void> {
-    const { meta, rawEngine, report, onWarning } = this.#context
+    const { meta, storage, report, onWarning } = this.#context
     for (const regionId of regionIds) {
       const region = meta.find(regionId)
       if (this.#isStopped || region === undefined || !isCollected(region, meta)) continue
       try {
         const known = this.#figures.get(regionId)
+        const rawEngine = storage.rawEngineOf(region)
         const sizeBytes = await storedBytes(rawEngine, storedRangeOf(region), region.vectorIndex !== undefined)
         const isSimilar = known?.epochVersion === region.epoch.version && sizeBytes < GROWTH * known.sizeBytes
         if (isSimilar) continue
@@ -122,7 +123,7 @@ export class RegionFiguresCollector {
 
   /** @returns the approximate number of bytes read */
   async #collect(region: Replica): Promise<number> {
-    const { env, meta, storage, rawEngine } = this.#context
+    const { env, meta, storage } = this.#context
     const status = storage.statusOf(region)
     if (status === undefined || !isCollected(region, meta)) return 0
     const appliedIndex = status.appliedIndex
@@ -131,6 +132,7 @@ export class RegionFiguresCollector {
     if (known?.appliedIndex === appliedIndex && known.epochVersion === epochVersion) return 0
     const { id: regionId, epoch, range } = region
     const hasVectors = region.vectorIndex !== undefined
+    const rawEngine = storage.rawEngineOf(region)
     const sizeBytes = await storedBytes(rawEngine, storedRangeOf(region), hasVectors)
     const reader = await storage.engineOf(region).newReader({ regionId, epoch, readMode: 'local' })
     const { endKey, ...counted } = await reader.measure(range, { maxBytes: COUNTED_BYTES, hasVectors })

@@ -30,7 +30,7 @@ import type { RegionController } from '../controller/region-controller'
 import type { CoordinatorTimestampProvider } from '../coordinator-timestamp-provider'
 import type { GarbageCollector } from '../garbage-collector'
 import type { RegionChangeRecorder } from '../meta/region-change-recorder'
-import type { StoreMetaManager } from '../meta/store-meta-manager'
+import { readRaftMeta } from '../meta/store-meta-manager'
 import type { Replica } from '../../shared/model/replica'
 import type { StoreServiceContext } from '../service/region-handler'
 import type { Storage } from '../storage'
@@ -43,11 +43,11 @@ export interface InspectionContext extends Pick<
   StoreServiceContext,
   'regions' | 'storage' | 'server' | 'report' | 'wake'
 > {
-  readonly meta: Pick<StoreMetaManager, 'raftMeta'> & { readonly changes: Pick<RegionChangeRecorder, 'list'> }
+  readonly meta: { readonly changes: Pick<RegionChangeRecorder, 'list'> }
   readonly controller: Pick<RegionController, 'commands'>
   readonly timestamps: Pick<CoordinatorTimestampProvider, 'metrics'>
   readonly garbage: Pick<GarbageCollector, 'figures' | 'removals'>
-  readonly rawEngine: Pick<RawEngine, 'approximateSize' | 'columnFamilies' | 'compact'>
+  readonly rawEngine: Pick<RawEngine, 'columnFamilies' | 'compact'>
 }
 
 type Answer = PlainFields<DebugResponse>
@@ -144,7 +144,9 @@ function debugAnswers(
     }),
 
     [DebugType.STORE_RAFT_META]: async (request) => {
-      const metas = await Promise.all(regionsOf(request).map(({ id }) => meta.raftMeta(id)))
+      const metas = await Promise.all(
+        regionsOf(request).map((region) => readRaftMeta(storage.rawEngineOf(region), region.id)),
+      )
       return { raftMeta: { raftMetas: metas.flatMap((each) => each ?? []) } }
     },
 
@@ -219,10 +221,10 @@ function debugAnswers(
 }
 
 /** Counts now instead of using the last statistics. */
-async function actualMetrics({ storage, rawEngine }: InspectionContext, region: Replica): Promise<Metrics> {
+async function actualMetrics({ storage }: InspectionContext, region: Replica): Promise<Metrics> {
   const reader = await storage.newReader(storageContext(region, 'local'))
   const { keyCount, minKey, maxKey } = await reader.measure(region.range)
-  const bytes = await rawEngine.approximateSize(storedRangeOf(region))
+  const bytes = await storage.rawEngineOf(region).approximateSize(storedRangeOf(region))
   return {
     id: region.id,
     leaderStoreId: region.leaderStoreId,

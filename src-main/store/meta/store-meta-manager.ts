@@ -48,17 +48,17 @@ export class StoreMetaManager implements StoreReplicas {
   list(): readonly Replica[] {
     return this.regions.list()
   }
+}
 
-  /**
-   * `META_RAFT_<id>`, which the engine writes in the same batch as the data.
-   *
-   * @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_*
-   */
-  async raftMeta(regionId: number): Promise<RaftMeta | undefined> {
-    const key = storeMetaKey('raft', regionId)
-    const value = await this.storage.read(key)
-    return value && decodeRecord({ key, value }, (bytes) => fromBinary(RaftMetaSchema, bytes))
-  }
+/**
+ * Reads `META_RAFT_<id>`, which the region's engine writes to its raw engine in the same batch as the data.
+ *
+ * @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_*
+ */
+export async function readRaftMeta(rawEngine: RawEngine, regionId: number): Promise<RaftMeta | undefined> {
+  const key = storeMetaKey('raft', regionId)
+  const value = await new MetaStorage(rawEngine).read(key)
+  return value && decodeRecord({ key, value }, (bytes) => fromBinary(RaftMetaSchema, bytes))
 }
 
 export interface StoreIdentity {

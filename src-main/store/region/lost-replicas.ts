@@ -259,6 +259,8 @@ export class LostReplicas {
   async #termOfLoss(region: RegionEntry): Promise<number | undefined> {
     const { storeId, env, coordinators, onWarning } = this.#context
     const { signal } = this.#closing
+    // The disk had none of its rows, so it begins again, as after any restart.
+    if (region.storeEngine === 'STORE_ENG_MEMORY') return 0
     const regionId = region.id
     const voters = region.peers.filter(({ role }) => role === 'voter')
     const others = voters.filter((peer) => peer.storeId !== storeId)

@@ -32,7 +32,7 @@ const LONGEST_RETRY_MS = 60_000
 /** The parts of a store that the index of a region uses. */
 export interface RegionIndexContext {
   readonly env: Pick<Env, 'clock' | 'random'>
-  readonly rawEngine: RawReader
+  readonly rawEngineOf: (region: Replica) => RawReader
   readonly openIndex: OpenIndex
   readonly probe: Pick<TraceProbe, 'enterBackground'>
   /** Reports a region to the coordinators soon. */
@@ -254,7 +254,8 @@ export class RegionIndex {
   }
 
   async #fill(build: Build): Promise<void> {
-    const { env, rawEngine } = this.#context
+    const { env, rawEngineOf } = this.#context
+    const rawEngine = rawEngineOf(this.#region)
     const { generation, writtenIds, cancel } = build
     const startedMs = env.clock.monotonicMs()
     const measured = await measureRange(rawEngine, generation.range, {

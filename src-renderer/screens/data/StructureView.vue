@@ -18,7 +18,7 @@ const { t, locale } = useI18n()
 const isDeleting = ref(false)
 const engine = computed(() => {
   const { engine: name } = detail.table
-  return t(`newTable.engine.${name === 'mono' || name === 'memory' ? name : 'raft'}`)
+  return t(`newTable.engine.${name === 'rocks' || name === 'memory' ? name : 'raft'}`)
 })
 const facts = computed(() => {
   const { schema, tableId, partitions, replicas } = detail.table

@@ -66,7 +66,7 @@ watch(regionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true }
 
 const region = useRegionLogs(() => regionId.value)
 const { detail, error, isGone } = region
-const isWithoutRaft = computed(() => detail.value?.row.storeEngine === 'STORE_ENG_MONO_STORE')
+const isWithoutRaft = computed(() => detail.value?.row.hasRaft === false)
 const view = computed(
   () => moreViews.find((name) => name === route.query['view']) ?? (region.hidesLogs.value ? 'fields' : undefined),
 )

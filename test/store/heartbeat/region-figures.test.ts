@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { MemEngine } from '../../../src-main/engine/single-replica/single-replica-engine'
+import { RocksEngine } from '../../../src-main/engine/single-replica/single-replica-engine'
 import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engine'
 import { SimulatedClock } from '../../../src-main/env/simulated'
 import { RegionFiguresCollector } from '../../../src-main/store/heartbeat/region-figures'
@@ -27,7 +27,7 @@ async function setUp() {
   })
   const clock = new SimulatedClock()
   const timestamps = new TestTimestamps(() => clock.wallTimeMs())
-  const engine = new MemEngine({ env: { clock }, rawEngine, storeId: STORE_ID, timestamps })
+  const engine = new RocksEngine({ env: { clock }, rawEngine, storeId: STORE_ID, timestamps })
   const regions = new TestRegions()
   const meta = {
     list: () => regions.list(),
@@ -49,7 +49,7 @@ async function setUp() {
     figures,
     warnings,
     async addRegion(id: number, start: string, end: string): Promise<TestRegion> {
-      const region = regions.add(testRegion(id, start, end))
+      const region = regions.add({ ...testRegion(id, start, end), storeEngine: 'STORE_ENG_MONO_STORE' })
       await engine.addRegion(region, { voters: [STORE_ID], learners: [] })
       return region
     },

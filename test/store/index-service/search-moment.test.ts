@@ -11,7 +11,7 @@ import { replaceMethod } from '../../simulation/cluster/mutants/mutant'
 import { IndexCluster, keyOfId } from '../vector-indexes/support/index-cluster'
 import { pointAt } from './support/vector-region'
 
-async function start(engine?: 'mono') {
+async function start(engine?: 'rocks') {
   const cluster = await IndexCluster.withRegion({ topology: { coordinators: 1, stores: 1 }, ...(engine && { engine }) })
   const store = cluster.store(cluster.leaderId)
   const [route] = await cluster.run(cluster.client.regions.scan({ start: keyOfId(1), end: keyOfId(2) }))
@@ -46,7 +46,7 @@ async function start(engine?: 'mono') {
 }
 
 describe('a search sees one moment', () => {
-  it.each([undefined, 'mono'] as const)('while the engine shows a write that the index lacks (%s)', async (engine) => {
+  it.each([undefined, 'rocks'] as const)('while the engine shows a write that the index lacks (%s)', async (engine) => {
     const { cluster, store, put, search } = await start(engine)
     const { clock } = store.options.env
     replaceMethod(store.options.rawEngine, 'write', (write) => async (batch, options) => {

@@ -4,7 +4,7 @@ import { RegionMetricsSchema, StoreRegionState } from '../../../src-main/rpc/gen
 import { RegionCmdSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { DebugService, DebugType, DumpRegionResponse_ValueFlag } from '../../../src-main/rpc/generated/dingodb/debug_pb'
 import { LogLevel, NodeService } from '../../../src-main/rpc/generated/dingodb/node_pb'
-import { RaftMetaSchema, RegionChangeRecordSchema } from '../../../src-main/rpc/generated/dingodb/store_internal_pb'
+import { RegionChangeRecordSchema } from '../../../src-main/rpc/generated/dingodb/store_internal_pb'
 import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { createDebugService } from '../../../src-main/store/inspection/debug-service'
 import { createNodeService } from '../../../src-main/store/inspection/node-service'
@@ -37,11 +37,7 @@ describe('inspection of a store', () => {
       create(RegionCmdSchema, { id: 2n, regionId: 900n }),
     ].map(regionCommandOf)
     const changes = [create(RegionChangeRecordSchema, { regionId: 900n, jobId: 3n })]
-    const meta = {
-      changes: { list: () => changes },
-      raftMeta: (id: number) =>
-        Promise.resolve(id === 1001 ? create(RaftMetaSchema, { regionId: 1001n, appliedIndex: 4n }) : undefined),
-    }
+    const meta = { changes: { list: () => changes } }
     const timestamps = {
       metrics: () => ({
         handedOut: 5,
@@ -134,8 +130,10 @@ describe('inspection of a store', () => {
       const jobs = await debug(DebugType.STORE_REGION_CHANGE_RECORD, [900n])
       expect(jobs.regionChangeRecord?.records.map(({ jobId }) => jobId)).toEqual([3n])
       expect((await debug(DebugType.STORE_REGION_CHANGE_RECORD)).regionChangeRecord?.records).toHaveLength(1)
+      const kv = { key: bytes('wb-------'), value: bytes('1') }
+      await store.call(StoreService.method.kvPut, { context: store.context(), kv })
       const metas = await debug(DebugType.STORE_RAFT_META)
-      expect(metas.raftMeta?.raftMetas.map(({ appliedIndex }) => appliedIndex)).toEqual([4n])
+      expect(metas.raftMeta?.raftMetas.map(({ appliedIndex }) => appliedIndex)).toEqual([1n])
     })
 
     it('returns statistics as last collected and as counted now', async () => {

@@ -87,7 +87,7 @@ export async function newStore(
     raftLocation: { host: '127.0.0.1', port: 20101 },
     rawEngine,
     createEngines: ({ listener }) => [
-      (engine = new FakeEngine({ storeId: STORE, listener, files, ...options.engine })),
+      (engine = new FakeEngine({ storeId: STORE, rawEngine, listener, files, ...options.engine })),
       new RocksEngine({ env: machine.env, rawEngine, listener, timestamps, storeId: STORE }),
     ],
     coordinators,

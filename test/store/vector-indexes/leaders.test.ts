@@ -25,15 +25,18 @@ async function reported(cluster: IndexCluster) {
 }
 
 describe('the index of a region', () => {
-  it.each([undefined, 'mono'] as const)('finds each write as soon as it is confirmed (engine %s)', async (engine) => {
-    const cluster = await IndexCluster.withRegion({ ...(engine && { engine }) })
-    await cluster.write(addition(idsBetween(1, 300)))
-    expect(await cluster.found()).toEqual(idsBetween(1, 300))
-    await cluster.write(addition([1], { x: 1_000 }))
-    // DingoDB stops at the missing id, and still finds 18.
-    await cluster.write(deletion([999, 18]))
-    expect(await cluster.found()).toEqual([...idsBetween(2, 17), ...idsBetween(19, 300), 1])
-  })
+  it.each([undefined, 'rocks', 'memory'] as const)(
+    'finds each write as soon as it is confirmed (engine %s)',
+    async (engine) => {
+      const cluster = await IndexCluster.withRegion({ ...(engine && { engine }) })
+      await cluster.write(addition(idsBetween(1, 300)))
+      expect(await cluster.found()).toEqual(idsBetween(1, 300))
+      await cluster.write(addition([1], { x: 1_000 }))
+      // DingoDB stops at the missing id, and still finds 18.
+      await cluster.write(deletion([999, 18]))
+      expect(await cluster.found()).toEqual([...idsBetween(2, 17), ...idsBetween(19, 300), 1])
+    },
+  )
 
   it('is not ready during a build, loses no write that arrives meanwhile, and is only on the leader', async () => {
     const cluster = await IndexCluster.withRegion()

@@ -22,6 +22,8 @@ export interface InspectedNode {
   /** Regions of engines without Raft. */
   readonly regionsWithoutRaft: () => ReadonlySet<number>
   readonly rawEngine: RawEngine
+  /** Differs from `rawEngine` for the rows of MemEngine. */
+  readonly rawEngineOfKey: (key: Uint8Array) => RawEngine
   readonly tracedCalls: TracedCalls
   readonly metrics: NodeMetrics
   /** Undefined in a coordinator. */
@@ -31,7 +33,7 @@ export interface InspectedNode {
 }
 
 export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof InspectionService> {
-  const { rawEngine, metrics } = node
+  const { rawEngine, rawEngineOfKey, metrics } = node
   const raft = new RaftInspection(node)
   return {
     getRaftState: ({ regionId }) => raft.state(regionId),
@@ -68,13 +70,15 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
     },
 
     async locateKey({ key }) {
-      return { places: await locateKey(rawEngine, key) }
+      return { places: await locateKey(rawEngineOfKey(key), key) }
     },
 
     getTracedCalls: ({ traceId }) => ({ calls: node.tracedCalls.of(traceId) }),
 
     async getLockWaits() {
-      const waits = await Promise.all((node.lockWaits?.list() ?? []).map((wait) => unlessEnded(rawEngine, wait)))
+      const waits = await Promise.all(
+        (node.lockWaits?.list() ?? []).map((wait) => unlessEnded(rawEngineOfKey(wait.key), wait)),
+      )
       return { waits: waits.flatMap((wait) => wait ?? []) }
     },
 

@@ -36,6 +36,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
     inspectionHandlers({
       ...regions,
       disk: env.disk,
+      rawEngineOfKey: (key) => role.rawEngineOfKey?.(key) ?? rawEngine,
       tracedCalls: new TracedCalls(engine),
       metrics,
       garbage: role.garbage,

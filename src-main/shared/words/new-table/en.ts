@@ -1,11 +1,11 @@
 export const en = {
   kind: { label: 'Kind', keyValue: 'Key-value table', sql: 'SQL table', vectors: 'Vectors' },
-  engine: { raft: 'Raft', mono: 'Mono', memory: 'Memory' },
+  engine: { raft: 'RaftKvEngine', rocks: 'RocksEngine', memory: 'MemEngine' },
   engineHint: {
     raft: 'Replicated by Raft, on disk.',
-    mono: 'One copy, on the disk of one store, without Raft.',
+    rocks: 'One copy, on the disk of one store, without Raft.',
     monoInMemory: 'One copy, without Raft, in the memory of one store: lost when that store is killed.',
-    memory: 'In memory only. The protocol has this engine, but stores refuse it.',
+    memory: 'One copy, in the memory of one store. A restart of that store empties the table.',
   },
   form: {
     name: 'Name',
@@ -81,8 +81,8 @@ export const en = {
     boundaryEmpty: 'A boundary cannot be empty. Remove it or enter a value.',
     replicasRange: 'Enter a whole number from {least} to {most}, or nothing.',
     replicasAboveStores: 'Each replica needs a store of its own, and there are {stores}.',
-    replicasOfMono: 'Mono keeps one replica. Enter 1 or nothing, or choose Raft.',
-    engineRefused: 'Stores refuse regions of this engine, as in DingoDB. Choose Raft or Mono.',
+    replicasWithoutRaft: 'This engine keeps one replica. Enter 1 or nothing, or choose RaftKvEngine.',
+    engineRefused: 'The stores of DingoDB have no MemEngine. Choose RaftKvEngine or RocksEngine.',
     schemaUnknown: 'There is no such schema.',
   },
   preview: {

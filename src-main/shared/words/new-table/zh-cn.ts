@@ -3,12 +3,12 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   kind: { label: '类型', keyValue: '键值表', sql: 'SQL 表', vectors: '向量表' },
-  engine: { raft: 'Raft', mono: 'Mono（单副本）', memory: 'Memory' },
+  engine: { raft: 'RaftKvEngine', rocks: 'RocksEngine', memory: 'MemEngine' },
   engineHint: {
     raft: '通过 Raft 复制，数据在磁盘上。',
-    mono: '只有一份，保存在一个 Store 的磁盘上，不经过 Raft。',
+    rocks: '只有一份，保存在一个 Store 的磁盘上，不经过 Raft。',
     monoInMemory: '只有一份，保存在一个 Store 的内存中，不经过 Raft：该 Store 被终止后数据就会丢失。',
-    memory: '只保存在内存中。协议里有这个名称，但 Store 会拒绝。',
+    memory: '只有一份，保存在一个 Store 的内存中。该 Store 重启后，表会变空。',
   },
   form: {
     name: '名称',
@@ -79,8 +79,8 @@ export const zhCN: Texts<typeof en> = {
     boundaryEmpty: '边界不能为空。请输入一个值，或移除它。',
     replicasRange: '请输入 {least} 到 {most} 之间的整数，或留空。',
     replicasAboveStores: '每个副本需要单独的 Store，而现在只有 {stores} 个。',
-    replicasOfMono: 'Mono 只保留一个副本。请输入 1 或留空，或者改用 Raft。',
-    engineRefused: 'Store 会拒绝使用该引擎的 Region，与 DingoDB 相同。请改用 Raft 或 Mono。',
+    replicasWithoutRaft: '该引擎只保留一个副本。请输入 1 或留空，或者改用 RaftKvEngine。',
+    engineRefused: 'DingoDB 的 Store 没有 MemEngine。请改用 RaftKvEngine 或 RocksEngine。',
     schemaUnknown: '没有这个 Schema。',
   },
   preview: {

@@ -36,7 +36,7 @@ export const en = {
   stillDeleting: 'it is still deleting an earlier one',
   oneReplicaAtATime:
     'A job can add one replica, remove one, or both. This one would add {added} and remove {removed} of region {region}.',
-  notReplicated: 'Region {region} uses the storage engine STORE_ENG_MONO_STORE, which does not replicate.',
+  notReplicated: 'Region {region} uses the storage engine {engine}, which does not replicate.',
   oldSnapshot: "The snapshot of region {region} on store {store} is older than the region's last split or merge.",
   noMajority: 'Region {region} would have {replicas}, but only {online} on running stores.',
   replicas: '{count} replica | {count} replicas',

@@ -37,7 +37,7 @@ export const zhCN: Texts<typeof en> = {
   stillDeleting: '它仍在删除之前的副本',
   oneReplicaAtATime:
     '一个任务只能添加一个副本、移除一个副本，或各一个。此任务会为 Region {region} 添加 {added} 个、移除 {removed} 个。',
-  notReplicated: 'Region {region} 使用存储引擎 STORE_ENG_MONO_STORE，该引擎不支持多副本。',
+  notReplicated: 'Region {region} 使用存储引擎 {engine}，该引擎不支持多副本。',
   oldSnapshot: 'Store {store} 上 Region {region} 的快照早于该 Region 最近一次分裂或合并。',
   noMajority: 'Region {region} 将有 {replicas}，但只有 {online} 个在运行中的 Store 上。',
   replicas: '{count} 个副本',

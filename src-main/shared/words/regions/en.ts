@@ -268,7 +268,7 @@ export const en = {
     },
     withoutRaft: {
       title: 'This region has no Raft log',
-      text: 'Its storage engine, Mono, keeps a single copy. Writes go directly to the engine of the store.',
+      text: 'Its engine keeps a single replica. Writes go directly to a raw engine.',
       engine: 'Show the storage engine',
     },
     raft: {

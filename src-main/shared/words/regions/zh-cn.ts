@@ -254,7 +254,7 @@ export const zhCN: Texts<typeof en> = {
     },
     withoutRaft: {
       title: '该 Region 没有 Raft 日志',
-      text: '它的存储引擎 Mono 只保留一份数据，写入直接进入该 Store 的引擎。',
+      text: '它的引擎只保留一个副本，写入直接进入底层引擎。',
       engine: '查看存储引擎',
     },
     raft: {

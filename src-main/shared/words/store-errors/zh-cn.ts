@@ -12,6 +12,8 @@ export const zhCN: Texts<typeof en> = {
   DISK_FULL: 'Region {region} 在此 Store 上不接受写入，因为磁盘已满。请腾出至少 100 MB，几秒后重试。',
   DISK_OPEN_FILE_LIMIT:
     'Region {region} 在此 Store 上不接受写入，因为进程打开的文件数已达上限。请提高上限（ulimit -n），然后重启该 Store。',
+  memoryFull:
+    '内存不足，无法写入 Region {region}：每个 Store 上的 MemEngine 最多使用 {most} MiB，所有行及其旧版本都计算在内。请删除一张使用 MemEngine 的表，或改用其他引擎的表。',
   longKey: 'key {key} 有 {bytes} 字节。最多可用 {most} 字节。',
   longValue: '有一个值有 {bytes} 字节。最多可用 {most} 字节。',
   longAnswer: '应答中的值将有 {bytes} 字节，而上限是 {most} 字节。请减少请求的 key。',

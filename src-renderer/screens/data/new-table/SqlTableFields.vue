@@ -24,16 +24,14 @@ const schemas = computed(() => {
   const names = tables.schemas?.map(({ name }) => name) ?? []
   return [...new Set([store.form.schema, ...names])].map((name) => ({ value: name, label: name }))
 })
-const engines = computed(() =>
-  (['raft', 'mono', 'memory'] as const).map((value) => ({ value, label: t(`newTable.engine.${value}`) })),
-)
+const engines = computed(() => session.engines.map((value) => ({ value, label: t(`newTable.engine.${value}`) })))
 const defaultReplicas = computed(() =>
   store.form.engine === 'raft' ? Math.min(3, overview.overview?.stores.length ?? 3) : 1,
 )
 const engineHint = computed(() => {
   const { engine } = store.form
   // Without a Raft log, a restart loses data in memory.
-  const isLostWithStore = engine === 'mono' && session.view?.engine === 'memory'
+  const isLostWithStore = engine === 'rocks' && session.view?.engine === 'memory'
   return t(`newTable.engineHint.${isLostWithStore ? 'monoInMemory' : engine}`)
 })
 </script>

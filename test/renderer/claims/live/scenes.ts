@@ -208,7 +208,7 @@ const scenesOfUser = {
   },
 
   async 'a region without Raft'(user: User) {
-    await user.createTable({ replicas: 1, engine: 'mono' })
+    await user.createTable({ replicas: 1, engine: 'rocks' })
     await user.put('ada', 'blue')
     await user.stepTo()
     await user.do(user.page.router.replace({ name: 'live' }))

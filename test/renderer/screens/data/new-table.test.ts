@@ -153,7 +153,7 @@ describe('new SQL table', () => {
     const engines = screen.findAll('form select').at(-1)
     expect(screen.text()).toContain('Replicated by Raft, on disk.')
     expect(screen.text()).toContain('Empty: the usual number, 3.')
-    await engines?.setValue('mono')
+    await engines?.setValue('rocks')
     expect(screen.text()).toContain('One copy, on the disk of one store, without Raft.')
     expect(screen.text()).toContain('Empty: the usual number, 1.')
     const session = useSessionStore(api.pinia)
@@ -162,7 +162,7 @@ describe('new SQL table', () => {
     expect(screen.text()).toContain('lost when that store is killed')
   })
 
-  it('reports invalid engines and replicas next to their fields', async () => {
+  it('reports invalid replicas next to their field', async () => {
     await openSqlForm()
     Object.assign(useTableDraftStore(api.pinia).form, { engine: 'memory', replicas: 10 })
     await flushPromises()
@@ -170,10 +170,7 @@ describe('new SQL table', () => {
       const ids = (field.getAttribute('aria-describedby') ?? '').split(' ')
       return ids.map((id) => document.getElementById(id)?.textContent ?? '').join(' ')
     })
-    expect(wrongs).toEqual([
-      expect.stringContaining('Enter a whole number from 1 to 9'),
-      expect.stringContaining('Stores refuse regions of this engine'),
-    ])
+    expect(wrongs).toEqual([expect.stringContaining('Enter a whole number from 1 to 9')])
   })
 
   it('keeps its content while another screen is open, and resets after the table is created', async () => {

@@ -4,7 +4,7 @@ import type { NodeSettings } from '../../../../src-main/cluster/node/node-settin
 import type { NodeHooks } from '../../../../src-main/cluster/node/node-surroundings'
 import type { WriteDatum } from '../../../../src-main/engine/write-data'
 import { simulatedEnv } from '../../../../src-main/env/simulated'
-import { RegionType, StorageEngine, VectorSchema } from '../../../../src-main/rpc/generated/dingodb/common_pb'
+import { RegionType, VectorSchema } from '../../../../src-main/rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { wireRangeOf } from '../../../../src-main/rpc/messages/region'
 import { indexParameterMessage } from '../../../../src-main/rpc/messages/vector-index'
@@ -14,6 +14,7 @@ import { vectorKey } from '../../../../src-main/shared/vector-key'
 import { SimulatedCluster } from '../../../../src-main/simulation/cluster/simulated-cluster'
 import { storageContext } from '../../../../src-main/store/storage'
 import { StoreNode } from '../../../../src-main/store/store-node'
+import { storageEngineOf } from '../../../../src-main/client/table-description'
 import { TestCluster } from '../../../support/test-cluster'
 
 const PARTITION = 7
@@ -53,7 +54,7 @@ export const deletion = (ids: readonly number[]): WriteDatum => ({ kind: 'vector
 interface IndexClusterOptions {
   readonly topology?: ClusterTopology
   readonly settings?: Partial<NodeSettings>
-  readonly engine?: 'mono'
+  readonly engine?: 'rocks' | 'memory'
 }
 
 /** A simulated cluster with one vector region. Calls the stores below their services, which refuse writes during a build. */
@@ -79,11 +80,11 @@ export class IndexCluster extends TestCluster {
     const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), parts)
     await simulated.run(simulated.host.start())
     const cluster = new IndexCluster(simulated, stores)
-    await cluster.#createRegion(engine === 'mono' ? 1 : Math.min(3, topology.stores), engine)
+    await cluster.#createRegion(engine !== undefined ? 1 : Math.min(3, topology.stores), engine)
     return cluster
   }
 
-  async #createRegion(replicas: number, engine: 'mono' | undefined): Promise<void> {
+  async #createRegion(replicas: number, engine: 'rocks' | 'memory' | undefined): Promise<void> {
     await this.run(this.client.regions.replicasToCreate(engine))
     const border = (partition: number) => vectorKey(NAMESPACE, partition, 0n).slice(0, 9)
     const request = {
@@ -92,7 +93,7 @@ export class IndexCluster extends TestCluster {
       range: wireRangeOf({ start: border(PARTITION), end: border(PARTITION + 1) }),
       partId: BigInt(PARTITION),
       replicaNum: BigInt(replicas),
-      storeEngine: engine === 'mono' ? StorageEngine.STORE_ENG_MONO_STORE : StorageEngine.STORE_ENG_RAFT_STORE,
+      storeEngine: storageEngineOf(engine ?? 'raft'),
       indexParameter: indexParameterMessage(SMALL_HNSW),
     }
     const { regionId, error } = await this.run(this.coordinator.unary(CoordinatorService.method.createRegion, request))
