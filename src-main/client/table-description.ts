@@ -4,7 +4,7 @@ import { bytesToHex, hexToBytes } from '../shared/hex'
 import type { CodecVersion, RowColumn } from '../shared/rows/row-columns'
 import { newTableCodec, parseSqlType } from '../shared/rows/row-columns'
 import type { StorageEngineName, TableDescription } from '../shared/table-description'
-import { columnsOf, keyColumnsOf, storageEngineNames } from '../shared/table-description'
+import { columnsOf, keyColumnsOf, STORE_PROPERTY, storageEngineNames } from '../shared/table-description'
 import { describedRows } from '../shared/table-rows'
 import { StorageEngine } from '../rpc/generated/dingodb/common_pb'
 import type {
@@ -75,9 +75,15 @@ function definitionOf(
         indexOfKey: keyColumns.indexOf(column.name),
       }
     }),
-    properties:
-      typeof partitions === 'number' ? {} : { [BOUNDARIES_PROPERTY]: partitions.boundaries.map(bytesToHex).join(',') },
+    properties: propertiesOf(description),
   }
+}
+
+function propertiesOf({ partitions, storeId }: TableDescription): Record<string, string> {
+  const properties: Record<string, string> = {}
+  if (typeof partitions === 'object') properties[BOUNDARIES_PROPERTY] = partitions.boundaries.map(bytesToHex).join(',')
+  if (storeId !== undefined) properties[STORE_PROPERTY] = String(storeId)
+  return properties
 }
 
 /**

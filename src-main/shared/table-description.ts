@@ -40,10 +40,15 @@ export interface TableDescription {
   readonly replicas?: number | undefined
   /** Default `raft`. */
   readonly engine?: StorageEngineName | undefined
+  /** The store of a table with one replica. Default: the coordinators choose, as those of DingoDB always do. */
+  readonly storeId?: number | undefined
   /** The first byte of the keys: `r` for the SQL layer, `w` for other programs. Default `r`. */
   readonly namespace?: 'r' | 'w' | 'x' | undefined
   readonly comment?: string | undefined
 }
+
+/** The table property with {@link TableDescription.storeId}. The protocol has no field for it. */
+export const STORE_PROPERTY = 'dingo-sandbox.store'
 
 export const DEFAULT_SCHEMA = 'DINGO'
 /** DingoDB's limit for the partitions of a table. */

@@ -6,6 +6,7 @@ import { previewTable } from '../../src-main/inspection/tables'
 import { DebugService, DebugType } from '../../src-main/rpc/generated/dingodb/debug_pb'
 import type { RpcChannel } from '../../src-main/rpc/rpc-channel'
 import { wrapChannels } from '../../src-main/rpc/rpc-channel'
+import { storeIdsOf } from '../../src-main/shared/model/region'
 import { SandboxError } from '../../src-main/shared/sandbox-error'
 import { MEM_ENGINE_MEBIBYTES } from '../../src-main/shared/table-description'
 import { CommandLine } from '../cli/support'
@@ -150,6 +151,18 @@ describe('choosing an engine', () => {
     expect(await cluster.run(line.run('table', 'create', 'T', '--engine', option))).toMatchObject({ status: 0 })
     const { stdout } = await cluster.run(line.run('table', 'list', '--json'))
     expect(stdout).toContain(`"engine":"${engine}"`)
+  })
+
+  it('puts a table with one replica on the store that it names', async () => {
+    const cluster = await TestCluster.start({ coordinators: 1, stores: 2 })
+    const { tables, regions } = cluster.client
+    await cluster.run(tables.create({ name: 'A', engine: 'memory', storeId: STORE + 1 }))
+    await cluster.run(tables.create({ name: 'B', engine: 'rocks', storeId: STORE + 1 }))
+    const all = await cluster.run(regions.list())
+    expect(all.map(({ entry }) => storeIdsOf(entry))).toEqual([[STORE + 1], [STORE + 1]])
+    await expect(cluster.run(tables.create({ name: 'C', engine: 'memory', storeId: 9 }))).rejects.toMatchObject({
+      details: { name: 'EREGION_UNAVAILABLE' },
+    })
   })
 
   it('does not send a table or region of MemEngine to DingoDB, whose stores would never create it', async () => {

@@ -21,6 +21,7 @@ const description: z.ZodType<TableDescription, TableDescription> = z.strictObjec
   partitions: z.union([z.number(), z.strictObject({ boundaries: z.array(keyBytes).max(MAX_PARTITIONS) })]).optional(),
   replicas: z.number().optional(),
   engine: z.enum(storageEngineNames).optional(),
+  storeId: id.optional(),
   namespace: z.enum(['r', 'w', 'x']).optional(),
 })
 const table = z.strictObject({ tableId: id })

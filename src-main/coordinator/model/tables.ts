@@ -24,6 +24,7 @@ import { documentsRefused } from './index-parameters'
 import { requireFreeRange } from './key-ranges'
 import { dropRegions } from './plan-drop'
 import { nextRegionId, planRegion, requireRoomForRegions, requireWritable } from './regions'
+import { STORE_PROPERTY } from '../../shared/table-description'
 import { replicaCount, requireKnown } from './request-checks'
 import { LeaderOrder, selectStores } from './stores'
 
@@ -88,7 +89,9 @@ export function createTable(
   }
   draft.put(tables, id, table)
   const count = replicaCount(storeEngine, replica)
-  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE' })
+  const wantedStore = definition.properties[STORE_PROPERTY]
+  const storeIds = wantedStore === undefined ? [] : [Number(wantedStore)]
+  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', storeIds })
   const leaders = new LeaderOrder(draft, peers)
   for (const { partitionId, range } of partitions) {
     const regionId = nextRegionId(draft)
