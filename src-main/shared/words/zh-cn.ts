@@ -51,6 +51,7 @@ import { zhCN as engines } from './engines/zh-cn'
 import { zhCN as error } from './errors/zh-cn'
 import type { Messages } from './messages'
 import { zhCN as heatAdvice } from './heat-advice/zh-cn'
+import { zhCN as jobPicture } from './job-picture/zh-cn'
 import { glossary } from './glossary/zh-cn'
 import { zhCN as indexState } from './index-state/zh-cn'
 import { zhCN as history } from './history/zh-cn'
@@ -166,6 +167,7 @@ export const zhCN: Messages = {
   labRequests,
   vectorLessons,
   heatAdvice,
+  jobPicture,
   story,
   raftCourse,
   ownRaft,

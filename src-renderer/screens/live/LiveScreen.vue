@@ -12,6 +12,7 @@ import { openForLesson } from '../../services/lessons'
 import { useLiveStore } from '../../services/live-store'
 import { isAfterRequest } from '../../services/moment'
 import { NARROW } from '../../services/narrow'
+import { hasEnded } from '../../services/request-moment'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useTracingStore } from '../../services/tracing-store'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -41,6 +42,8 @@ import MomentBar from './MomentBar.vue'
 import OwnRequestDialog from './own-request/OwnRequestDialog.vue'
 import RequestAside from './RequestAside.vue'
 import RequestPhases from './RequestPhases.vue'
+import TableJobPicture from './table-job/TableJobPicture.vue'
+import { useTableJob } from './table-job/use-table-job'
 import TransactionPicture from './TransactionPicture.vue'
 import { useLiveHeadline } from './use-headline'
 import { useLiveRequest } from './use-live-request'
@@ -94,6 +97,10 @@ const vote = useVote(region)
 const view = useStageView(region, request, vote)
 const transaction = useTransaction(region)
 const headline = useLiveHeadline(region)
+const job = useTableJob(region)
+/** The first table has no region while it is planned, and the last one has none when it is deleted. */
+const isEmpty = computed(() => region.isEmpty.value && job.view.value === undefined)
+const faults = computed(() => job.suggestions.value ?? view.suggestions.value)
 
 /** Regions are watched only while this screen is in front. */
 const isInFront = ref(true)
@@ -225,11 +232,11 @@ provideCommands([
       <span v-if="!live.isNow && live.isFollowing" class="slow">{{ t('live.slowMotion') }}</span>
       <SegmentedControl v-model="shownAs" class="views" :label="t('ui.showAs')" :options="views" />
     </template>
-    <EmptyState v-if="region.isEmpty.value" :title="t('live.noTable')" :text="t('live.noTableText')">
+    <EmptyState v-if="isEmpty" :title="t('live.noTable')" :text="t('live.noTableText')">
       <ActionButton primary @click="rows.write">{{ t('learn.write') }}</ActionButton>
     </EmptyState>
     <div v-else class="live" :class="{ 'in-lesson': lesson.onLive && live.isNow }" @keydown.esc="returnToNow">
-      <p v-if="region.goneId.value" class="gone quiet" role="status">
+      <p v-if="region.goneId.value && !job.view.value" class="gone quiet" role="status">
         {{ t('live.regionGone', { region: String(region.goneId.value), shown: region.name.value }) }}
       </p>
       <LiveHeader
@@ -249,6 +256,15 @@ provideCommands([
       <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" :table-id="region.tableId.value" />
       <DebuggerView v-if="shownAs === 'stages'" @select="isDrawerOpen = true" />
       <InsideStore v-else-if="shownAs === 'inside'" />
+      <TableJobPicture
+        v-else-if="job.view.value"
+        :key="shown?.summary.traceId"
+        :class="{ past: !live.isNow && !live.isFollowing }"
+        :view="job.view.value"
+        :usual-stores="job.hasUsualCards.value ? view.stores.value : []"
+        :is-over="hasEnded(shown)"
+        @choose="job.follow"
+      />
       <LiveStage
         v-else
         :class="{ past: !live.isNow && !live.isFollowing }"
@@ -289,21 +305,17 @@ provideCommands([
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
     <WholeCluster v-if="!region.isEmpty.value && shownAs === 'cluster'" class="whole" />
-    <template v-if="!region.isEmpty.value" #aside>
+    <template v-if="!isEmpty" #aside>
       <LessonAside v-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow" />
       <StagesAside v-else :has-links="shownAs === 'stages'">
         <RequestAside
           v-if="shown && explainsRequest"
           :request="shown"
-          :suggestions="[...(hasResult ? afterwards : []), ...view.suggestions.value]"
+          :suggestions="[...(hasResult ? afterwards : []), ...faults]"
         >
           <LiveTimes v-if="hasResult && shown.summary.times" :times="shown.summary.times" :again="timed.again.value" />
         </RequestAside>
-        <IdleAside
-          v-else
-          v-bind="idleWords"
-          :suggestions="[...timed.suggestions.value, ...requests, ...view.suggestions.value]"
-        >
+        <IdleAside v-else v-bind="idleWords" :suggestions="[...timed.suggestions.value, ...requests, ...faults]">
           <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
         </IdleAside>
       </StagesAside>

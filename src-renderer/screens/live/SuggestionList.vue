@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChevronRight, Eye, Pencil, Power, Rows3, TextCursorInput, Timer, Unplug, X } from '@lucide/vue'
+import { ChevronRight, Eye, Pencil, Power, Rows3, TextCursorInput, Timer, Unplug, X, ZapOff } from '@lucide/vue'
 import type { Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { MenuItem } from '../../ui/menu-item'
@@ -7,17 +7,16 @@ import type { MenuItem } from '../../ui/menu-item'
 defineProps<{ suggestions: readonly MenuItem[] }>()
 
 const icons: Readonly<Partial<Record<string, Component>>> = {
-  ...{
-    isolate: Unplug,
-    kill: Power,
-    lose: X,
-    write: Pencil,
-    own: TextCursorInput,
-    read: Eye,
-    time: Timer,
-    data: Rows3,
-    history: Rows3,
-  },
+  power: ZapOff,
+  isolate: Unplug,
+  kill: Power,
+  lose: X,
+  write: Pencil,
+  own: TextCursorInput,
+  read: Eye,
+  time: Timer,
+  data: Rows3,
+  history: Rows3,
 }
 
 const { t } = useI18n()

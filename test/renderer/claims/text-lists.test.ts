@@ -9,8 +9,11 @@ const idsIn = (texts: object, path: string): readonly string[] =>
     typeof text === 'string' ? `${path}.${name}` : idsIn(text as object, `${path}.${name}`),
   )
 
-const ids = [...idsIn(en.live, 'live'), ...idsIn(en.lab, 'lab')]
-const listed = [...Object.keys({ ...claims, ...liveClaims }).filter((id) => /^(live|lab)\./.test(id)), ...onlyExplain]
+const ids = [...idsIn(en.live, 'live'), ...idsIn(en.lab, 'lab'), ...idsIn(en.jobPicture, 'jobPicture')]
+const listed = [
+  ...Object.keys({ ...claims, ...liveClaims }).filter((id) => /^(live|lab|jobPicture)\./.test(id)),
+  ...onlyExplain,
+]
 
 it('each text of Live and the Lab has a claim, or only explains', () => {
   const missing = ids.filter((id) => !listed.includes(id))

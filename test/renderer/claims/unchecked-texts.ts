@@ -40,6 +40,12 @@ export const onlyExplain = idsOf({
   'live.action': 'kill restart start pause resume isolate makeLeader',
   'live.tool': 'kill split drawLine slowDisk writeLoad repairAll',
   'live.lesson': 'see guess do keep continue end close again nextLesson',
+  jobPicture: 'label regions noStores showSteps showLog mapState reportedBy storeState recordEpoch',
+  'jobPicture.step': `
+    check-create save-record create-peer init-peer add-peer set-normal report-created check-drop set-deleting
+    prepare-drop remove-peer close-peer set-deleted report-deleted`,
+  'jobPicture.check': 'is-new range-is-valid store-is-peer',
+  'jobPicture.request': 'other-create other-drop',
   lab: `
     tools challenge hint startAgain main branch resume ownRun copy copyLink save open openText openTextAbout run
     leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause changeHint cutPower

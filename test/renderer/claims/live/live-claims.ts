@@ -6,6 +6,7 @@ import { messageClaims } from '../message-claims'
 import { changeClaims } from './change-claims'
 import { clientClaims } from './client-claims'
 import { faultClaims } from './fault-claims'
+import { jobPictureClaims } from './job-picture-claims'
 import type { Screen } from './live-page'
 import { LAG_MS, LiveTruth, MS } from './live-truth'
 import { barClaims } from './moment-bar'
@@ -22,6 +23,7 @@ export const liveClaims: Claims = {
   ...requestClaims,
   ...transactionClaims,
   ...changeClaims,
+  ...jobPictureClaims,
   ...clientClaims,
   ...faultClaims,
   ...barClaims,

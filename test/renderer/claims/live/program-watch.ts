@@ -159,9 +159,9 @@ export class ProgramWatch {
     this.#raft.settled()
     for (const [nodeId, { role }] of this.#nodes.nodes) {
       if (!(role instanceof StoreNode)) continue
-      const regions = role.regions.list().map(({ id, state, epoch, range }): [number, TrueRegion] => {
+      const regions = role.regions.list().map(({ id, state, epoch, range, recordEpoch }): [number, TrueRegion] => {
         const keys = `${bytesToHex(range.start)}-${bytesToHex(range.end)}`
-        return [id, { state, version: epoch.version, range: keys }]
+        return [id, { state, version: epoch.version, recordEpoch, range: keys }]
       })
       this.#note(historyIn(this.truth.regions, nodeId), Object.fromEntries(regions))
       const [index] = regions.flatMap(([id]) => role.vectorIndexes.find(id)?.state ?? [])

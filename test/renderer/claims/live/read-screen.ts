@@ -25,6 +25,8 @@ export interface LivePlace extends Place {
   readonly isRight?: boolean
   /** When the screen has shown an earlier moment. */
   readonly shownAt?: number
+  /** The region in the picture of a table that is created or deleted, or on one of its marks. */
+  readonly jobRegion?: number
   /** Of a text on the bar of moments. */
   readonly momentId?: number
 }
@@ -37,6 +39,7 @@ export interface ShownSentence {
 /** Only these can give their texts a place. Envelopes have a class instead. */
 const PLACE_TAGS = new Set(['ARTICLE', 'P', 'LI', 'TABLE', 'TH', 'TR'])
 
+const isNamed = (element: Element) => element.hasAttribute('data-region') || element.hasAttribute('data-store')
 const textIn = (element: Element, selector: string) => element.querySelector(selector)?.textContent.trim()
 const storesIn = (element: Element, selector: string) =>
   [...element.querySelectorAll(selector)].map((each) => idOf(each.textContent.trim()))
@@ -53,6 +56,8 @@ export function readScreen(
 
   function placeOf(element: Element): LivePlace {
     const { tagName, classList, parentElement: parent } = element
+    if (element.hasAttribute('data-region')) return { jobRegion: Number(element.getAttribute('data-region')) }
+    if (element.hasAttribute('data-store')) return { card: idOf(element.getAttribute('data-store')) }
     const card = tagName === 'ARTICLE' ? /S\d+/.exec(textIn(element, 'header .badge, header .ring') ?? '') : null
     if (card !== null) return { card: idOf(card[0]) }
     if (classList.contains('message') && !classList.contains('reply')) {
@@ -96,7 +101,7 @@ export function readScreen(
     // The list of events repeats earlier headlines, which have been checked when they were shown.
     const time = element.tagName === 'LI' ? textIn(element, 'time') : undefined
     if (time !== undefined && sentences.in(time).length === 0) return
-    const hasPlace = PLACE_TAGS.has(element.tagName) || element.className.includes('message')
+    const hasPlace = PLACE_TAGS.has(element.tagName) || element.className.includes('message') || isNamed(element)
     const place = hasPlace ? { ...outer, ...placeOf(element) } : outer
     let text = element.getAttribute('aria-label') ?? element.getAttribute('title') ?? ''
     for (const child of element.childNodes) {

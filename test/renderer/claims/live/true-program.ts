@@ -41,6 +41,7 @@ export interface TrueRequest {
 export interface TrueRegion {
   readonly state: string
   readonly version: number
+  readonly recordEpoch: number
   /** In hex. */
   readonly range: string
 }

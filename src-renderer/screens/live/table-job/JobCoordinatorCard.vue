@@ -1,0 +1,77 @@
+<script setup lang="ts">
+import { Crown } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import VoteChips from '../../../ui/VoteChips.vue'
+import type { JobCoordinatorView } from './job-view'
+import JobFacts from './JobFacts.vue'
+
+/** The leading coordinator, with its own state of the region and the reports that it has. */
+defineProps<{ coordinator: JobCoordinatorView }>()
+
+const { t } = useI18n()
+</script>
+
+<template>
+  <section :class="{ active: coordinator.isActive }">
+    <header class="row gap-2">
+      <span v-if="coordinator.name" class="badge stack">{{ coordinator.name }}</span>
+      <Crown class="quiet" :size="16" aria-hidden="true" />
+      <strong>{{ t('live.client.coordinator') }}</strong>
+    </header>
+    <div class="knowledge">
+      <p class="about small quiet one-line" :title="coordinator.about">{{ coordinator.about }}</p>
+      <JobFacts :facts="coordinator.facts" />
+      <div v-if="coordinator.count" class="count row spread wrap small">
+        <b class="heavy">{{ coordinator.count.text }}</b>
+        <VoteChips :chips="coordinator.count.chips" needs="" />
+      </div>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+section {
+  padding: var(--card-padding);
+  border-radius: var(--radius-panel);
+  background: var(--color-surface);
+  box-shadow: var(--shadow-card);
+  transition: box-shadow var(--motion);
+}
+
+.active {
+  box-shadow: 0 0 0 2px var(--color-done-by-person);
+}
+
+header {
+  height: 28px;
+  font-size: 13.5px;
+}
+
+.badge {
+  place-items: center;
+  min-width: 34px;
+  height: 28px;
+  padding: 0 4px;
+  border-radius: 8px;
+  background: var(--color-hover);
+  box-shadow: inset 0 0 0 2px var(--color-line-strong);
+  font-size: 14px;
+  font-weight: 650;
+}
+
+/* Also before it has a region, so that nothing moves. */
+.knowledge {
+  min-height: 64px;
+  margin-top: 6px;
+}
+
+.about {
+  height: 20px;
+  margin-bottom: 2px;
+}
+
+.count {
+  gap: 2px 6px;
+  margin-top: 2px;
+}
+</style>

@@ -1,0 +1,75 @@
+<script setup lang="ts">
+import { Check, Hourglass, Minus, X } from '@lucide/vue'
+import { useI18n } from 'vue-i18n'
+import type { JobLine } from './job-view'
+
+/** Numbered steps with their progress. The slot is shown below the first one. */
+defineProps<{ lines: readonly JobLine[] }>()
+
+const { t } = useI18n()
+const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now: undefined, ahead: undefined }
+</script>
+
+<template>
+  <ol class="stack">
+    <li v-for="({ text, progress }, place) in lines" :key="place" :aria-current="progress === 'now' && 'step'">
+      <p class="job-line row" :class="progress" :title="t(`jobPicture.progress.${progress}`, { step: text })">
+        <component
+          :is="icons[progress]"
+          v-if="icons[progress]"
+          class="mark rigid"
+          :size="13"
+          :stroke-width="2.6"
+          aria-hidden="true"
+        />
+        <small v-else class="mark rigid numbers">{{ place + 1 }}</small>
+        <span class="one-line">{{ text }}</span>
+      </p>
+      <slot v-if="place === 0" />
+    </li>
+  </ol>
+</template>
+
+<style scoped>
+ol {
+  grid-template-columns: minmax(0, 1fr);
+}
+
+.job-line {
+  gap: 6px;
+  height: var(--line-height);
+  padding: 0 6px;
+  border-radius: 7px;
+  color: var(--color-text-muted);
+  font-size: 12.5px;
+}
+
+.mark {
+  width: 13px;
+  font-size: max(11.5px, var(--text-least));
+  text-align: center;
+}
+
+.done {
+  color: var(--color-text);
+}
+
+.now {
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+  font-weight: 620;
+}
+
+.failed {
+  color: var(--color-alarm);
+  font-weight: 620;
+}
+
+@container card (max-width: 200px) {
+  .job-line {
+    gap: 4px;
+    padding: 0 3px;
+    font-size: var(--text-small);
+  }
+}
+</style>

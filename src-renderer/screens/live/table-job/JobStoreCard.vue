@@ -1,0 +1,117 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import DropdownMenu from '../../../ui/DropdownMenu.vue'
+import { storeHue } from '../../../ui/store-hue'
+import type { JobStoreView } from './job-view'
+import JobFacts from './JobFacts.vue'
+import JobLines from './JobLines.vue'
+
+/** A store with its seven steps, its own state of the region, and its saved record. The slot is in its header. */
+const { store } = defineProps<{ store: JobStoreView }>()
+
+const { t } = useI18n()
+const hue = computed(() => storeHue(store.ordinal))
+</script>
+
+<template>
+  <article class="column" :class="{ down: store.isDown }" :style="{ '--hue': hue.line, '--soft': hue.fill }">
+    <header class="row spread">
+      <DropdownMenu :label="t('live.actionsOf', { store: store.name })" :items="store.actions">
+        <span class="badge stack">{{ store.name }}</span>
+      </DropdownMenu>
+      <strong v-if="store.fault" class="fault">{{ store.fault }}</strong>
+      <slot v-else />
+    </header>
+    <JobLines class="steps" :lines="store.steps">
+      <ul v-if="store.checks.length > 0" class="checks small">
+        <li v-for="{ text, progress } in store.checks" :key="text" :class="progress">{{ text }}</li>
+      </ul>
+    </JobLines>
+    <!-- The checks take the room of the record, so that the card keeps its size. -->
+    <footer v-if="store.checks.length === 0">
+      <JobFacts :facts="store.facts" />
+      <p class="record mono one-line" :title="store.record">{{ store.record }}</p>
+    </footer>
+  </article>
+</template>
+
+<style scoped>
+article {
+  container: card / inline-size;
+  padding: var(--card-padding);
+  border-radius: var(--radius-panel);
+  background: var(--color-surface);
+  box-shadow: var(--shadow-card);
+}
+
+.down {
+  --hue: var(--color-stale) !important;
+  --soft: var(--color-hover) !important;
+
+  outline: 1.5px dashed color-mix(in srgb, var(--color-line-strong) 60%, transparent);
+  outline-offset: -1px;
+  background: transparent;
+  box-shadow: none;
+}
+
+header :deep(.menu-button) {
+  height: 28px;
+  padding: 0;
+}
+
+.badge {
+  place-items: center;
+  min-width: 34px;
+  height: 28px;
+  padding: 0 4px;
+  border-radius: 8px;
+  background: var(--soft);
+  box-shadow: inset 0 0 0 2px var(--hue);
+  font-size: 14px;
+  font-weight: 650;
+}
+
+.fault {
+  color: var(--color-done-by-person);
+}
+
+.steps {
+  margin-top: 8px;
+}
+
+.checks,
+footer {
+  min-height: 70px;
+}
+
+.checks {
+  display: grid;
+  align-content: center;
+  margin-left: 12px;
+  padding-left: 12px;
+  border-left: 1.5px solid var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+  line-height: 20px;
+}
+
+.checks .failed {
+  color: var(--color-alarm);
+}
+
+footer {
+  padding-top: 8px;
+}
+
+.record {
+  height: 20px;
+  font-size: max(11px, var(--text-least));
+}
+
+@container card (max-width: 200px) {
+  .checks {
+    margin-left: 8px;
+    padding-left: 6px;
+  }
+}
+</style>

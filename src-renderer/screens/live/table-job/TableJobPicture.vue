@@ -1,0 +1,238 @@
+<script setup lang="ts">
+import { Check } from '@lucide/vue'
+import { useElementSize, useMediaQuery } from '@vueuse/core'
+import { computed, ref, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { logColumns } from '../log-columns'
+import type { StageStore } from '../stage-view'
+import StoreCard from '../StoreCard.vue'
+import YouCard from '../YouCard.vue'
+import type { JobPictureView } from './job-view'
+import JobArrows from './JobArrows.vue'
+import JobCoordinatorCard from './JobCoordinatorCard.vue'
+import JobFacts from './JobFacts.vue'
+import JobRegionMarks from './JobRegionMarks.vue'
+import JobStoreCard from './JobStoreCard.vue'
+
+/** A table that is created or deleted: the user, the leading coordinator, and the stores of one region. */
+const { view, usualStores, isOver } = defineProps<{
+  view: JobPictureView
+  /** The usual cards of the same region, which replace the steps once it has a leader. */
+  usualStores: readonly StageStore[]
+  /** Whether the job has ended. One that had ended before it was opened begins with its steps. */
+  isOver: boolean
+}>()
+defineEmits<{ choose: [regionId: number] }>()
+
+/** In px. */
+const CARD = { least: 164, most: 300, gap: 12, leastLarge: 240 }
+
+const { t } = useI18n()
+const { width } = useElementSize(useTemplateRef<HTMLElement>('room'))
+const isLow = useMediaQuery('(max-height: 819px)')
+const showsSteps = ref(isOver)
+
+const columns = computed(() => {
+  const fitting = Math.floor((width.value + CARD.gap) / (CARD.least + CARD.gap))
+  // At first, the width is unknown.
+  return Math.max(1, Math.min(width.value === 0 ? Infinity : fitting, view.stores.length))
+})
+const rowWidth = computed(() => Math.min(width.value, columns.value * (CARD.most + CARD.gap) - CARD.gap))
+const cardWidth = computed(() => (rowWidth.value + CARD.gap) / columns.value - CARD.gap)
+const isSmall = computed(() => cardWidth.value < CARD.leastLarge)
+/** Lines to a second row would cross the cards of the first. */
+const arrows = computed(() => (columns.value < view.stores.length ? [] : view.stores.map(({ arrow }) => arrow)))
+
+const cards = computed(() =>
+  view.stores.map((store) => {
+    const usual = usualStores.find(({ storeId, card }) => storeId === store.storeId && card.replica !== undefined)
+    return { store, usual: store.isServing ? usual?.card : undefined }
+  }),
+)
+const logs = computed(() => {
+  const replicas = cards.value.flatMap(({ usual }) => usual?.replica ?? [])
+  return logColumns(replicas, cardWidth.value - (isSmall.value ? 24 : 32))
+})
+</script>
+
+<template>
+  <div
+    class="table-job canvas"
+    :class="{ low: isLow }"
+    :data-region="view.regionId"
+    role="group"
+    :aria-label="t('jobPicture.label')"
+  >
+    <div ref="room" class="room">
+      <div class="top">
+        <div class="asker row">
+          <YouCard class="grow" :text="view.you.text" :state="view.you.state" />
+          <i class="call rigid" :class="view.you.arrow" />
+        </div>
+        <JobCoordinatorCard class="coordinator" :coordinator="view.coordinator" />
+        <JobRegionMarks
+          v-if="view.marks.length > 0"
+          class="regions"
+          :marks="view.marks"
+          @choose="$emit('choose', $event)"
+        />
+      </div>
+      <div class="below" :style="{ maxWidth: width > 0 && cards.length > 0 ? `${rowWidth}px` : undefined }">
+        <JobArrows :arrows="arrows" :width="rowWidth" :height="isLow ? 32 : 68" :gap="CARD.gap" />
+        <p v-if="cards.length === 0" class="no-stores quiet stack">{{ t('jobPicture.noStores') }}</p>
+        <div v-else class="stores" :style="{ '--columns': columns, gap: `${CARD.gap}px` }">
+          <template v-for="{ store, usual } in cards" :key="store.storeId">
+            <div v-if="usual && !showsSteps" class="usual column gap-2">
+              <StoreCard
+                v-bind="usual"
+                :class="isSmall ? 'small-card' : 'large-card'"
+                :columns="logs"
+                :own-index="undefined"
+                :group="undefined"
+                :is-small="isSmall"
+              />
+              <div class="kept" :data-store="store.name">
+                <JobFacts :facts="store.facts" />
+                <button class="switch inline-row gap-1 small" type="button" @click="showsSteps = true">
+                  <Check :size="13" aria-hidden="true" />{{ t('jobPicture.showSteps') }}
+                </button>
+              </div>
+            </div>
+            <JobStoreCard v-else :store="store">
+              <button v-if="usual" class="switch small" type="button" @click="showsSteps = false">
+                {{ t('jobPicture.showLog') }}
+              </button>
+            </JobStoreCard>
+          </template>
+        </div>
+      </div>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.table-job {
+  --card-padding: 14px 16px 12px;
+  --line-height: 26px;
+  --card-height: 314px;
+
+  display: grid;
+  flex: 1 0 auto;
+  grid-template-columns: minmax(0, 1fr);
+  align-content: center;
+  container: job / inline-size;
+  padding: 18px 20px;
+}
+
+.low {
+  --card-padding: 10px 12px 6px;
+  --line-height: 22px;
+  --card-height: 276px;
+
+  padding: 12px;
+}
+
+.room {
+  width: 100%;
+  max-width: 1100px;
+  margin: 0 auto;
+}
+
+/* The coordinator stays in the middle, where the lines to the stores begin. */
+.top {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) minmax(0, min(320px, 46%)) minmax(0, 1fr);
+  align-items: center;
+}
+
+.call {
+  position: relative;
+  width: clamp(16px, 5cqw, 56px);
+  height: 2px;
+  margin: 0 2px;
+  background: var(--color-done-by-person);
+}
+
+.call::after {
+  position: absolute;
+  top: -4px;
+  right: -1px;
+  width: 9px;
+  height: 10px;
+  background: inherit;
+  clip-path: polygon(0 0, 100% 50%, 0 100%);
+  content: '';
+}
+
+.answer {
+  transform: scaleX(-1);
+}
+
+.regions {
+  max-height: 134px;
+  margin-left: clamp(8px, 2cqw, 24px);
+}
+
+.below {
+  margin: 0 auto;
+}
+
+.stores {
+  display: grid;
+  grid-template-columns: repeat(var(--columns), minmax(0, 1fr));
+}
+
+.stores > *,
+.no-stores {
+  min-height: var(--card-height);
+}
+
+.no-stores {
+  place-items: center;
+  padding: 16px;
+  border: 1.5px dashed color-mix(in srgb, var(--color-line-strong) 40%, transparent);
+  border-radius: var(--radius-panel);
+  text-align: center;
+}
+
+.large-card {
+  height: 150px;
+}
+
+.small-card {
+  height: 124px;
+}
+
+.kept {
+  padding: 4px 12px;
+}
+
+.switch {
+  min-height: 24px;
+  padding: 0;
+  color: var(--color-accent);
+  font-weight: 550;
+}
+
+@container job (max-width: 700px) {
+  .room {
+    --card-padding: 10px 10px 6px;
+  }
+}
+
+@container job (max-width: 520px) {
+  .top {
+    grid-template-columns: minmax(0, 1fr);
+    gap: 10px;
+  }
+
+  .call {
+    display: none;
+  }
+
+  .regions {
+    order: -1;
+    margin-left: -3px;
+  }
+}
+</style>

@@ -1,0 +1,66 @@
+import { useI18n } from 'vue-i18n'
+import type { TableJobRegion, TableJobReplica, TableJobView } from '../../../../src-main/shared/table-job'
+import type { ReplicaStepKind } from '../../../../src-main/shared/table-steps'
+import { useLiveStore } from '../../../services/live-store'
+import type { NodeAction } from '../../../services/node-control-store'
+import { useNodeControlStore } from '../../../services/node-control-store'
+import type { MenuItem } from '../../../ui/menu-item'
+import { useLiveWords } from '../live-words'
+
+const hasDone = ({ steps }: TableJobReplica, step: ReplicaStepKind) =>
+  steps.some(({ kind, progress }) => kind === step && progress === 'done')
+
+/** Returns what the user can do to the stores while a table is created or deleted. Earlier moments offer nothing. */
+export function useJobFaults() {
+  const { t } = useI18n()
+  const live = useLiveStore()
+  const control = useNodeControlStore()
+  const { nameOf } = useLiveWords()
+
+  const stateOf = (storeId: number) => live.shown?.nodes.get(storeId) ?? 'running'
+
+  /** The menu of a store's card. */
+  function actionsOf(storeId: number): readonly MenuItem[] {
+    if (!live.isNow) return []
+    const on = (action: NodeAction): MenuItem => ({
+      id: action,
+      label: t(`live.action.${action}`),
+      danger: action === 'kill',
+      run: () => void control.onNode(action, storeId),
+    })
+    if (stateOf(storeId) === 'paused') return [on('resume'), on('kill')]
+    return stateOf(storeId) === 'running' ? [on('kill'), on('restart'), on('pause')] : [on('start')]
+  }
+
+  const suggest = (id: string, text: string, action: NodeAction, { storeId }: TableJobReplica): MenuItem => ({
+    id,
+    label: t(`jobPicture.suggest.${text}`, { store: nameOf(storeId) }),
+    run: () => void control.onNode(action, storeId),
+  })
+
+  /** The faults that can still change how the job ends. */
+  function faultsOf({ kind }: TableJobView, { replicas, deletedOn }: TableJobRegion): readonly MenuItem[] {
+    const running = replicas.filter(({ storeId }) => stateOf(storeId) === 'running')
+    const victim = running.findLast(({ storeId }) => !deletedOn.includes(storeId))
+    const saved = running.find((each) => hasDone(each, 'save-record') && !hasDone(each, 'set-normal'))
+    const kill = running.length < replicas.length ? 'killAnother' : 'kill'
+    return [
+      ...(victim ? [suggest('kill', `${kill}.${kind}`, 'kill', victim)] : []),
+      ...(saved ? [suggest('power', 'cutPower', 'kill', saved)] : []),
+    ]
+  }
+
+  /** The interesting faults, and the return of each store that is down. */
+  function suggestionsOf(job: TableJobView, region: TableJobRegion | undefined): readonly MenuItem[] {
+    if (!live.isNow || region === undefined) return []
+    const returns = region.replicas.flatMap((replica) => {
+      const state = stateOf(replica.storeId)
+      if (state === 'running' || state === 'starting' || state === 'stopping') return []
+      const action = state === 'paused' ? 'resume' : 'start'
+      return suggest(`${action}-${String(replica.storeId)}`, action, action, replica)
+    })
+    return [...(region.isDone ? [] : faultsOf(job, region)), ...returns]
+  }
+
+  return { stateOf, actionsOf, suggestionsOf }
+}

@@ -1,0 +1,176 @@
+import { useI18n } from 'vue-i18n'
+import type { Changing, TableJobRegion, TableJobReplica, TableJobView } from '../../../../src-main/shared/table-job'
+import { useOverviewStore } from '../../../services/overview-store'
+import { useRegionKeysText } from '../../../services/region-keys-text'
+import { useLiveWords } from '../live-words'
+import type {
+  JobArrow,
+  JobCoordinatorView,
+  JobFact,
+  JobLine,
+  JobPictureView,
+  JobRegionMark,
+  JobStoreView,
+} from './job-view'
+import { useJobFaults } from './use-job-faults'
+
+const isPassed = ({ progress }: TableJobReplica['steps'][number]) => progress === 'done' || progress === 'skipped'
+const hasFinished = ({ steps }: TableJobReplica) => steps.every(isPassed)
+
+/** Every store begins the last step of a creation, but only the one that wins the vote has something to report. */
+function progressOf(
+  step: TableJobReplica['steps'][number],
+  storeId: number,
+  region: TableJobRegion,
+): JobLine['progress'] {
+  if (step.kind !== 'report-created' || step.progress !== 'done') return step.progress
+  if (region.leaderStoreId === undefined) return region.isDone ? 'done' : 'waiting'
+  return region.leaderStoreId === storeId ? 'done' : 'skipped'
+}
+
+/** Returns a function that puts the state of a job into words, for the picture of one of its regions. */
+export function useJobView() {
+  const { t } = useI18n()
+  const overview = useOverviewStore()
+  const keysText = useRegionKeysText()
+  const { nameOf } = useLiveWords()
+  const { stateOf, actionsOf } = useJobFaults()
+
+  const ordinalOf = (storeId: number, place: number) => overview.storesById.get(storeId)?.ordinal ?? place + 1
+
+  /** @param absent the words for a node that has no state of the region */
+  function stateFact(label: string, { before, after }: Changing<string | undefined>, absent: string): JobFact {
+    if (after === undefined) return { label, value: absent }
+    const value = t('jobPicture.state', { state: after.replace(/^REGION_/, '') })
+    return { label, value, isState: true, isChanging: before !== after }
+  }
+
+  function epochFact({ recordEpoch: { before, after } }: TableJobReplica, absent: string): JobFact {
+    const label = t('jobPicture.recordEpoch')
+    if (after === undefined) return { label, value: absent }
+    const grows = before !== undefined && before !== after
+    const value = grows ? t('jobPicture.epochGrows', { before, after }) : t('jobPicture.epoch', { epoch: after })
+    return { label, value, isChanging: before !== after }
+  }
+
+  /** A store that has not begun to delete has a record, but no stage says what is in it. */
+  function factsOf({ kind }: TableJobView, replica: TableJobReplica): readonly JobFact[] {
+    const isUntouched = kind === 'drop' && replica.command !== 'received'
+    const noState = t(isUntouched ? 'jobPicture.unchanged' : 'jobPicture.noState')
+    const noRecord = t(isUntouched ? 'jobPicture.unchanged' : `jobPicture.noRecord.${kind}`)
+    return [stateFact(t('jobPicture.storeState'), replica.state, noState), epochFact(replica, noRecord)]
+  }
+
+  function recordOf({ isSaved, recordEpoch }: TableJobReplica, regionId: number): string | undefined {
+    const key = `META_REGION_${String(regionId)}`
+    if (isSaved) return t('jobPicture.savedAs', { key })
+    return recordEpoch.after === undefined ? undefined : t('jobPicture.savesAs', { key })
+  }
+
+  function arrowOf(replica: TableJobReplica, region: TableJobRegion): JobArrow {
+    const { storeId, command, steps } = replica
+    if (region.leaderStoreId === storeId || region.deletedOn.includes(storeId)) return 'report'
+    if (stateOf(storeId) !== 'running' || command === 'ahead') return 'none'
+    const last = steps.at(-1)
+    if (last?.kind === 'report-deleted' && last.progress !== 'ahead') return 'report'
+    return hasFinished(replica) && region.isDone ? 'none' : 'command'
+  }
+
+  function storeOf(job: TableJobView, region: TableJobRegion, replica: TableJobReplica, place: number): JobStoreView {
+    const { storeId, steps, checks } = replica
+    const state = stateOf(storeId)
+    const isChecking = steps[0]?.progress === 'now' || steps[0]?.progress === 'failed'
+    return {
+      storeId,
+      name: nameOf(storeId),
+      ordinal: ordinalOf(storeId, place),
+      isDown: state !== 'running' && state !== 'paused',
+      fault: state === 'running' ? undefined : t(`live.state.${state}`),
+      steps: steps.map((step) => ({
+        text: t(`jobPicture.step.${step.kind}`),
+        progress: progressOf(step, storeId, region),
+      })),
+      checks: isChecking ? checks.map(({ kind, progress }) => ({ text: t(`jobPicture.check.${kind}`), progress })) : [],
+      facts: factsOf(job, replica),
+      record: recordOf(replica, region.regionId),
+      arrow: arrowOf(replica, region),
+      actions: actionsOf(storeId),
+      isServing: job.kind === 'create' && region.isDone && hasFinished(replica),
+    }
+  }
+
+  function leaderFact({ leaderStoreId, state, isDone }: TableJobRegion): JobFact {
+    const label = t('jobPicture.reportedBy')
+    if (leaderStoreId === undefined)
+      return { label, value: t(isDone ? 'jobPicture.someLeader' : 'jobPicture.noLeader') }
+    const value = t('jobPicture.leader', { store: nameOf(leaderStoreId) })
+    return { label, value, isChanging: state.before !== state.after }
+  }
+
+  function countOf({ deletedOn, replicas, neededReports }: TableJobRegion): JobCoordinatorView['count'] {
+    const all = replicas.length
+    return {
+      text: t('jobPicture.deletedOn', { count: deletedOn.length, all, needed: neededReports }, all),
+      chips: replicas.map(({ storeId }) => ({
+        storeId,
+        name: nameOf(storeId),
+        state: deletedOn.includes(storeId) ? 'yes' : 'open',
+      })),
+    }
+  }
+
+  function regionText({ regionId, keys }: TableJobRegion): string {
+    const region = String(regionId)
+    if (keys === undefined) return t('jobPicture.region', { region })
+    return t('jobPicture.regionWithKeys', { region, keys: keysText(keys, 'sentence') })
+  }
+
+  function coordinatorOf(job: TableJobView, region: TableJobRegion | undefined): JobCoordinatorView {
+    const { kind, coordinatorId, nodeId } = job
+    const name = coordinatorId === undefined ? '' : nameOf(coordinatorId)
+    const isActive = nodeId !== undefined && nodeId === coordinatorId
+    if (region === undefined) return { name, isActive, about: '', facts: [], count: undefined }
+    const state = stateFact(t('jobPicture.mapState'), region.state, t('jobPicture.onlyPlanned'))
+    return {
+      name,
+      isActive,
+      about: regionText(region),
+      facts: kind === 'create' ? [state, leaderFact(region)] : [state],
+      count: kind === 'drop' ? countOf(region) : undefined,
+    }
+  }
+
+  function markOf(region: TableJobRegion, isShown: boolean): JobRegionMark {
+    const { regionId, keys, replicas } = region
+    const finished = replicas.filter(hasFinished).length
+    return {
+      regionId,
+      isShown,
+      name: keys === undefined ? String(regionId) : keysText(keys, 'short'),
+      label: t('jobPicture.mark', { region: regionText(region), count: finished, all: replicas.length }),
+      bars: replicas.map(({ storeId, steps }, place) => ({
+        ordinal: ordinalOf(storeId, place),
+        share: steps.filter(isPassed).length / steps.length,
+      })),
+    }
+  }
+
+  function youOf({ kind, table, client, regions }: TableJobView): JobPictureView['you'] {
+    const text =
+      table === undefined ? t(`jobPicture.request.other-${kind}`) : t(`jobPicture.request.${kind}`, { table })
+    if (client === undefined) return { text, state: t('jobPicture.client.other'), arrow: 'request' }
+    if (client === 'answered') return { text, state: t('jobPicture.client.answered'), arrow: 'answer' }
+    if (client === 'failed') return { text, state: t('jobPicture.client.failed'), arrow: 'answer' }
+    if (client === 'asking') return { text, state: t('jobPicture.client.asking'), arrow: 'request' }
+    const waitsForStores = regions.some(({ state, isDone }) => state.before !== undefined && !isDone)
+    return { text, state: t(`jobPicture.client.${waitsForStores ? kind : 'waiting'}`), arrow: 'request' }
+  }
+
+  return (job: TableJobView, region: TableJobRegion | undefined): JobPictureView => ({
+    regionId: region?.regionId,
+    you: youOf(job),
+    coordinator: coordinatorOf(job, region),
+    stores: region?.replicas.map((replica, place) => storeOf(job, region, replica, place)) ?? [],
+    marks: job.regions.length > 1 ? job.regions.map((each) => markOf(each, each === region)) : [],
+  })
+}
