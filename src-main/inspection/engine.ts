@@ -108,6 +108,8 @@ export interface KeyLocation {
   readonly key: KeyView
   /** The stores with a replica of the region that contains the key; empty if there is no such region. */
   readonly storeIds: readonly number[]
+  /** Whether that region uses MemEngine. Then the places are not in the raw engine that {@link readEngine} describes. */
+  readonly isInMemEngine: boolean
   readonly places: readonly KeyPlace[]
 }
 
@@ -141,10 +143,12 @@ export async function readKeyLocation(reader: ClusterReader, nodeId: number, inp
   const key = await keyOfInput(input, reader)
   const { node, maps } = await inspectNode(reader, nodeId)
   const { places } = await node.locateKey(key)
+  const region = findRegionOfKey(maps.regions, key)
   return {
     nodeId,
     key: keyViewOf(key, maps.names),
-    storeIds: (findRegionOfKey(maps.regions, key)?.peers ?? []).map(({ storeId }) => storeId),
+    storeIds: (region?.peers ?? []).map(({ storeId }) => storeId),
+    isInMemEngine: region?.storeEngine === 'STORE_ENG_MEMORY',
     places: places.map((place) => placeView(place, maps.names)),
   }
 }

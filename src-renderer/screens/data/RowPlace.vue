@@ -30,6 +30,7 @@ const overview = useOverviewStore()
 /** Nodes of DingoDB do not say where they keep a key. */
 const canLocate = computed(() => session.view?.capabilities.inspect === true)
 const segment = computed(() => (regionId === undefined ? undefined : regions.segmentOf(regionId)))
+const isInMemEngine = computed(() => regions.detail.value?.table.engine === 'memory')
 const leader = computed(() => segment.value?.leaderStoreId)
 const hex = computed(() => bytesToHex(row.key.bytes))
 
@@ -108,14 +109,18 @@ const placeTitle = computed(() => {
           }}</small>
         </div>
       </li>
-      <li v-if="files.length > 0">
+      <li v-if="isInMemEngine">
+        <strong>{{ t('data.place.memEngine') }}</strong>
+        <small>{{ t('data.place.untilRestart') }}</small>
+      </li>
+      <li v-else-if="files.length > 0">
         <strong>{{ placeTitle }}</strong>
         <small v-if="inFiles.length === 0">{{ t('data.place.nextFlush') }}</small>
         <small v-for="{ store: name, file } in inFiles" :key="name" class="mono">{{ name }} {{ file }}</small>
       </li>
     </ol>
     <RouterLink
-      v-if="segment && canLocate"
+      v-if="segment && canLocate && !isInMemEngine"
       class="storage medium"
       :to="{ name: 'storage', query: { store: segment.leaderStoreId ?? storeIds[0], key: hex } }"
       >{{ t('data.place.storage') }}</RouterLink

@@ -57,6 +57,7 @@ const rows = useRowsStore()
 const rowList = useTemplateRef<InstanceType<typeof RowList>>('rowList')
 const prefix = computed({ get: () => list.prefix.value, set: (next) => list.filter(next) })
 const isFiltered = computed(() => list.listedPrefix.value !== '')
+const isInMemory = computed(() => node?.engine === 'memory')
 const keyColumn = computed(() => table?.columns.find(({ keyPosition }) => keyPosition === 0))
 const kind = computed(() => keyColumn.value && columnTypeOf(keyColumn.value)?.kind)
 /** Whether a part of a key finds it. */
@@ -115,7 +116,11 @@ defineExpose({
     :selected-id="selectedRegionId"
     @select="rowList?.scrollToRegion($event)"
   />
-  <EmptyState v-if="isEmpty && !isFiltered" :title="t('data.noRows')" :text="t('data.noRowsText')">
+  <EmptyState
+    v-if="isEmpty && !isFiltered"
+    :title="t(isInMemory ? 'data.noRowsInMemory' : 'data.noRows')"
+    :text="t(isInMemory ? 'data.noRowsInMemoryText' : 'data.noRowsText')"
+  >
     <template v-if="canWrite">
       <ActionButton primary @click="emit('add')">{{ t('data.addRow') }}</ActionButton>
       <ActionButton v-if="regions.detail.value" @click="isImporting = true">{{ t('data.files.import') }}</ActionButton>

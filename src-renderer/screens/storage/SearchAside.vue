@@ -45,7 +45,7 @@ const icons = {
   'only-smaller': ChevronRight,
   'only-larger': ChevronRight,
 }
-const hasPath = computed(() => others.length === 0 && reason === undefined)
+const hasPath = computed(() => others.length === 0 && reason === undefined && location?.isInMemEngine !== true)
 const file = computed(() => steps.find(({ outcome }) => outcome === 'found')?.file)
 const address = computed(() =>
   isStore && location !== undefined && place?.value !== undefined
@@ -74,6 +74,7 @@ const numbers = computed(() => {
       <p class="key one-line quiet" :title="location.key.text">{{ location.key.text }}</p>
       <h2 class="headline" aria-live="polite">{{ headline }}</h2>
     </div>
+    <p v-if="location.isInMemEngine">{{ t('storage.inMemEngine') }}</p>
     <p v-if="hasPath">{{ t('storage.newestWins', { node }) }}</p>
     <ol v-if="hasPath" class="stack gap-4">
       <li v-for="step in steps" :key="step.file?.name ?? ''" class="stack" :class="{ found: step.outcome === 'found' }">

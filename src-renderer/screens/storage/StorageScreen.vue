@@ -102,7 +102,9 @@ watch(
   ([found], [foundBefore]) => {
     const files = new Set(family.value?.files.map((each) => each.name))
     const isSameState = (place.value?.path ?? []).every((step) => step.file === undefined || files.has(step.file))
-    if (isSameState) {
+    // A read of MemEngine passes none of the places in the picture.
+    if (found?.isInMemEngine === true) steps.value = []
+    else if (isSameState) {
       steps.value = family.value && storedKey.value ? searchPath(family.value, storedKey.value, place.value) : []
     }
     // The store has flushed or compacted by itself. After a change of the files, the search repeats anyway.

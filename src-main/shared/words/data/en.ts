@@ -57,6 +57,9 @@ export const en = {
   notRead: 'These rows could not be read: {why}',
   noRows: 'No rows yet.',
   noRowsText: 'Each row has a key and a value.',
+  noRowsInMemory: 'No rows in memory.',
+  noRowsInMemoryText:
+    'This table uses MemEngine, which never writes rows to a disk. After each restart of its store, it is empty again.',
   noMatch: 'No keys start with {prefix}',
   noMatchText: 'The search is case-sensitive.',
   noRowMatches: 'No rows for {prefix}',
@@ -289,6 +292,8 @@ export const en = {
     stores: '{count} store | {count} stores',
     leads: '{store} leads',
     memory: 'In memory, and in the log on disk',
+    memEngine: 'Only in memory, in MemEngine',
+    untilRestart: 'It is gone when its store restarts.',
     nextFlush: 'The next flush writes it to a file.',
     files: 'In a file on each store',
     mixed: 'In files on some stores, in memory and the log on others',

@@ -60,6 +60,8 @@ export const en = {
   notFound: '{node} has no row with this key',
   notHere: '{node} does not store this key. Its region is on {stores}.',
   deleted: '{node} has marked this row as deleted',
+  inMemEngine:
+    'Its region uses MemEngine, which has a raw engine of its own in memory. Its rows never reach the one shown here.',
   newestWins: 'The newest version wins, so {node} looks in memory first and then goes down, level by level.',
   step: {
     notInMemory: 'Not among the newest rows',

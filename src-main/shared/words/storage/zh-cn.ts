@@ -63,6 +63,7 @@ export const zhCN: Texts<typeof en> = {
   notFound: '{node} 上没有这个 key',
   notHere: '{node} 不保存这个 key，它所在的 Region 在 {stores} 上。',
   deleted: '{node} 已把这一行标记为删除',
+  inMemEngine: '它所在的 Region 使用 MemEngine，该引擎在内存中有自己的底层引擎。其中的数据不会进入这里显示的底层引擎。',
   newestWins: '以最新版本为准，所以 {node} 先查内存，再逐层往下查。',
   step: {
     notInMemory: '不在最新的行中',

@@ -16,7 +16,10 @@ const storeId = computed(() => detail.row.leaderStoreId ?? detail.row.storeIds[0
 
 <template>
   <EmptyState :title="t('regions.more.withoutRaft.title')" :text="t('regions.more.withoutRaft.text')">
-    <ActionButton v-if="storeId !== undefined" @click="router.push(`/storage?store=${storeId}`)">
+    <ActionButton
+      v-if="storeId !== undefined && detail.row.storeEngine !== 'STORE_ENG_MEMORY'"
+      @click="router.push(`/storage?store=${storeId}`)"
+    >
       {{ t('regions.more.withoutRaft.engine') }}
     </ActionButton>
   </EmptyState>

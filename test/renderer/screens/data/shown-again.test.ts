@@ -50,6 +50,26 @@ async function visit(other: typeof place.value): Promise<void> {
 
 const keys = () => screen.findAll('.row-list .key').map((cell) => cell.text())
 
+describe('Data, with a table on MemEngine', () => {
+  beforeEach(() => {
+    const inMemory = { ...table(1), engine: 'memory' }
+    api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [inMemory] }])
+    api.answers.set('tables.detail', () => ({ ...detail(1), table: inMemory }))
+  })
+
+  it('says why the table may be empty', async () => {
+    await open('/data/1')
+    expect(screen.text()).toContain('After each restart of its store, it is empty again.')
+  })
+
+  it('says that a row is only in memory, and does not offer to find it in Storage', async () => {
+    keyspace.add(pair(100, 'ada', 'one'))
+    await open(`/data/1?key=${bytesToHex(keyBytes(100, 'ada'))}`)
+    expect(screen.get('aside').text()).toContain('Only in memory, in MemEngine')
+    expect(screen.get('aside').text()).not.toContain('Find it in Storage')
+  })
+})
+
 describe('Data, when the user returns to it', () => {
   it('shows a row that was written meanwhile', async () => {
     await open('/data/1')

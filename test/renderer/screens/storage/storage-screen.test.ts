@@ -150,6 +150,15 @@ describe('storage screen', () => {
     expect(screen.get('aside h2').text()).toBe('S2 has no row with this key')
   })
 
+  it('shows no way through the files for a row of MemEngine', async () => {
+    const place = { ...somePlace('people/ada', ['000020.sst'], '000020.sst'), path: [] }
+    const location = { nodeId: 20001, key: place.storedKey, storeIds: [20001], isInMemEngine: true, places: [place] }
+    api.answers.set('inspection.locate', () => location)
+    const aside = (await open('/storage?key=72')).get('aside')
+    expect(aside.text()).toContain('Its region uses MemEngine')
+    expect(aside.text()).not.toMatch(/level by level|file \d/i)
+  })
+
   it('restores the key and the open file from the address', async () => {
     const key = Buffer.from('people/ada').toString('hex')
     const screen = await open(`/storage?store=20002&key=${key}&file=000012.sst`)
