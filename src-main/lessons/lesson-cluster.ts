@@ -2,6 +2,7 @@ import type { ClusterClient, DefinedTable } from '../client/cluster-client'
 import type { VectorTable } from '../client/vectors/vector-table'
 import type { ClusterControl } from '../cluster/cluster-control'
 import type { Clock } from '../env'
+import { assert } from '../shared/assert'
 import { colourRows } from '../shared/colour-rows'
 import { COLOUR_INDEX, isLessonColourTable, LESSON_COLOUR_TABLE } from '../shared/colour-vector'
 import { storeIdsOf } from '../shared/model/region'
@@ -10,6 +11,7 @@ import { storeNumber } from '../shared/node-number'
 import { isTransactionalKey } from '../shared/store-key'
 import { SandboxError } from '../shared/sandbox-error'
 import { REST_UNTIL } from '../shared/scheduling'
+import type { StorageEngineName } from '../shared/table-description'
 import type { StoreRole } from './lesson-file'
 import { storeRoles } from './lesson-file'
 import type { LessonFailure } from './lesson-failure'
@@ -46,6 +48,8 @@ export class LessonCluster {
   readonly #parts: LessonClusterParts
   readonly #signal: AbortSignal
   #table: DefinedTable | undefined
+  /** Only in a lesson that compares engines. */
+  readonly #ofEngine = new Map<StorageEngineName, { readonly table: DefinedTable; readonly regionId: number }>()
   #colours: VectorTable | undefined
   #regionId: number | undefined
   /** Those with a replica, in the order of {@link storeRoles}. */
@@ -112,6 +116,27 @@ export class LessonCluster {
     this.engineStoreId = this.nodeOf('leader')
     // A store that has just started would still receive older entries.
     if (replicas > 1) await this.waitCopies()
+  }
+
+  /** Adds a table on RocksEngine and one on MemEngine, both on the store `leader`. Call it after {@link prepare}. */
+  async addOtherEngines(): Promise<void> {
+    const { tables } = this.#parts.client
+    assert(this.#table !== undefined && this.#regionId !== undefined, 'the lesson has its first table')
+    this.#ofEngine.set('raft', { table: this.#table, regionId: this.#regionId })
+    for (const engine of ['rocks', 'memory'] as const) {
+      const name = await this.#freeName(`${TABLE}-${engine}`, '-')
+      const table = await tables.create({ name, comment: LESSON_TABLE, engine, storeId: this.nodeOf('leader') })
+      const [region] = await tables.regions(table)
+      this.#ofEngine.set(engine, { table, regionId: Number(region?.id?.entityId ?? 0) })
+    }
+  }
+
+  /** Chooses the table and region of later calls. The roles of the stores remain those of the region with Raft. */
+  useEngine(engine: StorageEngineName): void {
+    const chosen = this.#ofEngine.get(engine)
+    assert(chosen !== undefined, 'the lesson has a table on each engine')
+    this.#table = chosen.table
+    this.#regionId = chosen.regionId
   }
 
   async #createTable(replicas: number, rows: LessonRows) {

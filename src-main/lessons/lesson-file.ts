@@ -7,6 +7,8 @@ import { lessonParts, lessonPictures } from './lesson'
 
 /** On the open cluster. See {@link Statement} and docs/lessons.md. */
 const clusterForms = [
+  /** Later statements use the lesson's table on this engine. */
+  'use engine raft|rocks|memory',
   'put KEY VALUE',
   'trace put KEY VALUE',
   'trace get KEY',
@@ -38,6 +40,7 @@ const clusterForms = [
   'expect outcome done|unknown',
   'expect refusal by STORE',
   'expect value KEY VALUE',
+  'expect no value KEY',
   /** Read from this store, without a proof that it leads. */
   'expect copy STORE KEY VALUE',
   'ask STORE for KEY expecting VALUE',

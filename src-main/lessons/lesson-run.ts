@@ -1,6 +1,7 @@
 import type { Clock } from '../env'
 import { bytesToHex } from '../shared/hex'
 import { valuesOf } from '../shared/statements'
+import type { StorageEngineName } from '../shared/table-description'
 import type { Breakpoint } from '../tracing/breakpoint'
 import type { OperationName, StageName } from '../shared/stages'
 import { isClientCall, stagesOfOperation } from '../shared/stages'
@@ -53,6 +54,7 @@ export class LessonRun implements LessonPlace {
   readonly #recorder: SceneRecorder
   readonly #rows: readonly string[]
   readonly #kind: LessonRows
+  readonly #comparesEngines: boolean
   readonly #colours: LessonColours
   readonly #ofUser = new UserBreakpoints()
   readonly #onTrace: () => void
@@ -80,6 +82,7 @@ export class LessonRun implements LessonPlace {
     this.#rows = [...new Set(rows)]
     const has = (forms: RegExp) => steps.some((step) => step.kind === 'statement' && forms.test(step.statement.form))
     this.#kind = has(/^(search|watch) /) ? 'colours' : has(/ transfer /) ? 'transactions' : 'pairs'
+    this.#comparesEngines = has(/^use engine /)
     this.#colours = new LessonColours(this.#cluster, parts.client)
   }
 
@@ -117,6 +120,7 @@ export class LessonRun implements LessonPlace {
     await this.#parts.tracing.continueAll()
     await this.#ofUser.setAside(this.#parts.tracing)
     await this.#cluster.prepare(this.#lesson.stores, this.#kind)
+    if (this.#comparesEngines) await this.#cluster.addOtherEngines()
     if (this.#kind === 'colours') return
     // The client of traced requests may still know a former leader, which would refuse the first one of the lesson.
     const [row = ''] = this.#rows
@@ -162,6 +166,13 @@ export class LessonRun implements LessonPlace {
     const [first = '', second = '', third = ''] = values
     const cluster = this.#cluster
     switch (form) {
+      case 'use engine raft|rocks|memory':
+        cluster.useEngine(first as StorageEngineName)
+        // The last request belongs to another region.
+        this.#traceId = undefined
+        this.#values = {}
+        this.#onTrace()
+        return Promise.resolve()
       case 'put KEY VALUE':
         this.#values = { ...this.#values, [first]: second }
         return cluster.put(first, second)
@@ -222,6 +233,8 @@ export class LessonRun implements LessonPlace {
       case 'expect value KEY VALUE':
         this.#values = { ...this.#values, [first]: second }
         return expectSame('unexpectedValue', cluster.get(first), second)
+      case 'expect no value KEY':
+        return expectSame('unexpectedValue', cluster.get(first), undefined)
       case 'expect copy STORE KEY VALUE':
         return expectSame('unexpectedValue', cluster.copyOn(first as StoreRole, second), third)
       case 'ask STORE for KEY expecting VALUE':

@@ -1,4 +1,5 @@
 import { idOf } from '../truth'
+import { engineLessonClaims } from './engine-lesson-claims'
 import { indexLessonClaims } from './index-lesson-claims'
 import type { LessonClaims, Named } from './lesson-check'
 import { EXPLAINS } from './lesson-check'
@@ -66,6 +67,7 @@ const prewrites = (truth: LiveTruth) => truth.calls.filter(({ method }) => metho
 
 /** For the lessons on Live, by their ids. */
 export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
+  'three-engines': engineLessonClaims,
   'the-index-is-gone': indexLessonClaims,
   'one-write': {
     'You write a row.': ({ leader, other, third }, truth) =>

@@ -6,7 +6,7 @@ import { LivePlayer } from './live-player'
 import type { SceneName } from './scenes'
 import { sceneNames } from './scenes'
 
-const onLive = lessons.filter(({ picture }) => picture === 'stores' || picture === 'ranges')
+const onLive = lessons.filter(({ picture }) => picture === 'stores' || picture === 'inside' || picture === 'ranges')
 const inLab = lessons.filter(({ picture }) => picture === 'lab')
 const withFive: readonly SceneName[] = [
   'a write and a read',

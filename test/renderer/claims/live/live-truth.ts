@@ -141,12 +141,12 @@ export class LiveTruth extends Truth {
 
   /** In the storage engine of a store; by default, of the leader. */
   row(name: unknown, store: unknown = this.leader?.storeId ?? this.#storeWithRows): TrueRow {
-    return valueAt(this.program.rows.get(idOf(store)), this.event)?.[String(name)] ?? {}
+    return valueAt(this.#rowsOn(idOf(store)), this.event)?.[String(name)] ?? {}
   }
 
   /** Of all rows that the first store ever has. */
   get rowNames(): readonly string[] {
-    return Object.keys(this.program.rows.get(this.#storeWithRows)?.at(-1)?.value ?? {})
+    return Object.keys(this.#rowsOn(this.#storeWithRows)?.at(-1)?.value ?? {})
   }
 
   /** What another client would read. A locked row has its new value once the row that the lock names is committed. */
@@ -247,6 +247,11 @@ export class LiveTruth extends Truth {
     return [super.toString().replace(/\nlast action.*/, ''), ...lines].join('\n')
   }
 
+  #rowsOn(storeId: number) {
+    const withoutRaft = this.program.rowsWithoutRaft.get(this.regionId)
+    return withoutRaft !== undefined && this.stores.includes(storeId) ? withoutRaft : this.program.rows.get(storeId)
+  }
+
   get #storeWithRows(): number {
     return this.stores[0] ?? 0
   }
@@ -256,7 +261,13 @@ export class LiveTruth extends Truth {
     const { program } = this
     const known = changesOf.get(program)
     if (known !== undefined) return known
-    const byStore = [program.nodes, program.rows, program.regions, ...program.replicas.values()]
+    const byStore = [
+      program.nodes,
+      program.rows,
+      program.rowsWithoutRaft,
+      program.regions,
+      ...program.replicas.values(),
+    ]
     const events = [
       ...byStore.flatMap((histories) => [...histories.values()].flatMap(timesOf)),
       ...[program.links, program.request, program.pauses, program.isFrozen].flatMap(timesOf),

@@ -1,4 +1,4 @@
-import type { NodeHooks, OpenNode } from '../../../../src-main/cluster/node/node-surroundings'
+import type { NodeHooks } from '../../../../src-main/cluster/node/node-surroundings'
 import { decodeValue, decodeVersionKey, versionTimestamp } from '../../../../src-main/engine/mvcc/version-codec'
 import { decodeLock, decodeWrite } from '../../../../src-main/engine/transactions/transaction-records'
 import type { Simulation } from '../../../../src-main/env/simulated'
@@ -10,6 +10,9 @@ import { Op, StoreService } from '../../../../src-main/rpc/generated/dingodb/sto
 import type { RpcChannels } from '../../../../src-main/rpc/rpc-channel'
 import { wrapChannels } from '../../../../src-main/rpc/rpc-channel'
 import { bytesToHex } from '../../../../src-main/shared/hex'
+import type { KeyRange } from '../../../../src-main/shared/model/key-range'
+import { rangeContains } from '../../../../src-main/shared/model/key-range'
+import { usesRaft } from '../../../../src-main/shared/model/region'
 import { timestampWallMs } from '../../../../src-main/shared/timestamp'
 import { ClusterWatch } from '../../../../src-main/simulation/cluster/cluster-watch'
 import type { SimulatedCluster } from '../../../../src-main/simulation/cluster/simulated-cluster'
@@ -73,6 +76,7 @@ export class ProgramWatch {
       ...histories,
       epochMs: clock.epochMs,
       rows: new Map(),
+      rowsWithoutRaft: new Map(),
       regions: new Map(),
       indexes: new Map(),
       calls: [],
@@ -98,7 +102,7 @@ export class ProgramWatch {
       durableNames: (directory: string) => this.#cluster().machine(nodeId).disk.durableNames(directory),
     }
     return this.#nodes.hooks(nodeId, isCurrent, control, (node) => {
-      if (node.role instanceof StoreNode) this.#watchRows(nodeId, node, isCurrent)
+      if (node.role instanceof StoreNode) this.#watchRows(nodeId, node.role, isCurrent)
     })
   }
 
@@ -159,9 +163,10 @@ export class ProgramWatch {
     this.#raft.settled()
     for (const [nodeId, { role }] of this.#nodes.nodes) {
       if (!(role instanceof StoreNode)) continue
-      const regions = role.regions.list().map(({ id, state, epoch, range, recordEpoch }): [number, TrueRegion] => {
+      const regions = role.regions.list().map((region): [number, TrueRegion] => {
+        const { id, state, epoch, range, recordEpoch, storeEngine } = region
         const keys = `${bytesToHex(range.start)}-${bytesToHex(range.end)}`
-        return [id, { state, version: epoch.version, recordEpoch, range: keys }]
+        return [id, { state, engine: storeEngine, version: epoch.version, recordEpoch, range: keys }]
       })
       this.#note(historyIn(this.truth.regions, nodeId), Object.fromEntries(regions))
       const [index] = regions.flatMap(([id]) => role.vectorIndexes.find(id)?.state ?? [])
@@ -207,18 +212,37 @@ export class ProgramWatch {
   }
 
   /** The engines are in memory, so each run of a store begins without rows. */
-  #watchRows(storeId: number, { rawEngine }: OpenNode, isCurrent: () => boolean): void {
-    const rows = new Map<string, TrueRow>()
-    const write = rawEngine.write.bind(rawEngine)
-    rawEngine.write = async (batch, options) => {
-      await write(batch, options)
-      if (!isCurrent()) return
-      this.#writtenAt = this.#now
-      for (const operation of batch.operations) applyTo(rows, operation)
-      const named = [...rows].map(([key, row]) => [userKeyText(Buffer.from(key, 'hex')), row] as const)
-      this.#note(historyIn(this.truth.rows, storeId), Object.fromEntries(named))
+  #watchRows(storeId: number, store: StoreNode, isCurrent: () => boolean): void {
+    for (const rawEngine of store.storage.rawEngines()) {
+      const rows = new Map<string, TrueRow>()
+      const write = rawEngine.write.bind(rawEngine)
+      rawEngine.write = async (batch, options) => {
+        await write(batch, options)
+        if (!isCurrent()) return
+        this.#writtenAt = this.#now
+        for (const operation of batch.operations) applyTo(rows, operation)
+        if (rawEngine === store.options.rawEngine) this.#note(historyIn(this.truth.rows, storeId), namedRows(rows))
+        for (const region of store.regions.list()) {
+          if (usesRaft(region) || store.storage.rawEngineOf(region) !== rawEngine) continue
+          this.#note(historyIn(this.truth.rowsWithoutRaft, region.id), namedRows(rows, region.range))
+        }
+      }
+    }
+    // The rows of MemEngine are gone before the first write.
+    for (const [regionId, { engine }] of Object.entries(this.truth.regions.get(storeId)?.at(-1)?.value ?? {})) {
+      if (engine === 'STORE_ENG_MEMORY') this.#note(historyIn(this.truth.rowsWithoutRaft, Number(regionId)), {})
     }
   }
+}
+
+/** @param range undefined for all rows */
+function namedRows(rows: ReadonlyMap<string, TrueRow>, range?: KeyRange): Record<string, TrueRow> {
+  const named: Record<string, TrueRow> = {}
+  for (const [hex, row] of rows) {
+    const key = Buffer.from(hex, 'hex')
+    if (range === undefined || rangeContains(range, key)) named[userKeyText(key)] = row
+  }
+  return named
 }
 
 /** @param rows by their keys in hex */

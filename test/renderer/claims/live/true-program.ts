@@ -40,6 +40,8 @@ export interface TrueRequest {
 /** Of a replica, from its store's own records. */
 export interface TrueRegion {
   readonly state: string
+  /** Such as `STORE_ENG_MEMORY`. */
+  readonly engine: string
   readonly version: number
   readonly recordEpoch: number
   /** In hex. */
@@ -57,6 +59,8 @@ export interface TrueProgram extends TrueRun {
   readonly epochMs: number
   /** By store. */
   readonly rows: Map<number, History<Readonly<Record<string, TrueRow>>>>
+  /** By region, because a store can have rows of the same name on each engine. */
+  readonly rowsWithoutRaft: Map<number, History<Readonly<Record<string, TrueRow>>>>
   /** By store, and then by region. */
   readonly regions: Map<number, History<Readonly<Record<number, TrueRegion>>>>
   /** By store: its vector index, if it has one. */
