@@ -41,6 +41,7 @@ import type {
   GetMetricsResponse,
   GetRaftStateResponse,
   GetRegionRecordResponse,
+  GetStoreContentsResponse,
   LocateKeyResponse,
   LockWait,
   ReadRaftLogEntryResponse,
@@ -262,6 +263,10 @@ export class NodeInspection {
 
   regionRecord(regionId: number, options: OperationOptions = {}): Promise<GetRegionRecordResponse> {
     return this.#call(InspectionService.method.getRegionRecord, { regionId }, options)
+  }
+
+  storeContents(regionId: number, options: OperationOptions = {}): Promise<GetStoreContentsResponse> {
+    return this.#call(InspectionService.method.getStoreContents, { regionId }, options)
   }
 
   engine(options: OperationOptions = {}): Promise<GetEngineResponse> {

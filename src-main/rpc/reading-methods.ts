@@ -143,7 +143,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
   'dingodb.sandbox.inspection.v2.InspectionService': {
     reads: names(`
       GetRaftState ReadRaftLog ReadRaftLogEntry WatchReplica WatchEngineCalls
-      GetRegionRecord GetEngine LocateKey GetLockWaits GetMetrics`),
+      GetRegionRecord GetStoreContents GetEngine LocateKey GetLockWaits GetMetrics`),
   },
 }
 

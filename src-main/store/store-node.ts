@@ -136,6 +136,11 @@ export class StoreNode {
     return this.meta.regions
   }
 
+  /** How often the store reports to the coordinators, and when it last did. */
+  get reports(): Pick<StoreHeartbeat, 'intervalMs' | 'ageMs'> {
+    return this.#heartbeat
+  }
+
   /** Regions in an engine without Raft. This store leads them. */
   regionsWithoutRaft(): ReadonlySet<number> {
     const alone = this.meta.list().filter((region) => this.storage.leadsAlone(region))

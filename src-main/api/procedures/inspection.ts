@@ -18,6 +18,7 @@ import { readRegionHistory } from '../../inspection/region-history'
 import { jobDetail } from '../../inspection/region-jobs'
 import { readRemoteOverview } from '../../inspection/remote-overview'
 import { readJob } from '../../inspection/read-job'
+import { readStoreContents } from '../../inspection/store-contents'
 import { procedure, router } from '../trpc'
 import { id, keyInput, traceId } from './inputs'
 
@@ -103,6 +104,10 @@ export const inspectionRouter = router({
     .input(z.strictObject({ ...replica, index: z.int().min(1) }))
     .query(({ ctx, input }) => readLogEntry(ctx.reader, input)),
   engine: procedure.input(z.strictObject(node)).query(({ ctx, input }) => readEngine(ctx.reader, input.nodeId)),
+  /** What the parts of a store hold now, with one region and its neighbours. */
+  storeContents: procedure
+    .input(z.strictObject({ storeId: id, regionId: id.optional(), traceId: traceId.optional() }))
+    .query(({ ctx, input }) => readStoreContents(ctx.reader, input)),
   /** The engine calls of a traced request on one node. */
   tracedCalls: procedure
     .input(z.strictObject({ ...node, traceId }))

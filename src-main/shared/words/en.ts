@@ -17,6 +17,7 @@ import { en as heatAdvice } from './heat-advice/en'
 import { en as jobPicture } from './job-picture/en'
 import { glossary } from './glossary/en'
 import { en as timeBar } from './time-bar/en'
+import { en as inside } from './inside/en'
 import { en as history } from './history/en'
 import { en as stageSentence } from './stage-sentences/en'
 import { programTexts } from './program-texts'
@@ -91,6 +92,7 @@ export const en = {
   vectorData,
   regions,
   history,
+  inside,
   glossary,
   storage,
   metrics,

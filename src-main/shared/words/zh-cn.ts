@@ -54,6 +54,7 @@ import { zhCN as heatAdvice } from './heat-advice/zh-cn'
 import { zhCN as jobPicture } from './job-picture/zh-cn'
 import { glossary } from './glossary/zh-cn'
 import { zhCN as indexState } from './index-state/zh-cn'
+import { zhCN as inside } from './inside/zh-cn'
 import { zhCN as history } from './history/zh-cn'
 import { zhCN as shell } from './shell/zh-cn'
 
@@ -148,6 +149,7 @@ export const zhCN: Messages = {
   regions,
   indexState,
   history,
+  inside,
   glossary,
   storage,
   metrics,

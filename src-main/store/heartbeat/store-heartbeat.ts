@@ -43,11 +43,23 @@ export class StoreHeartbeat {
   #nextRegularMs = 0
   #regularCount = 0
   #failures = 0
+  /** In ms of the monotonic clock. */
+  #acceptedAtMs: number | undefined
   /** The coordinator that has all regions. */
   #fullyInformed: string | undefined | false = false
 
   constructor(options: StoreHeartbeatOptions) {
     this.#options = options
+  }
+
+  /** The time between two regular reports, in ms. */
+  get intervalMs(): number {
+    return this.#options.intervalMs
+  }
+
+  /** The time since the coordinators last accepted a report, in ms; undefined before the first one. */
+  get ageMs(): number | undefined {
+    return this.#acceptedAtMs === undefined ? undefined : this.#options.clock.monotonicMs() - this.#acceptedAtMs
   }
 
   /** Reports everything now and then regularly. */
@@ -166,7 +178,8 @@ export class StoreHeartbeat {
     this.#fullyInformed = this.#options.receiver?.()
   }
 
-  #send(scope: ReportScope): Promise<void> {
-    return this.#options.send(scope, this.#stopping.signal)
+  async #send(scope: ReportScope): Promise<void> {
+    await this.#options.send(scope, this.#stopping.signal)
+    this.#acceptedAtMs = this.#options.clock.monotonicMs()
   }
 }

@@ -14,6 +14,8 @@ import { inspectEngine } from './engine-inspection'
 import { locateKey } from './key-location'
 import type { NodeMetrics } from './node-metrics'
 import { RaftInspection } from './raft-inspection'
+import type { InspectedStore } from './held-regions'
+import { inspectStore } from './held-regions'
 import type { TracedCalls } from './traced-calls'
 
 export interface InspectedNode {
@@ -30,6 +32,8 @@ export interface InspectedNode {
   readonly garbage: Pick<GarbageCollector, 'figures'> | undefined
   /** Undefined in a coordinator. */
   readonly lockWaits: Pick<LockWaits, 'list'> | undefined
+  /** Undefined in a coordinator. */
+  readonly store: InspectedStore | undefined
 }
 
 export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof InspectionService> {
@@ -48,6 +52,11 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
       if (record !== undefined) return { key: metaKeyText(key), record }
       const message = `This node has no record ${metaKeyText(key)}: the region has no replica here.`
       throw dingoError(Errno.EREGION_NOT_FOUND, message)
+    },
+
+    getStoreContents({ regionId }) {
+      if (node.store !== undefined) return inspectStore(node.store, node, regionId)
+      throw dingoError(Errno.ENOT_SUPPORT, 'This node is a coordinator, which has no regions. Ask a store.')
     },
 
     getEngine: () => inspectEngine(rawEngine, node.garbage?.figures),

@@ -2,6 +2,7 @@ import type { Clock, Env } from '../../../env'
 import type { WatchedEngine } from '../../../raw-engines/calls/watched-engine'
 import { InspectionService } from '../../../rpc/generated/sandbox/inspection_pb'
 import type { ServiceRegistry } from '../../../rpc/service-registry'
+import { StoreNode } from '../../../store/store-node'
 import type { NodeConfig } from '../node-config'
 import type { EventLoopDelay } from '../node-status'
 import type { OpenNode } from '../node-surroundings'
@@ -41,6 +42,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
       metrics,
       garbage: role.garbage,
       lockWaits: role.lockWaits,
+      store: role instanceof StoreNode ? role : undefined,
     }),
   )
   registry.addStream(
