@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { onKeyStroke, useMediaQuery } from '@vueuse/core'
-import { computed, onActivated, onDeactivated, ref, watch } from 'vue'
+import { computed, defineAsyncComponent, onActivated, onDeactivated, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isChange } from '../../../src-main/shared/change-steps'
@@ -29,7 +29,7 @@ import { provideBreakpointCommand } from '../debugger/use-breakpoint'
 import { endSelectionAtNextStep, useSelectedStage } from '../debugger/use-selected-stage'
 import EventLines from './EventLines.vue'
 import IdleAside from './IdleAside.vue'
-import InsideStore from './inside/InsideStore.vue'
+import { recordStoreContents, useInsideStore } from './inside/inside-store'
 import KeptLeaders from './KeptLeaders.vue'
 import LessonAside from './LessonAside.vue'
 import LessonRanges from './LessonRanges.vue'
@@ -56,6 +56,9 @@ import { useTransaction } from './use-transaction'
 import { useVote } from './use-vote'
 import { votePhaseOf, votePhases } from './vote-phases'
 import VoteTable from './VoteTable.vue'
+
+const InsideStore = defineAsyncComponent(() => import('./inside/InsideStore.vue'))
+const PartAside = defineAsyncComponent(() => import('./inside/PartAside.vue'))
 
 const { t } = useI18n()
 const route = useRoute()
@@ -113,6 +116,16 @@ onDeactivated(() => {
   isInFront.value = false
   live.watchRegion(undefined)
 })
+
+const inside = useInsideStore()
+recordStoreContents(
+  () => request.isStepping.value,
+  () => isInFront.value && shownAs.value === 'inside',
+)
+watch(
+  () => inside.selected,
+  (part) => (isDrawerOpen.value ||= part !== undefined),
+)
 
 const { showRegion } = useShownRequest(region, traceId, isInFront)
 
@@ -306,7 +319,8 @@ provideCommands([
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
     <WholeCluster v-if="!region.isEmpty.value && shownAs === 'cluster'" class="whole" />
     <template v-if="!isEmpty" #aside>
-      <LessonAside v-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow" />
+      <PartAside v-if="inside.selected" :part="inside.selected" />
+      <LessonAside v-else-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow" />
       <StagesAside v-else :has-links="shownAs === 'stages'">
         <RequestAside
           v-if="shown && explainsRequest"

@@ -1,0 +1,161 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { RegionInStore } from '../../../../src-main/inspection/store-contents'
+import { nearbyRegions } from '../../../../src-main/shared/nearby-regions'
+import { useHeartbeatAge } from '../../../services/heartbeat-age'
+import { useRegionKeysText } from '../../../services/region-keys-text'
+import type { Definition } from '../../../ui/definition'
+import { formatDurationMs } from '../../../ui/format'
+import IconButton from '../../../ui/IconButton.vue'
+import type { MenuItem } from '../../../ui/menu-item'
+import SuggestionList from '../SuggestionList.vue'
+import { useInsideStore } from './inside-store'
+import type { EnginePart, StorePart } from './store-parts'
+import { engineParts, partNames } from './store-parts'
+import { useInsideView } from './use-inside-view'
+
+/** The right column for a selected box: what it is for, and what it holds at the shown moment. */
+const { part } = defineProps<{ part: StorePart }>()
+
+const { t, locale } = useI18n()
+const router = useRouter()
+const inside = useInsideStore()
+const view = useInsideView()
+const keysText = useRegionKeysText()
+const heartbeatAge = useHeartbeatAge()
+
+/** The engines whose regions a box lists. */
+const enginesOfPart: Readonly<Partial<Record<StorePart, readonly EnginePart[]>>> = {
+  raft: ['raft'],
+  raftNodes: ['raft'],
+  stateMachine: ['raft'],
+  rocks: ['rocks'],
+  memory: ['memory'],
+  ownRaw: ['memory'],
+  raw: ['raft', 'rocks'],
+  regionMeta: engineParts,
+}
+const engines = computed(() => enginesOfPart[part] ?? [])
+const regions = computed(() => nearbyRegions(view.regionsOf(...engines.value), view.regionId.value))
+
+function regionsText(...of: readonly EnginePart[]): string {
+  const count = of.reduce((sum, each) => sum + (view.countOf(each) ?? 0), 0)
+  return t('inside.regions', { store: view.name.value, of: of.join(), count }, count)
+}
+
+function regionFact({ id, tableName, keys, state, recordEpoch, entries }: RegionInStore): Definition {
+  const about = { store: view.name.value, region: String(id) }
+  if (part === 'regionMeta') {
+    const epoch = t('inside.recordEpoch', { ...about, state, epoch: String(recordEpoch) })
+    return { term: `META_REGION_${String(id)}`, value: `${state}, ${epoch}` }
+  }
+  const index = entries.at(-1)?.index
+  const range = [tableName, keys && keysText(keys, 'sentence')].filter(Boolean).join(', ')
+  const value = part === 'raftNodes' && index !== undefined ? t('inside.logEnd', { ...about, index }) : range
+  return { term: t('inside.fact.region', about), value }
+}
+
+const facts = computed<readonly Definition[]>(() => {
+  const contents = view.contents.value
+  if (contents === undefined) return []
+  const address = { term: t('inside.fact.address'), value: contents.address }
+  const reports = [
+    { term: t('inside.fact.interval'), value: formatDurationMs(contents.reportIntervalMs, locale.value) },
+    {
+      term: t('inside.fact.lastReport'),
+      value: contents.reportAgeMs === undefined ? '–' : heartbeatAge(contents.reportAgeMs),
+    },
+  ]
+  const server = [
+    { term: t('inside.fact.id'), value: String(view.storeId.value) },
+    address,
+    { term: t('inside.fact.state'), value: contents.state ?? 'STORE_NEW' },
+  ]
+  const listed = [
+    { term: t('inside.fact.all'), value: regionsText(...engines.value) },
+    ...regions.value.map(regionFact),
+  ]
+  switch (part) {
+    case 'client':
+    case 'controller':
+      return []
+    case 'service':
+      return [address]
+    case 'storage':
+      return engineParts.map((each) => ({ term: partNames[each], value: regionsText(each) }))
+    case 'coordinators':
+      return reports
+    case 'serverMeta':
+      return server
+    case 'meta':
+      return [
+        { term: partNames.serverMeta, value: contents.address },
+        { term: partNames.regionMeta, value: regionsText(...engineParts) },
+      ]
+    case 'regionMeta':
+      return [...listed, ...reports]
+    default:
+      return listed
+  }
+})
+
+const links = computed<readonly MenuItem[]>(() => {
+  const store = String(view.storeId.value)
+  const link = (id: 'region' | 'regions' | 'storage' | 'records', address: string, region = '') => ({
+    id,
+    label: t(`inside.open.${id}`, { store: view.name.value, region }),
+    run: () => void router.push(address),
+  })
+  const region = regions.value.find(({ id }) => id === view.regionId.value) ?? regions.value[0]
+  const isMeta = part === 'meta' || part === 'regionMeta'
+  return [
+    ...(region ? [link('region', `/regions/${String(region.id)}?store=${store}`, String(region.id))] : []),
+    link('regions', `/regions?view=table&store=${store}`),
+    isMeta ? link('records', `/storage?store=${store}&family=meta`) : link('storage', `/storage?store=${store}`),
+  ]
+})
+</script>
+
+<template>
+  <div class="aside stack">
+    <header class="row spread">
+      <h2>{{ view.titleOf(part) }}</h2>
+      <IconButton :icon="X" :label="t('action.close')" @click="inside.selected = undefined" />
+    </header>
+    <p>{{ t(`inside.purpose.${part}`) }}</p>
+    <template v-if="facts.length > 0">
+      <h2>{{ t('inside.holds', { store: view.name.value }) }}</h2>
+      <dl class="stack gap-2">
+        <div v-for="{ term, value } in facts" :key="term" class="flex wrap spread">
+          <dt class="quiet">{{ term }}</dt>
+          <dd class="breaks copyable">{{ value }}</dd>
+        </div>
+      </dl>
+    </template>
+    <SuggestionList :suggestions="links" />
+  </div>
+</template>
+
+<style scoped>
+.aside {
+  align-content: start;
+  gap: 14px;
+}
+
+h2 {
+  font-size: var(--text-large);
+  font-weight: 620;
+  line-height: 21px;
+}
+
+p {
+  line-height: 21px;
+}
+
+dl div {
+  column-gap: 12px;
+}
+</style>

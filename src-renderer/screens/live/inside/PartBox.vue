@@ -1,0 +1,132 @@
+<script setup lang="ts">
+import { Check, X } from '@lucide/vue'
+import { useInsideStore } from './inside-store'
+import type { StorePart } from './store-parts'
+import type { PartLine } from './use-part-lines'
+
+/** One part of a store. A click on it opens its explanation. */
+const { line = undefined, note = undefined } = defineProps<{
+  part: StorePart
+  title: string
+  /** It takes the place of the note. */
+  line?: PartLine | undefined
+  note?: string | undefined
+  /** It lies in another box. */
+  isInner?: boolean
+  /** It is outside the store, or has no regions. */
+  isDashed?: boolean
+  /** Its line is below the title. */
+  isStacked?: boolean
+}>()
+
+const inside = useInsideStore()
+</script>
+
+<template>
+  <section
+    class="box column"
+    :class="{ now: line?.kind === 'now', inner: isInner, dashed: isDashed, selected: inside.selected === part }"
+    :data-part="part"
+    :aria-label="title"
+    :aria-current="line?.kind === 'now' ? 'step' : undefined"
+    @click.stop="inside.selected = inside.selected === part ? undefined : part"
+  >
+    <header class="flex wrap" :class="{ stacked: isStacked }">
+      <button type="button" class="heavy" :aria-pressed="inside.selected === part">{{ title }}</button>
+      <p v-if="line" class="line flex" :class="line.kind">
+        <Check v-if="line.kind === 'done'" class="rigid" :size="12" :stroke-width="2.6" aria-hidden="true" />
+        <X v-else-if="line.kind === 'refused'" class="rigid" :size="12" :stroke-width="2.6" aria-hidden="true" />
+        {{ line.text }}
+      </p>
+      <p v-else-if="note">{{ note }}</p>
+    </header>
+    <slot />
+  </section>
+</template>
+
+<style scoped>
+.box {
+  min-width: 0;
+  padding: var(--box-padding) 10px;
+  border-radius: 11px;
+  background: var(--color-surface);
+  box-shadow: 0 0 0 1px var(--color-line);
+  color: var(--color-text-muted);
+  font-size: var(--text-small);
+  line-height: 17px;
+  cursor: pointer;
+}
+
+.inner {
+  padding: calc(var(--box-padding) - 1px) 9px;
+  border-radius: 9px;
+  background: var(--color-canvas);
+  box-shadow: none;
+}
+
+.dashed {
+  outline: 1.5px dashed color-mix(in srgb, var(--color-line-strong) 50%, transparent);
+  outline-offset: -1px;
+  background: none;
+  box-shadow: none;
+}
+
+.box:hover:not(.now, .selected, :has(.box:hover)) {
+  box-shadow: 0 0 0 1px var(--color-line-strong);
+}
+
+.selected {
+  box-shadow: 0 0 0 2px var(--color-accent);
+}
+
+.box.now {
+  outline: none;
+  box-shadow:
+    0 0 0 2px var(--color-done-by-person),
+    0 6px 18px color-mix(in srgb, var(--color-done-by-person) 18%, transparent);
+}
+
+header {
+  align-items: baseline;
+  justify-content: space-between;
+  column-gap: 12px;
+}
+
+.stacked {
+  flex-direction: column;
+}
+
+button {
+  padding: 0;
+  color: var(--color-text);
+  font-size: var(--text);
+  line-height: 19px;
+  text-align: start;
+}
+
+.dashed > header button {
+  color: var(--color-text-muted);
+}
+
+p {
+  overflow-wrap: anywhere;
+}
+
+.line {
+  align-items: baseline;
+  gap: 5px;
+}
+
+.line svg {
+  translate: 0 2px;
+}
+
+.line.now {
+  color: var(--color-done-by-person);
+  font-weight: 600;
+}
+
+.refused {
+  color: var(--color-text);
+}
+</style>

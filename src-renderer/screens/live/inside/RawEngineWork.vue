@@ -1,0 +1,131 @@
+<script setup lang="ts">
+import { Check } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { rowOfKeyText } from '../../../../src-main/shared/store-key'
+import { userKeyOf } from '../../../../src-main/shared/transaction-rows'
+import { textOfBytes } from '../../../../src-main/shared/visible-text'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import { useRowTextStore } from '../../../services/row-text-store'
+import { shortenedValue } from '../live-words'
+import { tracedKeyOf } from '../read-answer'
+import type { BatchOperation } from './raw-batch'
+import { batchOfStage } from './raw-batch'
+import type { InsideView } from './use-inside-view'
+
+/** The batch that a raw engine writes for the request, or the row that it reads. */
+const { view, isShared } = defineProps<{
+  view: InsideView
+  /** Whether this is the raw engine of the store, and not that of MemEngine. */
+  isShared?: boolean
+}>()
+
+const { t } = useI18n()
+const rowText = useRowTextStore()
+const MOST_LINES = 3
+
+const stage = computed(() => {
+  if (isShared && view.engine.value === 'memory') return undefined
+  const { reached, passed, now } = view.visit.value
+  const hasBegun = (each: StageEvent) => passed.includes(each) || now?.stage.startsWith('rawEngine.') === true
+  return reached.findLast((each) => /^rawEngine\.(write|get)$/.test(each.stage) && hasBegun(each))
+})
+const isDone = computed(() => view.visit.value.passed.some((each) => each === stage.value && each.error === undefined))
+
+function withTable(row: string): string {
+  const table = view.region.value?.tableName
+  return table === undefined ? shortenedValue(row) : `${table}/${shortenedValue(row)}`
+}
+
+function operationLine({ family, kind, key, value = '', tracedKey }: BatchOperation) {
+  // Without Raft, this record counts batches instead of log entries.
+  const meaning = kind === 'appliedIndex' && view.engine.value !== 'raft' ? 'saved' : kind
+  const text = t(`inside.operation.${meaning}`, {
+    store: view.name.value,
+    key: family === 'meta' ? key : withTable(key),
+    value: shortenedValue(rowText.textOf(tracedKey, value)),
+  })
+  const { now } = view.visit.value
+  const isWaiting = now?.stage === 'rawEngine.columnFamily' && now.cause.parameters['family'] !== family
+  return { family, text, isMarked: !isDone.value && !isWaiting }
+}
+
+function writing(write: StageEvent) {
+  const { operations, count } = batchOfStage(write)
+  // The record of the region comes last, and says most.
+  const shown = count > MOST_LINES ? [...operations.slice(0, MOST_LINES - 1), ...operations.slice(-1)] : operations
+  return { title: t('inside.batch', { store: view.name.value, count }, count), lines: shown.map(operationLine) }
+}
+
+function reading({ after: [found], cause }: StageEvent) {
+  const { summary, stages = [] } = view.request.value ?? {}
+  if (cause.id === 'causes.engine.getTransactional') {
+    const lines = (['lock', 'write'] as const).map((family) => ({
+      family,
+      text: t(`inside.lookUp.${family}`),
+      isMarked: !isDone.value,
+    }))
+    return { title: t('inside.snapshot'), lines }
+  }
+  const key = withTable(userKeyOf(rowOfKeyText(summary?.key ?? '')))
+  const value = found?.type === 'bytes' ? rowText.textOf(tracedKeyOf(stages), textOfBytes(found.bytes)) : undefined
+  const outcome = !isDone.value || found === undefined ? 'seeks' : value === undefined ? 'missing' : 'found'
+  const text = t(`inside.read.${outcome}`, { store: view.name.value, key, value: shortenedValue(value ?? '') })
+  return { title: t('inside.newest'), lines: [{ family: 'default', text, isMarked: true }] }
+}
+
+/** What the raw engine holds, while the request has no work for it. */
+function holding() {
+  const families = isShared ? (['default', 'meta'] as const) : (['default'] as const)
+  const lines = families.map((family) => ({ family, text: t(`inside.family.${family}`), isMarked: false }))
+  return { title: t('inside.families'), lines }
+}
+
+const work = computed(() => {
+  if (stage.value === undefined) return holding()
+  return stage.value.stage === 'rawEngine.get' ? reading(stage.value) : writing(stage.value)
+})
+</script>
+
+<template>
+  <div class="work" :class="{ idle: !stage }">
+    <p class="row gap-1 heavy">
+      <Check v-if="isDone" :size="12" :stroke-width="2.6" aria-hidden="true" />{{ work.title }}
+    </p>
+    <dl class="stack">
+      <template v-for="({ family, text, isMarked }, at) in work.lines" :key="at">
+        <dt>{{ family }}</dt>
+        <dd class="breaks" :class="{ marked: isMarked }">{{ text }}</dd>
+      </template>
+    </dl>
+  </div>
+</template>
+
+<style scoped>
+.work {
+  padding: calc(var(--box-padding) - 1px) 9px;
+  border-radius: 9px;
+  background: var(--color-canvas);
+}
+
+p,
+dd {
+  color: var(--color-text);
+}
+
+dl {
+  grid-template-columns: auto 1fr;
+  gap: 1px 10px;
+  margin-top: 2px;
+}
+
+.idle p,
+.idle dd {
+  color: inherit;
+}
+
+.marked {
+  color: var(--color-done-by-person);
+  font-weight: 620;
+}
+</style>

@@ -1,0 +1,150 @@
+<script setup lang="ts">
+import { Crown } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ShortEntry } from '../../../../src-main/inspection/log-entry'
+import type { RegionInStore } from '../../../../src-main/inspection/store-contents'
+import { nearbyRegions } from '../../../../src-main/shared/nearby-regions'
+import { rowOfKeyText } from '../../../../src-main/shared/store-key'
+import { hasData, hasRow, useEntryWords } from '../../../services/entry-words'
+import { useRowTextStore } from '../../../services/row-text-store'
+import { shortenedValue } from '../live-words'
+import { tracedKeyOf, writtenValueOf } from '../read-answer'
+import type { InsideView } from './use-inside-view'
+
+/** The regions in RaftNodeManager, each with the end of its own log. */
+const { view, hasEntries } = defineProps<{ view: InsideView; hasEntries: boolean }>()
+
+const { t } = useI18n()
+const { label, sentence } = useEntryWords()
+const rowText = useRowTextStore()
+const MOST_ENTRIES = 3
+
+/** The entry of the request, from the step that appends it to this store's log. */
+const own = computed(() => {
+  const { reached, passed, now } = view.visit.value
+  const entry = reached.findLast((stage) => stage.entry !== undefined)?.entry ?? view.request.value?.entry
+  const isAppend = ({ stage }: { readonly stage: string }) => stage === 'log.append'
+  const isInLog = passed.some(isAppend) || (now !== undefined && isAppend(now))
+  return entry && { ...entry, isInLog, isSaved: passed.some(({ stage }) => stage === 'log.sync') }
+})
+
+/** A put knows its row before the log has it, and also the text of a row with columns. */
+const ownRow = computed(() => {
+  const { summary, stages = [] } = view.request.value ?? {}
+  const written = summary?.operation === 'KvPut' ? writtenValueOf(stages) : undefined
+  if (summary === undefined || written === undefined) return undefined
+  const value = shortenedValue(rowText.textOf(tracedKeyOf(stages), written))
+  return t('logEntry.row', { key: rowOfKeyText(summary.key), value })
+})
+
+function entriesOf({ id, entries }: RegionInStore) {
+  const mine = own.value?.regionId === id ? own.value : undefined
+  const isOwn = (entry: ShortEntry) => entry.index === mine?.index && entry.term === mine.term
+  const others = entries.filter((entry) => !isOwn(entry))
+  const rows = others.some(hasData) ? others.filter(hasData) : others.slice(-1)
+  const chips = rows.map((entry) => ({
+    index: entry.index,
+    text: label(entry),
+    title: sentence(entry),
+    classes: { deleted: hasRow(entry) && entry.value === undefined, own: false, unsaved: false },
+  }))
+  const known = entries.find(isOwn)
+  if (mine?.isInLog === true || (mine && known && view.visit.value.reached.length === 0)) {
+    const { index, isSaved } = mine
+    const isDeleted = known !== undefined && hasRow(known) && known.value === undefined
+    const text = [index, ownRow.value ?? (known && label(known))].filter(Boolean).join(': ')
+    const classes = { deleted: isDeleted, own: true, unsaved: mine.isInLog && !isSaved }
+    chips.push({ index, text, title: known === undefined ? text : sentence(known), classes })
+  }
+  // Newest first: the row is filled from its end, and hides what does not fit.
+  return chips.toSorted((one, other) => other.index - one.index).slice(0, MOST_ENTRIES)
+}
+
+const regions = computed(() => nearbyRegions(view.regionsOf('raft'), view.regionId.value))
+const logs = computed(() =>
+  regions.value.filter(({ hasRaftNode }) => hasRaftNode).map((region) => ({ ...region, chips: entriesOf(region) })),
+)
+const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
+</script>
+
+<template>
+  <ul class="logs">
+    <li v-for="{ id, isLeader, chips } in logs" :key="id" class="row" :class="{ other: id !== view.regionId.value }">
+      <span class="id row rigid medium numbers">
+        {{ id }}
+        <Crown
+          v-if="isLeader"
+          :size="13"
+          role="img"
+          :aria-label="t('inside.leads', { store: view.name.value, region: String(id) })"
+        />
+      </span>
+      <ol v-if="hasEntries" class="entries flex wrap clipped">
+        <li v-for="chip in chips" :key="chip.index" class="one-line medium" :class="chip.classes" :title="chip.title">
+          {{ chip.text }}
+        </li>
+      </ol>
+    </li>
+    <li v-if="more > 0">{{ t('inside.more', { store: view.name.value, of: 'raft', count: more }) }}</li>
+  </ul>
+</template>
+
+<style scoped>
+.logs {
+  min-height: calc(3 * var(--log-row));
+  margin-top: 3px;
+}
+
+.logs > .row {
+  height: var(--log-row);
+  color: var(--color-text);
+}
+
+.id {
+  gap: 4px;
+  width: 60px;
+}
+
+.entries {
+  flex-direction: row-reverse;
+  justify-content: flex-end;
+  gap: 4px;
+  height: 22px;
+}
+
+.entries li {
+  max-width: 100%;
+  height: 22px;
+  padding: 0 7px;
+  border: 1.5px solid transparent;
+  border-radius: 7px;
+  background: var(--color-term-1);
+  font-size: max(11.5px, var(--text-least));
+  line-height: 19px;
+}
+
+.logs > .other {
+  color: var(--color-text-muted);
+}
+
+.other .entries li {
+  background: var(--color-hover);
+}
+
+.deleted {
+  text-decoration: line-through;
+}
+
+.logs .entries .own {
+  border-color: var(--color-done-by-person);
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+  font-weight: 700;
+}
+
+.logs .entries .unsaved {
+  border-style: dashed;
+  background: none;
+}
+</style>

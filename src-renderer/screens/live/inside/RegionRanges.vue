@@ -1,0 +1,70 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionInStore } from '../../../../src-main/inspection/store-contents'
+import { nearbyRegions } from '../../../../src-main/shared/nearby-regions'
+import { useRegionKeysText } from '../../../services/region-keys-text'
+import type { EnginePart } from './store-parts'
+import type { InsideView } from './use-inside-view'
+
+/** The regions of some engines, side by side in the order of their keys. */
+const { view, engines } = defineProps<{ view: InsideView; engines: readonly EnginePart[] }>()
+
+const { t } = useI18n()
+const keysText = useRegionKeysText()
+const regions = computed(() => nearbyRegions(view.regionsOf(...engines), view.regionId.value))
+const more = computed(() => engines.reduce((sum, each) => sum + (view.countOf(each) ?? 0), 0) - regions.value.length)
+
+/** A table with one region is named instead of its keys. */
+function nameOf({ keys, tableName }: RegionInStore): string | undefined {
+  const isWhole = keys === undefined || ('from' in keys && keys.from === '' && keys.to === '')
+  return isWhole ? tableName : keysText(keys, 'short')
+}
+</script>
+
+<template>
+  <ul class="ranges flex">
+    <li
+      v-for="region in regions"
+      :key="region.id"
+      class="range one-line medium"
+      :class="{ own: region.id === view.visit.value.regionId }"
+      :title="region.tableName"
+    >
+      {{ [region.id, nameOf(region)].filter(Boolean).join(': ') }}
+    </li>
+    <li v-if="more > 0" class="rigid">
+      {{ t('inside.more', { store: view.name.value, of: engines.join(), count: more }) }}
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+.ranges {
+  gap: 3px;
+  height: 26px;
+  margin-top: auto;
+  line-height: 24px;
+}
+
+li {
+  padding: 0 6px;
+  border: 1.5px solid transparent;
+  text-align: center;
+}
+
+.range {
+  flex: 1 1 auto;
+  border-radius: 7px;
+  background: var(--color-term-1);
+  color: var(--color-text);
+  font-size: max(11.5px, var(--text-least));
+}
+
+.own {
+  border-color: var(--color-done-by-person);
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+  font-weight: 700;
+}
+</style>

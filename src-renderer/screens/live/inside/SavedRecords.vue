@@ -1,0 +1,104 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { nearbyRegions } from '../../../../src-main/shared/nearby-regions'
+import { tableJobOf } from '../../../../src-main/shared/table-job'
+import { engineParts } from './store-parts'
+import type { InsideView } from './use-inside-view'
+
+/** The records that StoreRegionMeta has saved, and how the shown step changes one of them. */
+const { view } = defineProps<{ view: InsideView }>()
+
+const { t } = useI18n()
+
+/** The replica that the request creates or deletes on this store. Its stages know the record before and after the step. */
+const changing = computed(() => {
+  const { stages = [], pausedIds = [] } = view.request.value ?? {}
+  const { regionId, now } = view.visit.value
+  const region = now && tableJobOf(stages, pausedIds, now)?.regions.find((each) => each.regionId === regionId)
+  const replica = region?.replicas.find(({ storeId }) => storeId === view.storeId.value)
+  return regionId === undefined || replica?.recordEpoch.after === undefined ? undefined : { id: regionId, ...replica }
+})
+
+const arrow = (before: string | number | undefined, after: string | number | undefined) =>
+  before === undefined || before === after ? String(after) : `${String(before)} → ${String(after)}`
+
+const records = computed(() => {
+  const saved = view.regionsOf(...engineParts).map(({ id, state, recordEpoch }) => ({
+    id,
+    state: String(state),
+    epoch: String(recordEpoch),
+    isChanging: false,
+  }))
+  if (changing.value === undefined) return nearbyRegions(saved, view.regionId.value)
+  const { id, state, recordEpoch } = changing.value
+  const own = {
+    id,
+    state: arrow(state.before, state.after),
+    epoch: arrow(recordEpoch.before, recordEpoch.after),
+    isChanging: state.before !== state.after,
+  }
+  const position = saved.findIndex((each) => each.id === id)
+  return nearbyRegions(position < 0 ? [...saved, own] : saved.with(position, own), id)
+})
+const more = computed(() => {
+  const held = view.regionsOf(...engineParts)
+  const shown = records.value.filter(({ id }) => held.some((region) => region.id === id))
+  return engineParts.reduce((sum, each) => sum + (view.countOf(each) ?? 0), 0) - shown.length
+})
+</script>
+
+<template>
+  <ul class="records stack">
+    <li v-for="{ id, state, epoch, isChanging } in records" :key="id" :class="{ changing: isChanging }">
+      <code>META_REGION_{{ id }}</code>
+      <b>{{ state }}</b>
+      <span>{{ t('inside.recordEpoch', { store: view.name.value, region: String(id), state, epoch }) }}</span>
+    </li>
+    <li v-if="more > 0">{{ t('inside.more', { store: view.name.value, of: engineParts.join(), count: more }) }}</li>
+  </ul>
+</template>
+
+<style scoped>
+.records {
+  grid-template-columns: repeat(auto-fill, minmax(150px, 1fr));
+  gap: 8px;
+  margin-top: 8px;
+}
+
+li {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 1px 5px;
+}
+
+code {
+  width: 100%;
+  padding: 0;
+  background: none;
+  color: var(--color-text);
+  font: max(11px, var(--text-least)) / 16px var(--font-mono);
+}
+
+b {
+  padding: 0 5px;
+  border-radius: 6px;
+  background: var(--color-hover);
+  color: var(--color-text);
+  font-size: max(11px, var(--text-least));
+  font-weight: 620;
+  line-height: 18px;
+}
+
+.changing,
+.changing code,
+.changing b {
+  color: var(--color-done-by-person);
+  font-weight: 620;
+}
+
+.changing b {
+  background: var(--color-done-by-person-surface);
+}
+</style>

@@ -1,0 +1,98 @@
+import { useIntervalFn } from '@vueuse/core'
+import { defineStore } from 'pinia'
+import { ref, shallowRef, watch } from 'vue'
+import type { StoreContents } from '../../../../src-main/inspection/store-contents'
+import { useApiClient } from '../../../services/api-client'
+import { useLiveStore } from '../../../services/live-store'
+import type { Moment } from '../../../services/moment'
+import { isAfterRequest } from '../../../services/moment'
+import { useSessionStore } from '../../../services/session-store'
+import type { StorePart } from './store-parts'
+import { storeVisitOf } from './store-visit'
+
+/** Writes and reports change a store without a new moment. */
+const REFRESH_MS = 1_000
+
+/** The answer of a store at one moment. */
+interface Recorded {
+  readonly momentId: number
+  /** Undefined if the store did not answer. */
+  readonly contents: StoreContents | undefined
+}
+
+/** What the stores held at each moment of Live, and the box that the user has selected. */
+export const useInsideStore = defineStore('inside', () => {
+  const { inspection } = useApiClient()
+  const live = useLiveStore()
+  const session = useSessionStore()
+  const selected = ref<StorePart>()
+  /** By store, oldest first. */
+  const recorded = shallowRef<ReadonlyMap<number, readonly Recorded[]>>(new Map())
+  /** The stores whose answer is still missing, and whether they must be asked again then. */
+  const asking = new Map<number, boolean>()
+
+  async function ask(storeId: number, moment: Moment): Promise<StoreContents | undefined> {
+    const request = isAfterRequest(moment) ? undefined : moment.request
+    const regionId = storeVisitOf(request, storeId).regionId ?? live.regionId
+    try {
+      return await inspection.storeContents.query({ storeId, regionId, traceId: request?.summary.traceId })
+    } catch {
+      // The picture says that the store does not answer, and the next refresh asks again.
+      return undefined
+    }
+  }
+
+  /** @param isStepping whether the request is between two moments, so that an answer would belong to neither */
+  async function record(storeId: number, isStepping: () => boolean): Promise<void> {
+    const moment = live.moments.at(-1)
+    if (moment === undefined || isStepping()) return
+    const isAsking = asking.has(storeId)
+    asking.set(storeId, isAsking)
+    if (isAsking) return
+    const contents = await ask(storeId, moment)
+    if (moment.id === live.moments.at(-1)?.id && !isStepping()) keep(storeId, { momentId: moment.id, contents })
+    const isWantedAgain = asking.get(storeId) === true
+    asking.delete(storeId)
+    if (isWantedAgain) await record(storeId, isStepping)
+  }
+
+  function keep(storeId: number, newest: Recorded): void {
+    const earlier = (recorded.value.get(storeId) ?? []).filter(({ momentId }) => momentId < newest.momentId)
+    const oldestNeeded = earlier.findLastIndex(({ momentId }) => momentId <= (live.moments[0]?.id ?? 0))
+    recorded.value = new Map(recorded.value).set(storeId, [...earlier.slice(Math.max(0, oldestNeeded)), newest])
+  }
+
+  /** The last answer of a store up to a moment; undefined if it has not been asked yet. */
+  const recordedAt = (storeId: number, { id }: Moment): Recorded | undefined =>
+    recorded.value.get(storeId)?.findLast(({ momentId }) => momentId <= id)
+
+  watch(
+    () => session.generation,
+    () => (recorded.value = new Map()),
+  )
+  return { selected, record, recordedAt }
+})
+
+/**
+ * Asks the running stores what they hold at each new moment. It does so in every view, so that "Back" works after a switch.
+ *
+ * @param isShown whether the view inside a store is on the screen
+ */
+export function recordStoreContents(isStepping: () => boolean, isShown: () => boolean): void {
+  const live = useLiveStore()
+  const session = useSessionStore()
+  const inside = useInsideStore()
+
+  function recordAll(): void {
+    if (live.regionId === undefined && !isShown()) return
+    for (const { nodeId, role, state } of session.view?.nodes ?? []) {
+      if (role === 'store' && state === 'running') void inside.record(nodeId, isStepping)
+    }
+  }
+
+  watch([() => live.moments.at(-1)?.id, isStepping, isShown], recordAll, { immediate: true })
+  const refreshing = useIntervalFn(recordAll, REFRESH_MS, { immediate: false })
+  watch(isShown, (is) => (is ? refreshing.resume() : refreshing.pause()), { immediate: true })
+  // The right column returns to the request with its next step.
+  watch([isStepping, isShown], () => (inside.selected = undefined))
+}

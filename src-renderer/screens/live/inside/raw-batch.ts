@@ -1,0 +1,76 @@
+import { hexToBytes } from '../../../../src-main/shared/hex'
+import { decodeGroups, encodedLengthAt } from '../../../../src-main/shared/memcomparable'
+import { USER_KEY_AT } from '../../../../src-main/shared/store-key'
+import { textOfBytes } from '../../../../src-main/shared/visible-text'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import { decodeWireFormat } from '../../data/protobuf-wire'
+
+/** One operation of a batch, by what it means. */
+export interface BatchOperation {
+  readonly family: string
+  readonly kind:
+    | 'version'
+    | 'tombstone'
+    | 'lock'
+    | 'unlock'
+    | 'outcome'
+    | 'appliedIndex'
+    | 'saved'
+    | 'removed'
+    | 'rangeRemoved'
+  /** The row without its table, or the name of a record such as `META_RAFT_80001`. */
+  readonly key: string
+  /** The new value of a row, or the applied index. */
+  readonly value?: string | undefined
+  /** The whole key of a row, as traces show it. */
+  readonly tracedKey?: string | undefined
+}
+
+/** An operation of a RawWriteBatch in a trace, with bytes in hex. */
+interface TracedOperation {
+  readonly kind: string
+  readonly columnFamily: string
+  readonly key?: string
+  readonly value?: string
+}
+
+/** The last byte of a stored version says what it is (engine/mvcc/version-codec.ts). */
+const WITH_EXPIRY = 1
+const TOMBSTONE_FLAG = 2
+const EXPIRY_BYTES = 8
+/** The number of the field in store_internal.RaftMeta. */
+const APPLIED_INDEX_FIELD = 3
+
+/** Reads the batch of a stage `rawEngine.write`. A trace has the first 64 operations, and `count` includes the others. */
+export function batchOfStage({ before }: StageEvent): { operations: readonly BatchOperation[]; count: number } {
+  const listed = JSON.parse(before[0]?.json ?? '[]') as ReadonlyArray<TracedOperation | string>
+  const operations = listed.filter((each) => typeof each !== 'string').map(describeOperation)
+  const leftOut = listed.find((each) => typeof each === 'string')?.replaceAll(/\D/g, '')
+  return { operations, count: operations.length + Number(leftOut ?? 0) }
+}
+
+/** A trace cuts long bytes, and says so after them. */
+const beginningOfHex = (hex = '') => hexToBytes(/^[0-9a-f]*/.exec(hex)?.[0] ?? '') ?? new Uint8Array()
+
+function describeOperation({ kind, columnFamily: family, ...hex }: TracedOperation): BatchOperation {
+  if (kind !== 'put' && kind !== 'delete') return { family, kind: 'rangeRemoved', key: '' }
+  const stored = beginningOfHex(hex.key)
+  const value = beginningOfHex(hex.value)
+  if (family === 'meta') {
+    const key = textOfBytes(stored)
+    if (kind === 'delete') return { family, kind: 'removed', key }
+    if (!key.startsWith('META_RAFT_')) return { family, kind: 'saved', key }
+    const index = decodeWireFormat(value).fields.find(({ number }) => number === APPLIED_INDEX_FIELD)
+    return { family, kind: 'appliedIndex', key, value: index?.readings[0] ?? '0' }
+  }
+  const plain = decodeGroups(stored.subarray(0, encodedLengthAt(stored, 0))) ?? stored
+  const key = textOfBytes(plain.subarray(USER_KEY_AT))
+  if (family === 'lock') return { family, kind: kind === 'put' ? 'lock' : 'unlock', key }
+  if (kind === 'delete') return { family, kind: 'removed', key }
+  if (family !== 'default') return { family, kind: family === 'write' ? 'outcome' : 'saved', key }
+  if (hex.value?.includes('…') === true) return { family, kind: 'version', key, value: `${textOfBytes(value)}…` }
+  const flag = value.at(-1)
+  if (flag === TOMBSTONE_FLAG) return { family, kind: 'tombstone', key }
+  const row = value.subarray(0, flag === WITH_EXPIRY ? -1 - EXPIRY_BYTES : -1)
+  return { family, kind: 'version', key, value: textOfBytes(row), tracedKey: textOfBytes(plain) }
+}

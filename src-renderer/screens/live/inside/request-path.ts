@@ -1,0 +1,33 @@
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import type { StoreVisit } from './store-visit'
+
+/** Whether the request has gone down through a gap between two boxes, and whether its answer has come up. */
+export interface PathCrossing {
+  readonly isDown: boolean
+  readonly isUp: boolean
+}
+
+/** The gaps, each named after the box below it. */
+export type PathGap = 'service' | 'storage' | 'engine' | 'stateMachine' | 'raw'
+
+/** Says for each gap how far the request and its answer have come. */
+export function pathOfVisit({ reached, passed, now }: StoreVisit): Readonly<Record<PathGap, PathCrossing>> {
+  const has = (stages: readonly StageEvent[], pattern: RegExp) => stages.some(({ stage }) => pattern.test(stage))
+  // A stage that waits behind the shown step has not begun for the user.
+  const begun = reached.filter((stage) => stage === now || passed.includes(stage))
+  const isCalled = has(begun, /^service\.validate/)
+  const isInEngine = isCalled && has(begun, /^(engine|raftManager|rawEngine)\./)
+  const isInStorage = isInEngine || has(begun, /^storage\./)
+  const isInRaw = has(begun, /^rawEngine\./)
+  const isApplying = has(begun, /^stateMachine\./)
+  const isAnswering = has(begun, /^service\.respond/)
+  const isCalledBack = isAnswering || has(begun, /^storage\.writeCallback/)
+  const hasResult = isCalledBack || has(begun, /^closure\./)
+  return {
+    service: { isDown: isCalled, isUp: has(passed, /^service\.respond/) },
+    storage: { isDown: isInStorage, isUp: isInStorage && isAnswering },
+    engine: { isDown: isInEngine, isUp: isInEngine && isCalledBack },
+    stateMachine: { isDown: isApplying, isUp: isApplying && hasResult },
+    raw: { isDown: isInRaw, isUp: isInRaw && hasResult },
+  }
+}

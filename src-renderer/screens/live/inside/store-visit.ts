@@ -1,0 +1,61 @@
+import { stageId } from '../../../../src-main/shared/trace-order'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import type { RequestMoment } from '../../../services/request-moment'
+
+/** The way of a request through one store. Of a transaction or a repeated request, it is only the latest call. */
+export interface StoreVisit {
+  /** It is undefined until the request reaches the store. */
+  readonly regionId: number | undefined
+  /** The stages that have begun, including paused ones. */
+  readonly reached: readonly StageEvent[]
+  /** The stages that have taken effect. */
+  readonly passed: readonly StageEvent[]
+  /** The stage of the shown step, if it is on this store. */
+  readonly now: StageEvent | undefined
+}
+
+/** Returns whether a store runs the stage, and not the client or a coordinator. */
+export const isStageOfStore = ({ stage }: StageEvent): boolean => !/^(client|coordinator)\./.test(stage)
+
+/** Returns the stage of the shown step, and undefined if the request is not paused. */
+export const stageOfStep = (request: RequestMoment | undefined): StageEvent | undefined =>
+  request?.step === undefined ? undefined : request.stage
+
+const regionOfStage = (stage: StageEvent | undefined) => stage?.regionId ?? stage?.entry?.regionId
+
+/** Returns the store of the shown step. For a step elsewhere, it returns the store that the request is about. */
+export function storeOfRequest(request: RequestMoment): number | undefined {
+  const now = stageOfStep(request)
+  if (now !== undefined && isStageOfStore(now)) return now.nodeId
+  if (now?.stage === 'coordinator.pushRegionCmd') return now.peerId
+  const passed = request.stages.filter((stage) => isStageOfStore(stage) && !request.pausedIds.includes(stageId(stage)))
+  const asked = passed.findLast(({ stage }) => stage === 'service.validate')
+  return (asked ?? passed.at(-1))?.nodeId ?? request.replicas.leaderId
+}
+
+/** Selects the stages of a request on one store, in the region that the step or else the store's last stage is about. */
+export function storeVisitOf(request: RequestMoment | undefined, storeId: number | undefined): StoreVisit {
+  const { stages = [], pausedIds = [] } = request ?? {}
+  const step = stageOfStep(request)
+  const now = step?.nodeId === storeId ? step : undefined
+  const onStore = stages.filter(({ nodeId }) => nodeId === storeId)
+  const isPaused = (stage: StageEvent) => pausedIds.includes(stageId(stage))
+  const regionId = regionOfStage(now ?? onStore.findLast((stage) => !isPaused(stage)) ?? onStore[0])
+  const inRegion = onStore.filter((stage) => (regionOfStage(stage) ?? regionId) === regionId)
+  const reached = inRegion.slice(startOfLastCall(inRegion))
+  // The batch is written only after all its column families.
+  const isBatchOpen = reached.some((each) => each.stage === 'rawEngine.columnFamily' && isPaused(each))
+  const passed = reached.filter((each) => !isPaused(each) && !(isBatchOpen && each.stage.startsWith('rawEngine.')))
+  return { regionId, reached, passed, now }
+}
+
+/** A follower gets no call, only its log entry. */
+function startOfLastCall(stages: readonly StageEvent[]): number {
+  const call = stages.findLastIndex(({ stage }) => stage === 'service.validate')
+  if (call >= 0) return call
+  const index = stages.findLast(({ entry }) => entry !== undefined)?.entry?.index
+  return Math.max(
+    0,
+    stages.findIndex(({ entry }) => entry?.index === index),
+  )
+}

@@ -1,0 +1,86 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { engineOfRequest } from '../../../../src-main/shared/request-engine'
+import { useLiveStore } from '../../../services/live-store'
+import { isAfterRequest } from '../../../services/moment'
+import { useOverviewStore } from '../../../services/overview-store'
+import { useLiveView } from '../live-view'
+import { useLiveWords } from '../live-words'
+import { useInsideStore } from './inside-store'
+import type { EnginePart, StorePart } from './store-parts'
+import { engineParts, partNames, partOfStage, rawEngineClass, storeEngineOfPart } from './store-parts'
+import { isStageOfStore, stageOfStep, storeOfRequest, storeVisitOf } from './store-visit'
+
+/** The store that the view shows at the shown moment, what it holds, and where the request is in it. */
+export type InsideView = ReturnType<typeof useInsideView>
+
+/** Selects the store of the shown step, unless the user has chosen one. */
+export function useInsideView() {
+  const { t } = useI18n()
+  const live = useLiveStore()
+  const inside = useInsideStore()
+  const overview = useOverviewStore()
+  const { storeId: chosenId } = useLiveView()
+  const { nameOf } = useLiveWords()
+
+  const request = computed(() => (isAfterRequest(live.shown) ? undefined : live.shown?.request))
+  const step = computed(() => stageOfStep(request.value))
+  const stores = computed(() => overview.overview?.stores ?? [])
+  const tile = computed(() => overview.overview?.tiles.find(({ regionId }) => regionId === live.regionId))
+  const storeId = computed(() => {
+    const followed = request.value && storeOfRequest(request.value)
+    const leader = [...(live.shown?.replicas.values() ?? [])].find(({ role }) => role === 'leader')
+    const wanted = [chosenId.value, followed, leader?.storeId, tile.value?.storeIds[0]]
+    return wanted.find((id) => stores.value.some((store) => store.storeId === id)) ?? stores.value[0]?.storeId ?? 0
+  })
+  const isRunning = computed(() => (live.shown?.nodes.get(storeId.value) ?? 'running') === 'running')
+  const recorded = computed(() => live.shown && inside.recordedAt(storeId.value, live.shown))
+  const contents = computed(() => (isRunning.value ? recorded.value?.contents : undefined))
+  const visit = computed(() => storeVisitOf(request.value, storeId.value))
+  const regionId = computed(() => visit.value.regionId ?? live.regionId)
+  const region = computed(() => contents.value?.regions.find(({ id }) => id === regionId.value))
+
+  /** The engine of the region. */
+  const engine = computed<EnginePart>(() => {
+    const named = engineOfRequest(visit.value.reached)
+    if (named !== undefined) return named === 'raft-kv' ? 'raft' : named
+    return engineParts.find((part) => storeEngineOfPart[part] === region.value?.storeEngine) ?? 'raft'
+  })
+  /** Undefined while the step is on another store. */
+  const partOfStep = computed(() => {
+    const stage = step.value
+    return stage && (!isStageOfStore(stage) || stage === visit.value.now) ? partOfStage(stage, engine.value) : undefined
+  })
+
+  function titleOf(part: StorePart): string {
+    if (part === 'client' || part === 'coordinators' || part === 'stateMachine') return t(`inside.name.${part}`)
+    if (part !== 'raw') return partNames[part]
+    const name = contents.value?.rawEngine
+    return name === undefined ? 'RawEngine' : (rawEngineClass(name) ?? name)
+  }
+
+  return {
+    request,
+    step,
+    stores,
+    storeId,
+    chosenId,
+    name: computed(() => nameOf(storeId.value)),
+    isRunning,
+    /** Whether the store runs, but did not answer. */
+    isSilent: computed(() => recorded.value !== undefined && recorded.value.contents === undefined),
+    contents,
+    visit,
+    regionId,
+    region,
+    engine,
+    partOfStep,
+    titleOf,
+    /** Undefined if it is not known what the store holds. */
+    countOf: (part: EnginePart) => contents.value && (contents.value.regionCounts[storeEngineOfPart[part]] ?? 0),
+    regionsOf: (...parts: readonly EnginePart[]) =>
+      (contents.value?.regions ?? []).filter(({ storeEngine }) =>
+        parts.some((part) => storeEngineOfPart[part] === storeEngine),
+      ),
+  }
+}

@@ -1,0 +1,110 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { rowOfKeyText } from '../../../../src-main/shared/store-key'
+import { userKeyOf } from '../../../../src-main/shared/transaction-rows'
+import type { Messages } from '../../../../src-main/shared/words/messages'
+import type { TextId } from '../../../../src-main/shared/words/text'
+import type { StageName } from '../../../../src-main/shared/stages'
+import type { RequestCheckResult } from '../../../../src-main/store/service/service-trace'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import { shortenedValue, useLiveWords } from '../live-words'
+import { useStageSentence } from '../stage-sentence'
+import type { StorePart } from './store-parts'
+import { partNames, partOfStage } from './store-parts'
+import type { InsideView } from './use-inside-view'
+
+/** What a box does in the shown step, or what it has decided before. */
+export interface PartLine {
+  readonly kind: 'now' | 'done' | 'refused'
+  readonly text: string
+}
+
+type Decision = keyof Messages['inside']['did']
+
+/** The other stages decide nothing: they only pass the request on. */
+const decisionOfStage: Readonly<Partial<Record<StageName, Decision>>> = {
+  'storage.kvPut': 'choseEngine',
+  'storage.kvGet': 'choseEngine',
+  'engine.asyncWrite': 'tookWrite',
+  'raftManager.route': 'foundGroup',
+  'log.append': 'appended',
+  'log.sync': 'synced',
+  'raft.ack': 'confirmed',
+  'raftNode.commit': 'committed',
+  'stateMachine.onApply': 'tookEntry',
+  'region.validateCreate': 'checkedCreate',
+  'region.validateDestroy': 'checkedDestroy',
+  'region.prepareDestroy': 'endedRequests',
+  'raft.createPeer': 'createdPeer',
+  'raft.initPeer': 'startedPeer',
+  'raftManager.add': 'added',
+  'raftManager.remove': 'removed',
+  'raft.closePeer': 'closedPeer',
+}
+
+const decisionOfCause: Readonly<Partial<Record<TextId, Decision>>> = {
+  'causes.engine.newReader.read-index': 'provedLead',
+  'causes.engine.newReader.lease': 'provedLead',
+  'causes.engine.newReader.leader': 'readsUnproved',
+  'causes.engine.newReader.local': 'readsUnproved',
+  'causes.engine.newReader.only-replica': 'readsAlone',
+}
+
+/** Returns the line of each box that the request has reached on the shown store. */
+export function usePartLines(view: InsideView) {
+  const { t } = useI18n()
+  const { nameOf } = useLiveWords()
+  const { stageSentence } = useStageSentence()
+
+  function decided(decision: Decision, { entry, peerId }: Partial<StageEvent> = {}): PartLine {
+    const text = t(`inside.did.${decision}`, {
+      store: view.name.value,
+      region: String(view.regionId.value),
+      engine: partNames[view.engine.value],
+      index: entry?.index,
+      peer: peerId === undefined ? undefined : nameOf(peerId),
+    })
+    return { kind: 'done', text }
+  }
+
+  /** Undefined until the checks have ended. */
+  function checked({ after }: StageEvent): PartLine | undefined {
+    const checks = JSON.parse(after[0]?.json ?? '[]') as readonly RequestCheckResult[]
+    const [, epoch] = /region (\S+)$/.exec(checks.find(({ name }) => name === 'checkEpoch')?.compared ?? '') ?? []
+    if (epoch === undefined) return undefined
+    const { operation, key = '' } = view.request.value?.summary ?? {}
+    const hasOneRow = operation !== 'Transaction' && checks.some(({ name }) => name === 'checkKeyInRange')
+    const row = shortenedValue(userKeyOf(rowOfKeyText(key)))
+    const text = t(hasOneRow ? 'inside.did.checkedRow' : 'inside.did.checked', { store: view.name.value, epoch, row })
+    return { kind: 'done', text }
+  }
+
+  function lineOf(stage: StageEvent): PartLine | undefined {
+    const { error } = stage
+    if (error !== undefined) {
+      const { name } = error.details
+      return { kind: 'refused', text: t('inside.refused', { error: typeof name === 'string' ? name : error.code }) }
+    }
+    if (stage.stage === 'service.validate') return checked(stage)
+    const decision = decisionOfStage[stage.stage] ?? decisionOfCause[stage.cause.id]
+    return decision && decided(decision, stage)
+  }
+
+  return computed(() => {
+    const { reached, passed } = view.visit.value
+    const lines = new Map<StorePart, PartLine>()
+    // Transactions pass Storage without a stage.
+    const isBelowService = reached.some(({ stage }) => /^(engine|rawEngine|raftManager)\./.test(stage))
+    if (reached[0]?.stage === 'service.validate' && isBelowService) lines.set('storage', decided('choseEngine'))
+    for (const stage of passed) {
+      const line = lineOf(stage)
+      if (line !== undefined) lines.set(partOfStage(stage, view.engine.value), line)
+    }
+    const part = view.partOfStep.value
+    const step = view.step.value
+    if (part !== undefined && step !== undefined) {
+      lines.set(part, { kind: 'now', text: stageSentence(step, view.request.value?.stages ?? []) })
+    }
+    return lines
+  })
+}
