@@ -238,6 +238,18 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./trace/trace-command')).traceCommands.get,
   },
   {
+    path: ['trace', 'create'],
+    words: 'NAME',
+    summary: 'create a table, and print the stages on coordinator and stores',
+    load: async () => (await import('./trace/trace-command')).traceCommands.create,
+  },
+  {
+    path: ['trace', 'drop'],
+    words: 'NAME',
+    summary: 'drop a table, and print the stages on coordinator and stores',
+    load: async () => (await import('./trace/trace-command')).traceCommands.drop,
+  },
+  {
     path: ['lab', 'open'],
     words: 'FILE',
     summary: 'open a run in the Lab, in the window or a browser',

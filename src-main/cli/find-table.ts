@@ -107,3 +107,8 @@ async function tablesNamed(...[reader, name, schema, signal]: Search) {
   const missing = new SandboxError('CLIENT_NOT_FOUND', `There is no table ${wanted}. ${advice}`, { details })
   return { exact, similar, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }
 }
+
+/** Finds a table or a vector table by its exact name. @throws as {@link findOwnTable} */
+export async function findTableToDrop(...search: Parameters<typeof findOwnTable>) {
+  return (await findVectorTable(...search)) ?? (await findOwnTable(...search))
+}

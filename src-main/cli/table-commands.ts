@@ -1,38 +1,34 @@
 import { counted } from '../shared/counted'
 import { SandboxError } from '../shared/sandbox-error'
 import { breaksSqlLayer } from '../shared/rows/row-columns'
-import type { TableDescription } from '../shared/table-description'
-import { DEFAULT_SCHEMA } from '../shared/table-description'
-import { describedRows, partitionBoundary } from '../shared/table-rows'
+import { describedRows } from '../shared/table-rows'
 import { printableLine } from '../shared/visible-text'
 import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { PartitionStrategy } from '../rpc/generated/dingodb/meta_pb'
 import { keyRangeOf } from '../rpc/messages/region'
 import type { DefinedTable, RegionProgress, VectorTableDescription } from '../client/cluster-client'
 import { storageEngineName } from '../client/cluster-client'
-import { bytesOf, hexOption } from './byte-arguments'
 import type { TableNames } from '../inspection/key-view'
-import type { Command, CommandWorld, Output } from './command'
+import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
 import { withClient } from './connection'
-import {
-  chooseReplicas,
-  engineOption,
-  readEngineOption,
-  readName,
-  readReplicas,
-  replicasOption,
-} from './creation-options'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion-wait'
-import { findOwnTable, findTable, findVectorTable, fullName, shortName } from './find-table'
-import type { Option, ParsedOptions } from './options'
-import { givenTimeoutMs, clusterOptions, refused, writingOptions } from './options'
+import { findTable, findTableToDrop, findVectorTable, fullName, shortName } from './find-table'
+import {
+  checkedTable,
+  checkedVectorTable,
+  newTableOptions,
+  readColumnOptions,
+  readTableOptions,
+  schemaOption,
+} from './new-table'
+import type { ParsedOptions } from './options'
+import { givenTimeoutMs, clusterOptions, writingOptions } from './options'
 import { withLivingTableLeaders, rangeJson, rangeTexts, textTable } from './shapes'
 import { distributionCells, distributionJson, readTableRanges } from './table-regions'
 import { textOrderNote } from './table-rows'
-import { indexSummary, readVectorTable, vectorOptions, vectorTableJson, vectorTableText } from './vector-tables'
+import { indexSummary, readVectorTable, vectorTableJson, vectorTableText } from './vector-tables'
 
-const schemaOption: Option = { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' }
 const nameDetails = 'NAME can also be SCHEMA.NAME.'
 
 const createCommand: Command = {
@@ -45,41 +41,20 @@ DOUBLE, FLOAT, DECIMAL(10,2), DATE, TIME and TIMESTAMP; lists such as "INTEGER A
 With --vector, each row has an id, a vector and any scalar values. --column then fixes the type of one of them: VARCHAR,
 BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
   options: [
-    schemaOption,
-    {
-      name: 'column',
-      placeholder: 'NAME:TYPE',
-      repeatable: true,
-      help: 'a column, for instance id:BIGINT; the first one is the key unless you set --key',
-    },
-    { name: 'key', placeholder: 'NAME,...', help: 'the columns of the key' },
-    { name: 'partitions', placeholder: 'N', help: 'number of partitions; the hash of a key selects one (default: 1)' },
-    {
-      name: 'split-at',
-      placeholder: 'KEY',
-      repeatable: true,
-      help: 'start a partition at this key, or at this value of the first key column; replaces --partitions',
-    },
-    hexOption,
-    replicasOption,
-    engineOption,
-    { name: 'namespace', placeholder: 'r|w|x', help: 'the first byte of the keys (default: r); x is for transactions' },
-    ...vectorOptions,
+    ...newTableOptions,
     { name: 'no-wait', help: 'do not wait for the regions of the table' },
     ...writingOptions,
   ],
   async run(options, world) {
     const [name = ''] = options.expectWords('NAME')
-    const vectors = readVectorTable(name, readColumns(options), options)
+    const vectors = readVectorTable(name, readColumnOptions(options), options)
     if (vectors !== undefined) return createVectorTable(vectors, options, world)
-    const description = readDescription(name, options, world.output)
+    const description = readTableOptions(name, options, world.output)
     return withClient(world, options, 'writes', async (client) => {
-      const replicas = await chooseReplicas(client, description, world)
-      expectFreeName(
-        await client.vectors.list({ schema: description.schema ?? DEFAULT_SCHEMA, signal: world.signal }),
-        name,
+      const table = await client.tables.create(
+        await checkedTable(client, description, world),
+        waitingForTable(options, world),
       )
-      const table = await client.tables.create({ ...description, replicas }, waitingForTable(options, world))
       const regions = await client.tables.regions(table, { signal: world.signal })
       const status = await printResult(
         world,
@@ -113,9 +88,10 @@ BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
 async function createVectorTable(description: VectorTableDescription, options: ParsedOptions, world: CommandWorld) {
   const { signal } = world
   return withClient(world, options, 'writes', async (client) => {
-    const replicas = await chooseReplicas(client, { replicas: description.replicas, engine: 'raft' }, world)
-    expectFreeName(await client.tables.list({ schema: description.schema ?? DEFAULT_SCHEMA, signal }), description.name)
-    const table = await client.vectors.create({ ...description, replicas }, waitingForTable(options, world))
+    const table = await client.vectors.create(
+      await checkedVectorTable(client, description, world),
+      waitingForTable(options, world),
+    )
     const regions = await client.vectors.regions(table, { signal })
     const created = `${printableLine(fullName(table))} (${String(table.indexId)}) with ${counted(regions.length, 'region')}`
     return printResult(
@@ -125,12 +101,6 @@ async function createVectorTable(description: VectorTableDescription, options: P
       () => `Created vector table ${created}: ${indexSummary(table.index)}.`,
     )
   })
-}
-
-/** The coordinators allow a table and a vector table with the same name, but commands could not name the second. */
-function expectFreeName(ofOtherKind: ReadonlyArray<Pick<DefinedTable, 'schema' | 'name'>>, name: string): void {
-  const taken = ofOtherKind.find((table) => table.name === name)
-  if (taken !== undefined) throw refused(`There is already a table ${shortName(taken)}`, 'Choose another name')
 }
 
 const waitingForTable = (options: ParsedOptions, world: CommandWorld) => ({
@@ -237,8 +207,7 @@ ${deletionDetails}`,
   async run(options, world) {
     const [name = ''] = options.expectWords('NAME')
     return withClient(world, options, 'writes', async (client, { reader }) => {
-      const search = [reader, name, options.text('schema'), world.signal] as const
-      const table = (await findVectorTable(...search)) ?? (await findOwnTable(...search))
+      const table = await findTableToDrop(reader, name, options.text('schema'), world.signal)
       const dropped = { name: `table ${printableLine(shortName(table))}`, json: { table: shortName(table) } }
       return dropAndReport(client, options, world, dropped, (waiting) =>
         'indexId' in table ? client.vectors.drop(table, waiting) : client.tables.drop(table, waiting),
@@ -248,50 +217,6 @@ ${deletionDetails}`,
 }
 
 export const tableCommands = { create: createCommand, list: listCommand, show: showCommand, drop: dropCommand }
-
-function readDescription(name: string, options: ParsedOptions, output: Output) {
-  const splitAt = options.texts('split-at')
-  const count = options.wholeNumber('partitions', 1, 1_024)
-  if (splitAt.length > 0 && count !== undefined) throw refused('--split-at cannot be combined with --partitions')
-  if (splitAt.length === 0 && options.flag('hex')) throw refused('--hex needs --split-at')
-  const columns = readColumns(options)
-  const keyColumns = options.text('key')?.split(',')
-  expectNoneTwice('--key', keyColumns ?? [])
-  const table = {
-    name: readName(name),
-    schema: options.text('schema'),
-    ...(columns.length > 0 ? { columns } : {}),
-    keyColumns,
-    partitions: count,
-    replicas: readReplicas(options),
-    engine: readEngineOption(options),
-    namespace: options.choice('namespace', ['r', 'w', 'x'] as const),
-  } satisfies TableDescription
-  if (splitAt.length === 0) return table
-  const isEncoded = columns.length === 0 || options.flag('hex')
-  const boundaries = splitAt.map((key) =>
-    isEncoded ? bytesOf('--split-at', key, options, output) : partitionBoundary(table, key),
-  )
-  return { ...table, partitions: { boundaries } }
-}
-
-function readColumns(options: ParsedOptions) {
-  const columns = options.texts('column').map((text) => {
-    const [, column = '', sqlType = ''] = /^([^:]+):(.+)$/.exec(text) ?? []
-    if (column === '') throw refused(`--column "${text}" has no type`, 'Give NAME:TYPE, such as id:BIGINT')
-    return { name: column, sqlType }
-  })
-  expectNoneTwice(
-    '--column',
-    columns.map((column) => column.name),
-  )
-  return columns
-}
-
-function expectNoneTwice(option: string, names: readonly string[]): void {
-  const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw refused(`${option} names the column "${twice}" twice`)
-}
 
 function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) {
   const { definition } = table

@@ -132,13 +132,13 @@ export class ClusterStepping {
   /**
    * Starts to create or delete a table, in a trace of its own.
    *
-   * @param step with `each`, it pauses at each stage
+   * @param step as in {@link run}
    * @param work sends the request with this trace id, and resolves when the table is usable or counts as deleted
    */
   traceTable(
     operation: 'CreateTable' | 'DropTable',
     table: AskedTable,
-    step: 'each' | false,
+    step: boolean | 'each',
     work: (traceId: string) => Promise<void>,
   ): Promise<{ readonly traceId: string }> {
     const tracedWork = (trace: RequestTrace) => traceTableRequest(trace, table, () => work(trace.traceId))
@@ -237,7 +237,7 @@ export function readTableOperation({ operation, json }: ComposedRequest): TableO
   if (operation === 'DropTable') {
     return {
       name,
-      run: (client, { traceId }) => client.tables.drop(name, { schema, traceId, timeoutMs: TIMEOUT_MS }),
+      run: (client, { traceId }) => client.tables.drop(name, { schema, traceId, wait: true, timeoutMs: TIMEOUT_MS }),
     }
   }
   const partitions = optionalNumber(data.field('partitions'), MAX_PARTITIONS)

@@ -111,6 +111,8 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['lock list'],
   ['trace put a 2 --table pairs'],
   ['trace get a --table pairs'],
+  ['trace create traced'],
+  ['trace drop traced'],
   ['table drop pairs'],
   ['region create other r-other-a r-other-z'],
   ['region list'],

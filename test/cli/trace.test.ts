@@ -144,3 +144,42 @@ describe('command trace get', () => {
     expect(stdout).toContain('CLIENT_NO_REGION')
   })
 })
+
+describe('commands trace create and trace drop', () => {
+  const stagesOn = ({ stages }: Traced, node: string) =>
+    stages.filter((each) => each.node === node).map(({ stage }) => stage)
+
+  it('creates a table with the options of table create, and prints the seven steps of each store', async () => {
+    const { status, stdout, stderr } = await run('trace', 'create', 'books', '--split-at', 'h', '--split-at', 'p')
+    expect([status, stderr]).toEqual([0, ''])
+    expect(stdout).toMatch(/^CreateTable of books: done after/)
+    expect(stdout).toMatch(/coordinator-1 coordinator\.planRegions/)
+    expect(stdout.match(/ {5}store-2 region\.saveMeta/g)).toHaveLength(3)
+    expect((await run('table', 'show', 'books')).status).toBe(0)
+  })
+
+  it('drops a table, and prints the stages of each store', async () => {
+    await run('table', 'create', 'gone')
+    const traced = (await cluster.run(line.json('trace', 'drop', 'gone'))) as Traced
+    expect(traced).toMatchObject({ state: 'done', key: 'gone' })
+    expect(stagesOn(traced, 'store-3')).toContain('region.reportDeleted')
+    expect((await run('trace', 'drop', 'gone')).status).toBe(3)
+  })
+
+  it('steps through the creation and deletion of a vector table', async () => {
+    for (const words of ['create points --vector 2 --replicas 1', 'drop points']) {
+      line.keys = 'o'.repeat(40)
+      const { status, stderr } = await run('trace', ...words.split(' '), '--step')
+      expect(status).toBe(0)
+      expect(stderr).toMatch(/── coordinator\.commitMeta on[^]*── region\.validate(?:Create|Destroy) on store-/)
+    }
+  })
+
+  it('ends with status 4 if too few stores have deleted the table', async () => {
+    await run('table', 'create', 'stuck')
+    for (const storeId of [20_002, 20_003]) await cluster.run(cluster.host.killNode(storeId))
+    const { status, stdout } = await run('trace', 'drop', 'stuck', '--timeout', '3000')
+    for (const storeId of [20_002, 20_003]) await cluster.run(cluster.host.startNode(storeId))
+    expect([status, stdout]).toEqual([4, expect.stringContaining('1 of 3 stores has finished; 2 are needed')])
+  })
+})

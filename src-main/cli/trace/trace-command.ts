@@ -8,25 +8,27 @@ import { bytesJson } from '../../shared/row-files/row-json'
 import { secretFile } from '../../cluster/secret-file'
 import { KvGetResponseSchema, TxnGetResponseSchema } from '../../rpc/generated/dingodb/store_pb'
 import type { ComposedRequest, TraceView } from '../../tracing/tracing-views'
-import type { ClusterClient } from '../../client/cluster-client'
+import type { ClusterClient, OperationOptions } from '../../client/cluster-client'
 import { addressOf } from '../../client/cluster-client'
+import type { ClusterReader } from '../../inspection/cluster-reader'
 import type { TableNames } from '../../inspection/key-view'
 import { keyWithValue } from '../../inspection/scan-pairs'
+import type { ClusterStepping } from '../../stepping/cluster-stepping'
 import type { RemoteNodeAddress } from '../../stepping/remote-stepping'
 import type { KeyWords } from '../byte-arguments'
 import { hexOption, keyOptions, keyWords, readable } from '../byte-arguments'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine, unlessInterrupted } from '../command'
 import { requireOwnCluster, withClient } from '../connection'
+import { findTableToDrop } from '../find-table'
+import { newTableOptions, readNewTable, schemaOption } from '../new-table'
 import type { Option, ParsedOptions } from '../options'
-import { refused, writingOptions } from '../options'
+import { givenTimeoutMs, refused, writingOptions } from '../options'
 import { readKeys, readPair } from '../row-arguments'
 import { stepKeysHelp, stepWalk, untilWhole } from './step-walk'
 import { traceJson, traceTree } from './trace-output'
 
 const traceOptions: readonly Option[] = [
-  ...keyOptions,
-  hexOption,
   { name: 'step', help: 'pause at every stage and step with keys; time is paused on all nodes meanwhile' },
   { name: 'otlp', placeholder: 'FILE', help: 'also write the trace as OTLP JSON' },
   { name: 'mermaid', placeholder: 'FILE', help: 'also write it as a Mermaid sequence diagram' },
@@ -45,10 +47,10 @@ All nodes resume when the command ends.`
 
 const tracePutCommand: Command = {
   details,
-  options: traceOptions,
+  options: [...keyOptions, hexOption, ...traceOptions],
   async run(options, world) {
     const pairOf = await readPair(options, world)
-    return trace(options, world, async (words, client, names) => {
+    return traceKey(options, world, async (words, client, names) => {
       const { keys, value } = pairOf(words)
       const key = await keyWithValue(client, names, keys.map(words.encode), { signal: world.signal })
       return { key: words.decode(key), request: putRequest({ key, value }) }
@@ -58,10 +60,10 @@ const tracePutCommand: Command = {
 
 const traceGetCommand: Command = {
   details,
-  options: traceOptions,
+  options: [...keyOptions, hexOption, ...traceOptions],
   async run(options, world) {
     const keysOf = await readKeys(options, world)
-    return trace(options, world, async (words, client, names) => {
+    return traceKey(options, world, async (words, client, names) => {
       const key = await keyWithValue(client, names, keysOf(words).map(words.encode), { signal: world.signal })
       return { key: words.decode(key), request: getRequest(key) }
     })
@@ -73,18 +75,91 @@ const currentValue = (client: ClusterClient, key: Uint8Array, signal: AbortSigna
     ? client.transactions.run((transaction) => transaction.get(key), { signal })
     : client.kv.get(key, { signal })
 
-interface TracedOperation {
-  readonly key: Uint8Array
-  readonly request: ComposedRequest
+const traceCreateCommand: Command = {
+  details: `It creates the table as "table create" does.\n\n${details}`,
+  options: [...newTableOptions, ...traceOptions],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    const check = readNewTable(name, options, world)
+    return trace(options, world, async (client) => {
+      const create = await check(client)
+      return tracedTable('CreateTable', name, options, create)
+    })
+  },
 }
 
-export const traceCommands = { put: tracePutCommand, get: traceGetCommand }
+const traceDropCommand: Command = {
+  details: `It waits as "table drop" does, until more than half of the stores of each region have deleted it.\n\n${details}`,
+  options: [schemaOption, ...traceOptions],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    return trace(options, world, async (_client, reader) => {
+      const table = await findTableToDrop(reader, name, options.text('schema'), world.signal)
+      return tracedTable('DropTable', table.name, options, (client, how) =>
+        'indexId' in table ? client.vectors.drop(table, how) : client.tables.drop(table, how),
+      )
+    })
+  },
+}
+
+export const traceCommands = {
+  put: tracePutCommand,
+  get: traceGetCommand,
+  create: traceCreateCommand,
+  drop: traceDropCommand,
+}
+
+interface TracedOperation {
+  /** The key or the table, as the headline shows it. */
+  readonly subject: string
+  readonly start: (stepping: ClusterStepping, step: boolean) => Promise<{ readonly traceId: string }>
+  /** Only for a read: its key in the store. */
+  readonly readKey?: Uint8Array | undefined
+}
+
+/** @param work gets the client whose time stops while the request is paused */
+function tracedTable(
+  operation: 'CreateTable' | 'DropTable',
+  name: string,
+  options: ParsedOptions,
+  work: (client: ClusterClient, how: OperationOptions & { readonly wait: true }) => Promise<unknown>,
+): TracedOperation {
+  const timeoutMs = givenTimeoutMs(options)
+  return {
+    subject: name,
+    start: (stepping, step) =>
+      stepping.traceTable(operation, { name, keys: [] }, step, async (traceId) => {
+        await work(stepping.client, { traceId, timeoutMs, wait: true })
+      }),
+  }
+}
+
+/** @returns the exit status */
+function traceKey(
+  options: ParsedOptions,
+  world: CommandWorld,
+  requestOf: (
+    words: KeyWords,
+    client: ClusterClient,
+    names: TableNames,
+  ) => Promise<{ readonly key: Uint8Array; readonly request: ComposedRequest }>,
+): Promise<number> {
+  return trace(options, world, async (client, reader) => {
+    const words = await keyWords(reader, options, world.signal)
+    const { key, request } = await requestOf(words, client, await reader.catalogue())
+    return {
+      subject: readable(key),
+      start: (stepping, step) => stepping.run(request, { step }),
+      readKey: isRead(request.operation) ? words.encode(key) : undefined,
+    }
+  })
+}
 
 /** @returns the exit status */
 function trace(
   options: ParsedOptions,
   world: CommandWorld,
-  requestOf: (words: KeyWords, client: ClusterClient, names: TableNames) => Promise<TracedOperation>,
+  prepare: (client: ClusterClient, reader: ClusterReader) => Promise<TracedOperation>,
 ): Promise<number> {
   const isStepped = options.flag('step')
   options.refuseTogether('step', ['json'])
@@ -96,14 +171,13 @@ function trace(
     const file = options.text('secret-file')
     const secrets = file === undefined ? undefined : secretFile(world, file)
     await requireOwnCluster(client, world.signal)
-    const words = await keyWords(reader, options, world.signal)
-    const { key, request } = await requestOf(words, client, await reader.catalogue())
+    const { subject, start, readKey } = await prepare(client, reader)
     const nodes = await nodesOf(client, world.signal)
     const { coordinators, addressMap } = connection
     const withSecrets = await Promise.all(
       nodes.map(async (node) => ({ ...node, secret: await secrets?.find(node.serverAddress) })),
     )
-    const describeKey = () => Promise.resolve(readable(key))
+    const describeKey = () => Promise.resolve(subject)
     const opening = world.openStepping({ coordinators, nodes: withSecrets, addressMap, describeKey })
     const remote = await unlessInterrupted(opening, world.signal)
     const { controller } = remote.stepping
@@ -111,19 +185,19 @@ function trace(
     const nameOf = (nodeId: number) => names.get(nodeId) ?? `node ${String(nodeId)}`
     try {
       const stopWatching = controller.watch()
-      const { traceId } = await remote.stepping.run(request, { step: isStepped })
+      const { traceId } = await start(remote.stepping, isStepped)
       if (isStepped) await stepWalk(controller, traceId, nameOf, world)
       await untilWhole(controller, traceId, world)
       stopWatching()
       const view = controller.trace(traceId)
-      const hasRead = isRead(request.operation) && view.summary.state === 'done'
-      const value = hasRead ? await tracedValue(client, words.encode(key), view, world.signal) : undefined
+      const hasRead = readKey !== undefined && view.summary.state === 'done'
+      const value = hasRead ? await tracedValue(client, readKey, view, world.signal) : undefined
       if (options.flag('json')) {
         const read = hasRead ? { found: value !== undefined, value: value === undefined ? null : bytesJson(value) } : {}
         await world.output.write(jsonLine({ ...traceJson(view, nameOf), ...read }))
       } else {
         const shown = value === undefined ? undefined : options.flag('hex') ? bytesToHex(value) : readable(value)
-        const found = shown === undefined ? `The key ${readable(key)} has no value.` : `The value is ${shown}`
+        const found = shown === undefined ? `The key ${subject} has no value.` : `The value is ${shown}`
         await world.output.write(`${traceTree(view, nameOf, hasRead ? found : undefined)}\n`)
       }
       for (const format of exportFormats) {

@@ -49,11 +49,11 @@ function headline(summary: TraceView['summary'], wasHeld: boolean): string {
   return `${operation ?? 'An operation'} of ${key}${where}: ${words[state]}${took}${reason}`
 }
 
-/** 1 for the node that the client calls, 2 for its followers. */
+/** 1 for the node that the client calls, 2 for its followers, or for the stores that a coordinator commands. */
 function depthsOf(stages: readonly StageEvent[]): ReadonlyMap<number, number> {
   const depths = new Map([[0, 0]])
   for (const { nodeId, stage } of stages) {
-    if (!depths.has(nodeId)) depths.set(nodeId, stage.startsWith('raft.') ? 2 : 1)
+    if (!depths.has(nodeId)) depths.set(nodeId, /^(?:raft|region)\./.test(stage) ? 2 : 1)
   }
   return depths
 }
