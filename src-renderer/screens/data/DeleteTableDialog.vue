@@ -1,10 +1,13 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
 import type { DropPreview, TableNode } from '../../../src-main/inspection/table-answers'
 import { toApiError } from '../../services/api-client'
 import { LatestRequest } from '../../services/latest-request'
 import { useReportedFigures } from '../../services/reported-figures'
+import { useSessionStore } from '../../services/session-store'
+import { useStepRequests } from '../../services/step-request'
 import { useTablesStore } from '../../services/tables-store'
 import ActionButton from '../../ui/ActionButton.vue'
 import type { Definition } from '../../ui/definition'
@@ -21,6 +24,9 @@ const open = defineModel<boolean>('open', { required: true })
 const emit = defineEmits<{ deleted: [] }>()
 
 const { t, locale } = useI18n()
+const router = useRouter()
+const session = useSessionStore()
+const stepping = useStepRequests()
 const tables = useTablesStore()
 const reported = useReportedFigures()
 const preview = shallowRef<DropPreview>()
@@ -56,20 +62,32 @@ async function look(): Promise<void> {
 }
 watch(open, (isOpen) => (isOpen ? void look() : latestRequest.forget()), { immediate: true })
 
-async function drop(): Promise<void> {
+async function ifConfirmed(work: () => Promise<void>): Promise<void> {
   if (!isConfirmed.value || isDropping.value) return
   isDropping.value = true
   error.value = undefined
   try {
-    await tables.drop(table.tableId)
-    open.value = false
-    emit('deleted')
+    await work()
   } catch (thrown) {
     error.value = toApiError(thrown)
   } finally {
     isDropping.value = false
   }
 }
+
+const drop = () =>
+  ifConfirmed(async () => {
+    await tables.drop(table.tableId)
+    open.value = false
+    emit('deleted')
+  })
+
+const dropInSteps = () =>
+  ifConfirmed(async () => {
+    const trace = await stepping.dropTable(table.tableId)
+    open.value = false
+    await router.push({ name: 'live', query: { trace } })
+  })
 </script>
 
 <template>
@@ -93,6 +111,12 @@ async function drop(): Promise<void> {
     </div>
     <template #footer>
       <ActionButton @click="open = false">{{ t('action.cancel') }}</ActionButton>
+      <ActionButton
+        v-if="session.view?.capabilities.control"
+        :disabled="!isConfirmed || isDropping"
+        @click="dropInSteps"
+        >{{ t('data.deleteTable.inSteps') }}</ActionButton
+      >
       <ActionButton danger :disabled="!isConfirmed || isDropping" @click="drop">{{
         t('data.deleteTable.do')
       }}</ActionButton>

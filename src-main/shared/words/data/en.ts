@@ -334,6 +334,7 @@ export const en = {
     typeName: 'Enter {table} to confirm',
     looking: 'Checking what will be deleted …',
     do: 'Delete table',
+    inSteps: 'Delete step by step',
     reported: 'has deleted it',
     notReported: 'has not reported yet',
     rule: 'The table counts as deleted when more than half of the stores of each region have reported. A store that is down finishes when it returns.',

@@ -325,6 +325,7 @@ export const zhCN: Texts<typeof en> = {
     typeName: '请输入 {table} 以确认',
     looking: '正在查看将删除的内容……',
     do: '删除表',
+    inSteps: '逐步删除',
     reported: '已删除',
     notReported: '尚未报告',
     rule: '每个 Region 都有超过半数的 Store 报告完成后，表才算删除。停机的 Store 恢复后会完成删除。',

@@ -1,6 +1,6 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import type { VueWrapper } from '@vue/test-utils'
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { TableJob } from '../../../../src-main/inspection/tables'
 import type { TableDescription } from '../../../../src-main/shared/table-description'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
@@ -266,6 +266,17 @@ describe('deleting a table', () => {
     useTableJobsStore().receive(job({ ...dropping, state: 'done' }))
     await flushPromises()
     expect(dialog()).toBeUndefined()
+  })
+
+  it('opens Live with the trace when the user deletes step by step', async () => {
+    api.answers.set('tables.dropPreview', preview(0))
+    api.answers.set('tables.dropInSteps', () => job({ kind: 'drop', traceId: 'abc' }))
+    await open('/data/1?view=structure')
+    await press('Delete table …')
+    const push = vi.spyOn(api.router, 'push')
+    await press('Delete step by step')
+    expect(called('tables.dropInSteps')).toEqual([{ tableId: 1 }])
+    expect(push).toHaveBeenCalledWith({ name: 'live', query: { trace: 'abc' } })
   })
 
   it('asks for no name if there are no rows, and for one if their number is unknown', async () => {
