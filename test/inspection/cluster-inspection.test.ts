@@ -174,7 +174,7 @@ describe('inspection of a cluster', () => {
 describe('inspection of RocksDB', () => {
   requireCapabilityOfAll('rocksdb')
 
-  it('finds a key in the memtable, and after a flush in a file', async () => {
+  it('finds a key in the memtable, and after a flush in a file (statement 6: RawRocksEngine wraps RocksDB)', async () => {
     const real = new RealCluster({ isolation: 'inline', topology: { coordinators: 1, stores: 1 } })
     onTestFinished(() => real.remove())
     await real.start()
@@ -192,6 +192,7 @@ describe('inspection of RocksDB', () => {
     const steps = after.places[0]?.path ?? []
     expect(steps.find(({ hasKey }) => hasKey)?.file).toMatch(/^\d{6}\.sst$/)
     const engine = await readEngine(realReader, storeId)
+    expect(engine.engine).toBe('RocksDB')
     expect(engine.columnFamilies.find(({ name }) => name === 'default')?.files).not.toEqual([])
     await compactEngine(realReader, storeId, 'default')
   })
