@@ -94,12 +94,13 @@ describe('tracing a region with a single replica', () => {
   })
 
   it('creates and drops an unreplicated table without Raft stages', async () => {
-    const json = '{"name":"alone","engine":"mono"}'
+    const json = '{"name":"alone","engine":"rocks"}'
     const created = await cluster.stepping.run({ operation: 'CreateTable', json }, { step: false })
     await cluster.until(() => traceOf(created.traceId).summary.state === 'done')
     await cluster.traceWith(created.traceId, 'region.reportLeader', 1)
     const dropped = await cluster.stepping.run({ operation: 'DropTable', json: '{"name":"alone"}' }, { step: false })
     await cluster.traceWith(dropped.traceId, 'region.reportDeleted', 1)
+    await cluster.isOver(dropped.traceId)
     expect(traceOf(dropped.traceId).summary.state).toBe('done')
     const atStores = ({ traceId }: { readonly traceId: string }) =>
       traceOf(traceId).stages.flatMap(({ stage, operation }) => (operation?.endsWith('Region') ? [stage] : []))
