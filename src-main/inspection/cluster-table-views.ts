@@ -90,7 +90,8 @@ export class ClusterTableViews {
     const { schema = DEFAULT_SCHEMA, name: table } = description
     const total = partitionCountOf(description)
     const job = { client, kind: 'create', schema, table, tableId: undefined, total } as const
-    return this.#begin(job, regions.map(plannedKeys), step, (progress) =>
+    const hasRaft = (description.engine ?? 'raft') === 'raft'
+    return this.#begin(job, { keys: regions.map(plannedKeys), hasRaft }, step, (progress) =>
       runCreation(progress, (options) => writer.tables.create({ ...description, replicas }, options), this.#reader),
     )
   }
@@ -112,7 +113,7 @@ export class ClusterTableViews {
       return { ...definedVectorTable(vectors), vectors }
     }
     const job = { client, kind: 'create', schema: DEFAULT_SCHEMA, table: name, tableId: undefined, total: 1 } as const
-    return this.#begin(job, [{ from: '', to: '', areIds: true }], step, (progress) =>
+    return this.#begin(job, { keys: [{ from: '', to: '', areIds: true }] }, step, (progress) =>
       runCreation(progress, create, this.#reader),
     )
   }
@@ -152,17 +153,15 @@ export class ClusterTableViews {
     const keys = regions.flatMap((region) => regionKeys(region, table) ?? [])
     const { schema, name } = table
     const job = { client, kind: 'drop', schema, table: name, tableId, total: regionIds.length } as const
-    return this.#begin(job, keys, step, (progress) => runDrop(progress, writer, table, regionIds, this.#reader))
+    return this.#begin(job, { keys }, step, (progress) => runDrop(progress, writer, table, regionIds, this.#reader))
   }
 
   /**
    * Starts a job. It is traced, so that users can look at it later, unless it is large and runs at full speed.
-   *
-   * @param keys of the table's regions, in the order of their ids
    */
   async #begin(
     job: JobDescription,
-    keys: readonly TableRegionKeys[],
+    table: Omit<AskedTable, 'name'>,
     step: JobStep,
     work: (progress: JobProgress) => Promise<void>,
   ): Promise<TableJob> {
@@ -170,7 +169,7 @@ export class ClusterTableViews {
     if (tracing === undefined || (step === false && job.total > MOST_SHOWN_REGIONS)) return this.#jobs.begin(job, work)
     const progress = this.#jobs.add(job)
     const operation = job.kind === 'create' ? 'CreateTable' : 'DropTable'
-    const begun = await tracing.traceTable(operation, { name: job.table, keys }, step, (traceId) => {
+    const begun = await tracing.traceTable(operation, { ...table, name: job.table }, step, (traceId) => {
       progress.step({ traceId })
       const done = work(progress)
       progress.follow(done)

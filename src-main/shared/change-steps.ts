@@ -4,7 +4,7 @@ import type { Text } from './words/text'
 export const changePhases = ['plan', 'check', 'replicate', 'apply', 'report'] as const
 export type ChangePhase = (typeof changePhases)[number]
 
-/** The steps in which users see a change of tables or regions. Each has several stages. */
+/** The steps in which users see a change of regions. Each has several stages. `table-steps.ts` has those of whole tables. */
 const steps = {
   'plan-change': { phase: 'plan', rank: 1 },
   'send-command': { phase: 'check', rank: 2 },

@@ -1,4 +1,6 @@
 import type { ChangePhase, ChangeStepKind, StepStage } from './change-steps'
+import type { TablePhase, TableStepKind } from './table-steps'
+import { tableJobKindOf, tableStepsOf } from './table-steps'
 import type { TextId } from './words/text'
 import { applyingStages, changePhases, changeStepOf, isChange } from './change-steps'
 
@@ -11,15 +13,14 @@ export type RequestPhase =
   | (typeof readPhases)[number]
   | (typeof transactionPhases)[number]
   | ChangePhase
+  | TablePhase
 
 export const isRead = (operation: string | undefined): boolean => /^(Kv|KvBatch|Txn)Get$/.test(operation ?? '')
 
 export function phasesOf(operation: string | undefined): readonly RequestPhase[] {
   if (isRead(operation)) return readPhases
   if (operation === 'Transaction') return transactionPhases
-  if (!isChange(operation)) return writePhases
-  // New replicas and deleted ones need no log entry.
-  return /^(Create|Drop)/.test(operation ?? '') ? changePhases.filter((phase) => phase !== 'replicate') : changePhases
+  return isChange(operation) ? changePhases : writePhases
 }
 
 /**
@@ -56,7 +57,7 @@ const steps = {
   'followers-lock': { phase: 'answer', rank: 12 },
 } as const satisfies Readonly<Record<string, { readonly phase: RequestPhase; readonly rank: number }>>
 
-export type RequestStepKind = keyof typeof steps | ChangeStepKind
+export type RequestStepKind = keyof typeof steps | ChangeStepKind | TableStepKind
 
 export interface RequestStep {
   readonly kind: RequestStepKind
@@ -65,6 +66,10 @@ export interface RequestStep {
   readonly number: number
   /** Where it happens; 0 for the client. */
   readonly nodeId: number
+  /** For a table that is created or deleted: the store whose report the coordinator applies. */
+  readonly peerId?: number | undefined
+  /** For a table that is created or deleted: which of its seven steps a store takes, from 1. */
+  readonly storeStep?: number | undefined
 }
 
 export interface StepReplicas {
@@ -72,6 +77,8 @@ export interface StepReplicas {
   readonly leaderId: number | undefined
   /** Empty if unknown. */
   readonly followerIds: readonly number[]
+  /** The region that the user follows of a table that is created or deleted; by default its first one. */
+  readonly followedRegionId?: number | undefined
 }
 
 const onLeader: Readonly<Record<string, keyof typeof steps>> = {
@@ -198,6 +205,10 @@ export function nextStep<Paused extends StepStage>(
   stages: readonly StepStage[],
   replicas: StepReplicas,
 ): { readonly step: RequestStep; readonly paused: readonly Paused[] } | undefined {
+  if (tableJobKindOf(stages) !== undefined) {
+    const [first] = tableStepsOf(paused, stages, replicas.followedRegionId)
+    return first && { step: first.step, paused: [first.paused] }
+  }
   const isTransaction = stages[0]?.operation === 'Transaction'
   // The client continues when all stores have finished its last request.
   const atStores = isTransaction ? paused.filter(({ nodeId }) => nodeId !== 0) : []

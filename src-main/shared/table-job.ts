@@ -2,7 +2,7 @@ import type { StepStage } from './change-steps'
 import type { Region, RegionStateName } from './model/region'
 import type { ReplicaStateName } from './model/replica'
 import type { SerializedSandboxError } from './sandbox-error'
-import type { RegionInMap, SavedRecord, TableRegionKeys } from './table-stages'
+import type { RegionInMap, SavedRecord, StageData, TableRegionKeys } from './table-stages'
 import { readTableDatum } from './table-stages'
 import type { ReplicaStepKind } from './table-steps'
 import { createReplicaSteps, dropReplicaSteps, replicaStepOf, tableJobKindOf } from './table-steps'
@@ -75,8 +75,6 @@ export interface TableJobView {
   /** The first 64 regions, in the order of their ids. The list is empty until the coordinator has planned or found them. */
   readonly regions: readonly TableJobRegion[]
 }
-
-type StageData = ReadonlyArray<{ readonly name: string; readonly json: string | undefined }>
 
 /** The part of a StageEvent that `tableJobOf` reads. */
 export interface TableJobStage extends StepStage {

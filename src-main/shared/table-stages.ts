@@ -15,6 +15,8 @@ export interface AskedTable {
   readonly name: string
   /** The keys of its regions, in the order of their ids. It is empty if the client does not know them. */
   readonly keys: readonly TableRegionKeys[]
+  /** Whether the engine of a new table replicates with Raft. It is true by default. */
+  readonly hasRaft?: boolean | undefined
 }
 
 /** A region in the coordinators' map, in their stages. */
@@ -44,9 +46,12 @@ export interface TableStageData {
   readonly record: SavedRecord
 }
 
+/** The input or output of a stage, as far as it is read here. */
+export type StageData = ReadonlyArray<{ readonly name: string; readonly json: string | undefined }>
+
 /** Reads one datum of a stage, before or after it. It returns undefined if the stage has no such datum. */
 export function readTableDatum<Name extends keyof TableStageData>(
-  data: ReadonlyArray<{ readonly name: string; readonly json: string | undefined }>,
+  data: StageData,
   name: Name,
 ): TableStageData[Name] | undefined {
   const json = data.find((datum) => datum.name === name)?.json

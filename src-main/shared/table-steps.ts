@@ -1,6 +1,8 @@
 import type { StepStage } from './change-steps'
 import type { OperationName } from './stages'
 import { tableOperations } from './stages'
+import type { StageData } from './table-stages'
+import { readTableDatum } from './table-stages'
 
 /** The seven steps in which a store creates its replica, in order. */
 export const createReplicaSteps = [
@@ -63,4 +65,163 @@ export function tableJobKindOf(stages: ReadonlyArray<Pick<StepStage, 'operation'
   const operation = stages[0]?.operation as OperationName | undefined
   if (operation === undefined || !tableOperations.has(operation)) return undefined
   return operation.startsWith('Create') ? 'create' : 'drop'
+}
+
+const createPhases = ['check-table', 'plan-regions', 'save-plan', 'create-replicas', 'elect', 'answer'] as const
+const createAlonePhases = ['check-table', 'plan-regions', 'save-plan', 'create-replicas', 'report', 'answer'] as const
+const dropPhases = ['check-table', 'save-plan', 'delete-replicas', 'answer'] as const
+export type TablePhase = (typeof createPhases | typeof createAlonePhases | typeof dropPhases)[number]
+
+/** The steps of the client and the coordinator. Of those that are paused, the one with the lowest rank comes next. */
+const jobSteps = {
+  'ask-create': { phase: 'check-table', rank: 1 },
+  'ask-drop': { phase: 'check-table', rank: 1 },
+  'check-new-table': { phase: 'check-table', rank: 2 },
+  'find-table': { phase: 'check-table', rank: 2 },
+  'plan-regions': { phase: 'plan-regions', rank: 3 },
+  'save-plan': { phase: 'save-plan', rank: 4 },
+  'save-drop': { phase: 'save-plan', rank: 4 },
+  'send-create': { phase: 'create-replicas', rank: 5 },
+  'send-drop': { phase: 'delete-replicas', rank: 5 },
+  'learn-leader': { phase: 'elect', rank: 6 },
+  'learn-ready': { phase: 'report', rank: 6 },
+  'count-deletion': { phase: 'delete-replicas', rank: 6 },
+  'count-majority': { phase: 'delete-replicas', rank: 6 },
+  'count-late': { phase: 'delete-replicas', rank: 6 },
+  'create-others': { phase: 'create-replicas', rank: 8 },
+  'delete-others': { phase: 'delete-replicas', rank: 8 },
+  'table-created': { phase: 'answer', rank: 9 },
+  'table-deleted': { phase: 'answer', rank: 9 },
+  'table-failed': { phase: 'answer', rank: 9 },
+} as const satisfies Readonly<Record<string, { readonly phase: TablePhase; readonly rank: number }>>
+
+/** The stores come one after the other, each with its seven steps. */
+const STORE_RANK = 7
+
+/** A store whose engine has no Raft has `report-ready` as its last step. */
+export type TableStepKind = keyof typeof jobSteps | ReplicaStepKind | 'report-ready'
+
+/** One step that a user sees of creating or deleting a table. */
+export interface TableStep {
+  readonly kind: TableStepKind
+  readonly phase: TablePhase
+  /** The rank of the step, from 1. The steps of the stores all have the same. */
+  readonly number: number
+  /** Where it happens; 0 for the client, and for the other regions. */
+  readonly nodeId: number
+  /** The store whose report the coordinator applies. */
+  readonly peerId?: number | undefined
+  /** Which of its seven steps a store takes, from 1. */
+  readonly storeStep?: number | undefined
+}
+
+/** The part of a StageEvent that decides its step. */
+export interface TableStepStage extends StepStage {
+  readonly peerId?: number | undefined
+  readonly before?: StageData
+  readonly after?: StageData
+}
+
+/** Returns the phases of creating or deleting a table, or undefined for the stages of any other request. */
+export function tablePhasesOf(stages: readonly TableStepStage[]): readonly TablePhase[] | undefined {
+  const kind = tableJobKindOf(stages)
+  if (kind === 'create') return hasRaft(stages) ? createPhases : createAlonePhases
+  return kind && dropPhases
+}
+
+/** The client names the engine only for its own tables, so Raft is assumed until a node names it. */
+function hasRaft(stages: readonly TableStepStage[]): boolean {
+  const engine =
+    plannedRegions(stages)[0]?.storeEngine ?? readTableDatum(stages[0]?.before ?? [], 'record')?.storeEngine
+  if (engine !== undefined) return engine === 'STORE_ENG_RAFT_STORE'
+  return readTableDatum(stages[0]?.before ?? [], 'table')?.hasRaft ?? true
+}
+
+function plannedRegions(stages: readonly TableStepStage[]) {
+  const listing = stages.findLast(
+    ({ stage, after = [] }) => stage !== 'coordinator.applyReport' && after.some(({ name }) => name === 'region map'),
+  )
+  return readTableDatum(listing?.after ?? [], 'region map') ?? []
+}
+
+/**
+ * Returns the region whose steps the user sees. It is undefined until the regions are known.
+ *
+ * @param wantedId counts if the table has this region; otherwise it is the first one
+ */
+export function followedRegionOf(stages: readonly TableStepStage[], wantedId?: number): number | undefined {
+  const regionIds = plannedRegions(stages).map(({ regionId }) => regionId)
+  return regionIds.find((regionId) => regionId === wantedId) ?? regionIds[0] ?? stages[0]?.regionId
+}
+
+/**
+ * Orders the paused stages of a table job by their steps. The first one has the step that comes next.
+ *
+ * @param stages all stages of the job so far
+ * @param wantedRegionId as for {@link followedRegionOf}
+ */
+export function tableStepsOf<Paused extends StepStage>(
+  paused: readonly Paused[],
+  stages: readonly TableStepStage[],
+  wantedRegionId: number | undefined,
+): Array<{ readonly paused: Paused; readonly step: TableStep }> {
+  const followedId = followedRegionOf(stages, wantedRegionId)
+  const steps = paused.map((pause) => {
+    const isPaused = ({ stage, nodeId, regionId }: StepStage) =>
+      stage === pause.stage && nodeId === pause.nodeId && regionId === pause.regionId
+    return { paused: pause, step: stepOf(stages.findLast(isPaused) ?? pause, stages, followedId) }
+  })
+  return steps.sort((one, other) => one.step.number - other.step.number || one.step.nodeId - other.step.nodeId)
+}
+
+/** Whether a step belongs to the regions that the user does not follow. */
+export const isOfOtherRegions = ({ kind }: TableStep): boolean => kind === 'create-others' || kind === 'delete-others'
+
+function stepOf(event: TableStepStage, stages: readonly TableStepStage[], followedId: number | undefined): TableStep {
+  const isCreation = tableJobKindOf(stages) === 'create'
+  const isReport = event.stage === 'coordinator.applyReport'
+  const replicaStep = replicaStepOf(event, stages)
+  const regionId = isReport ? event.cause?.parameters['regionId'] : event.regionId
+  if ((isReport || replicaStep !== undefined) && regionId !== followedId) {
+    return jobStep(isCreation ? 'create-others' : 'delete-others', 0)
+  }
+  if (isReport) return { ...jobStep(reportKindOf(event, stages), event.nodeId), peerId: event.peerId }
+  if (replicaStep === undefined) return jobStep(jobKindOf(event, isCreation), event.nodeId)
+  const all: readonly ReplicaStepKind[] = isCreation ? createReplicaSteps : dropReplicaSteps
+  return {
+    kind: replicaStep === 'report-created' && !hasRaft(stages) ? 'report-ready' : replicaStep,
+    phase: isCreation ? 'create-replicas' : 'delete-replicas',
+    number: STORE_RANK,
+    nodeId: event.nodeId,
+    storeStep: all.indexOf(replicaStep) + 1,
+  }
+}
+
+function jobStep(kind: keyof typeof jobSteps, nodeId: number): TableStep {
+  return { kind, phase: jobSteps[kind].phase, number: jobSteps[kind].rank, nodeId }
+}
+
+function jobKindOf({ stage, cause }: StepStage, isCreation: boolean): keyof typeof jobSteps {
+  switch (stage) {
+    case 'client.askCoordinator':
+      return isCreation ? 'ask-create' : 'ask-drop'
+    case 'coordinator.planRegions':
+      return 'plan-regions'
+    case 'coordinator.commitMeta':
+      return isCreation ? 'save-plan' : 'save-drop'
+    case 'coordinator.pushRegionCmd':
+      return isCreation ? 'send-create' : 'send-drop'
+    case 'client.result':
+      if (cause?.id === 'causes.client.failed') return 'table-failed'
+      return isCreation ? 'table-created' : 'table-deleted'
+    default:
+      return isCreation ? 'check-new-table' : 'find-table'
+  }
+}
+
+function reportKindOf(report: TableStepStage, stages: readonly TableStepStage[]): keyof typeof jobSteps {
+  if (tableJobKindOf(stages) === 'create') return hasRaft(stages) ? 'learn-leader' : 'learn-ready'
+  const isDeleted = (data: StageData = []) => readTableDatum(data, 'region map')?.[0]?.state === 'REGION_DELETED'
+  if (isDeleted(report.before)) return 'count-late'
+  return isDeleted(report.after) ? 'count-majority' : 'count-deletion'
 }

@@ -122,7 +122,15 @@ export class StoreNode {
     }
     const isLost = async (regionId: number, incarnation: number) =>
       (await this.#lost?.has(regionId, incarnation)) ?? false
-    const parts = { requests: this.#requests, scans: this.#scans, elections: this.#elections, forget, isLost }
+    const sendDueReport = () => void this.#heartbeat.sendDue()
+    const parts = {
+      requests: this.#requests,
+      scans: this.#scans,
+      elections: this.#elections,
+      forget,
+      isLost,
+      sendDueReport,
+    }
     this.controller = new RegionController({ ...context, ...parts }, probe)
     this.#revival = new RegionRevival(context, this.controller, (regionId) => {
       this.#elections.begin(regionId)

@@ -20,12 +20,12 @@ export const tableDatum = <Name extends keyof TableStageData>(name: Name, value:
  */
 export async function traceTableRequest(
   trace: RequestTrace,
-  { name, keys }: AskedTable,
+  table: AskedTable,
   work: () => Promise<void>,
 ): Promise<void> {
   const describeCall = () => ({
-    before: [tableDatum('table', { name, keys: keys.slice(0, MOST_SHOWN_REGIONS) })],
-    cause: text('causes.client.askCoordinator', { table: name }),
+    before: [tableDatum('table', { ...table, keys: table.keys.slice(0, MOST_SHOWN_REGIONS) })],
+    cause: text('causes.client.askCoordinator', { table: table.name }),
   })
   await stage(trace, 'client.askCoordinator', describeCall, () => undefined)
   const [outcome] = await Promise.allSettled([work()])

@@ -5,6 +5,7 @@ import type { Freezer } from '../env/freezable-clock'
 import type { AgentCommand, AgentReport, StepTarget } from './agent-messages'
 import { remainingStops } from './agent-messages'
 import type { TraceProbe, OpenStage, RequestTrace, StageDescription, StageOutcome } from './trace-probe'
+import { RESUMED_TRACE_ID } from './trace-probe'
 import type { TracedEntry, TracedOperation } from './traced-entries'
 import { TracedEntries } from './traced-entries'
 import type { MessageAction, StopMode, TraceRule } from './breakpoint'
@@ -66,6 +67,8 @@ export class TraceAgent implements TraceProbe {
   #matched = 0
   #sequence = 0
   #unreported: StageEvent[] = []
+  /** A store resumes its commands before a controller has attached, so their stages wait for it. Undefined from then on. */
+  #resumed: StageEvent[] | undefined = []
   #lost = 0
   #reportTimer: Timer | undefined
 
@@ -96,6 +99,7 @@ export class TraceAgent implements TraceProbe {
         this.#mode = command.mode
         this.#stops = command.stops
         this.#stopsAll = command.stopsAll
+        this.#reportResumed()
         break
       case 'release':
         this.#pauses.release(command.pauseId, command.action)
@@ -323,7 +327,17 @@ export class TraceAgent implements TraceProbe {
     })
   }
 
+  #reportResumed(): void {
+    const events = this.#resumed ?? []
+    this.#resumed = undefined
+    for (const event of events) this.#emit(event)
+  }
+
   #emit(event: StageEvent): void {
+    if (event.traceId === RESUMED_TRACE_ID && this.#resumed !== undefined) {
+      if (this.#resumed.length < MAX_REPORT_STAGES) this.#resumed.push(event)
+      return
+    }
     if (this.#unreported.length >= MAX_UNREPORTED_STAGES) this.#lost += 1
     else this.#unreported.push(event)
     if (this.#unreported.length >= MAX_REPORT_STAGES) this.flush()

@@ -93,3 +93,9 @@ export const noProbe: TraceProbe = {
 }
 
 const passedStage: OpenStage = { held: undefined, leave: () => undefined }
+
+/**
+ * The trace id of a command that a store continues after a restart. The store has forgotten the real one, so the controller
+ * looks for it.
+ */
+export const RESUMED_TRACE_ID = 'resumed'

@@ -104,9 +104,10 @@ export interface TracingControl {
    * Lets a request that pauses at each stage run to its next step (shared/request-steps.ts).
    *
    * @param keptIds paused stages that must wait, such as messages that the user delays
+   * @param regionId the region that the user follows of a table that is created or deleted
    * @throws SandboxError TRACE_NOT_FOUND
    */
-  advance(traceId: string, keptIds: readonly string[]): Promise<void>
+  advance(traceId: string, keptIds: readonly string[], regionId?: number): Promise<void>
   /** @throws SandboxError PAUSED_REQUEST_NOT_FOUND, or INVALID_ARGUMENT if it is not a message */
   release(pauseId: string, action: MessageAction): Promise<void>
   /** Pauses all traced operations at their next stage. */

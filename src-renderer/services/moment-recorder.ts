@@ -3,6 +3,7 @@ import { shallowRef } from 'vue'
 import type { ReplicaMoment } from '../../src-main/inspection/live-region'
 import type { LessonProgress } from '../../src-main/lessons/lesson'
 import type { HistoryEvent } from '../../src-main/session/cluster-history'
+import { tableJobKindOf } from '../../src-main/shared/table-steps'
 import type { Heartbeat, Moment, News, Situation } from './moment'
 import { inRaftOrder, isLedByOther, isNews, isOnlyHeartbeat } from './moment'
 import { MomentTimeline } from './moment-timeline'
@@ -119,11 +120,18 @@ export class MomentRecorder {
   beginRegion(): void {
     this.heartbeats.value = new Map()
     this.#change({ replicas: new Map(), leaderlessSinceMs: undefined })
-    this.timeline.moments.value = []
     const { request } = this.#present
-    if (request?.step !== undefined) this.#push({ kind: 'step' })
-    else if (hasEnded(request)) this.#push({ kind: 'result' })
+    // A table job has its first steps before its regions are known, and goes on when the user follows another one.
+    const isOfJob = (moment: Moment) => moment.request?.summary.traceId === request?.summary.traceId
+    const kept = this.#showsTableJob() ? this.timeline.moments.value.filter(isOfJob) : []
+    this.timeline.moments.value = kept.map((moment) => ({ ...moment, replicas: new Map() }))
+    if (kept.length === 0 && request?.step !== undefined) this.#push({ kind: 'step' })
+    else if (kept.length === 0 && hasEnded(request)) this.#push({ kind: 'result' })
     this.timeline.show(undefined)
+  }
+
+  #showsTableJob(): boolean {
+    return tableJobKindOf(this.#present.request?.stages ?? []) !== undefined
   }
 
   #change(change: Partial<Situation>): void {
@@ -153,6 +161,8 @@ export class MomentRecorder {
       if (known === undefined || known.atMs <= replica.atMs) {
         this.#change({ replicas: new Map(this.#present.replicas).set(replica.storeId, replica) })
       }
+      // The picture of a table job has no votes: its first replica asks for them before the others exist.
+      if (this.#showsTableJob() && !hasEnded(this.#present.request)) continue
       const isLed = isLedByOther(replica, this.#present)
       // A store that was cut off asks for votes again and again.
       if (isLed && known?.role === 'pre-candidate') continue

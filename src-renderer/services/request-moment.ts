@@ -1,5 +1,6 @@
 import type { RequestPhase, RequestStep, StepReplicas } from '../../src-main/shared/request-steps'
 import { nextStep, phasesOf } from '../../src-main/shared/request-steps'
+import { tablePhasesOf } from '../../src-main/shared/table-steps'
 import { stageId } from '../../src-main/shared/trace-order'
 import type { EntryIdentity, StageEvent } from '../../src-main/tracing/stage-event'
 import type { PausedOperation, TraceSummary, TraceView } from '../../src-main/tracing/tracing-views'
@@ -60,7 +61,9 @@ export function requestMoment(
     stages,
     replicas,
     step: next?.step,
-    phase: next ? phaseOf(next.step, phasesOf(summary.operation), before?.phase) : summary.error && before?.phase,
+    phase: next
+      ? phaseOf(next.step, tablePhasesOf(stages) ?? phasesOf(summary.operation), before?.phase)
+      : summary.error && before?.phase,
     stage: next === undefined ? stages.at(-1) : stageById.get(next.paused[0]?.stageId ?? ''),
     pausedIds: paused.map((each) => each.stageId),
     entry: entries.findLast(({ regionId }) => regionId === (summary.regionId ?? regionId)),

@@ -119,8 +119,10 @@ export const tracingRouter = router({
     .mutation(({ ctx, input }) => ctx.stepping.running().controller.step(input.pauseId, input.kind)),
   /** To the next step of a request that pauses at each stage. `keptIds` stay paused. */
   advance: procedure
-    .input(z.strictObject({ traceId, keptIds: z.array(stageId).max(100) }))
-    .mutation(({ ctx, input }) => ctx.stepping.running().controller.advance(input.traceId, input.keptIds)),
+    .input(z.strictObject({ traceId, keptIds: z.array(stageId).max(100), regionId: id.optional() }))
+    .mutation(({ ctx, input }) =>
+      ctx.stepping.running().controller.advance(input.traceId, input.keptIds, input.regionId),
+    ),
   release: procedure
     .input(pause.extend({ action }))
     .mutation(({ ctx, input }) => ctx.stepping.running().controller.release(input.pauseId, input.action)),

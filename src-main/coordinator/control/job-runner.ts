@@ -22,6 +22,7 @@ import { activeOperations, isChecking, isGivenUp, isPending } from '../model/job
 import { isForLeader } from '../model/region-checks'
 import { text } from '../../shared/words/text'
 import type { Leadership } from './leadership'
+import { tableOperations } from '../../shared/stages'
 import type { MetaControl } from './meta-control'
 import type { MetaTracer } from './meta-tracer'
 
@@ -197,10 +198,13 @@ export class JobRunner {
     const { channels, tracer, clock, settings, context } = this.#options
     const sent = commands.map((command) => ({ ...command, isRetry: this.#isRepeated(command) }))
     const pause = (id: number, pauseMs: number) => this.#notBefore.set(id, clock.monotonicMs() + pauseMs)
-    for (const { id } of commands) pause(id, settings.jobIntervalMs)
     const trace = commands[0] && tracer.jobs.traceOf(commands[0].jobId)
+    // A table's commands for a store that is down are repeated for as long as it takes. A stage for each would flood the trace.
+    const isOfTable = trace !== undefined && tableOperations.has(trace.operation)
+    const shown = isOfTable ? sent.filter(({ id }) => !this.#notBefore.has(id)) : sent
+    for (const { id } of commands) pause(id, settings.jobIntervalMs)
     // One push carries all of them, so each stage can only show its command, and pause before the push.
-    for (const command of sent) {
+    for (const command of shown) {
       await stage(
         trace,
         'coordinator.pushRegionCmd',

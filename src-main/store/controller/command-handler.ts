@@ -18,6 +18,8 @@ export interface RegionCommandContext extends StoreContext {
   readonly elections: FirstElection
   /** Drops everything kept in memory about a deleted region. */
   readonly forget: (regionId: number) => void
+  /** Sends a report that is due, also while a debugger has paused the clock. */
+  readonly sendDueReport: () => void
   /** Whether this store may have had a replica on a lost disk. `LostReplicas` then restores or creates it. */
   readonly isLost: (regionId: number, incarnation: number) => Promise<boolean>
   /** Whether a command of one of these types is unfinished for a region. */

@@ -16,6 +16,7 @@ import type { OperationName } from '../../shared/stages'
 import { peerOperation } from '../../shared/stages'
 import type { Tracer } from '../../tracing/stage'
 import type { OpenStage, RequestTrace, TraceProbe } from '../../tracing/trace-probe'
+import { RESUMED_TRACE_ID } from '../../tracing/trace-probe'
 import type { RegionChangeEvent } from '../meta/region-change-recorder'
 import { membersOf } from '../../shared/model/peer'
 import { text } from '../../shared/words/text'
@@ -119,7 +120,9 @@ export class RegionController {
     const saved = Promise.resolve(undefined)
     for (const command of await this.#journal.load()) {
       markCovered('a restart continues a command of the coordinators')
-      this.#pending.set(command.id, { command, saved, events: [], trace: undefined })
+      const isOfTable = command.type === 'CMD_CREATE' || command.type === 'CMD_DELETE'
+      const trace = isOfTable ? this.#beginTrace(command, RESUMED_TRACE_ID) : undefined
+      this.#pending.set(command.id, { command, saved, events: [], trace })
     }
   }
 
@@ -305,6 +308,8 @@ export class RegionController {
       failure = SandboxError.from(thrown)
     }
     this.#leaveStage(pending, failure)
+    // A user who steps through a deletion must see each report counted, although the other stores keep the time paused.
+    if (command.type === 'CMD_DELETE' && this.#probe.isStepping) this.#context.sendDueReport()
     // The command runs again after the next start.
     if (signal.aborted) return 'ended'
     // If the command ended here, the store would forget the replica, but still have it in its log.

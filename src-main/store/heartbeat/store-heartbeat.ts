@@ -76,6 +76,14 @@ export class StoreHeartbeat {
     if (this.#isStarted && this.#failures === 0) this.#wakeIn(0)
   }
 
+  /** Begins a report that is due without waiting for its timer, which does not fire while a debugger has paused the clock. */
+  async sendDue(): Promise<void> {
+    await this.idle()
+    if (this.#timer === undefined || this.#timer.dueMs > this.#options.clock.monotonicMs()) return
+    this.#timer.timer.cancel()
+    this.#wake()
+  }
+
   /** Cancels a running report. */
   stop(): void {
     this.#stopping.abort()
@@ -96,13 +104,17 @@ export class StoreHeartbeat {
       this.#timer.timer.cancel()
     }
     const timer = this.#options.clock.setTimer(delayMs, () => {
-      this.#timer = undefined
-      this.#running = this.#beat().finally(() => {
-        this.#running = undefined
-        this.#planNext()
-      })
+      this.#wake()
     })
     this.#timer = { timer, dueMs }
+  }
+
+  #wake(): void {
+    this.#timer = undefined
+    this.#running = this.#beat().finally(() => {
+      this.#running = undefined
+      this.#planNext()
+    })
   }
 
   #planNext(): void {

@@ -3,9 +3,9 @@ import { nextStep } from '../../shared/request-steps'
 import type { PausedOperation, TracingControl } from '../tracing-views'
 
 /** Other nodes pause within this time, if they pause at all. */
-const OTHERS_PAUSE_WITHIN_MS = 40
+export const OTHERS_PAUSE_WITHIN_MS = 40
 /** A request that neither is paused nor has its answer will pause again, on a busy machine only after a while. */
-const REQUEST_PAUSES_WITHIN_MS = 1000
+export const REQUEST_PAUSES_WITHIN_MS = 1000
 
 /** See {@link TracingControl.advance}. */
 export async function advanceRequest(
@@ -40,7 +40,7 @@ export async function advanceRequest(
 }
 
 /** Resolves if nothing has changed for `quietMs`, and at once if `isSo`. */
-async function settled(
+export async function settled(
   control: Pick<TracingControl, 'onState'>,
   clock: Clock,
   quietMs: () => number,

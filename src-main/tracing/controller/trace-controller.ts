@@ -8,6 +8,9 @@ import { newTraceId, TraceAgent } from '../trace-agent'
 import type { AgentCommand, AgentConnection, AgentReport, StepTarget } from '../agent-messages'
 import { remainingStops } from '../agent-messages'
 import { advanceRequest } from './advance-request'
+import { advanceTableJob } from './advance-table-job'
+import { RestartedNodes } from './restarted-nodes'
+import { tableJobKindOf } from '../../shared/table-steps'
 import { AttachedDebuggers } from './attached-debuggers'
 import type { RequestTrace } from '../trace-probe'
 import type { ComposedRequest, TracingControl, TracingState, TraceView, StageNews } from '../tracing-views'
@@ -55,6 +58,7 @@ export class TraceController implements TracingControl {
   readonly #breakpoints = new BreakpointList()
   readonly #debuggers: AttachedDebuggers
   readonly #nodes: ControlledNodes
+  readonly #restarted: RestartedNodes
   readonly #client: TraceAgent
   readonly #publisher: TracePublisher
   readonly onState: TracingControl['onState']
@@ -68,6 +72,7 @@ export class TraceController implements TracingControl {
   constructor(options: TraceControllerOptions) {
     this.#options = options
     this.#store = new TraceStore(options.limits)
+    this.#restarted = new RestartedNodes(this.#store)
     const { clock, random, clientClock } = options
     this.#publisher = new TracePublisher(clock, {
       state: () => this.state,
@@ -114,6 +119,7 @@ export class TraceController implements TracingControl {
   }
 
   attach(link: AgentConnection): void {
+    this.#restarted.started(link.nodeId)
     this.#nodes.attach(link, this.#configuration())
     this.#publisher.changed()
   }
@@ -128,17 +134,19 @@ export class TraceController implements TracingControl {
     if (!this.#nodes.has(nodeId) || this.#isClosed) return
     switch (report.kind) {
       case 'stages':
-        for (const event of report.events) this.#addStage(event)
+        for (const event of report.events) this.#addStage(this.#restarted.continued(event))
         break
-      case 'held':
-        this.#addStage(report.held.event, { isHeld: true })
-        this.#nodes.addHold(nodeId, report.held)
+      case 'held': {
+        const event = this.#restarted.continued(report.held.event)
+        this.#addStage(event, { isHeld: true })
+        this.#nodes.addHold(nodeId, { ...report.held, event })
         // The first node that reaches a stop uses it up for all.
-        this.#stops = remainingStops(this.#stops, report.held.event.traceId)
+        this.#stops = remainingStops(this.#stops, event.traceId)
         if (this.#mode === 'all-stop') this.#nodes.setFrozen(true)
         // A user is waiting.
         this.#publisher.publish()
         return
+      }
       case 'released':
         this.#nodes.removeHold(nodeId, report.pauseId)
         this.#resumeClocksIfNothingIsPaused()
@@ -161,14 +169,17 @@ export class TraceController implements TracingControl {
     return { ...this.#newsOf(trace), stages, criticalPath: criticalPath(stages) }
   }
 
-  async advance(traceId: string, keptIds: readonly string[]): Promise<void> {
+  async advance(traceId: string, keptIds: readonly string[], regionId?: number): Promise<void> {
     // A breakpoint or another kind of step has paused it otherwise.
     if (!this.#stops.some((stop) => stop.traceId === traceId && stop.at === 'each')) {
       const others = this.#stops.filter((stop) => stop.traceId !== traceId)
       this.#stops = [...others, { traceId, at: 'each', nodeId: undefined }]
       await this.#nodes.broadcast(this.#configuration())
     }
-    await advanceRequest(this, this.#options.clock, traceId, new Set(keptIds))
+    const { clock } = this.#options
+    const isTableJob = tableJobKindOf(this.trace(traceId).stages) !== undefined
+    if (isTableJob) await advanceTableJob(this, clock, traceId, regionId)
+    else await advanceRequest(this, clock, traceId, new Set(keptIds))
   }
 
   stage(traceId: string, id: string): StageEvent {

@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isChange } from '../../../src-main/shared/change-steps'
 import { isRead, phasesOf } from '../../../src-main/shared/request-steps'
+import { followedRegionOf, tableJobKindOf, tablePhasesOf } from '../../../src-main/shared/table-steps'
 import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import { useLessonStore } from '../../services/lesson-store'
@@ -89,12 +90,15 @@ const shown = computed(() => live.shown?.request)
 /** Of its first row: a transaction can have rows in other regions. */
 const regionOfRequest = computed(() => {
   const { summary, stages = [] } = tracing.traces.get(traceId.value ?? '') ?? {}
+  if (tableJobKindOf(stages) !== undefined) return followedRegionOf(stages)
   const first =
     summary?.operation === 'Transaction' ? stages.find(({ stage }) => stage === 'service.validate') : undefined
   return first?.regionId ?? summary?.regionId
 })
+const isTableJob = computed(() => tableJobKindOf(tracing.traces.get(traceId.value ?? '')?.stages ?? []) !== undefined)
 const region = useLiveRegion(
   () => lesson.onLive?.regionId ?? (route.query['region'] === undefined ? regionOfRequest.value : undefined),
+  () => isTableJob.value,
 )
 const vote = useVote(region)
 const view = useStageView(region, request, vote)
@@ -139,10 +143,14 @@ const phases = computed(() => {
   }
   if (at === undefined || (at.step === undefined && !hasResult.value)) return undefined
   const hasRead = at.stages.some(({ stage }) => stage === 'client.txnGet')
-  const all = phasesOf(at.summary.operation).filter((each) => each !== 'read-rows' || hasRead)
+  const all =
+    tablePhasesOf(at.stages) ?? phasesOf(at.summary.operation).filter((each) => each !== 'read-rows' || hasRead)
   return {
     names: all.map((each) => t(`live.phase.${each}`)),
-    at: at.phase === undefined ? all.length - (transaction.value?.isUnfinished ? 1 : 0) : all.indexOf(at.phase),
+    at:
+      at.phase === undefined
+        ? all.length - (transaction.value?.isUnfinished ? 1 : 0)
+        : all.findIndex((each) => each === at.phase),
   }
 })
 

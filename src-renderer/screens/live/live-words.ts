@@ -100,9 +100,12 @@ export function useLiveWords() {
     }
   }
 
-  function stepText({ kind, nodeId }: RequestStep, request?: RequestMoment): string {
+  function stepText({ kind, nodeId, peerId = 0 }: RequestStep, request?: RequestMoment): string {
     const deleting = request && isDeletion(request) ? deletingSteps.find((each) => each === kind) : undefined
-    return t(deleting ? `live.deleting.${deleting}` : `live.step.${kind}`, { node: nameOf(nodeId) })
+    return t(deleting ? `live.deleting.${deleting}` : `live.step.${kind}`, {
+      node: nameOf(nodeId),
+      store: nameOf(peerId),
+    })
   }
 
   /** Names an operation that is not named by its row. */

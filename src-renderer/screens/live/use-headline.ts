@@ -15,6 +15,7 @@ import { useTracingStore } from '../../services/tracing-store'
 import { formatBytes, formatDurationMs, formatSeconds } from '../../ui/format'
 import type { EventLine } from './EventLines.vue'
 import { useLiveWords } from './live-words'
+import { useTableJobWords } from './use-table-job-words'
 import { transactionOf } from './use-transaction'
 import { useElectionReasons } from './use-election-reasons'
 import { isDeletion, readAnswerOf, tracedKeyOf } from './read-answer'
@@ -40,6 +41,7 @@ export function useLiveHeadline(region: LiveRegion) {
   const historyText = useHistoryWords()
   const indexWords = useIndexWords()
   const { nameOf, listOf, eventText, stepText, changeText, requestText } = useLiveWords()
+  const tableJob = useTableJobWords()
   const reasonOf = useElectionReasons(() => region.regionId.value)
 
   const runningIn = (moment: Moment) => region.storeIds.value.filter((id) => isRunningIn(moment, id))
@@ -59,6 +61,9 @@ export function useLiveHeadline(region: LiveRegion) {
     if (news?.kind === 'fault') return historyText(news.event)
     if (request?.step?.kind === 'send-entry') return sendingText(moment, request, request.step.nodeId)
     if (request?.step !== undefined) return stepText(request.step, request)
+    // The picture stays that of the job, so its result stays, too.
+    if (request && tableJob.aboutText(request))
+      return tableJob.waitingText(request) ?? resultText(moment, request) ?? ''
     return (news?.kind === 'result' && request && resultText(moment, request)) || idleText(moment)
   }
 
@@ -90,7 +95,7 @@ export function useLiveHeadline(region: LiveRegion) {
       return t('live.requestFailed', { why: errorWords(t, summary.error).what })
     }
     if (isReading) return readText(time, stages)
-    if (changeText(summary.operation) !== '') return t('live.changeDone', { time })
+    if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? t('live.changeDone', { time })
     if (transactionOf(request) !== undefined) return t('live.transaction.done', { time })
     if (isDeletion(request)) return t('live.deleted', { time })
     // One that was cut off gets the row later.
@@ -162,7 +167,8 @@ export function useLiveHeadline(region: LiveRegion) {
   const isElection = computed(() => {
     const { news, request } = live.shown ?? {}
     if (live.shown === undefined || news?.kind === 'raft') return news?.kind === 'raft'
-    if (request?.step !== undefined || news?.kind === 'result') return false
+    if (request?.step !== undefined || news?.kind === 'result' || tableJob.aboutText(request) !== undefined)
+      return false
     return region.hasRaft.value && text.value !== '' && leaderIdIn(live.shown) === undefined
   })
 
@@ -170,6 +176,8 @@ export function useLiveHeadline(region: LiveRegion) {
   const countedMs = useMsSince(() => (live.isNow ? live.shown?.leaderlessSinceMs : undefined))
   const about = computed(() => {
     const { request, news, leaderlessSinceMs, atMs } = live.shown ?? {}
+    const job = tableJob.aboutText(request)
+    if (job !== undefined && !isElection.value) return job
     const change = changeText(request?.summary.operation)
     const isStep = request?.step !== undefined && !isElection.value
     if (isStep && isChange(request.summary.operation)) return change

@@ -32,8 +32,15 @@ export interface LiveRegion {
   readonly isEmpty: ComputedRef<boolean>
 }
 
-/** Selects the region of the lesson or request, else the one in the URL, else the first one. */
-export function useLiveRegion(preferred: () => number | undefined): LiveRegion {
+/**
+ * Selects the region of the lesson or request, else the one in the URL, else the first one.
+ *
+ * @param mayBeAbsent whether the request creates or deletes its region, which then stays selected while it does not exist
+ */
+export function useLiveRegion(
+  preferred: () => number | undefined,
+  mayBeAbsent: () => boolean = () => false,
+): LiveRegion {
   const route = useRoute()
   const overview = useOverviewStore()
   const lesson = useLessonStore()
@@ -64,7 +71,11 @@ export function useLiveRegion(preferred: () => number | undefined): LiveRegion {
     { immediate: true },
   )
   const isMissing = computed(
-    () => wanted.value !== undefined && wanted.value === missingId.value && tileOf(wanted.value) === undefined,
+    () =>
+      !mayBeAbsent() &&
+      wanted.value !== undefined &&
+      wanted.value === missingId.value &&
+      tileOf(wanted.value) === undefined,
   )
   const regionId = computed(() => {
     // The picture must not show another region beside the text of a lesson.

@@ -1,7 +1,9 @@
 import type { ComputedRef, Ref } from 'vue'
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
+import { useRoute } from 'vue-router'
 import type { MessageAction } from '../../../src-main/tracing/breakpoint'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import { idInAddress } from '../../services/address-number'
 import { toApiError, useApiClient } from '../../services/api-client'
 import { useLiveStore } from '../../services/live-store'
 import { requestMoment } from '../../services/request-moment'
@@ -38,14 +40,26 @@ export function useLiveRequest(traceId: () => string | undefined): LiveRequest {
     tracing.pauses.filter((held) => held.traceId !== undefined && held.traceId === traceId()),
   )
 
+  const route = useRoute()
+  /** Of a table that is created or deleted, the steps are those of this region. */
+  const followedRegionId = computed(() => (route.name === 'live' ? idInAddress(route.query['region']) : undefined))
+
   let last: RequestMoment | undefined
   watch(
-    () => [tracing.traces.get(traceId() ?? ''), paused.value, keptIds.value, isStepping.value] as const,
-    ([trace, pauses, kept, isMoving]) => {
+    () =>
+      [
+        tracing.traces.get(traceId() ?? ''),
+        paused.value,
+        keptIds.value,
+        isStepping.value,
+        followedRegionId.value,
+      ] as const,
+    ([trace, pauses, kept, isMoving, regionId]) => {
       const summary = tracing.state?.traces.find((each) => each.traceId === traceId()) ?? trace?.summary
       const isSame = last?.summary.traceId === traceId()
       if (!isMoving) {
-        last = trace && summary && requestMoment({ ...trace, summary }, pauses, kept, isSame ? last : undefined)
+        const followed = trace && { ...trace, replicas: { ...trace.replicas, followedRegionId: regionId } }
+        last = followed && summary && requestMoment({ ...followed, summary }, pauses, kept, isSame ? last : undefined)
       }
       live.receiveRequest(last, isMoving)
     },
@@ -104,7 +118,7 @@ export function useLiveRequest(traceId: () => string | undefined): LiveRequest {
       // If nothing else is paused, the next step delivers the messages that were kept.
       const isOtherPaused = paused.value.some(({ pauseId }) => !keptIds.value.includes(pauseId))
       const kept = isOtherPaused ? [...keptIds.value] : []
-      if (id !== undefined) await api.advance.mutate({ traceId: id, keptIds: kept })
+      if (id !== undefined) await api.advance.mutate({ traceId: id, keptIds: kept, regionId: followedRegionId.value })
     })
     if (isAskedAgain) await advance()
   }

@@ -49,14 +49,22 @@ export function useShownRequest(
   })
 
   // A breakpoint shows its request, unless the user is stepping through another one.
+  // It can be hit while another screen is in front. It does so once, because the user may then look at other requests.
+  let shownHit: string | undefined
   watch(
-    () => tracing.pauses.find((held) => held.breakpointId !== undefined && held.traceId !== undefined)?.traceId,
-    (hit) => {
-      const isStepping = tracing.pauses.some((held) => held.traceId === traceId.value)
-      if (hit === undefined || traceId.value === undefined || isStepping) return
-      if (!isInFront.value || lesson.onLive !== undefined) return
+    [
+      () => tracing.pauses.find((held) => held.breakpointId !== undefined && held.traceId !== undefined)?.traceId,
+      () => tracing.pauses.some((held) => held.traceId === traceId.value),
+      () => isInFront.value && route.name === 'live',
+    ],
+    ([hit, isStepping, isSeen]) => {
+      if (hit === undefined || hit === traceId.value) shownHit = hit
+      if (hit === shownHit || traceId.value === undefined || isStepping) return
+      if (!isSeen || lesson.onLive !== undefined) return
+      shownHit = hit
       void router.replace({ name: 'live', query: { ...route.query, trace: hit, stage: undefined, region: undefined } })
     },
+    { immediate: true },
   )
 
   /** Shows another region, and does not return to the present request by itself. */

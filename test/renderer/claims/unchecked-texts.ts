@@ -4,6 +4,19 @@ const idsOf = (names: Readonly<Record<string, string>>): readonly string[] =>
     (ends.match(/\S+/g) ?? []).map((end) => `${start}.${end.replaceAll('_', ' ')}`),
   )
 
+/** The explanations of the steps of a table that say what such a step always does. */
+const whyOfTableSteps = `
+    ask-create.title ask-drop.title check-new-table.title find-table.title plan-regions.title save-plan.title
+    save-drop.title send-create.title send-drop.title check-create.title save-record.title create-peer.title
+    init-peer.title add-peer.title set-normal.title report-created.title report-ready.title learn-leader.title
+    learn-ready.title check-drop.title set-deleting.title prepare-drop.title remove-peer.title close-peer.title
+    set-deleted.title report-deleted.title count-deletion.title count-majority.title count-late.title
+    create-others.title delete-others.title table-created.title table-deleted.title table-failed.title
+    ask-create.text ask-drop.text check-new-table.text find-table.text save-plan.text send-create.text
+    send-drop.text check-create.text create-peer.text init-peer.text add-peer.text set-normal.text
+    report-created.text check-drop.text set-deleting.text prepare-drop.text remove-peer.text close-peer.text
+    set-deleted.text report-deleted.text count-deletion.text create-others.text delete-others.text table-failed.text`
+
 /** Names of controls, headings and general explanations. No state of a cluster can make them false. */
 export const onlyExplain = idsOf({
   'live.view': 'cluster inside stages',
@@ -12,7 +25,8 @@ export const onlyExplain = idsOf({
     watchVote write read delete seeHistory tryIt splitHint slowMotion tools now noData`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `
-    find-leader check log replicate commit apply prove read answer read-rows lock commit-rows unlock plan report`,
+    find-leader check log replicate commit apply prove read answer read-rows lock commit-rows unlock plan report
+    check-table plan-regions save-plan create-replicas elect delete-replicas`,
   'live.why': `
     find-leader.title ask-lock.title ask-commit.title ask-unlock.title ask-rollback.title meet-lock.title
     check.title append-entry.title send-entry.title leader-saves.title follower-saves.title follower-confirms.title
@@ -26,7 +40,7 @@ export const onlyExplain = idsOf({
     follower-confirms.text commit-all.text prove-leadership.text read.text answer-request.text followers-apply.text
     followers-lock.text plan-change.text send-command.text check-command.text replicate-change.text leave-joint.text
     save-change.text hand-over.text freeze.text members.text lead.text create-replica.text report-change.text
-    update-map.text`,
+    update-map.text ${whyOfTableSteps}`,
   'live.whyVote': 'noLeader.title noLeader.text ask.text',
   'live.idle': 'title text',
   'live.client': 'coordinator',

@@ -1,6 +1,10 @@
+import { tableSteps } from './table-steps-en'
+
 /** The steps of requests, with explanations. */
 export const steps = {
+  tableJob: tableSteps.job,
   phase: {
+    ...tableSteps.phase,
     'find-leader': 'Find the leader',
     check: 'Check',
     log: 'Add to log',
@@ -18,6 +22,7 @@ export const steps = {
     report: 'Report',
   },
   step: {
+    ...tableSteps.step,
     'find-leader': 'Your program looks up who leads the region',
     'ask-lock': 'Your program asks the leader to lock the rows',
     'ask-commit': 'Your program asks the leader to commit the transaction',
@@ -68,6 +73,7 @@ export const steps = {
     'finish-change': 'The change is done',
   },
   why: {
+    ...tableSteps.why,
     'find-leader': {
       title: 'Why ask for the leader?',
       text: 'Only the leader of a region accepts writes. Your program asks a coordinator once and remembers the answer.',

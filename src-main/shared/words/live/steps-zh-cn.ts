@@ -1,8 +1,11 @@
 import type { Texts } from '../messages'
 import type { steps as en } from './steps-en'
+import { tableSteps } from './table-steps-zh-cn'
 
 export const steps: Texts<typeof en> = {
+  tableJob: tableSteps.job,
   phase: {
+    ...tableSteps.phase,
     'find-leader': '查找 leader',
     check: '检查',
     log: '写入日志',
@@ -20,6 +23,7 @@ export const steps: Texts<typeof en> = {
     report: '报告',
   },
   step: {
+    ...tableSteps.step,
     'find-leader': '你的程序查找此 Region 的 leader',
     'ask-lock': '你的程序请 leader 锁定这些行',
     'ask-commit': '你的程序请 leader 提交事务',
@@ -70,6 +74,7 @@ export const steps: Texts<typeof en> = {
     'finish-change': '更改已完成',
   },
   why: {
+    ...tableSteps.why,
     'find-leader': {
       title: '为什么要找 leader？',
       text: '只有 Region 的 leader 接受写入。你的程序向 Coordinator 查询一次，并记住结果。',

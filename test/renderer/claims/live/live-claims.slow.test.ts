@@ -26,6 +26,8 @@ const notShown = [
     'ResolveLock',
   ].map((name) => `live.operation.Txn${name}`),
   ...['CreateRegion', 'DropRegion', 'VectorAdd', 'VectorDelete'].map((name) => `live.operation.${name}`),
+  // Our own client knows the name of the table, which is shown instead.
+  ...['CreateTable', 'DropTable'].map((name) => `live.operation.${name}`),
   // A rare order of messages in a vote.
   ...['event.electionLost', 'whyVote.lost.title', 'whyVote.lost.text'].map((name) => `live.${name}`),
   ...['event.refused.old-term', 'ballot.old-term', 'ballot.already-voted'].map((name) => `live.${name}`),

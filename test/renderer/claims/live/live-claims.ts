@@ -13,6 +13,7 @@ import { barClaims } from './moment-bar'
 import type { ShownSentence } from './read-screen'
 import { requestClaims, transactionClaims } from './request-claims'
 import { stageClaims } from './stage-claims'
+import { tableStepClaims } from './table-step-claims'
 import type { TrueProgram } from './true-program'
 import { voteClaims } from './vote-claims'
 
@@ -23,6 +24,7 @@ export const liveClaims: Claims = {
   ...requestClaims,
   ...transactionClaims,
   ...changeClaims,
+  ...tableStepClaims,
   ...jobPictureClaims,
   ...clientClaims,
   ...faultClaims,

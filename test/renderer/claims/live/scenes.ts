@@ -2,12 +2,15 @@ import type { LessonProgress } from '../../../../src-main/lessons/lesson'
 import type { Lesson } from '../../../../src-main/lessons/lesson-file'
 import { deleteRequest, toBase64 } from '../../../../src-main/shared/composed-request'
 import type { LivePage } from './live-page'
+import { tableScenes } from './table-scenes'
 import { bytesOf, LOOK_MS, User } from './user'
 
 /** Until the headline says how the region is, instead of what has happened. */
 const NEWS_MS = 8_500
 
 const scenesOfUser = {
+  ...tableScenes,
+
   async 'a write and a read'(user: User) {
     await user.createTable()
     await user.put('ada', 'blue')

@@ -45,6 +45,23 @@ it('shows the paused request if the address names none', async () => {
   expect(document.activeElement?.outerHTML).toMatch(/^<button[^>]*>[^<]*Next step/)
 })
 
+it('shows the request of a breakpoint that was hit while another screen was in front', async () => {
+  const { api } = await mountScreen()
+  const pause = { pauseId: 'p', traceId: 'b2', stageId: '1.1', stage: 'coordinator.validateDrop', breakpointId: '2' }
+  await api.router.push('/live?trace=a1')
+  await api.router.push('/data?trace=a1')
+  useTracingStore().receive({ pauses: [pause], traces: [], breakpoints: [] } as unknown as TracingState)
+  await flushPromises()
+  expect(api.router.currentRoute.value.name).not.toBe('live')
+  await api.router.push('/live?trace=a1')
+  await flushPromises()
+  expect(api.router.currentRoute.value.query).toEqual({ trace: 'b2' })
+  // The user can still look at the earlier request.
+  await api.router.push('/live?trace=a1')
+  await flushPromises()
+  expect(api.router.currentRoute.value.query).toEqual({ trace: 'a1' })
+})
+
 it('moves the focus to the next step also if the request was paused before the region is known', async () => {
   const { screen } = await mountScreen(someOverview([]))
   const pause = { pauseId: 'p', traceId: 'a1', stageId: '0.1', stage: 'client.kvPut', nodeId: 0 }

@@ -1,0 +1,42 @@
+import type { StageEvent } from '../stage-event'
+import { RESUMED_TRACE_ID } from '../trace-probe'
+import type { TraceStore } from './trace-store'
+
+/** Lets a trace continue on a node that has restarted, and so has forgotten its trace ids and the numbers of its stages. */
+export class RestartedNodes {
+  readonly #store: TraceStore
+  /** By node: the highest number of its stages so far. */
+  readonly #highest = new Map<number, number>()
+  /** By node: the highest number before its last start. */
+  readonly #offsets = new Map<number, number>()
+
+  constructor(store: TraceStore) {
+    this.#store = store
+  }
+
+  started(nodeId: number): void {
+    this.#offsets.set(nodeId, this.#highest.get(nodeId) ?? 0)
+  }
+
+  /** Returns a stage with a number after those of the node's earlier runs, and with the trace of a command that it has resumed. */
+  continued(event: StageEvent): StageEvent {
+    const { nodeId } = event
+    const sequence = event.sequence + (this.#offsets.get(nodeId) ?? 0)
+    this.#highest.set(nodeId, Math.max(sequence, this.#highest.get(nodeId) ?? 0))
+    const traceId = event.traceId === RESUMED_TRACE_ID ? this.#traceIdOf(event) : event.traceId
+    return { ...event, sequence, traceId }
+  }
+
+  /** Finds the newest trace that has sent this command to the store, or in which the store has begun it. */
+  #traceIdOf({ nodeId, regionId, operation }: StageEvent): string | undefined {
+    const command = operation === 'CreateRegion' ? 'CMD_CREATE' : 'CMD_DELETE'
+    const isOfCommand = (stage: StageEvent) => {
+      if (stage.stage !== 'coordinator.pushRegionCmd') {
+        return stage.nodeId === nodeId && stage.regionId === regionId && stage.operation === operation
+      }
+      const { parameters } = stage.cause
+      return stage.peerId === nodeId && parameters['regionId'] === regionId && parameters['command'] === command
+    }
+    return this.#store.traces.find(({ stages }) => [...stages.values()].some(isOfCommand))?.traceId
+  }
+}

@@ -1,0 +1,38 @@
+import { useI18n } from 'vue-i18n'
+import { tableJobKindOf } from '../../../src-main/shared/table-steps'
+import type { RequestMoment } from '../../services/request-moment'
+import { hasEnded } from '../../services/request-moment'
+import { useLiveWords } from './live-words'
+
+/** Returns the sentences of Live's header about a table that is created or deleted. Each is undefined for other requests. */
+export function useTableJobWords() {
+  const { t } = useI18n()
+  const { nameOf, changeText } = useLiveWords()
+
+  /** `Create table books · step 6 of 7 on S1` */
+  function aboutText(request: RequestMoment | undefined): string | undefined {
+    const kind = tableJobKindOf(request?.stages ?? [])
+    if (request === undefined || kind === undefined) return undefined
+    const { summary, step } = request
+    // The trace of another program does not have the name of the table.
+    const job =
+      summary.key === '' ? changeText(summary.operation) : t(`live.tableJob.about.${kind}`, { table: summary.key })
+    if (step?.storeStep === undefined) return job
+    return t('live.tableJob.aboutStep', { job, number: step.storeStep, node: nameOf(step.nodeId) })
+  }
+
+  /** While nothing is paused, and the job has not ended. */
+  function waitingText(request: RequestMoment | undefined): string | undefined {
+    const kind = tableJobKindOf(request?.stages ?? [])
+    return kind === undefined || hasEnded(request) ? undefined : t(`live.tableJob.waiting.${kind}`)
+  }
+
+  function doneText({ stages, summary }: RequestMoment, time: string): string | undefined {
+    const kind = tableJobKindOf(stages)
+    return kind === undefined || summary.key === ''
+      ? undefined
+      : t(`live.tableJob.done.${kind}`, { table: summary.key, time })
+  }
+
+  return { aboutText, waitingText, doneText }
+}

@@ -1,0 +1,38 @@
+import type { User } from './user'
+
+async function show(user: User, started: Promise<{ readonly traceId?: string | undefined }>): Promise<void> {
+  await user.show(started.then(({ traceId = '' }) => ({ traceId })))
+}
+
+async function drop(user: User): Promise<void> {
+  const { tables } = user.page.client
+  const [created] = await user.page.run(tables.jobs.query())
+  await show(user, tables.dropInSteps.mutate({ tableId: created?.tableId ?? 0 }))
+}
+
+/** Scenes in which the user steps through the creation and deletion of a table. */
+export const tableScenes = {
+  async 'the steps of a table whose third store is killed, and returns'(user: User) {
+    const { page } = user
+    const [, , third] = user.storeIds
+    await show(user, page.client.tables.createInSteps.mutate({ name: 'books' }))
+    await user.stepTo()
+    await drop(user)
+    await user.stepTo('send-drop')
+    await user.node('kill', third)
+    await user.stepTo()
+    await user.node('start', third)
+    await page.until(() => page.live.shown?.request?.step !== undefined)
+    await user.stepTo()
+  },
+
+  async 'the steps of a table with three regions without Raft, and of one whose name is taken'(user: User) {
+    const table = { name: 'books', engine: 'rocks', partitions: 3 } as const
+    await show(user, user.page.client.tables.createInSteps.mutate(table))
+    await user.stepTo()
+    await user.send({ operation: 'CreateTable', json: JSON.stringify({ name: 'books' }) })
+    await user.stepTo()
+    await drop(user)
+    await user.stepTo()
+  },
+}

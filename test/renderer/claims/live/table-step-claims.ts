@@ -1,0 +1,121 @@
+import { META_REGION_ID } from '../../../../src-main/coordinator/meta/meta-table'
+import { numberedNodeId } from '../../../../src-main/shared/node-number'
+import type { LiveClaim, LiveTruth } from './live-truth'
+import { ofLive } from './live-truth'
+
+// A step is shown while time is paused before it. These claims look at what is there, and at what follows.
+
+const recordOn = (truth: LiveTruth, store: unknown) => truth.regions(store)[truth.regionId]
+const stateOn = (truth: LiveTruth, store: unknown) => recordOn(truth, store)?.state
+const storesOf = (truth: LiveTruth) => [...truth.program.regions.keys()]
+const holdersOf = (truth: LiveTruth) => storesOf(truth).filter((id) => recordOn(truth.atRequest, id) !== undefined)
+const isGone = (truth: LiveTruth, store: unknown) =>
+  recordOn(truth.atRequest, store) !== undefined && recordOn(truth, store) === undefined
+const isGoneOnMost = (truth: LiveTruth) =>
+  holdersOf(truth).filter((id) => isGone(truth, id)).length * 2 > holdersOf(truth).length
+const hasRaft = (truth: LiveTruth) => truth.program.replicas.has(truth.regionId)
+const isCreating = (truth: LiveTruth) => truth.request?.operation === 'CreateTable'
+const isDropping = (truth: LiveTruth) => truth.request?.operation === 'DropTable'
+const regionIds = (truth: LiveTruth) => new Set(storesOf(truth).flatMap((id) => Object.keys(truth.regions(id))))
+const storesAreUntouched = (truth: LiveTruth) =>
+  storesOf(truth).every((id) => JSON.stringify(truth.regions(id)) === JSON.stringify(truth.atRequest.regions(id)))
+const coordinatorsWillSave = (truth: LiveTruth) =>
+  truth.run.appends.some(({ at, regionId }) => at > truth.event && regionId === META_REGION_ID)
+const isReady = (truth: LiveTruth) =>
+  hasRaft(truth)
+    ? truth.once((then) => then.leader !== undefined)
+    : truth.stores.some((id) => stateOn(truth, id) === 'NORMAL')
+
+/** @param name as on the screen: `S1`, `C1` or `You` */
+function nodeIdOf(name: unknown): number {
+  const [, letter, number] = /^([SC])(\d+)$/.exec(String(name)) ?? []
+  return letter === undefined ? 0 : numberedNodeId(letter === 'S' ? 'store' : 'coordinator', Number(number))
+}
+
+/** The node is paused at the stage, and a test about it passes. */
+const at =
+  (stage: string, test: (truth: LiveTruth, node: unknown) => boolean): LiveClaim =>
+  ({ node }, truth) =>
+    truth.isPausedAt(stage, nodeIdOf(node)) && test(truth, node)
+/** The store gets this state, unless it is killed first. */
+const gets = (state: string | undefined) => (truth: LiveTruth, node: unknown) =>
+  stateOn(truth, node) !== state && truth.will((then) => stateOn(then, node) === state || !then.isRunning(node))
+const has = (state: string) => (truth: LiveTruth, node: unknown) => stateOn(truth, node) === state
+/** The coordinator is about to apply a report, and a test about the store that has sent it passes. */
+const learns =
+  (test: (truth: LiveTruth, store: unknown) => boolean): LiveClaim =>
+  ({ node, store }, truth) =>
+    truth.isPausedAt('coordinator.applyReport', nodeIdOf(node)) && test(truth, store)
+
+const claims: Readonly<Record<string, LiveClaim>> = {
+  'tableJob.about.create': (_said, truth) => isCreating(truth),
+  'tableJob.about.drop': (_said, truth) => isDropping(truth),
+  'tableJob.aboutStep': ({ node, number }, truth) =>
+    truth.isRunning(node) && Number(number) >= 1 && Number(number) <= 7,
+  'tableJob.waiting.create': (_said, truth) => isCreating(truth) && !truth.isOver,
+  'tableJob.waiting.drop': (_said, truth) => isDropping(truth) && !truth.isOver,
+  'tableJob.done.create': (_said, truth) => truth.isDone && isReady(truth),
+  'tableJob.done.drop': (_said, truth) => truth.isDone && isGoneOnMost(truth),
+
+  'step.ask-create': at('client.askCoordinator', isCreating),
+  'step.ask-drop': at('client.askCoordinator', isDropping),
+  'step.check-new-table': at('coordinator.validateTable', storesAreUntouched),
+  'step.find-table': at('coordinator.validateDrop', storesAreUntouched),
+  'step.plan-regions': at('coordinator.planRegions', storesAreUntouched),
+  'step.save-plan': at('coordinator.commitMeta', (truth) => isCreating(truth) && coordinatorsWillSave(truth)),
+  'step.save-drop': at('coordinator.commitMeta', (truth) => isDropping(truth) && coordinatorsWillSave(truth)),
+  'step.send-create': at('coordinator.pushRegionCmd', isCreating),
+  'step.send-drop': at('coordinator.pushRegionCmd', isDropping),
+
+  'step.check-create': at('region.validateCreate', (truth, node) => stateOn(truth, node) !== 'NORMAL'),
+  'step.save-record': at('region.saveMeta', gets('NEW')),
+  'step.create-peer': at('raft.createPeer', has('NEW')),
+  'step.init-peer': at('raft.initPeer', has('NEW')),
+  'step.add-peer': at('raftManager.add', has('NEW')),
+  'step.set-normal': at('region.updateState', gets('NORMAL')),
+  'step.report-created': at('region.reportLeader', (truth, node) => has('NORMAL')(truth, node) && hasRaft(truth)),
+  'step.report-ready': at('region.reportLeader', (truth, node) => has('NORMAL')(truth, node) && !hasRaft(truth)),
+  'step.learn-leader': learns((truth, store) => truth.leads(store)),
+  'step.learn-ready': learns((truth, store) => has('NORMAL')(truth, store) && !hasRaft(truth)),
+
+  'step.check-drop': at('region.validateDestroy', has('NORMAL')),
+  'step.set-deleting': at('region.updateMeta', gets('DELETING')),
+  'step.prepare-drop': at('region.prepareDestroy', has('DELETING')),
+  'step.remove-peer': at('raftManager.remove', has('DELETING')),
+  'step.close-peer': at('raft.closePeer', has('DELETING')),
+  'step.set-deleted': at(
+    'region.updateMeta',
+    (truth, node) => has('DELETING')(truth, node) && gets(undefined)(truth, node),
+  ),
+  'step.report-deleted': at('region.reportDeleted', isGone),
+  'step.count-deletion': learns((truth, store) => isGone(truth, store) && !truth.isOver),
+  'step.count-majority': learns((truth, store) => isGone(truth, store) && isGoneOnMost(truth)),
+  'step.count-late': learns((truth, store) => isGone(truth, store) && isGoneOnMost(truth)),
+
+  'step.create-others': (_said, truth) =>
+    isCreating(truth) && truth.will((then) => regionIds(then).size > regionIds(truth.atRequest).size + 1),
+  'step.delete-others': (_said, truth) =>
+    isDropping(truth) && truth.will((then) => regionIds(then).size < regionIds(truth.atRequest).size - 1),
+  'step.table-created': at('client.result', (truth) => isReady(truth) && truth.will((then) => then.isDone)),
+  'step.table-deleted': at('client.result', (truth) => isGoneOnMost(truth) && truth.will((then) => then.isDone)),
+  'step.table-failed': at('client.result', (truth) => truth.will((then) => then.request?.error !== undefined)),
+
+  'why.plan-regions.text': (_said, truth) => storesAreUntouched(truth) && coordinatorsWillSave(truth),
+  'why.save-drop.text': (_said, truth) => storesAreUntouched(truth),
+  'why.save-record.text': (_said, truth) =>
+    truth.will((then) =>
+      then.stores.some((id) => stateOn(then, id) === 'NEW' && recordOn(then, id)?.recordEpoch === 0),
+    ),
+  'why.report-ready.text': (_said, truth) => !hasRaft(truth) && truth.stores.length === 1,
+  'why.learn-leader.text': (_said, truth) => truth.canWrite,
+  'why.learn-ready.text': (_said, truth) => isReady(truth),
+  'why.count-majority.text': (_said, truth) => isGoneOnMost(truth),
+  'why.count-late.text': (_said, truth) => isGoneOnMost(truth),
+  'why.table-created.text': (_said, truth) => isReady(truth),
+  'why.table-deleted.text': (_said, truth) => isGoneOnMost(truth),
+}
+
+/** The headlines and explanations while a table is created or deleted. */
+export const tableStepClaims = ofLive(
+  Object.fromEntries(Object.entries(claims).map(([id, claim]) => [`live.${id}`, claim])),
+)
