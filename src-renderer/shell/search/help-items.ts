@@ -5,8 +5,29 @@ import type { Screen } from '../screens'
 import { isScreenFor, screens } from '../screens'
 import type { SearchPlace } from './places'
 
-/** The words that the search explains, and the screen that shows each. */
+/** The words that the search explains, and the screen that shows each, with the query that opens the right view. */
 const shownOn = {
+  put: 'live?view=inside&own=write',
+  get: 'live?view=inside&own=read',
+  createTable: 'live?own=create',
+  dropTable: 'live?own=drop',
+  region: 'regions',
+  partition: 'data',
+  peer: 'regions',
+  regionState: 'regions',
+  coordinator: 'live',
+  storeService: 'live?view=inside',
+  storage: 'live?view=inside',
+  engine: 'live?view=inside',
+  raftKvEngine: 'live?view=inside',
+  rocksEngine: 'live?view=inside',
+  memEngine: 'live?view=inside',
+  rawEngine: 'live?view=inside',
+  raftNodeManager: 'live?view=inside',
+  stateMachine: 'live?view=inside',
+  storeMetaManager: 'live?view=inside',
+  regionRecord: 'live?view=inside',
+  recordEpoch: 'live?view=inside',
   snapshot: 'regions',
   log: 'regions',
   term: 'live',
@@ -27,14 +48,15 @@ const shownOn = {
   compaction: 'storage',
   tombstone: 'storage',
   latency: 'metrics',
-} as const satisfies Record<string, Screen['name']>
+} as const satisfies Record<string, Screen['name'] | `${Screen['name']}?${string}`>
 
 /** Each explains a word in a sentence or two, and opens the screen that shows it. */
 export function useHelpItems() {
   const { t } = useI18n()
   const session = useSessionStore()
   return computed<readonly SearchPlace[]>(() =>
-    Object.entries(shownOn).flatMap(([word, name]) => {
+    Object.entries(shownOn).flatMap(([word, place]) => {
+      const [name = ''] = place.split('?')
       if (!screens.some((screen) => screen.name === name && isScreenFor(screen, session.view))) return []
       const explanation = t(`glossary.${word}.text`)
       return {
@@ -42,7 +64,7 @@ export function useHelpItems() {
         label: t(`glossary.${word}.name`),
         detail: t('search.explained', { explanation, screen: t(`screen.${name}`) }),
         isExplanation: true,
-        address: `/${name}`,
+        address: `/${place}`,
       }
     }),
   )

@@ -150,6 +150,18 @@ it('explains a word, and opens the screen that shows it', async () => {
   expect(api.router.currentRoute.value.path).toBe('/regions')
 })
 
+it.each([
+  ['put', '/live?view=inside&own=write'],
+  ['partition', '/data'],
+  ['META_REGION', '/live?view=inside'],
+  ['RawEngine', '/live?view=inside'],
+  ['STORE_ENG_MEMORY', '/live?view=inside'],
+])('knows the word %s of the design document or the protocol', async (word, address) => {
+  const found = await search(word)
+  found.find((each) => each.textContent.includes('Opens'))?.click()
+  await expect.poll(() => api.router.currentRoute.value.fullPath).toBe(address)
+})
+
 it('asks again before a command that does harm', async () => {
   let runs = 0
   const command = { id: 'cluster.harm', title: () => 'Harm the cluster', group: 'cluster', isHarmful: true } as const

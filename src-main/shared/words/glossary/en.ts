@@ -1,5 +1,80 @@
 /** The words that the search explains. */
 export const glossary = {
+  put: {
+    name: 'Put (KvPut)',
+    text: 'Writes one key. It passes StoreService, Storage and an engine, and ends in the raw engine.',
+  },
+  get: {
+    name: 'Get (KvGet)',
+    text: "Reads one key. It passes StoreService, Storage and the engine's reader, which asks the raw engine.",
+  },
+  createTable: {
+    name: 'Create a table or region (CreateTable, CreateRegion)',
+    text: 'The coordinators plan the regions. Each store then creates its replica in seven steps.',
+  },
+  dropTable: {
+    name: 'Delete a table or region (DropTable, DropRegion)',
+    text: "Each store deletes its replica in seven steps. The table is deleted when more than half of each region's replicas have reported.",
+  },
+  region: {
+    name: 'Region',
+    text: 'A range of keys. It is the unit that the cluster replicates, moves, splits and merges.',
+  },
+  partition: {
+    name: 'Partition',
+    text: 'A part of a table, chosen by range or by hash when the table is created. It begins as one region, and can split into more.',
+  },
+  peer: { name: 'Peer', text: "A member of a region's Raft group. Each store with a replica of the region has one." },
+  regionState: {
+    name: 'Region state (RegionState, StoreRegionState)',
+    text: 'The coordinators keep the state of the whole region. Each store keeps the state of its own replica.',
+  },
+  coordinator: {
+    name: 'Coordinator',
+    text: 'Knows all tables and regions, and tells stores what to create, move and delete. It has no rows.',
+  },
+  storeService: {
+    name: 'StoreService',
+    text: 'The gRPC service of a store. It checks the region, epoch and key of each request.',
+  },
+  storage: { name: 'Storage (class)', text: "Passes each request to the engine of the request's region." },
+  engine: {
+    name: 'Engine',
+    text: 'The upper of two layers in a store: RaftKvEngine, RocksEngine or MemEngine. It decides whether rows are replicated.',
+  },
+  raftKvEngine: {
+    name: 'RaftKvEngine (STORE_ENG_RAFT_STORE)',
+    text: 'The engine that replicates each write with Raft before it applies it.',
+  },
+  rocksEngine: {
+    name: 'RocksEngine (STORE_ENG_MONO_STORE)',
+    text: 'The engine with one replica and no Raft log. It writes directly to the raw engine.',
+  },
+  memEngine: {
+    name: 'MemEngine (STORE_ENG_MEMORY)',
+    text: 'The engine with one replica in memory. After a restart, its regions exist but are empty.',
+  },
+  rawEngine: {
+    name: 'RawEngine (RawRocksEngine)',
+    text: "The lower of two layers in a store. It keeps sorted keys for the store's regions, usually in one RocksDB.",
+  },
+  raftNodeManager: {
+    name: 'RaftNodeManager',
+    text: 'Has one Raft node, with its own log, for each replicated region of a store.',
+  },
+  stateMachine: { name: 'State machine', text: "Applies the committed entries of a region's log to the raw engine." },
+  storeMetaManager: {
+    name: 'StoreMetaManager (StoreServerMeta, StoreRegionMeta)',
+    text: "Holds the store's own state, which is not saved, and the metadata of its regions, which is.",
+  },
+  regionRecord: {
+    name: 'META_REGION (saved metadata)',
+    text: "A store saves the latest metadata of each region under META_REGION_ and the region's id, at each change of state.",
+  },
+  recordEpoch: {
+    name: 'Record epoch',
+    text: "The version of a region's saved metadata on one store. It begins at 0, and grows with each change of state.",
+  },
   snapshot: {
     name: 'Snapshot',
     text: "A copy of a region's rows up to one log entry. A replica gets one if the leader no longer has the entries that the replica needs.",
@@ -28,7 +103,7 @@ export const glossary = {
   replica: { name: 'Replica', text: "One store's copy of a region." },
   learner: { name: 'Learner', text: 'A replica that receives entries, but has no vote.' },
   epoch: {
-    name: 'Epoch',
+    name: 'Epoch (conf_version, version)',
     text: 'The version of a region. Splits, merges and moves raise it, so that stores notice clients with an old map.',
   },
   split: { name: 'Split', text: 'Divides the keys of a region between two regions.' },

@@ -2,6 +2,72 @@ import type { Texts } from '../messages'
 import type { glossary as en } from './en'
 
 export const glossary: Texts<typeof en> = {
+  put: {
+    name: '写入（put、KvPut）',
+    text: '写入一个 key。请求依次经过 StoreService、Storage 和引擎，最后到达底层引擎。',
+  },
+  get: {
+    name: '读取（get、KvGet）',
+    text: '读取一个 key。请求依次经过 StoreService、Storage 和引擎的 reader，再由 reader 查询底层引擎。',
+  },
+  createTable: {
+    name: '创建表或 Region（CreateTable、CreateRegion）',
+    text: 'Coordinator 先规划 Region，然后每个 Store 分七步创建自己的副本。',
+  },
+  dropTable: {
+    name: '删除表或 Region（DropTable、DropRegion）',
+    text: '每个 Store 分七步删除自己的副本。每个 Region 都有超过半数的副本报告完成后，表才算删除。',
+  },
+  region: { name: 'Region', text: '一段 key 范围，是集群复制、迁移、分裂和合并的单位。' },
+  partition: {
+    name: '分区（partition）',
+    text: '表的一部分，建表时按范围或按哈希划分。每个分区起初是一个 Region，之后可以分裂成多个。',
+  },
+  peer: { name: '成员（peer）', text: 'Region 的 Raft 组中的一个成员。持有该 Region 副本的每个 Store 上各有一个。' },
+  regionState: {
+    name: 'Region 状态（RegionState、StoreRegionState）',
+    text: 'Coordinator 维护整个 Region 的状态，每个 Store 维护自己副本的状态。',
+  },
+  coordinator: {
+    name: 'Coordinator',
+    text: '掌握所有表和 Region，并指示 Store 创建、迁移或删除副本。它不保存行数据。',
+  },
+  storeService: { name: 'StoreService', text: 'Store 的 gRPC 服务，负责检查每个请求的 Region、epoch 和 key。' },
+  storage: { name: 'Storage（类）', text: '把每个请求交给其 Region 所用的引擎。' },
+  engine: {
+    name: '引擎（Engine）',
+    text: 'Store 内两层引擎中的上层：RaftKvEngine、RocksEngine 或 MemEngine。它决定数据是否复制。',
+  },
+  raftKvEngine: { name: 'RaftKvEngine（STORE_ENG_RAFT_STORE）', text: '先通过 Raft 复制每次写入，再应用它的引擎。' },
+  rocksEngine: {
+    name: 'RocksEngine（STORE_ENG_MONO_STORE）',
+    text: '只有一个副本、没有 Raft 日志的引擎，直接写入底层引擎。',
+  },
+  memEngine: {
+    name: 'MemEngine（STORE_ENG_MEMORY）',
+    text: '只在内存中保存一个副本的引擎。重启后 Region 仍在，但数据已清空。',
+  },
+  rawEngine: {
+    name: '底层引擎（RawEngine、RawRocksEngine）',
+    text: 'Store 内两层引擎中的下层，为该 Store 的各个 Region 保存有序的 key，通常共用一个 RocksDB。',
+  },
+  raftNodeManager: {
+    name: 'RaftNodeManager',
+    text: '为 Store 上每个需要复制的 Region 管理一个 Raft 节点，各节点有自己的日志。',
+  },
+  stateMachine: { name: '状态机（state machine）', text: '把 Region 日志中已提交的条目应用到底层引擎。' },
+  storeMetaManager: {
+    name: 'StoreMetaManager（StoreServerMeta、StoreRegionMeta）',
+    text: '管理 Store 自身的状态（不落盘）和各 Region 的元数据（落盘）。',
+  },
+  regionRecord: {
+    name: 'META_REGION（已保存的元数据）',
+    text: '每次状态变化时，Store 都把 Region 的最新元数据保存在“META_REGION_ 加 Region id”这个 key 下。',
+  },
+  recordEpoch: {
+    name: '记录版本（record epoch）',
+    text: '某个 Store 上已保存的 Region 元数据的版本，从 0 开始，每次状态变化加一。',
+  },
   snapshot: {
     name: '快照（snapshot）',
     text: 'Region 的数据截至某个日志条目的一份拷贝。如果 leader 已经没有某个副本缺少的条目，就向它发送快照。',
@@ -21,7 +87,7 @@ export const glossary: Texts<typeof en> = {
   replica: { name: '副本（replica）', text: 'Region 在某个 Store 上的一份拷贝。' },
   learner: { name: '学习者（learner）', text: '接收条目但没有投票权的副本。' },
   epoch: {
-    name: '版本（epoch）',
+    name: '版本（epoch、conf_version、version）',
     text: 'Region 的版本。分裂、合并和迁移都会使它增大，Store 据此发现路由已过期的客户端。',
   },
   split: { name: '分裂（split）', text: '把一个 Region 的 key 分给两个 Region。' },
