@@ -96,26 +96,23 @@ export class ClusterTableViews {
     )
   }
 
-  /** As {@link create}, for a vector table with one partition. */
-  async createVectors(
-    description: Pick<VectorTableDescription, 'name' | 'dimension' | 'metric' | 'type'>,
-    step: JobStep = false,
-  ) {
+  /** As {@link create}, for a vector table. */
+  async createVectors(description: VectorTableDescription, step: JobStep = false) {
     const client = this.#reader.client()
     const writer = this.#client()
-    const { name } = description
+    const { name, schema = DEFAULT_SCHEMA, boundaries = [] } = description
     // Vectors and ordinary tables can be on different nodes, so only the name is checked here.
-    const problems = [...checkTable({ name }), ...(await previewTable(client, { name })).problems]
+    const problems = [...checkTable({ name }), ...(await previewTable(client, { name, schema })).problems]
     const ofName = problems.filter(({ path }) => path === 'name')
     if (ofName.length > 0) throw invalidTable(name, ofName)
     const create = async (options: CreateTableOptions) => {
       const vectors = await writer.vectors.create(description, options)
       return { ...definedVectorTable(vectors), vectors }
     }
-    const job = { client, kind: 'create', schema: DEFAULT_SCHEMA, table: name, tableId: undefined, total: 1 } as const
-    return this.#begin(job, { keys: [{ from: '', to: '', areIds: true }] }, step, (progress) =>
-      runCreation(progress, create, this.#reader),
-    )
+    const ids = boundaries.map(String)
+    const keys = ['', ...ids].map((from, at) => ({ from, to: ids[at] ?? '', areIds: true }) as const)
+    const job = { client, kind: 'create', schema, table: name, tableId: undefined, total: keys.length } as const
+    return this.#begin(job, { keys }, step, (progress) => runCreation(progress, create, this.#reader))
   }
 
   /** Creates the table `people` with its rows, in the background. */

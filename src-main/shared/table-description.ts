@@ -63,7 +63,7 @@ export interface TableProblem {
   /** The field: `name`, `columns.0.name`, `partitions.boundaries.1`. */
   readonly path: string
   /** Its text is in `newTable.problem`. */
-  readonly code: Exclude<keyof Messages['newTable']['problem'], 'boundaryImpossible'>
+  readonly code: Exclude<keyof Messages['newTable']['problem'], `${string}Impossible`>
   /** The parameters of the text, such as `{ stores: 3 }`. */
   readonly parameters: Readonly<Record<string, string | number>>
 }

@@ -1,10 +1,20 @@
+import { cloneFnJSON } from '@vueuse/core'
 import { defineStore } from 'pinia'
-import { computed, reactive, ref, shallowRef, toRaw, watch } from 'vue'
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
 import { compareBytes, noBytes } from '../../src-main/shared/bytes'
+import type { RegionKeys } from '../../src-main/inspection/region-keys'
 import { MAX_VECTOR_DIMENSION } from '../../src-main/shared/model/vector-index'
+import { parseVectorId } from '../../src-main/shared/row-files/vector-json'
 import type { StorageEngineName, TableDescription, TableProblem } from '../../src-main/shared/table-description'
-import { checkTable, columnsOf, keyColumnsOf } from '../../src-main/shared/table-description'
+import {
+  checkTable,
+  columnsOf,
+  DEFAULT_SCHEMA,
+  keyColumnsOf,
+  MAX_PARTITIONS,
+} from '../../src-main/shared/table-description'
+import type { Messages } from '../../src-main/shared/words/messages'
 import { partitionBoundary } from '../../src-main/shared/table-rows'
 import type { TablePreview } from '../../src-main/inspection/table-answers'
 import type { TableJob } from '../../src-main/inspection/tables'
@@ -12,7 +22,6 @@ import { protectStoredInput } from '../ui/unsaved-input'
 import { toApiError, useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 import { useTableJobsStore } from './table-jobs-store'
-import { isWellFormed } from '../../src-main/shared/well-formed-text'
 
 export interface DraftColumn {
   /** Stable while rows move. */
@@ -23,31 +32,26 @@ export interface DraftColumn {
   isKey: boolean
 }
 
-export interface DraftBoundary {
-  readonly rowId: number
-  /** A value of the first key column, as text. */
-  value: string
-}
-
 /** Keeps the fields of all kinds of tables and partitioning, so that switching loses nothing. */
 export interface TableForm {
-  /** A key-value table has only a name and {@link splitKeys}. */
+  /** What the rows consist of. */
   kind: 'keyValue' | 'sql' | 'vectors'
   name: string
-  /** Where a key-value table is split into regions: keys between spaces, in any order. */
-  splitKeys: string
-  /** Whether transactions write the rows, of either kind of table. */
-  isTransactional: boolean
-  schema: string
-  columns: DraftColumn[]
+  /** Vector tables are always split by range. */
   partitioning: 'hash' | 'range'
   /** The number of hash partitions. */
   count: number
-  boundaries: DraftBoundary[]
-  /** Undefined: the default. */
-  replicas: number | undefined
+  /** Where the table is split into regions, in any order: keys, values of the first key column, or ids of vectors. */
+  splitKeys: string[]
+  /** Vector tables always use Raft. */
   engine: StorageEngineName
-  /** A vector table has only a name and these three. */
+  schema: string
+  /** It is undefined for the default, and counts only with Raft. */
+  replicas: number | undefined
+  /** Whether transactions write the rows. It does not apply to vector tables. */
+  isTransactional: boolean
+  columns: DraftColumn[]
+  /** This field and the next two apply only to vector tables. */
   dimension: number | undefined
   metric: 'l2' | 'inner-product' | 'cosine'
   indexType: 'hnsw' | 'flat'
@@ -60,81 +64,124 @@ export function newColumn(name = '', sqlType = 'VARCHAR', isKey = false): DraftC
   return { rowId: rowId(), name, sqlType, nullable: !isKey, isKey }
 }
 
-export function newBoundary(value = ''): DraftBoundary {
-  return { rowId: rowId(), value }
-}
-
-function freshForm(): TableForm {
+/** Returns the form of a table with keys and values in one region. Only its name is missing. */
+export function freshForm(): TableForm {
   return {
     kind: 'keyValue',
     name: '',
-    splitKeys: '',
-    isTransactional: false,
-    schema: 'DINGO',
-    columns: [newColumn('id', 'BIGINT', true), newColumn('name', 'VARCHAR')],
-    partitioning: 'hash',
+    partitioning: 'range',
     count: 3,
-    boundaries: [newBoundary('1000')],
-    replicas: undefined,
+    splitKeys: [],
     engine: 'raft',
+    schema: DEFAULT_SCHEMA,
+    replicas: undefined,
+    isTransactional: false,
+    columns: [newColumn('id', 'BIGINT', true), newColumn('name', 'VARCHAR')],
     dimension: 3,
     metric: 'l2',
     indexType: 'hnsw',
   }
 }
 
-/** An impossible boundary becomes an empty one; see {@link formProblems}. */
+/** Returns the engine that the table will use. */
+export const engineOfForm = ({ kind, engine }: TableForm): StorageEngineName => (kind === 'vectors' ? 'raft' : engine)
+
+/** Returns whether the hash of a key will choose its region. */
+export const isByHash = ({ kind, partitioning }: TableForm): boolean => partitioning === 'hash' && kind !== 'vectors'
+
+/** Describes the table without the split keys that are impossible; {@link formProblems} reports those. */
 export function descriptionOf(form: TableForm): TableDescription {
-  if (form.kind === 'vectors') return { name: form.name }
-  const namespace = form.isTransactional ? { namespace: 'x' as const } : {}
-  if (form.kind === 'keyValue') {
-    const keys = new Set(form.splitKeys.split(/[\s,]+/).filter((key) => key !== ''))
-    const boundaries = [...keys]
-      .map((key) => (isWellFormed(key) ? new TextEncoder().encode(key) : new Uint8Array()))
-      .sort(compareBytes)
-    return { name: form.name, partitions: { boundaries }, ...namespace }
-  }
-  const { name, schema, columns, partitioning, count, boundaries, replicas, engine } = form
-  const table = {
-    name,
-    schema,
-    columns: columns.map((column) => ({ name: column.name, sqlType: column.sqlType, nullable: column.nullable })),
-    keyColumns: columns.filter(({ isKey }) => isKey).map((column) => column.name),
-    replicas: replicas === undefined ? undefined : orZero(replicas),
+  const engine = engineOfForm(form)
+  const replicas = engine === 'raft' && form.replicas !== undefined ? orZero(form.replicas) : undefined
+  return {
+    ...withColumns(form),
+    schema: form.schema,
     engine,
-    ...namespace,
+    replicas,
+    partitions: isByHash(form) ? orZero(form.count) : { boundaries: boundariesOf(form).map(({ bytes }) => bytes) },
+    ...(form.isTransactional && form.kind !== 'vectors' && { namespace: 'x' }),
   }
-  if (partitioning === 'hash') return { ...table, partitions: orZero(count) }
-  return { ...table, partitions: { boundaries: boundaries.map((each) => boundaryOf(table, each) ?? noBytes) } }
 }
 
-/** Undefined if the first key column cannot have the value. */
-function boundaryOf(table: TableDescription, { value }: DraftBoundary): Uint8Array | undefined {
-  if (value === '') return noBytes
+function withColumns({ kind, name, columns }: TableForm): TableDescription {
+  if (kind !== 'sql') return { name }
+  return {
+    name,
+    columns: columns.map((column) => ({ name: column.name, sqlType: column.sqlType, nullable: column.nullable })),
+    keyColumns: columns.filter(({ isKey }) => isKey).map((column) => column.name),
+  }
+}
+
+function vectorTableOf(form: TableForm) {
+  const { name, schema, replicas } = descriptionOf(form)
+  const boundaries = boundariesOf(form).map(({ text }) => parseVectorId(text))
+  return {
+    name,
+    schema,
+    replicas,
+    boundaries,
+    dimension: form.dimension ?? 0,
+    metric: form.metric,
+    type: form.indexType,
+  }
+}
+
+/** Returns the possible split keys in the order of the rows. Of `7` and `07` for a number, only one remains. */
+function boundariesOf(form: TableForm): ReadonlyArray<{ readonly text: string; readonly bytes: Uint8Array }> {
+  const sorted = form.splitKeys
+    .flatMap((text) => {
+      const bytes = boundaryOf(form, text)
+      return bytes === undefined ? [] : { text, bytes }
+    })
+    .sort((one, other) => compareBytes(one.bytes, other.bytes))
+  return sorted.filter(({ bytes }, at) => compareBytes(bytes, sorted[at - 1]?.bytes ?? noBytes) > 0)
+}
+
+/** Returns bytes that sort as the rows do, or undefined if no row can have this key. */
+function boundaryOf(form: TableForm, text: string): Uint8Array | undefined {
   try {
-    return partitionBoundary(table, value)
+    if (form.kind !== 'vectors') return partitionBoundary(withColumns(form), text)
+    const bytes = new Uint8Array(8)
+    new DataView(bytes.buffer).setBigUint64(0, parseVectorId(text))
+    return bytes
   } catch {
+    // `formProblems` names the key.
     return undefined
   }
 }
 
-export interface FormProblem extends Omit<TableProblem, 'code'> {
-  readonly code: TableProblem['code'] | 'boundaryImpossible'
+/** Returns the keys of each region that the table will have, in their order. */
+export function plannedKeysOf(form: TableForm): ReadonlyArray<NonNullable<RegionKeys>> {
+  if (isByHash(form) && form.count !== 1) {
+    const hashParts = Number.isInteger(form.count) && form.count <= MAX_PARTITIONS ? form.count : 0
+    return Array.from({ length: hashParts }, (_, hashPart) => ({ hashPart, hashParts }))
+  }
+  const keys = isByHash(form) ? [] : boundariesOf(form).map(({ text }) => text)
+  return ['', ...keys].map((from, at) => ({
+    from,
+    to: keys[at] ?? '',
+    ...(form.kind === 'vectors' && { areIds: true as const }),
+  }))
 }
+
+/** A problem of one field of the form. */
+export interface FormProblem extends Omit<TableProblem, 'code'> {
+  readonly code: keyof Messages['newTable']['problem']
+}
+
+const impossibleKeys = { keyValue: 'keyImpossible', sql: 'boundaryImpossible', vectors: 'idImpossible' } as const
 
 /** The problems of a form that can be found without asking the server. */
 export function formProblems(form: TableForm): FormProblem[] {
   const table = descriptionOf(form)
-  const impossible = new Set(
-    (form.kind === 'sql' ? form.boundaries : []).flatMap((boundary, index) =>
-      boundaryOf(table, boundary) === undefined ? [`partitions.boundaries.${String(index)}`] : [],
-    ),
-  )
+  const key = isByHash(form) ? undefined : form.splitKeys.find((text) => boundaryOf(form, text) === undefined)
+  if (key === undefined) return checkTable(table)
   const [name = ''] = keyColumnsOf(table)
   const type = columnsOf(table).find((column) => column.name === name)?.sqlType ?? ''
-  return checkTable(table).map((problem) =>
-    impossible.has(problem.path) ? { ...problem, code: 'boundaryImpossible', parameters: { name, type } } : problem,
-  )
+  return [
+    ...checkTable(table),
+    { path: 'partitions', code: impossibleKeys[form.kind], parameters: { key, name, type } },
+  ]
 }
 
 /** An empty field counts as 0, which the form's check reports. */
@@ -183,18 +230,22 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
     }
   }
 
-  /** Empties the form, which returns if the table cannot be created. @returns the job, or undefined if the call failed */
-  async function create(): Promise<TableJob | undefined> {
+  /**
+   * Empties the form, which returns if the table cannot be created.
+   *
+   * @param how `createInSteps` pauses the job at its first step, and gives it a trace
+   * @returns the job, or undefined if the call failed
+   */
+  async function create(how: 'create' | 'createInSteps' = 'create'): Promise<TableJob | undefined> {
     isCreating.value = true
     createError.value = undefined
     try {
-      const { name, dimension = 0, metric, indexType: type } = form
       const job = await (form.kind === 'vectors'
-        ? client.vectors.create.mutate({ name, dimension, metric, type })
-        : client.tables.create.mutate(description.value))
+        ? client.vectors[how].mutate(vectorTableOf(form))
+        : client.tables[how].mutate(description.value))
       // An event may have brought a newer state.
       if (!jobs.byId.has(job.jobId)) jobs.receive(job)
-      sent.value = { jobId: job.jobId, form: structuredClone(toRaw(form)) }
+      sent.value = { jobId: job.jobId, form: cloneFnJSON(form) }
       reset()
       return job
     } catch (thrown) {

@@ -7,6 +7,8 @@ defineProps<{
     readonly value: Choice
     readonly name: string
     readonly text: string
+    /** The name of the choice in the code, such as a class. */
+    readonly code?: string
     /** Why it is disabled. */
     readonly disabledReason?: string | undefined
   }>
@@ -23,21 +25,20 @@ const name = useId()
       <label
         v-for="choice in choices"
         :key="choice.value"
-        class="flex gap-2"
+        class="column relative"
         :class="{ chosen: choice.value === chosen, disabled: choice.disabledReason }"
       >
         <input
           v-model="chosen"
-          class="rigid"
+          class="unseen"
           type="radio"
           :name
           :value="choice.value"
           :disabled="choice.disabledReason !== undefined"
         />
-        <span>
-          <span class="name bold">{{ choice.name }}</span>
-          <span class="text small quiet">{{ choice.disabledReason ?? choice.text }}</span>
-        </span>
+        <span class="name bold">{{ choice.name }}</span>
+        <span class="text small quiet grow">{{ choice.disabledReason ?? choice.text }}</span>
+        <span v-if="choice.code" class="code mono quiet">{{ choice.code }}</span>
       </label>
     </div>
   </fieldset>
@@ -59,9 +60,14 @@ legend {
 }
 
 label {
-  padding: var(--space-2) var(--space-3) var(--space-2) var(--space-2);
+  padding: 10px 14px;
   border: 1px solid var(--color-line);
-  border-radius: var(--radius);
+  border-radius: 12px;
+}
+
+label:has(:focus-visible) {
+  outline: 2px solid var(--color-accent);
+  outline-offset: 2px;
 }
 
 label:hover:not(.disabled) {
@@ -73,20 +79,13 @@ label:hover:not(.disabled) {
   box-shadow: inset 0 0 0 1px var(--color-accent);
 }
 
-input {
-  width: 14px;
-  height: 14px;
-  margin: 3px 0 0;
-  accent-color: var(--color-accent);
+.text {
+  line-height: 18px;
 }
 
-.name,
-.text {
-  display: block;
-}
-
-.text {
-  line-height: 16px;
+.code {
+  margin-top: var(--space-2);
+  font-size: 11px;
 }
 
 .disabled .name {

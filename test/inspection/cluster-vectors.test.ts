@@ -73,6 +73,13 @@ describe('a vector table', () => {
     expect((await listed()).map(({ name }) => name)).toEqual(['colours_2'])
   })
 
+  it('can have several regions', async () => {
+    const table = { name: 'parts', dimension: 1, boundaries: [10n, 20n], replicas: 1 }
+    expect(await cluster.run(tables.createVectors(table))).toMatchObject({ total: 3 })
+    await jobsEnd()
+    expect((await listed()).find(({ name }) => name === 'parts')).toMatchObject({ partitions: 3, replicas: 1 })
+  })
+
   it('cannot take the name of another table', async () => {
     const creation = tables.createVectors({ name: 'colours_2', dimension: 1, metric: 'l2', type: 'hnsw' })
     await expect(cluster.run(creation)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })

@@ -4,6 +4,7 @@ import { isScalarTypeName, MAX_VECTOR_DIMENSION } from '../../shared/model/vecto
 import { MOST_SIMILAR } from '../../shared/model/vector-row'
 import { WATCH_LIMITS } from '../../shared/model/watched-search'
 import { MEBIBYTE } from '../../shared/budget'
+import { MAX_PARTITIONS, MAX_REPLICAS } from '../../shared/table-description'
 import { VECTOR_ID_END } from '../../shared/vector-key'
 import { procedure, router } from '../trpc'
 import { bytesUpTo, id, scalar } from './inputs'
@@ -33,6 +34,12 @@ const search = z.strictObject({
 })
 const newTable = z.strictObject({
   name,
+  schema: name.optional(),
+  replicas: z.int().min(1).max(MAX_REPLICAS).optional(),
+  boundaries: z
+    .array(vectorId)
+    .max(MAX_PARTITIONS - 1)
+    .optional(),
   dimension: z.int().min(1).max(MAX_VECTOR_DIMENSION),
   metric: z.enum(['l2', 'inner-product', 'cosine']),
   type: z.enum(['hnsw', 'flat']),

@@ -6,6 +6,7 @@ import { useColourExample } from '../../services/colour-example'
 import { runAction } from '../../services/commands/run-command'
 import { useJobCount } from '../../services/job-count'
 import { useKeyLineStore } from '../../services/key-line-store'
+import { useTableDraftStore } from '../../services/table-draft-store'
 import { useTableJobsStore } from '../../services/table-jobs-store'
 import { useTablesStore } from '../../services/tables-store'
 import { formatCount } from '../../ui/format'
@@ -23,6 +24,7 @@ const { selected, counted } = defineProps<{
 const { t, locale } = useI18n()
 const tables = useTablesStore()
 const line = useKeyLineStore()
+const draft = useTableDraftStore()
 const jobs = useTableJobsStore()
 const countOf = useJobCount()
 const { isSuggested, isCreating, open } = useColourExample()
@@ -65,6 +67,10 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
         ><span class="count at-end small numbers">{{ item.count }}</span>
       </RouterLink>
     </template>
+    <p v-if="selected === 'new'" class="draft selected">
+      <span class="name clipped">{{ draft.form.name || t('data.newTable') }}</span
+      ><span class="count at-end small quiet">{{ t('newTable.isNew') }}</span>
+    </p>
     <p v-for="job in running" :key="job.jobId" class="job small quiet" role="status">
       {{ t(`newTable.job.${job.kind}`, { table: job.table }) }}
       {{ countOf(job) }}
@@ -97,7 +103,8 @@ nav {
   padding: var(--space-1) 2px var(--space-4) 15px;
 }
 
-a {
+a,
+.draft {
   display: flex;
   flex: none;
   align-items: center;

@@ -6,7 +6,7 @@ import { compareBytes } from '../../../src-main/shared/bytes'
 import { encodeRowKey } from '../../../src-main/shared/rows/encode-row'
 import { rowFormatOf } from '../../../src-main/shared/rows/row-columns'
 import { TimeZone } from '../../../src-main/shared/rows/time-zone'
-import { newBoundary, useTableDraftStore } from '../../../src-renderer/services/table-draft-store'
+import { plannedKeysOf, useTableDraftStore } from '../../../src-renderer/services/table-draft-store'
 import { FakeApi, apiError } from '../support/fake-api'
 
 let answer: Array<() => void>
@@ -34,25 +34,29 @@ describe('errors of a new table', () => {
   it('finds errors without asking the server', () => {
     store.form.kind = 'sql'
     store.form.name = 'a b'
-    store.form.partitioning = 'range'
-    store.form.boundaries = [newBoundary('200'), newBoundary('m'), newBoundary('100')]
+    store.form.splitKeys = ['200', 'm', '100']
     expect(store.problems.map(({ path, code }) => [path, code])).toEqual([
       ['name', 'nameInvalid'],
-      ['partitions.boundaries.1', 'boundaryImpossible'],
-      ['partitions.boundaries.2', 'boundaryNotAscending'],
+      ['partitions', 'boundaryImpossible'],
     ])
     expect(answer).toEqual([])
   })
 
   it('sorts the keys at which a key-value table is split', () => {
-    Object.assign(store.form, { name: 'people', splitKeys: ' m, g  m' })
+    Object.assign(store.form, { name: 'people', splitKeys: ['m', 'g'] })
     const boundaries = ['g', 'm'].map((key) => new TextEncoder().encode(key))
-    expect(store.description).toEqual({ name: 'people', partitions: { boundaries } })
+    expect(store.description).toEqual({ name: 'people', schema: 'DINGO', engine: 'raft', partitions: { boundaries } })
+    expect(store.problems).toEqual([])
+  })
+
+  it.each(['sql', 'vectors'])('orders the split keys of the kind %s as numbers, and takes each once', (kind) => {
+    Object.assign(store.form, { kind, name: 'n', splitKeys: ['1000', '20', '020'] })
+    expect(plannedKeysOf(store.form)).toMatchObject([{ to: '20' }, { to: '1000' }, { from: '1000', to: '' }])
     expect(store.problems).toEqual([])
   })
 
   it('splits an SQL table at values of its key, not at their texts', () => {
-    Object.assign(store.form, { kind: 'sql', name: 'ORDERS', partitioning: 'range', boundaries: [newBoundary('100')] })
+    Object.assign(store.form, { kind: 'sql', name: 'ORDERS', splitKeys: ['100'] })
     const { partitions } = store.description
     const [boundary = new Uint8Array(0)] = typeof partitions === 'object' ? partitions.boundaries : []
     const id = { name: 'id', sqlType: 'BIGINT', nullable: false, keyPosition: 0, isHidden: false }

@@ -54,8 +54,7 @@ const problems = (index: number) =>
 </script>
 
 <template>
-  <fieldset>
-    <legend class="bold">{{ t('newTable.form.columns') }}</legend>
+  <fieldset :aria-label="t('newTable.form.columns')">
     <div class="head stack gap-2 small quiet" aria-hidden="true">
       <span>{{ t('newTable.form.columnName') }}</span>
       <span>{{ t('newTable.form.columnType') }}</span>
@@ -132,10 +131,6 @@ const problems = (index: number) =>
 <style scoped>
 .hint {
   grid-column: 1 / -1;
-}
-
-legend {
-  padding: 0 0 var(--space-1);
 }
 
 ul {

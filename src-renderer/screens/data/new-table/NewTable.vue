@@ -2,30 +2,42 @@
 import { watchDebounced } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { MAX_REPLICAS } from '../../../../src-main/shared/table-description'
+import ErrorCard from '../../../services/ErrorCard.vue'
+import { useOwnRequestAddress } from '../../../services/own-request'
 import { useSessionStore } from '../../../services/session-store'
-import { useTableDraftStore } from '../../../services/table-draft-store'
+import { engineOfForm, useTableDraftStore } from '../../../services/table-draft-store'
 import { useTableJobsStore } from '../../../services/table-jobs-store'
+import { useTablesStore } from '../../../services/tables-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import CheckField from '../../../ui/CheckField.vue'
 import CopyButton from '../../../ui/CopyButton.vue'
-import ErrorCard from '../../../services/ErrorCard.vue'
 import { useInView } from '../../../ui/in-view'
+import NumberField from '../../../ui/NumberField.vue'
 import SegmentedControl from '../../../ui/SegmentedControl.vue'
+import SelectField from '../../../ui/SelectField.vue'
 import TextField from '../../../ui/TextField.vue'
 import TryColours from '../TryColours.vue'
+import ColumnsEditor from './ColumnsEditor.vue'
 import { otherProblems, problemsByPath } from './draft-problems'
+import EngineCards from './EngineCards.vue'
 import JobProgress from './JobProgress.vue'
-import RegionsPreview from './RegionsPreview.vue'
-import SqlTableFields from './SqlTableFields.vue'
+import RegionFields from './RegionFields.vue'
+import { useReplicaCounts } from './use-replica-counts'
 import VectorFields from './VectorFields.vue'
 
-/** A key-value table needs only a name. Columns are asked for if the user chooses an SQL table. */
+/** The one form for all kinds of tables. Only the name is required. */
 const emit = defineEmits<{ created: [tableId: number]; cancel: [] }>()
 
 const { t } = useI18n()
+const router = useRouter()
 const store = useTableDraftStore()
 const jobs = useTableJobsStore()
+const tables = useTablesStore()
 const session = useSessionStore()
+const own = useOwnRequestAddress()
+const replicas = useReplicaCounts(store.form)
 const name = useTemplateRef<InstanceType<typeof TextField>>('name')
 const isInView = useInView()
 const jobId = ref('')
@@ -41,13 +53,21 @@ const problems = computed(() => problemsByPath(t, store.problems))
 /** Do not report an empty name too early. */
 const problemOf = (path: string) => (path === 'name' && !store.isTouched ? undefined : problems.value(path))
 const others = computed(() =>
-  otherProblems(t, store.problems, (path) =>
-    (isSql.value ? /^(name|schema|replicas|engine|columns|partitions)(\.|$)/ : /^name$/).test(path),
-  ),
+  otherProblems(t, store.problems, (path) => /^(name|schema|replicas|partitions|columns(\..*)?)$/.test(path)),
 )
-const nameHint = computed(() =>
-  isSql.value && store.form.name !== store.form.name.toUpperCase() ? t('newTable.form.capitalsHint') : undefined,
+const schemas = computed(() => {
+  const names = tables.schemas?.map(({ name }) => name) ?? []
+  return [...new Set([store.form.schema, ...names])].map((value) => ({ value, label: value }))
+})
+const isMoreOpen = ref(false)
+// A problem must not be hidden.
+watch(
+  () => problemOf('schema') ?? problemOf('replicas'),
+  (problem) => (isMoreOpen.value ||= problem !== undefined),
+  { immediate: true },
 )
+const canStep = computed(() => session.view?.capabilities.control === true && own.unavailable() === undefined)
+const hasSmallLetters = computed(() => store.form.name !== store.form.name.toUpperCase())
 const error = computed(() => store.createError ?? store.error)
 
 void store.check()
@@ -62,13 +82,15 @@ watch([job, isInView], ([now, isShown]) => {
   if (isShown && now?.state === 'done' && now.tableId !== undefined) emit('created', now.tableId)
 })
 
-async function create(): Promise<void> {
+async function create(how: 'create' | 'createInSteps'): Promise<void> {
   store.isTouched = true
   // Wait for the check of the latest input.
   await store.check()
-  if (store.preview?.requestJson === undefined || store.isCreating || refusal.value !== undefined) return
-  if (hasVectors.value && !store.hasValidDimension) return
-  jobId.value = (await store.create())?.jobId ?? ''
+  if (store.problems.length > 0 || store.preview?.requestJson === undefined) return
+  if (store.isCreating || refusal.value !== undefined || (hasVectors.value && !store.hasValidDimension)) return
+  const started = await store.create(how)
+  if (how === 'create') jobId.value = started?.jobId ?? ''
+  else if (started !== undefined) await router.push({ path: '/live', query: { trace: started.traceId } })
 }
 </script>
 
@@ -79,93 +101,130 @@ async function create(): Promise<void> {
       t(job.state === 'failed' ? 'action.retry' : 'data.newTable')
     }}</ActionButton>
   </template>
-  <form v-else :class="{ sql: isSql, vectors: hasVectors }" @submit.prevent="create">
-    <div class="fields shrinkable">
-      <h2 class="headline">{{ t('data.newTable') }}</h2>
-      <SegmentedControl v-model="store.form.kind" :label="t('newTable.kind.label')" :options="kinds" />
-      <div v-if="hasVectors && !refusal" class="example canvas row wrap gap-3">
-        <p class="grow">{{ t('vectorData.coloursHint') }}</p>
-        <TryColours />
+  <form v-else class="rigid" novalidate @submit.prevent="create('create')">
+    <h2 class="headline">{{ t('data.newTable') }}</h2>
+    <TextField
+      ref="name"
+      v-model="store.form.name"
+      class="table-name"
+      :label="t('newTable.form.name')"
+      :error="problemOf('name')"
+      required
+      @update:model-value="store.isTouched = true"
+    />
+    <section class="stack gap-2">
+      <h3>{{ t('newTable.kind.label') }}</h3>
+      <SegmentedControl v-model="store.form.kind" class="kinds" :label="t('newTable.kind.label')" :options="kinds" />
+    </section>
+    <section class="stack gap-2">
+      <h3>{{ t('newTable.form.regions') }}</h3>
+      <RegionFields v-model="store.form" :replicas="replicas.planned.value" :problem="problemOf('partitions')" />
+    </section>
+    <EngineCards v-model="store.form" :raft-replicas="replicas.ofRaft.value" />
+    <section v-if="isSql || hasVectors" class="stack gap-2">
+      <h3>{{ t(`newTable.kind.${store.form.kind}`) }}</h3>
+      <template v-if="isSql">
+        <ColumnsEditor v-model="store.form.columns" :problem-of />
+        <p v-if="hasSmallLetters" class="small quiet">{{ t('newTable.form.capitalsHint') }}</p>
+      </template>
+      <template v-else>
+        <div v-if="!refusal" class="example canvas row wrap gap-3">
+          <p class="grow">{{ t('vectorData.coloursHint') }}</p>
+          <TryColours />
+        </div>
+        <VectorFields />
+      </template>
+    </section>
+    <details :open="isMoreOpen" @toggle="isMoreOpen = ($event.target as HTMLDetailsElement).open">
+      <summary class="medium">{{ t(hasVectors ? 'newTable.form.moreOfVectors' : 'newTable.form.more') }}</summary>
+      <div class="more stack gap-3">
+        <SelectField
+          v-model="store.form.schema"
+          :label="t('newTable.form.schema')"
+          :options="schemas"
+          :error="problemOf('schema')"
+        />
+        <NumberField
+          v-if="engineOfForm(store.form) === 'raft'"
+          v-model="store.form.replicas"
+          :label="t('newTable.form.replicas')"
+          :hint="t('newTable.form.replicasHint', { usual: replicas.usual.value })"
+          :error="problemOf('replicas')"
+          :min="1"
+          :max="MAX_REPLICAS"
+        />
+        <template v-if="!hasVectors">
+          <CheckField
+            v-model="store.form.isTransactional"
+            class="wide"
+            :label="t('newTable.form.transactional')"
+            :hint="t('newTable.form.transactionalHint')"
+          />
+          <div v-if="isMoreOpen && store.preview?.requestJson" class="wide shrinkable">
+            <p class="row gap-2 small quiet">
+              {{ t('newTable.preview.request') }}
+              <CopyButton
+                :text="store.preview.requestJson"
+                :label="t('action.copy')"
+                :done-label="t('action.copied')"
+              />
+            </p>
+            <pre class="canvas mono scroll small copyable" tabindex="0" :aria-label="t('newTable.preview.request')">{{
+              store.preview.requestJson
+            }}</pre>
+          </div>
+        </template>
       </div>
-      <TextField
-        ref="name"
-        v-model="store.form.name"
-        :label="t('newTable.form.name')"
-        :error="problemOf('name')"
-        :hint="nameHint"
-        mono
-        required
-        @update:model-value="store.isTouched = true"
-      />
-      <SqlTableFields v-if="isSql" :problem-of />
-      <VectorFields v-else-if="hasVectors" />
-      <TextField
-        v-else
-        v-model="store.form.splitKeys"
-        :label="t('newTable.form.splitKeys')"
-        :hint="t('newTable.form.splitKeysHint')"
-        placeholder="g m"
-        mono
-      />
-      <CheckField
-        v-if="!hasVectors"
-        v-model="store.form.isTransactional"
-        :label="t('newTable.form.transactional')"
-        :hint="t('newTable.form.transactionalHint')"
-      />
+    </details>
+    <footer class="stack gap-2">
       <p v-for="problem in others" :key="problem" class="error alarm">{{ problem }}</p>
       <ErrorCard v-if="error" :error />
-      <div class="row gap-2">
-        <ActionButton primary :disabled="refusal !== undefined || store.isCreating" type="submit">{{
+      <div class="row wrap gap-2">
+        <ActionButton large primary :disabled="refusal !== undefined || store.isCreating" type="submit">{{
           t('newTable.form.create')
         }}</ActionButton>
-        <ActionButton quiet @click="(store.reset(), emit('cancel'))">{{ t('action.cancel') }}</ActionButton>
+        <ActionButton v-if="canStep" large :disabled="store.isCreating" @click="create('createInSteps')">{{
+          t('newTable.form.createInSteps')
+        }}</ActionButton>
+        <ActionButton large quiet @click="(store.reset(), emit('cancel'))">{{ t('action.cancel') }}</ActionButton>
         <span v-if="refusal" class="quiet">{{ refusal }}</span>
       </div>
-    </div>
-    <div v-if="isSql && store.preview" class="shrinkable">
-      <RegionsPreview :preview="store.preview" />
-      <details v-if="store.preview.requestJson">
-        <summary class="quiet">{{ t('newTable.preview.request') }}</summary>
-        <CopyButton :text="store.preview.requestJson" :label="t('action.copy')" :done-label="t('action.copied')" />
-        <pre class="mono scroll small copyable" tabindex="0" :aria-label="t('newTable.preview.request')">{{
-          store.preview.requestJson
-        }}</pre>
-      </details>
-    </div>
+    </footer>
   </form>
 </template>
 
 <style scoped>
-form,
-.fields {
-  display: grid;
-  align-content: start;
-  gap: var(--space-5);
-}
-
 form {
-  max-width: 440px;
-  padding-bottom: var(--space-6);
+  display: grid;
+  container: form / inline-size;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-5);
+  max-width: 750px;
 }
 
-form.vectors {
-  max-width: 640px;
+section {
+  grid-template-columns: minmax(0, 1fr);
 }
 
-form.sql {
-  grid-template-columns: minmax(380px, 2fr) minmax(280px, 1fr);
-  gap: var(--space-8);
-  max-width: 1200px;
+h3,
+.table-name :deep(label) {
+  color: var(--color-text);
+  font-size: inherit;
+  font-weight: 620;
 }
 
-@media (max-width: 1000px) {
-  form.sql {
-    grid-template-columns: minmax(0, 1fr);
-  }
+.table-name {
+  gap: var(--space-2);
+  max-width: 360px;
 }
 
-.segmented {
+.table-name :deep(input) {
+  height: 36px;
+  padding: 0 11px;
+  border-radius: 8px;
+}
+
+.kinds {
   justify-self: start;
 }
 
@@ -177,16 +236,37 @@ form.sql {
   min-width: 200px;
 }
 
-.again {
-  margin-top: var(--space-4);
+summary {
+  width: fit-content;
+  color: var(--color-accent);
+  cursor: pointer;
 }
 
-details {
-  padding-top: var(--space-4);
+.more {
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+  padding-top: var(--space-3);
+}
+
+.wide {
+  grid-column: 1 / -1;
 }
 
 pre {
-  max-height: 420px;
+  max-height: 260px;
+  padding: var(--space-3);
   line-height: 18px;
+}
+
+/* The buttons stay in view while a long form scrolls. */
+footer {
+  position: sticky;
+  bottom: 0;
+  margin: calc(-1 * var(--space-2)) -4px 0;
+  padding: var(--space-3) 4px var(--space-4);
+  background: var(--color-surface);
+}
+
+.again {
+  margin-top: var(--space-4);
 }
 </style>

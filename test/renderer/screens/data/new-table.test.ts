@@ -65,6 +65,13 @@ async function openSqlForm(): Promise<void> {
   await open('/data/new')
   await screen.get('input[value=sql]').setValue(true)
 }
+async function splitAt(keys: string): Promise<void> {
+  await screen.get('.keys input').setValue(keys)
+  await screen.get('.keys input').trigger('blur')
+  await flushPromises()
+}
+const regions = () => screen.findAll('form ol li').map((each) => each.text())
+const usual = { name: 'orders', schema: 'DINGO', engine: 'raft', partitions: { boundaries: [] } }
 const submit = async () => {
   await screen.get('form').trigger('submit')
   await flushPromises()
@@ -73,12 +80,12 @@ const submit = async () => {
 describe('new key-value table', () => {
   it('needs only a name, shows its progress, and is opened when it is ready', async () => {
     await open('/data/new')
-    const [name, splitKeys] = screen.findAll('form input[type=text]')
-    await name?.setValue('orders')
-    await splitKeys?.setValue('m g')
+    await screen.get('form input[type=text]').setValue('orders')
+    await splitAt('m g')
+    expect(regions()).toEqual(['before g3 replicas', 'g to m3 replicas', 'from m3 replicas'])
     await submit()
     const boundaries = ['g', 'm'].map((key) => new TextEncoder().encode(key))
-    expect(called('tables.create')).toEqual([{ name: 'orders', partitions: { boundaries } }])
+    expect(called('tables.create')).toEqual([{ ...usual, partitions: { boundaries } }])
     expect(screen.get('.main').text()).toContain('0 of 3 regions are ready')
     useTableJobsStore(api.pinia).receive(job({ state: 'done', ready: 3 }))
     await flushPromises()
@@ -90,7 +97,31 @@ describe('new key-value table', () => {
     await screen.get('form input[type=text]').setValue('orders')
     await screen.get('form input[type=checkbox]').setValue(true)
     await submit()
-    expect(called('tables.create')).toEqual([{ name: 'orders', partitions: { boundaries: [] }, namespace: 'x' }])
+    expect(called('tables.create')).toEqual([{ ...usual, namespace: 'x' }])
+  })
+
+  it('can be spread by hash, with one replica in memory', async () => {
+    await open('/data/new')
+    await screen.get('form input[type=text]').setValue('orders')
+    useTableDraftStore(api.pinia).form.replicas = 3
+    await screen.get('input[value=hash]').setValue(true)
+    await screen.get('input.count').setValue('2')
+    await screen.get('input[value=memory]').setValue(true)
+    expect(regions()).toEqual(['hash 0 of 21 replica', 'hash 1 of 21 replica'])
+    await submit()
+    expect(called('tables.create')).toEqual([{ ...usual, engine: 'memory', partitions: 2 }])
+  })
+
+  it('is created step by step on Live', async () => {
+    api.answers.set('tables.createInSteps', () => job({ traceId: 'abc' }))
+    await open('/data/new')
+    await screen.get('form input[type=text]').setValue('orders')
+    // Without the frame around it, Data stays in view and opens a table again.
+    const visited: string[] = []
+    api.router.afterEach(({ fullPath }) => void visited.push(fullPath))
+    await press('Create step by step')
+    expect(called('tables.createInSteps')).toEqual([usual])
+    await expect.poll(() => visited[0]).toBe('/live?trace=abc')
   })
 
   it('reports a missing name next to the field, but not before the user tries', async () => {
@@ -148,34 +179,52 @@ describe('new SQL table', () => {
     expect(screen.text()).toContain("DingoDB's SQL layer cannot load its tables")
   })
 
-  it('explains each storage engine and its number of replicas', async () => {
+  it('explains each engine that the cluster serves', async () => {
     await openSqlForm()
-    const engines = screen.findAll('form select').at(-1)
-    expect(screen.text()).toContain('Replicated by Raft, on disk.')
-    expect(screen.text()).toContain('Empty: the usual number, 3.')
-    await engines?.setValue('rocks')
-    expect(screen.text()).toContain('One copy, on the disk of one store, without Raft.')
-    expect(screen.text()).toContain('Empty: the usual number, 1.')
-    const session = useSessionStore(api.pinia)
-    session.receive({ ...closedSession, phase: 'running', engine: 'memory' })
+    const engines = () => screen.findAll('.engines label').map((each) => each.text())
+    expect(engines()).toEqual([
+      '3 replicasReplicated by Raft. Keeps working when one store fails.RaftKvEngine',
+      'One replica on diskNo Raft log. Unavailable while its store is down.RocksEngine',
+      'One replica in memoryIts rows are lost when its store restarts.MemEngine',
+    ])
+    useTableDraftStore(api.pinia).form.replicas = 2
+    const capabilities = { control: false, pause: false, write: true, inspect: false }
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', engine: 'memory', capabilities })
     await flushPromises()
-    expect(screen.text()).toContain('lost when that store is killed')
+    expect(engines()).toEqual([
+      expect.stringContaining('Unavailable while one of its stores is down.'),
+      expect.stringContaining('lost when their store is killed'),
+    ])
+    expect(button('Create step by step')).toBeUndefined()
   })
 
-  it('reports invalid replicas next to their field', async () => {
+  it('reports invalid split keys and replicas next to their fields, and opens More for that', async () => {
     await openSqlForm()
-    Object.assign(useTableDraftStore(api.pinia).form, { engine: 'memory', replicas: 10 })
+    await splitAt('ten')
+    useTableDraftStore(api.pinia).form.replicas = 10
     await flushPromises()
     const wrongs = [...document.querySelectorAll('form [aria-invalid=true]')].map((field) => {
       const ids = (field.getAttribute('aria-describedby') ?? '').split(' ')
       return ids.map((id) => document.getElementById(id)?.textContent ?? '').join(' ')
     })
-    expect(wrongs).toEqual([expect.stringContaining('Enter a whole number from 1 to 9')])
+    expect(wrongs).toEqual([
+      expect.stringContaining('“ten” does not fit the column id'),
+      expect.stringContaining('Enter a whole number from 1 to 9'),
+    ])
+    expect(screen.get('details').attributes('open')).toBeDefined()
+  })
+
+  it('is not created without a split key that the user has mistyped', async () => {
+    await openSqlForm()
+    await screen.get('form input[type=text]').setValue('orders')
+    await splitAt('ten')
+    await submit()
+    expect(called('tables.create')).toEqual([])
   })
 
   it('keeps its content while another screen is open, and resets after the table is created', async () => {
     await openSqlForm()
-    const name = () => screen.get('form input.mono')
+    const name = () => screen.get('form input[type=text]')
     await name().setValue('orders')
     await api.router.push('/data/1')
     await flushPromises()
@@ -184,7 +233,7 @@ describe('new SQL table', () => {
     expect((name().element as HTMLInputElement).value).toBe('orders')
     await screen.get('form').trigger('submit')
     await flushPromises()
-    expect(called('tables.create')).toMatchObject([{ name: 'orders', partitions: 3 }])
+    expect(called('tables.create')).toMatchObject([{ name: 'orders', keyColumns: ['id'] }])
     expect(useTableDraftStore(api.pinia).form.name).toBe('')
   })
 

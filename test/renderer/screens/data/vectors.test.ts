@@ -270,11 +270,15 @@ describe('a new table', () => {
     await screen.get('[value=vectors]').setValue()
     await screen.get('[aria-required]').setValue('texts')
     await screen.get('[value=cosine]').setValue()
+    await screen.get('.keys input').setValue('500')
+    await screen.get('.keys input').trigger('blur')
     for (const dimension of ['0', '768']) {
       await screen.get('[role=spinbutton]').setValue(dimension)
       await submit()
     }
-    expect(asked['vectors.create']).toEqual([{ name: 'texts', dimension: 768, metric: 'cosine', type: 'hnsw' }])
+    expect(asked['vectors.create']).toEqual([
+      { name: 'texts', schema: 'DINGO', boundaries: [500n], dimension: 768, metric: 'cosine', type: 'hnsw' },
+    ])
   })
 
   it('can be the example, whose search opens', async () => {

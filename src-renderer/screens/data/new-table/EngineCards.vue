@@ -1,0 +1,48 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useSessionStore } from '../../../services/session-store'
+import type { TableForm } from '../../../services/table-draft-store'
+import { engineOfForm } from '../../../services/table-draft-store'
+import ChoiceCards from '../../../ui/ChoiceCards.vue'
+
+/** Offers the engines that the cluster serves, and says what each keeps when a store fails. */
+const { raftReplicas } = defineProps<{ raftReplicas: number }>()
+const form = defineModel<TableForm>({ required: true })
+
+const { t } = useI18n()
+const session = useSessionStore()
+const engine = computed({ get: () => engineOfForm(form.value), set: (next) => (form.value.engine = next) })
+const choices = computed(() =>
+  session.engines.map((value) => {
+    const code = t(`newTable.engine.${value}`)
+    if (value === 'raft') {
+      const mayFail = Math.floor((raftReplicas - 1) / 2)
+      const name = t('newTable.engineName.raft', { count: raftReplicas }, raftReplicas)
+      return { value, code, name, text: t('newTable.engineHint.raft', { count: mayFail }, mayFail) }
+    }
+    // A cluster without a disk has nothing from which RocksEngine could restore the rows.
+    const words = value === 'rocks' && session.view?.engine === 'memory' ? 'rocksInMemory' : value
+    return {
+      value,
+      code,
+      name: t(`newTable.engineName.${words}`),
+      text: t(`newTable.engineHint.${words}`),
+      disabledReason: form.value.kind === 'vectors' ? t('newTable.engineHint.noVectors') : undefined,
+    }
+  }),
+)
+</script>
+
+<template>
+  <ChoiceCards v-model="engine" class="engines" :label="t('newTable.form.engine')" :choices />
+</template>
+
+<style scoped>
+.engines :deep(legend) {
+  margin-bottom: var(--space-2);
+  color: var(--color-text);
+  font-size: inherit;
+  font-weight: 620;
+}
+</style>

@@ -1,0 +1,17 @@
+import { computed } from 'vue'
+import { MAX_REPLICAS } from '../../../../src-main/shared/table-description'
+import { useOverviewStore } from '../../../services/overview-store'
+import type { TableForm } from '../../../services/table-draft-store'
+import { engineOfForm } from '../../../services/table-draft-store'
+
+/** Returns the replicas of each region of a new table: `usual` and `ofRaft` with Raft, and `planned` with the chosen engine. */
+export function useReplicaCounts(form: TableForm) {
+  const overview = useOverviewStore()
+  const usual = computed(() => Math.min(3, overview.overview?.stores.length ?? 3))
+  const ofRaft = computed(() => {
+    const { replicas = 0 } = form
+    return replicas >= 1 && replicas <= MAX_REPLICAS ? replicas : usual.value
+  })
+  const planned = computed(() => (engineOfForm(form) === 'raft' ? ofRaft.value : 1))
+  return { usual, ofRaft, planned }
+}
