@@ -2,7 +2,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { useLessonStore } from './lesson-store'
 
-export const ownRequestKinds = ['write', 'read', 'delete', 'transfer'] as const
+export const ownRequestKinds = ['write', 'read', 'delete', 'transfer', 'create', 'drop'] as const
 export type OwnRequestKind = (typeof ownRequestKinds)[number]
 
 /** Opens the form on Live in which users enter their own request: `/live?own=read`. */

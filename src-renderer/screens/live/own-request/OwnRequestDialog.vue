@@ -13,16 +13,20 @@ import BytesField from '../../../ui/BytesField.vue'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import ModalDialog from '../../../ui/ModalDialog.vue'
 import SegmentedControl from '../../../ui/SegmentedControl.vue'
+import SelectField from '../../../ui/SelectField.vue'
 import TextField from '../../../ui/TextField.vue'
 import { protectStoredInput } from '../../../ui/unsaved-input'
 import ColumnFields from '../../data/ColumnFields.vue'
+import DeleteTableDialog from '../../data/DeleteTableDialog.vue'
 import { useRegionNames } from '../../regions/use-region-names'
+import NewTableFields from './NewTableFields.vue'
 import { useBankTable } from './use-bank-table'
 import { useRegionTable } from './use-region-table'
 import { useRowForm } from './use-row-form'
+import { useTableForms } from './use-table-forms'
 import { transferObstacle, useTransferForm } from './use-transfer-form'
 
-/** Write, read, delete or transfer with the user's own values, in the table of the shown region. */
+/** Write, read, delete or transfer with the user's own values, in the table of the shown region. Or create or delete a table. */
 const { tile, isEmpty } = defineProps<{
   /** Undefined until the region is known. */
   tile: RegionTile | undefined
@@ -54,21 +58,32 @@ const {
   () => tile,
   () => isOpen.value,
 )
+const isOfTable = computed(() => kind.value === 'create' || kind.value === 'drop')
+const tableForms = useTableForms(
+  () => isOpen.value && isOfTable.value,
+  () => tile?.tableId,
+)
+const { created, deletedId, confirming } = tableForms
+const canSend = computed(() => {
+  if (isOfTable.value) return kind.value === 'create' || deletedId.value !== ''
+  return obstacle.value !== undefined || table.value !== undefined
+})
 /** Why the request cannot be entered here. */
 const obstacle = computed(() => {
+  if (isOfTable.value) return undefined
   if (isEmpty) return 'empty'
   return kind.value === 'transfer' && table.value ? transferObstacle(table.value) : undefined
 })
 const row = useRowForm(
   () => table.value,
-  () => (kind.value === 'transfer' ? 'write' : kind.value),
+  () => (kind.value === 'read' || kind.value === 'delete' ? kind.value : 'write'),
 )
 const { key, value, cells } = row
 const transfer = useTransferForm(() => (kind.value === 'transfer' && !obstacle.value ? table.value : undefined))
 const { typed, from, to } = transfer
 
 const place = computed(() => {
-  const target = kind.value === 'transfer' ? undefined : row.target.value
+  const target = kind.value === 'transfer' || isOfTable.value ? undefined : row.target.value
   if (target !== undefined && target.regionId !== tile?.regionId) {
     return t('tracing.own.elsewhere', { region: titleOf(target) })
   }
@@ -101,9 +116,21 @@ async function finishPaused(): Promise<void> {
   if (tracing.pauses.length > 0) await api.tracing.continueAll.mutate()
 }
 
+/** Returns a function that sends the request, or undefined if a field is wrong. */
+async function check() {
+  if (kind.value === 'create') return tableForms.check()
+  return table.value && (await (kind.value === 'transfer' ? transfer.check() : row.check(table.value)))
+}
+
+async function askToDelete(): Promise<void> {
+  await finishPaused()
+  await address.close()
+  tableForms.askToDelete()
+}
+
 async function send(): Promise<void> {
-  if (table.value === undefined) return
-  const sender = await (kind.value === 'transfer' ? transfer.check() : row.check(table.value))
+  if (kind.value === 'drop') return askToDelete()
+  const sender = await check()
   if (sender === undefined) return focus('[aria-invalid]')
   // The user may have cancelled meanwhile.
   if (!isOpen.value) return
@@ -153,6 +180,12 @@ function onEnter(event: KeyboardEvent): void {
       <template v-if="obstacle">
         <p>{{ t(`tracing.own.obstacle.${obstacle}`, { table: tile?.tableName ?? '' }) }}</p>
         <p class="quiet">{{ t('tracing.own.aboutBank') }}</p>
+      </template>
+      <template v-else-if="isOfTable">
+        <p>{{ t(`tracing.own.about.${kind}`) }}</p>
+        <NewTableFields v-if="kind === 'create'" v-model="created" />
+        <p v-else-if="tableForms.options.value.length === 0">{{ t('tracing.own.obstacle.empty') }}</p>
+        <SelectField v-else v-model="deletedId" :label="t('tracing.own.table')" :options="tableForms.options.value" />
       </template>
       <template v-else-if="table">
         <p>
@@ -204,11 +237,12 @@ function onEnter(event: KeyboardEvent): void {
     </form>
     <template #footer>
       <ActionButton quiet @click="isOpen = false">{{ t('action.cancel') }}</ActionButton>
-      <ActionButton primary type="submit" :form="formId" :aria-busy="isBusy" :disabled="!obstacle && !table">
+      <ActionButton primary type="submit" :form="formId" :aria-busy="isBusy" :disabled="!canSend">
         {{ obstacle ? t(isBusy ? 'tracing.own.openingBank' : 'tracing.own.openBank') : t(`tracing.own.send.${kind}`) }}
       </ActionButton>
     </template>
   </ModalDialog>
+  <DeleteTableDialog v-if="confirming" open :table="confirming" @update:open="confirming = undefined" />
 </template>
 
 <style scoped>
@@ -218,6 +252,7 @@ form,
 }
 
 .kinds {
+  flex-wrap: wrap;
   justify-self: start;
 }
 

@@ -12,6 +12,7 @@ import { useSessionStore } from '../../../../src-renderer/services/session-store
 import { useTracingStore } from '../../../../src-renderer/services/tracing-store'
 import { someOverview, someSession, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
+import { table } from '../data/some-tables'
 
 const encode = (text: string) => new TextEncoder().encode(text)
 const tiles = [someTile(80_001, { keys: { from: '', to: 'g' } }), someTile(80_002, { keys: { from: 'g', to: '' } })]
@@ -37,6 +38,10 @@ async function open(kind: string, namespace: 'r' | 'x', columns?: readonly objec
       value: rows.has(nameOf(key)) ? encode(rows.get(nameOf(key))!) : undefined,
     }),
     'keyspace.page': () => ({ pairs }),
+    'tables.tree': () => [{ schemaId: 2, name: 'DINGO', tables: [table(7, 'books')] }],
+    'tables.createInSteps': () => ({ traceId: 'a1' }),
+    'tables.dropPreview': () => ({ regionIds: [80_001], keyCount: 0, sizeBytes: 0 }),
+    'tables.dropInSteps': () => ({ traceId: 'a1' }),
     'tracing.continueAll': () => undefined,
     'tracing.run': () => ({ traceId: 'a1' }),
     'tracing.transfer': () => ({ traceId: 'a1' }),
@@ -97,6 +102,25 @@ it.each([
   await type('anna')
   await submit()
   expect(sent()).toMatchObject([{ operation }])
+})
+
+it('creates a table step by step, under a name that is free', async () => {
+  const { api, submit, sent } = await open('create', 'r')
+  await new DOMWrapper(document.body).get('input[value=rocks]').setValue(true)
+  await submit()
+  expect(sent('tables.createInSteps')).toMatchObject([{ name: 'books2', engine: 'rocks' }])
+  expect(api.router.currentRoute.value.query).toEqual({ trace: 'a1' })
+})
+
+it('deletes a table step by step only after the user has confirmed it', async () => {
+  const { submit, sent } = await open('drop', 'r')
+  await submit()
+  const confirm = () =>
+    [...document.querySelectorAll('button')].find((each) => each.textContent.includes('Delete step'))
+  await expect.poll(() => confirm()?.disabled).toBe(false)
+  expect(sent('tables.dropInSteps')).toEqual([])
+  confirm()?.click()
+  await expect.poll(() => sent('tables.dropInSteps')).toEqual([{ tableId: 7 }])
 })
 
 it('keeps the row for the next request, and leaves the focus where the user has moved it', async () => {

@@ -1,0 +1,59 @@
+import { computed, reactive, ref, shallowRef, watch } from 'vue'
+import type { TableNode } from '../../../../src-main/inspection/table-answers'
+import { useStepRequests } from '../../../services/step-request'
+import { descriptionOf, formProblems, freshForm } from '../../../services/table-draft-store'
+import { useTablesStore } from '../../../services/tables-store'
+
+const EXAMPLE_NAME = 'books'
+
+/**
+ * The input of "New table" and "Delete table" in the user's own request.
+ *
+ * @param isShown whether one of the two is open
+ * @param shownTableId the table on Live, which "Delete table" offers first
+ */
+export function useTableForms(isShown: () => boolean, shownTableId: () => number | undefined) {
+  const tables = useTablesStore()
+  const stepping = useStepRequests()
+  const created = reactive(freshForm())
+  const deletedId = ref('')
+  /** The table whose deletion the user is asked to confirm. */
+  const confirming = shallowRef<TableNode>()
+  const deletable = computed(() => tables.tables.filter(({ source }) => source === 'coordinator'))
+  const options = computed(() => deletable.value.map(({ tableId, name }) => ({ value: String(tableId), label: name })))
+
+  function freeName(): string {
+    const taken = new Set(tables.tables.map(({ name }) => name))
+    let name = EXAMPLE_NAME
+    for (let number = 2; taken.has(name); number++) name = `${EXAMPLE_NAME}${String(number)}`
+    return name
+  }
+
+  watch(
+    isShown,
+    async (isOpen) => {
+      if (!isOpen) return
+      await tables.load()
+      created.name ||= freeName()
+      const offered = deletable.value.find(({ tableId }) => tableId === shownTableId()) ?? deletable.value[0]
+      deletedId.value = String(offered?.tableId ?? '')
+    },
+    { immediate: true },
+  )
+
+  /** Returns a function that begins the creation and returns its trace id, or undefined if a field is wrong. */
+  function check(): (() => Promise<string>) | undefined {
+    if (formProblems(created).length > 0) return undefined
+    return async () => {
+      const traceId = await stepping.createTable(descriptionOf(created))
+      created.name = ''
+      return traceId
+    }
+  }
+
+  function askToDelete(): void {
+    confirming.value = deletable.value.find(({ tableId }) => String(tableId) === deletedId.value)
+  }
+
+  return { created, deletedId, options, confirming, check, askToDelete }
+}
