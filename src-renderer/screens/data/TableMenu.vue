@@ -21,6 +21,8 @@ const { selected, counted } = defineProps<{
   counted: RowCount | undefined
 }>()
 
+const MOST_FINISHED_JOBS = 2
+
 const { t, locale } = useI18n()
 const tables = useTablesStore()
 const line = useKeyLineStore()
@@ -46,6 +48,10 @@ const items = computed(() =>
   }),
 )
 const running = computed(() => jobs.jobs.filter(({ state }) => state === 'running'))
+/** The latest jobs whose steps Live can show. */
+const finished = computed(() =>
+  jobs.jobs.filter(({ state, traceId }) => state === 'done' && traceId !== undefined).slice(0, MOST_FINISHED_JOBS),
+)
 const focusable = computed(() =>
   selected === 'all' ? 'all' : (items.value.find(isSelected) ?? items.value[0])?.tableId,
 )
@@ -72,7 +78,7 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
       ><span class="count at-end small quiet">{{ t('newTable.isNew') }}</span>
     </p>
     <p v-for="job in running" :key="job.jobId" class="job small quiet" role="status">
-      {{ t(`newTable.job.${job.kind}`, { table: job.table }) }}
+      <span class="medium">{{ t(`newTable.job.${job.kind}`, { table: job.table }) }}</span><br />
       {{ countOf(job) }}
     </p>
     <RouterLink
@@ -83,6 +89,13 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
       :tabindex="focusable === 'all' || items.length === 0 ? 0 : -1"
       :title="t('data.allKeysHint')"
       >{{ t('data.allKeys') }}</RouterLink
+    >
+    <RouterLink
+      v-for="job in finished"
+      :key="job.jobId"
+      :to="{ path: '/live', query: { trace: job.traceId } }"
+      class="example small medium"
+      >{{ t(`newTable.job.seeHow.${job.kind}`, { table: job.table }) }}</RouterLink
     >
     <button
       v-if="isSuggested"
@@ -153,6 +166,9 @@ h2:first-child {
 
 .example {
   flex: none;
+  height: auto;
+  overflow-wrap: anywhere;
+  white-space: normal;
   padding: 7px 10px;
   color: var(--color-accent);
   text-align: start;
