@@ -163,7 +163,7 @@ const entryPoints = [
   '^src-main/cluster/node/(index|process|worker)-entry\\.ts$',
   '^src-main/lab/lab-worker\\.ts$',
   '^src-main/cli/mcp/sdk-shims\\.ts$',
-  '^src-main/browser/(worker|engine-worker|raft-worker|service-worker|emit-service-worker|first-download|link-preview|node/[^/]+)\\.ts$',
+  '^src-main/browser/(worker|engine-worker|raft-worker|service-worker|emit-service-worker|collect-stage-code|first-download|link-preview|node/[^/]+)\\.ts$',
   '^src-main/workbench/process/engine-process\\.ts$',
   '^src-main/own-raft/process/raft-process\\.ts$',
   '^src-renderer/shell/main\\.ts$',
@@ -266,7 +266,7 @@ module.exports = {
       severity: 'error',
       comment: 'The imported file does not exist',
       from: {},
-      to: { couldNotResolve: true },
+      to: { couldNotResolve: true, pathNot: '^virtual:' },
     },
   ],
   options: {

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import './src-main/launcher/generate.mjs'
 import { contentSecurityPolicy } from './src-main/api/security-headers'
+import { stageCodeModule } from './src-main/browser/collect-stage-code'
 import { emitServiceWorker } from './src-main/browser/emit-service-worker'
 import { limitFirstDownload } from './src-main/browser/first-download'
 import { addLinkPreview } from './src-main/browser/link-preview'
@@ -112,6 +113,7 @@ export default defineConfig({
     },
     plugins: [
       vue(),
+      stageCodeModule(root),
       policyInPage,
       addLinkPreview(at('resources/screenshots/preview.png'), WEBSITE_URL ?? process.env['WEBSITE_URL']),
       limitFirstDownload,

@@ -4,6 +4,8 @@ import { defineConfig } from 'vitest/config'
 import { BaseSequencer } from 'vitest/node'
 import type { TestSpecification } from 'vitest/node'
 import './src-main/launcher/generate.mjs'
+// Vite warns about an import without an ending here.
+import { stageCodeModule } from './src-main/browser/collect-stage-code.js'
 
 const slowTests = 'test/**/*.slow.test.ts'
 
@@ -63,12 +65,15 @@ export default defineConfig({
         },
       },
       {
-        plugins: [vue()],
+        plugins: [vue(), stageCodeModule(import.meta.dirname)],
         test: { ...inPage, name: 'renderer', include: ['test/renderer/**/*.test.ts'], exclude: [slowTests] },
       },
       { test: { ...inNode, name: 'window', include: ['test/window/**/*.test.ts'], exclude: [slowTests] } },
       { test: { ...inNode, name: 'slow', include: [slowTests], exclude: ['test/renderer/**'] } },
-      { plugins: [vue()], test: { ...inPage, name: 'slow-renderer', include: ['test/renderer/**/*.slow.test.ts'] } },
+      {
+        plugins: [vue(), stageCodeModule(import.meta.dirname)],
+        test: { ...inPage, name: 'slow-renderer', include: ['test/renderer/**/*.slow.test.ts'] },
+      },
     ],
   },
 })

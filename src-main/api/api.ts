@@ -27,6 +27,8 @@ export interface ApiOptions {
   readonly chooseDirectory?: ChooseDirectory
   readonly chooseEngine?: ChooseEngine
   readonly openCode?: OpenCode
+  /** The folder of the repository, if the program runs from there. */
+  readonly checkout?: string | undefined
   /** Set with a development server. */
   readonly contentSecurityPolicy?: string
 }
@@ -75,6 +77,7 @@ export function createApi(options: ApiOptions): Api {
         chooseDirectory: options.chooseDirectory,
         chooseEngine: options.chooseEngine,
         openCode: options.openCode,
+        checkout: options.checkout,
       }),
       onError: ({ error, path }) => {
         if (isDefect(error)) report(error.cause ?? error, `procedure ${path ?? '?'}`)

@@ -20,6 +20,8 @@ export interface ApiContext extends Sandbox {
   readonly chooseDirectory: ChooseDirectory | undefined
   readonly chooseEngine: ChooseEngine | undefined
   readonly openCode: OpenCode | undefined
+  /** The folder of the repository, in the system's notation. It is missing if the program runs without its sources. */
+  readonly checkout?: string | undefined
 }
 
 const trpc = initTRPC.context<ApiContext>().create({

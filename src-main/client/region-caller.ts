@@ -121,12 +121,12 @@ export class RegionCaller {
         await observer.routed({ ...sent, route, address, foundBy, attempt: failures + 1, lastFailure })
         attempt.checkCancelled()
       }
-      const response = await this.#try(call, request, attempt, route, address)
+      const response = await this.#try(call, request, attempt, route, address) // @stage client.kvPut client.kvGet
       if (response === undefined) continue
       const error = errorIn(response)
       if (error === undefined) {
         this.#router.cache.setLeader(route, address)
-        return { response, route, address, isRepeated: attempt.isOutcomeUnknown }
+        return { response, route, address, isRepeated: attempt.isOutcomeUnknown } // @stage client.result
       }
       await this.#react(error, attempt, route, address)
     }

@@ -107,7 +107,7 @@ export class TableClient {
     const replicas = await replicasToCreate(this.#core, description, deadline)
     const request = createTablesRequest(description, { schemaId: schema.id, tableId, partitionIds }, replicas)
     try {
-      await this.#core.change(MetaService.method.createTables, request, deadline)
+      await this.#core.change(MetaService.method.createTables, request, deadline) // @stage client.askCoordinator
     } catch (thrown) {
       // The first attempt may have created it.
       if (errnoOf(thrown) !== Errno.ETABLE_EXISTS) throw thrown
@@ -117,7 +117,7 @@ export class TableClient {
     if (table === undefined) throw noTable(description.name, schema.name)
     if (options.wait ?? true) {
       const wait = { name: table.name, total: partitionCount, read: () => this.#regions(table, deadline) }
-      await awaitTable(this.#core, deadline, wait, options.onProgress)
+      await awaitTable(this.#core, deadline, wait, options.onProgress) // @stage client.result:CreateTable
     }
     return table
   }
@@ -135,13 +135,13 @@ export class TableClient {
     const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
     const table = typeof which === 'string' ? await this.#named(which, options.schema, deadline) : which
     const calls = { read: () => this.#regions(table, deadline), drop: () => this.#drop(table, deadline) }
-    await dropAndAwaitTable(this.#core, deadline, calls, options)
+    await dropAndAwaitTable(this.#core, deadline, calls, options) // @stage client.result:DropTable
   }
 
   async #drop(table: DefinedTable, deadline: Deadline): Promise<void> {
     const request = { tableIds: [tableIdOf(table.schemaId, table.tableId)] }
     try {
-      await this.#core.change(MetaService.method.dropTables, request, deadline)
+      await this.#core.change(MetaService.method.dropTables, request, deadline) // @stage client.askCoordinator:DropTable
     } catch (thrown) {
       // The first attempt may have dropped it.
       if (errnoOf(thrown) === Errno.ETABLE_NOT_FOUND) return

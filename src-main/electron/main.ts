@@ -27,7 +27,7 @@ import {
   confineContents,
   denyPermissions,
 } from './security'
-import { openCode } from './open-code'
+import { checkoutAround, openCode } from './open-code'
 import { askToRunEngine, showAbout, chooseDirectory, chooseEngine, showError } from './dialogs'
 import { recoverFromCrashes, openMainWindow } from './main-window'
 import { resolveMenuLanguage, labels } from './menu/labels'
@@ -137,6 +137,7 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
     chooseDirectory: () => chooseDirectory(mainWindow(), menuLanguage(sandbox)),
     chooseEngine: (subject) => chooseEngine(mainWindow(), menuLanguage(sandbox), subject),
     openCode,
+    checkout: checkoutAround(__dirname),
     report: (error, where) => reportDefect(sandbox, error, where),
   })
   void Promise.race([api.whenFollowed(), env.clock.sleep(PAGE_USABLE_WITHIN_MS)]).then(pageIsUsable)

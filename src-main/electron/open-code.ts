@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { app, shell } from 'electron'
 
@@ -5,7 +7,13 @@ import { app, shell } from 'electron'
 export const codeAddress = (path: string, line: number): string =>
   `vscode://file${pathToFileURL(path).pathname}:${String(line)}`
 
-/** Opens a file of the user's code, in an editor if there is one. @param path never from a page */
+/** Returns the folder of the repository, or undefined in a package, which has no sources. @param built the folder `out/main` */
+export function checkoutAround(built: string): string | undefined {
+  const root = join(built, '..', '..')
+  return existsSync(join(root, 'src-renderer')) ? root : undefined
+}
+
+/** Opens a file with code, in an editor if there is one. @param path never one that a page can choose freely */
 export async function openCode(path: string, line: number): Promise<void> {
   const address = codeAddress(path, line)
   if (app.getApplicationNameForProtocol(address) !== '') await shell.openExternal(address)

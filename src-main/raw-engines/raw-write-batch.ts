@@ -54,7 +54,7 @@ export class RawWriteBatch {
   put(key: Uint8Array, value: Uint8Array, columnFamily: string = defaultColumnFamily): this {
     checkKey(key)
     checkValue(value)
-    this.#operations.push({ kind: 'put', columnFamily, key, value })
+    this.#operations.push({ kind: 'put', columnFamily, key, value }) // @stage rawEngine.columnFamily
     this.#byteLength += key.length + value.length
     return this
   }

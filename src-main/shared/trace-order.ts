@@ -144,13 +144,16 @@ export function criticalPath(ordered: readonly OrderedStage[]): readonly string[
   let event = ordered[last]
   for (let guard = 0; event !== undefined && guard < ordered.length; guard++) {
     path.push(event)
-    event = causeOf(event, ordered)
+    event = causingStage(event, ordered)
   }
   return path.reverse().map(stageId)
 }
 
-function causeOf(event: OrderedStage, ordered: readonly OrderedStage[]): OrderedStage | undefined {
-  const before = ordered.slice(0, ordered.indexOf(event))
+/** Returns the stage that has led to this one, or undefined for the first. @param ordered as {@link inOrder} gives them */
+export function causingStage(event: OrderedStage, ordered: readonly OrderedStage[]): OrderedStage | undefined {
+  // A paused stage may not be listed yet.
+  const position = ordered.findIndex(({ nodeId, sequence }) => nodeId === event.nodeId && sequence === event.sequence)
+  const before = position < 0 ? ordered : ordered.slice(0, position)
   const isPart = (stage: string) => partStages.some((part) => part === stage)
   const onNode = (nodeId: number) =>
     before.findLast(

@@ -44,7 +44,7 @@ export class Storage {
 
   /** @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND */
   engineOf(region: RegionOfEngine): Engine {
-    const engine = this.#findEngine(region)
+    const engine = this.#findEngine(region) // @stage storage.kvPut storage.kvGet
     if (engine !== undefined) return engine
     const name = region.storeEngine
     const served = Object.entries(engineKinds).filter(([, kind]) => this.#engines.has(kind))
@@ -143,7 +143,7 @@ export class Storage {
         before: result === undefined ? [] : [jsonDatum('result', 'write-result', result)],
         cause: text('causes.storage.writeCallback'),
       }),
-      writes.write(context, datums),
+      writes.write(context, datums), // @stage storage.writeCallback
     )
   }
 

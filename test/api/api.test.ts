@@ -303,3 +303,31 @@ it('refuses to store a text with half of a surrogate pair', async () => {
   )
   expect((await call('system.reportFailure', { message: 'a\ud800', stack: '' })).status).toBe(200)
 })
+
+describe('system.openSource', () => {
+  const opened: unknown[] = []
+  beforeEach(async () => {
+    opened.length = 0
+    await api.close()
+    api = createApi({
+      sandbox: world.sandbox,
+      assets: assetsOnDisk(world.env.disk, '/renderer'),
+      report: (error) => reports.push(error),
+      checkout: '/repository',
+      openCode: (path, line) => Promise.resolve(void opened.push([path, line])),
+    })
+  })
+
+  it('opens a line of a source in the checkout', async () => {
+    await call('system.openSource', { file: 'src-main/store/storage.ts', line: 7 })
+    expect(opened).toEqual([['/repository/src-main/store/storage.ts', 7]])
+  })
+
+  it.each(['src-main/../../a.ts', '/etc/a.ts', 'src-main/launcher/start.mjs', 'src-main/a\\b.ts', 'src-main/a.ts\n'])(
+    'refuses the file %j',
+    async (file) => {
+      expect((await call('system.openSource', { file, line: 1 })).status).toBe(400)
+      expect(opened).toEqual([])
+    },
+  )
+})

@@ -14,6 +14,7 @@ import { topics } from '../events/topics'
 import type { OpenedItem } from '../../session/file-opener'
 import { bytesUpTo, id, lessonId } from './inputs'
 import { MOST_FILE_BYTES } from '../../inspection/saved-cluster/file-limit'
+import { codeLine, openCodeFile } from './own-code'
 
 export interface SystemInfo {
   readonly program: { readonly title: string; readonly version: string }
@@ -30,6 +31,12 @@ export interface SystemInfo {
   /** The last one that the user has opened outside of the page. */
   readonly openedItem: OpenedItem | undefined
 }
+
+/** Only the ending has a dot, so the page can name no file outside `src-main`. */
+const sourceFile = z
+  .string()
+  .max(200)
+  .regex(/^src-main(?:\/[a-z\d-]+)+\.ts$/)
 
 export const systemRouter = router({
   info: procedure.query(async ({ ctx }): Promise<SystemInfo> => {
@@ -52,6 +59,13 @@ export const systemRouter = router({
     .mutation(({ ctx, input }) => {
       ctx.log.write('error', 'page.failed', input)
     }),
+  /** Whether `openSource` works. */
+  hasSources: procedure.query(({ ctx }) => ctx.checkout !== undefined),
+  /** Opens one of the program's own sources in an editor. */
+  openSource: procedure.input(codeLine.extend({ file: sourceFile })).mutation(({ ctx, input }) => {
+    if (ctx.checkout === undefined) throw new SandboxError('INVALID_ARGUMENT', text('engines.noSources'))
+    return openCodeFile(ctx, `${ctx.checkout}/${input.file}`, input.line)
+  }),
   /** Undefined if the user cancels. */
   chooseDirectory: procedure.mutation(({ ctx: { chooseDirectory } }) => {
     if (chooseDirectory !== undefined) return chooseDirectory()

@@ -115,7 +115,7 @@ export class LockResolver {
       return create(TxnCheckTxnStatusResponseSchema, { action })
     }
     const { txnCheckTxnStatus } = StoreService.method
-    return callRegion(this.#core, txnCheckTxnStatus, primaryKey, (context) => ({ context, ...asked }), deadline)
+    return callRegion(this.#core, txnCheckTxnStatus, primaryKey, (context) => ({ context, ...asked }), deadline) // @stage client.checkStatus
   }
 
   /** Undefined if it can still commit or roll back. */
@@ -224,7 +224,7 @@ export class LockResolver {
     }
     // Without keys, the store looks for all locks of the transaction in the region.
     const resolved = { startTs, commitTs, keys: txnSize < MANY_KEYS ? [key] : [] }
-    await callRegion(this.#core, txnResolveLock, key, (context) => ({ context, ...resolved }), deadline)
+    await callRegion(this.#core, txnResolveLock, key, (context) => ({ context, ...resolved }), deadline) // @stage client.resolveLock
   }
 
   /** Without keys whose table was dropped. */

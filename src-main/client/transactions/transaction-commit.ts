@@ -171,7 +171,7 @@ export class TransactionCommit {
       return { context: isolated(context), ...this.#prewriteOf(mutations) }
     }
     try {
-      const { response, isRepeated } = await askRegion(this.#core, txnPrewrite, key, request, deadline)
+      const { response, isRepeated } = await askRegion(this.#core, txnPrewrite, key, request, deadline) // @stage client.prewrite
       if (isRepeated) for (const each of sent) this.#keysInDoubt.add(each)
       return response
     } catch (thrown) {
@@ -208,7 +208,7 @@ export class TransactionCommit {
     for (;;) {
       const asked = { startTs, commitTs: await newTimestamp(this.#core, deadline), keys: [key] }
       this.#mayBeCommitted = true
-      const answer = await callRegion(this.#core, txnCommit, key, (context) => ({ context, ...asked }), deadline)
+      const answer = await callRegion(this.#core, txnCommit, key, (context) => ({ context, ...asked }), deadline) // @stage client.commitPrimary
       const { txnResult, commitTs } = answer
       if (!isConflict(txnResult)) return commitTs > 0n ? commitTs : asked.commitTs
       // A reader has passed the lock meanwhile.
@@ -224,7 +224,7 @@ export class TransactionCommit {
         this.#core,
         txnCommit,
         key,
-        (context, route) => ({ context, startTs, commitTs, keys: take(route).map(keyOf) }),
+        (context, route) => ({ context, startTs, commitTs, keys: take(route).map(keyOf) }), // @stage client.commitSecondaries
         deadline,
         'client.commitSecondaries',
       ),
@@ -239,7 +239,7 @@ export class TransactionCommit {
         this.#core,
         txnBatchRollback,
         key,
-        (context, route) => ({ context, startTs, keys: take(route).map(keyOf) }),
+        (context, route) => ({ context, startTs, keys: take(route).map(keyOf) }), // @stage client.rollback
         deadline,
       ),
     )

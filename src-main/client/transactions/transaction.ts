@@ -95,7 +95,7 @@ export class Transaction {
         this.#core,
         txnGet,
         key,
-        (context) => ({ context: isolated(context, this.#resolved), key, startTs }),
+        (context) => ({ context: isolated(context, this.#resolved), key, startTs }), // @stage client.txnGet
         deadline,
       )
       if (txnResult?.locked === undefined) return value.length === 0 ? undefined : value
@@ -166,7 +166,7 @@ export class Transaction {
         this.#core,
         txnPessimisticLock,
         key,
-        (context) => ({ context: isolated(context), ...lock }),
+        (context) => ({ context: isolated(context), ...lock }), // @stage client.lockKeys
         deadline,
       )
       const [conflict] = response.txnResult

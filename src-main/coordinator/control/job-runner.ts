@@ -224,13 +224,11 @@ export class JobRunner {
     }
     let response
     try {
-      response = await channels
-        .to(nodeAddress(store.serverLocation))
-        .unary(
-          PushService.method.pushStoreOperation,
-          { storeOperation: { storeId: BigInt(store.id), regionCmds: sent.map(regionCommandMessage) } },
-          { timeoutMs: PUSH_TIMEOUT_MS, traceId: trace?.traceId },
-        )
+      response = await channels.to(nodeAddress(store.serverLocation)).unary(
+        PushService.method.pushStoreOperation,
+        { storeOperation: { storeId: BigInt(store.id), regionCmds: sent.map(regionCommandMessage) } }, // @stage coordinator.pushRegionCmd
+        { timeoutMs: PUSH_TIMEOUT_MS, traceId: trace?.traceId },
+      )
       // The store refused the whole push, for instance because it is still starting.
       if (response.regionCmdResults.length === 0) throwIfError(response)
     } catch (thrown) {

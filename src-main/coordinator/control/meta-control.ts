@@ -133,7 +133,7 @@ export class MetaControl {
     draft.countEpochs()
     const node = this.#leadership.node
     if (node === undefined) throw this.#leadership.notLeader()
-    const increment = await draft.toIncrement(term, this.#machine.lastIncrementIndex, this.#clock)
+    const increment = await draft.toIncrement(term, this.#machine.lastIncrementIndex, this.#clock) // @stage coordinator.commitMeta
     const outcome = await node.propose(increment).catch((thrown: unknown) => {
       throw tooLarge(SandboxError.from(thrown))
     })

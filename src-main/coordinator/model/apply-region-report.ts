@@ -39,13 +39,13 @@ export function applyRegionReport(
 ): void {
   let deletions: ReplicaDeletions | undefined
   for (const replica of replicas) {
-    applyRegionChange(draft, context, replica)
+    applyRegionChange(draft, context, replica) // @stage coordinator.applyReport
     const region = draft.get(regions, replica.regionId)
     if (region !== undefined && region.state !== 'REGION_DELETING')
-      applyReplica(draft, context, region, storeId, replica)
+      applyReplica(draft, context, region, storeId, replica) // @stage coordinator.applyReport:CreateTable coordinator.applyReport:CreateRegion
     if (replica.state === 'DELETED') {
       deletions ??= new ReplicaDeletions(draft, context)
-      deletions.confirm(storeId, replica.regionId)
+      deletions.confirm(storeId, replica.regionId) // @stage coordinator.applyReport:DropTable coordinator.applyReport:DropRegion
       continue
     }
     const superfluous = region ?? draft.get(deletedRegions, replica.regionId)

@@ -166,7 +166,7 @@ export function archiveJob(
 ): void {
   const now = context.wallTimeMs()
   draft.delete(jobs, job.id)
-  draft.put(archivedJobs, job.id, { ...job, status, updatedAtMs: now, finishedAtMs: now })
+  draft.put(archivedJobs, job.id, { ...job, status, updatedAtMs: now, finishedAtMs: now }) // @stage coordinator.finishJob
   // Decisions outlive the archive, and must not say that the change was made.
   const hasFailed = status === 'FAILED' || status === 'CANCELLED'
   if (hasFailed && draft.get(decisions, job.id) !== undefined) draft.delete(decisions, job.id)

@@ -37,7 +37,7 @@ export function planMerge(draft: MetaDraft, context: ControlContext, sourceId: n
   const target = requireRegion(draft, targetId)
   if (sourceId === targetId) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('regionErrors.mergedWithItself'))
   requireNoChange(draft, [sourceId, targetId])
-  const range = requireMergeable(source, target)
+  const range = requireMergeable(source, target) // @stage coordinator.validateMerge
   const sourceLeader = requireHealthy(draft, context, source, Errno.EMERGE_STATUS_ILLEGAL)
   const targetLeader = requireHealthy(draft, context, target, Errno.EMERGE_STATUS_ILLEGAL)
 
@@ -124,7 +124,7 @@ export function withFrozenSource(context: ControlContext, job: Job): Job {
   const source = region && frozen && { epoch: region.epoch, range: region.range, frozen }
   return withCurrentOperations(job, (operation) => ({
     ...operation,
-    commands: operation.commands.map((command) => ({ ...command, source })),
+    commands: operation.commands.map((command) => ({ ...command, source })), // @stage coordinator.decideMerge
   }))
 }
 

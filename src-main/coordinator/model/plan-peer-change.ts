@@ -40,7 +40,7 @@ export function planPeerChange(
   requireNoChange(draft, [regionId])
   const added = storeIds.filter((storeId) => peerOn(region, storeId) === undefined)
   const removed = region.peers.filter(({ storeId }) => !storeIds.includes(storeId))
-  requireOneChange(regionId, storeIds, added.length, removed.length)
+  requireOneChange(regionId, storeIds, added.length, removed.length) // @stage coordinator.validatePeers
   const leaderId = requireLed(draft, context, region, Errno.ECHANGE_PEER_STATUS_ILLEGAL)
   requireReplicated(region)
   requireSnapshots(context, region)

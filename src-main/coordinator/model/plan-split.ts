@@ -46,7 +46,7 @@ export function planSplit(
   if (region.vectorIndex !== undefined && (key.length !== VECTOR_KEY_BYTES || !isVectorId(vectorIdOf(key)))) {
     throw dingoError(Errno.EKEY_INVALID, text('vectorTables.splitKey', { region: regionId }))
   }
-  const leaderId = requireHealthy(draft, context, region, Errno.ESPLIT_STATUS_ILLEGAL)
+  const leaderId = requireHealthy(draft, context, region, Errno.ESPLIT_STATUS_ILLEGAL) // @stage coordinator.validateSplit
   requireWritable(draft)
   requireRoomForRegions(draft, context, 1)
   const id = takeRegionId(draft, childId)

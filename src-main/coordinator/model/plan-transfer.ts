@@ -33,7 +33,7 @@ export function planTransfer(
   const region = requireRegion(draft, regionId)
   requireState(region, isForced)
   const leaderId = context.reports.leaderOf(regionId)
-  const peer = requireTarget(draft, context, region, storeId, leaderId)
+  const peer = requireTarget(draft, context, region, storeId, leaderId) // @stage coordinator.validateTransfer
   if (leaderId === 0) {
     const unknown = text('regionErrors.unknownLeader', { region: regionId })
     throw dingoError(Errno.ERETRY_LATER, unknown, { advice: text('advice.again') })

@@ -73,7 +73,7 @@ export function createTable(
 ): TableEntry {
   const definition = requireDefinition(wanted.definition)
   const { name, storeEngine, replica } = definition
-  requireNewTable(draft, schema, id, name)
+  requireNewTable(draft, schema, id, name) // @stage coordinator.validateTable
   const partitions = requirePartitions(draft, definition)
   requireWritable(draft)
   requireRoomForRegions(draft, context, partitions.length)
@@ -91,7 +91,7 @@ export function createTable(
   const count = replicaCount(storeEngine, replica)
   const wantedStore = definition.properties[STORE_PROPERTY]
   const storeIds = wantedStore === undefined ? [] : [Number(wantedStore)]
-  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', storeIds })
+  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', storeIds }) // @stage coordinator.planRegions
   const leaders = new LeaderOrder(draft, peers)
   for (const { partitionId, range } of partitions) {
     const regionId = nextRegionId(draft)
@@ -124,7 +124,7 @@ export function createTable(
  * @throws SandboxError DINGODB_ERROR ETABLE_NOT_FOUND
  */
 export function dropTable(draft: MetaDraft, context: ControlContext, id: number): TableEntry {
-  const table = requireTable(draft, id)
+  const table = requireTable(draft, id) // @stage coordinator.validateDrop
   draft.delete(tables, table.id)
   draft.delete(autoIncrements, table.id)
   draft.put(deletedTables, table.id, { ...table, deletedAtMs: context.wallTimeMs() })

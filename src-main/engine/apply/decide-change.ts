@@ -60,10 +60,10 @@ export function decideChange(change: RegionChange, epoch: Epoch, context: Change
       return decideSplit(change, next, context)
     case 'freeze': {
       const frozen = { ...onlyVersionBounds(bounds), logIndex: index }
-      return { changes: [{ ...raised, state: 'MERGING', frozen }], event, bounds }
+      return { changes: [{ ...raised, state: 'MERGING', frozen }], event, bounds } // @stage region.freeze
     }
     case 'unfreeze':
-      return { changes: [{ ...raised, state: 'NORMAL' }], event, bounds }
+      return { changes: [{ ...raised, state: 'NORMAL' }], event, bounds } // @stage region.unfreeze
     case 'merge':
       return decideMerge(change, next, context)
   }
@@ -79,7 +79,7 @@ export function decidePeerChange(
   members: Members,
   jobId: number,
 ): ReplicaChange {
-  const next: Epoch = { confVersion: epoch.confVersion + 1, version: epoch.version }
+  const next: Epoch = { confVersion: epoch.confVersion + 1, version: epoch.version } // @stage region.peersChanged
   return { id, members, epoch: next, lastChangeJobId: Math.max(lastChangeJobId, jobId) }
 }
 
@@ -94,7 +94,7 @@ function decideSplit(
     return dingoError(Errno.EKEY_INVALID, refused, { details: { regionId } })
   }
   const childRange = { start: range.start, end: key }
-  const parent: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: { start: key, end: range.end } }
+  const parent: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: { start: key, end: range.end } } // @stage region.split
   const isHere = records.isUnknown(childId)
   const event: RegionEvent = { kind: 'split', regionId, childId, isHere }
   // The child was deleted here, or already waits for a snapshot from its group.
@@ -134,7 +134,7 @@ function decideMerge(
     regionId,
     sourceId,
   })
-  const target: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: union }
+  const target: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: union } // @stage region.merge
   return {
     changes: [target, mergedAway(sourceId, jobId)],
     event: { kind: 'merged', regionId, sourceIds: [sourceId] },

@@ -81,7 +81,7 @@ export class MvccReader implements EngineReader {
       // Each read copies its value, so a repeated key is read once.
       const names = keys.map((key) => nameOfKey(key))
       const distinct = new Map(keys.map((key, at) => [names[at], key]))
-      const stored = await newestVersions(snapshot, [...distinct.values()], ts, this.#cause)
+      const stored = await newestVersions(snapshot, [...distinct.values()], ts, this.#cause) // @stage rawEngine.get:KvBatchGet
       const values = new Map(
         [...distinct.keys()].map((name, at) => [name, stored[at] && visibleValue(stored[at], nowMs)]),
       )

@@ -47,7 +47,7 @@ export class MvccStore {
     const name = nameOfKey(encodeKey(key))
     const known = this.newest.find(name)
     if (known !== undefined && (ts === undefined || known <= ts)) {
-      const stored = await this.#gets.get(encodeVersionKey(key, known), cause)
+      const stored = await this.#gets.get(encodeVersionKey(key, known), cause) // @stage rawEngine.get
       // Its range may have been deleted in the meantime.
       if (stored !== undefined) return stored
       markCovered('a key disappears while it is read')

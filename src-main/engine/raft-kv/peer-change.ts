@@ -85,7 +85,7 @@ export class PeerChange {
     const all = [...voters, ...learners, ...learnersNext]
     const unknown = [...target.voters, ...target.learners].filter((id) => !all.includes(id))
     // One after the other: each is a change without a joint configuration.
-    if (unknown[0] !== undefined) return this.#propose('ConfChangeAddLearnerNode', [unknown[0]])
+    if (unknown[0] !== undefined) return this.#propose('ConfChangeAddLearnerNode', [unknown[0]]) // @stage raft.addLearner
     const promoted = target.voters.filter((id) => !voters.includes(id))
     if (!promoted.every((id) => this.#hasCaughtUp(id))) return this.#catchUp(promoted)
     this.#catchingUp?.leave()
@@ -100,10 +100,10 @@ export class PeerChange {
         ...promoted.map((nodeId) => ({ type: 'ConfChangeAddNode', nodeId }) as const),
         ...removed.map((nodeId) => this.#removal(nodeId)),
       ]
-      return this.#change(changes)
+      return this.#change(changes) // @stage raft.changeVoters
     }
     const spare = learners.find((id) => !target.learners.includes(id))
-    if (spare !== undefined) return this.#propose('ConfChangeRemoveNode', [spare])
+    if (spare !== undefined) return this.#propose('ConfChangeRemoveNode', [spare]) // @stage raft.removeLearner
     const { lastChangeJobId, hasRecordedMembers } = this.#replica
     // The replica confirms the removal by itself.
     if (!hasRecordedMembers) return this.#pause()
@@ -134,7 +134,7 @@ export class PeerChange {
   #hasCaughtUp(id: NodeId): boolean {
     const { members, log } = this.#replica.node.coreStatus()
     const member = members.find((each) => each.id === id)
-    return member !== undefined && member.state === 'StateReplicate' && log.lastIndex - member.match <= MAX_LAG
+    return member !== undefined && member.state === 'StateReplicate' && log.lastIndex - member.match <= MAX_LAG // @stage raft.catchUp
   }
 
   /** A leader that removes itself would leave the others without one. */
@@ -199,7 +199,7 @@ export function confirmMembers(
   const change = {
     version: 2,
     transition: 'ConfChangeTransitionAuto',
-    changes: [{ type: 'ConfChangeAddNode', nodeId: node.id }],
+    changes: [{ type: 'ConfChangeAddNode', nodeId: node.id }], // @stage raft.confirmMembers
     context: noBytes,
   } as const
   const describe = () => ({

@@ -271,7 +271,7 @@ export class RaftKvEngine implements Engine {
   async #proveReadable(replica: RegionReplica, mode: ReadMode): Promise<'lease' | 'quorum' | undefined> {
     const { regionId, node, leadership } = replica
     if (mode === 'local') {
-      if (!replica.machine.isBeingReplaced) return undefined
+      if (!replica.machine.isBeingReplaced) return undefined // @stage engine.newReader:local
       throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, text('storeErrors.receiving', { region: regionId }), {
         advice: text('advice.soonOrOther'),
         details: { regionId },
@@ -279,13 +279,13 @@ export class RaftKvEngine implements Engine {
     }
     if (!node.isLeader) throw notLeader(regionId, replica.failure === undefined ? node.leader : 0)
     if (mode === 'leader') {
-      if (leadership.isReady) return undefined
+      if (leadership.isReady) return undefined // @stage engine.newReader:leader
       throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, text('storeErrors.applying', { region: regionId }), {
         advice: text('advice.soon'),
         details: { regionId },
       })
     }
-    const barrier = await node.readBarrier(mode === 'read-index' ? 'quorum' : 'as-configured')
+    const barrier = await node.readBarrier(mode === 'read-index' ? 'quorum' : 'as-configured') // @stage engine.newReader
     if (barrier.kind === 'refused') throw refusalError(regionId, barrier, replica.failure)
     return barrier.proof
   }

@@ -216,7 +216,7 @@ export class RegionReplica {
 
   #findNode(): RaftNode<ApplyResult> {
     // A failed node may have been replaced.
-    if (this.#raftManager.find(this.regionId) !== this.node) throw replicaEnded(this.regionId, this.failure)
+    if (this.#raftManager.find(this.regionId) !== this.node) throw replicaEnded(this.regionId, this.failure) // @stage raftManager.route
     return this.node
   }
 

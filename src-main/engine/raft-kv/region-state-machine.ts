@@ -18,6 +18,7 @@ import type { RaftCommand } from '../command/decode-command'
 import type { EngineListener } from '../engine-listener'
 import { encodeRange } from '../mvcc/version-codec'
 import type { MvccStore } from '../mvcc/mvcc-store'
+import type { CallCause } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { stageOfRawWrite } from '../raw-write-stages'
 import { causeOfChange, changesData, regionData, stageOfChange } from '../trace-region-change'
@@ -284,7 +285,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     const decided = decideRestore(preamble, peersOf(applied.confState), this.#region, this.#records)
     await this.#takeRange(decided)
     const within = encodeRange(this.#region.range)
-    await this.#store.replace((rawEngine) => rawEngine.ingestRange(() => exportedRange(bytes, position), { within }))
+    await this.#store.replace((rawEngine) => rawEngine.ingestRange(() => exportedRange(bytes, position), { within })) // @stage snapshot.install
     await this.#writeChanges([decided.afterData], new RawWriteBatch(), record)
     this.#isBeingReplaced = false
     this.#changedAt = applied.last.index
@@ -337,12 +338,9 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     batch.put(this.#recordKey, encodeRaftRecord(this.#region.id, record), META_FAMILY)
     this.#safePoint = record.safePoint
     if (moments !== undefined) moments.storeWriteMs = this.#clock?.monotonicMs() ?? 0
-    await stageOfRawWrite(
-      this.#tracesOf(entries),
-      batch,
-      () => text('causes.engine.rawWrite', { entries: entries.length }),
-      (cause) => this.#store.write(batch, cause),
-    )
+    const write = (cause: CallCause) => this.#store.write(batch, cause) // @stage rawEngine.write
+    const why = () => text('causes.engine.rawWrite', { entries: entries.length })
+    await stageOfRawWrite(this.#tracesOf(entries), batch, why, write)
     this.#record = record
     if (moments !== undefined) moments.appliedMs = this.#clock?.monotonicMs() ?? 0
   }
@@ -368,7 +366,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
       this.#tracesOf(entries),
       batch,
       () => text('causes.engine.rawWriteRegions'),
-      () => this.#store.write(batch),
+      () => this.#store.write(batch), // @stage rawEngine.write:rawWriteRegions
     )
     this.#record = record
   }

@@ -85,7 +85,7 @@ export class WriteQueue {
             if (!this.#isDraining) void this.#drain()
           })
           if (signal?.aborted === true) throw givenUp(regionId)
-          return encodeCommand({ regionId, epoch, ts: turn.ts, datums })
+          return encodeCommand({ regionId, epoch, ts: turn.ts, datums }) // @stage engine.asyncWrite
         },
         (encoded) => ({ after: [commandDatum(encoded)] }),
       )

@@ -140,7 +140,7 @@ export class RegionWriter {
   async #run(context: EngineContext, work: WaitingWrite['work']): Promise<AppliedResult> {
     if (this.#isEnded) throw replicaNotFound(this.region.id)
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ context, work, resolve, reject })
+      this.#waiting.push({ context, work, resolve, reject }) // @stage engine.asyncWrite:rocks engine.asyncWrite:memory
       this.#running ??= this.#writeWaiting()
     })
   }
@@ -222,7 +222,7 @@ export class RegionWriter {
       const record = { ...this.#record, ...bounds, applied: { ...applied, last } }
       this.#safePoint = bounds.safePoint
       batch.put(recordKey(this.region.id), encodeRaftRecord(this.region.id, record), META_FAMILY)
-      const write = (cause: CallCause) => this.#store.write(batch, { sync: rawEngine.supports.syncWrites, ...cause })
+      const write = (cause: CallCause) => this.#store.write(batch, { sync: rawEngine.supports.syncWrites, ...cause }) // @stage rawEngine.write:rawWriteAlone
       const traces = writes.flatMap(({ context: { trace } }) => (trace === undefined ? [] : [this.#untilEnded(trace)]))
       const cause = () => text('causes.engine.rawWriteAlone', { changes: writes.length })
       this.#listener?.writing?.(this.region.id)
@@ -239,7 +239,7 @@ export class RegionWriter {
       const result = results[position]
       assert(result !== undefined && result.kind !== 'nothing', 'each command has a result')
       if (result.kind === 'refused') reject(result.error)
-      else resolve(result)
+      else resolve(result) // @stage closure.run:rocks closure.run:memory
     }
   }
 

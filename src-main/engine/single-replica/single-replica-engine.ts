@@ -143,7 +143,7 @@ abstract class SingleReplicaEngine implements Engine {
   async newReader({ regionId, trace }: EngineContext): Promise<EngineReader> {
     // The only replica has every acknowledged write, so it needs no proof for any read mode.
     const describe = () => ({ before: [], cause: text('causes.engine.newReader.only-replica') })
-    const writer = await stage(trace, 'engine.newReader', describe, () => this.#writer(regionId))
+    const writer = await stage(trace, 'engine.newReader', describe, () => this.#writer(regionId)) // @stage engine.newReader:only-replica
     const { clock } = this.#options.env
     return new MvccReader(
       this.#store,

@@ -80,7 +80,7 @@ export class TransactionReader {
       const some = keys.slice(from, from + KEYS_AT_ONCE)
       const locks = await this.#reader.getMany(some.map(lockKey), { columnFamily: families.lock })
       const wanted = new Map(some.map((key) => [nameOfKey(key), { key, newestTs, isLast }]))
-      const commits = await readCommits(this.#reader, wanted)
+      const commits = await readCommits(this.#reader, wanted) // @stage rawEngine.get:getTransactional
       for (const [position, key] of some.entries()) {
         const stored = locks[position]
         const lock = stored && decodeLock(stored)

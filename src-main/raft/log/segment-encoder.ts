@@ -121,7 +121,7 @@ export class SegmentEncoder {
     if (part.length + length > part.buffer.length) grow(part, length)
     const sequence = segment.encodedBytes === 0 ? 0 : segment.sequence
     const fields = { type, term, index, durableOffset: segment.durableBytes, identity, sequence }
-    segment.checksum = encodeRecord(part.buffer, part.length, fields, payload, segment.checksum)
+    segment.checksum = encodeRecord(part.buffer, part.length, fields, payload, segment.checksum) // @stage log.record
     part.length += length
     const offset = segment.encodedBytes
     segment.encodedBytes += length

@@ -179,7 +179,7 @@ export class ApplyQueue<Result> {
     }
     const changeContext = isCommand(first) ? undefined : this.#changeMembership(first)
     this.#applyingIndex = last.index
-    const results = await stateMachine.apply({ entries, confState: this.#confState, changeContext })
+    const results = await stateMachine.apply({ entries, confState: this.#confState, changeContext }) // @stage stateMachine.onApply
     if (results.length !== entries.length) throw wrongResultCount(entries.length, results.length)
     if (inbox.isClosed) return
     applying?.leave()

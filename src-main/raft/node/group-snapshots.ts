@@ -277,7 +277,7 @@ export class GroupSnapshots {
       return undefined
     })
     if (state === undefined) return undefined
-    const stored = await this.#storeState(state)
+    const stored = await this.#storeState(state) // @stage snapshot.save
     if (stored === undefined || this.#isStopped) return undefined
     const { index } = state.applied.last
     if (stored.last.index === index) this.#context.observer?.snapshotSaved?.(stored.last)

@@ -67,7 +67,7 @@ export class LogWriter {
     const { entries, reset, hardState = log.hardState } = update
     const changesVote = hardState.term !== log.hardState.term || hardState.vote !== log.hardState.vote
     this.#needsSync ||= entries !== undefined || reset !== undefined || changesVote
-    log.append(update)
+    log.append(update) // @stage log.append
     observer?.appended?.(update)
   }
 
@@ -86,7 +86,7 @@ export class LogWriter {
     const written = observer?.written
     this.#needsSync = false
     this.#syncsInFlight += 1
-    await log.sync(written && (() => written(lastIndex)))
+    await log.sync(written && (() => written(lastIndex))) // @stage log.sync
     this.#syncsInFlight -= 1
     if (!inbox.isClosed) observer?.durable?.(lastIndex)
   }

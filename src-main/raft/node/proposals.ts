@@ -117,7 +117,7 @@ export class Proposals<Result> {
       this.#inFlight.delete(index)
       assert(position in results, 'there is a result for every entry', { index })
       const result = results[position] as Result
-      proposal.answer(proposal.term === term ? { kind: 'applied', index, term, result } : replaced())
+      proposal.answer(proposal.term === term ? { kind: 'applied', index, term, result } : replaced()) // @stage closure.run
     }
   }
 

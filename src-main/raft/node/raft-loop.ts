@@ -71,7 +71,7 @@ export class RaftLoop<Result> {
     time.wake()
     const appliedBefore = core.appliedIndex
     for (const response of responses) {
-      if (response.to !== core.id) this.#sendToMember(response)
+      if (response.to !== core.id) this.#sendToMember(response) // @stage raft.ack
       else if (response.type === 'MsgSnapStatus') core.reportSnapshot(response.from, !response.reject)
       else {
         core.step(response)
@@ -114,8 +114,8 @@ export class RaftLoop<Result> {
   }
 
   #sendToMember(message: Message): void {
-    if (message.type === 'MsgSnap') this.#parts.snapshots.send(message)
-    else this.#parts.outbox.sendRaft(message)
+    if (message.type === 'MsgSnap') this.#parts.snapshots.send(message) // @stage raft.send:sendSnapshot
+    else this.#parts.outbox.sendRaft(message) // @stage raft.send:message raft.send:askToLead
   }
 
   /** Begins to write to the log. A put now waits for the disk, in `LogWriter.#sync`. */

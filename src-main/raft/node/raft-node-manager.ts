@@ -238,7 +238,7 @@ export class RaftNodeManager {
           if (this.#changes.hasListeners) this.#changes.fire(regionId)
         },
       }
-      const node = await RaftNode.open(instrument === undefined ? options : instrument(options))
+      const node = await RaftNode.open(instrument === undefined ? options : instrument(options)) // @stage raft.initPeer
       try {
         await onStep?.('raftManager.add')
         if (this.#closing !== undefined) throw managerClosed()
@@ -249,7 +249,7 @@ export class RaftNodeManager {
       // Earlier ticks must not shorten the node's lease promise.
       this.#ticker.catchUp()
       node.ticksBegin()
-      this.#nodes.set(regionId, node)
+      this.#nodes.set(regionId, node) // @stage raftManager.add
       this.#ticks.add(node)
       if (storeLog.failure !== undefined) node.fail(storeLog.failure)
       this.#changes.fire(regionId)
@@ -276,7 +276,7 @@ export class RaftNodeManager {
       // A log that cannot be closed must not block deletion or a new node.
       await node.stop().finally(() => {
         this.#nodes.delete(regionId)
-        this.#ticks.remove(node)
+        this.#ticks.remove(node) // @stage raft.closePeer
         this.#changes.fire(regionId)
       })
       if (!options.deleteFiles) return

@@ -195,7 +195,7 @@ export class RaftNode<Result> {
     try {
       // A leader may use its lease for another member's read.
       if (message.type === 'MsgReadIndex') time.updateLeaseTime()
-      const refusal = core.step(message)
+      const refusal = core.step(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
       this.#parts.commits.stepped(message, core)
       if (message.type === 'MsgHeartbeat' && message.from === core.leader) this.#heartbeats++
       if (refusal !== undefined) observer?.refused?.(from, { kind: 'raft', regionId: this.regionId, message }, refusal)
@@ -267,7 +267,7 @@ export class RaftNode<Result> {
       const message = 'Too many commands are waiting. Try again soon.'
       return { kind: 'refused', code: 'UNCOMMITTED_LIMIT', message, leader: this.leader }
     }
-    const answer = this.#parts.requests.proposals.add(data, onAppended)
+    const answer = this.#parts.requests.proposals.add(data, onAppended) // @stage raftNode.propose
     this.#loop.gather()
     return answer
   }
@@ -335,7 +335,7 @@ export class RaftNode<Result> {
     }
     onBegin?.({ index: this.coreStatus().log.lastIndex + 1, term: this.term + 1 })
     const answer = this.#parts.requests.transfer.begin(target, this.#context.settings.electionTicks, this.id)
-    this.#changeCore(() => this.#core.transferLeader(target))
+    this.#changeCore(() => this.#core.transferLeader(target)) // @stage raft.handOver
     return answer
   }
 

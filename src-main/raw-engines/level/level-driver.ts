@@ -154,7 +154,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
       if (operation.kind === 'put') batch.put(this.#passing(operation.columnFamily, operation.key), operation.value)
       else if (operation.kind === 'delete') batch.del(this.#passing(operation.columnFamily, operation.key))
     }
-    return sync ? batch.write({ sync }) : batch.write()
+    return sync ? batch.write({ sync }) : batch.write() // @stage driver.write:level
   }
 
   async *#keysIn(columnFamily: string, { start, end }: KeyBounds): AsyncGenerator<readonly Uint8Array[], void> {

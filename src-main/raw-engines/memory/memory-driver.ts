@@ -73,7 +73,7 @@ export class MemoryDriver implements RawDriver<MemorySnapshot> {
   async write(operations: readonly RawWriteOperation[]): Promise<void> {
     for (const operation of operations) {
       const tree = this.#tree(operation.columnFamily)
-      if (operation.kind === 'put') tree.put(copyBytes(operation.key), copyBytes(operation.value))
+      if (operation.kind === 'put') tree.put(copyBytes(operation.key), copyBytes(operation.value)) // @stage driver.write:memory
       else if (operation.kind === 'delete') tree.delete(operation.key)
       else tree.deleteRange(operation.range)
     }

@@ -136,7 +136,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
       else batch.tryDeleteRange(operation.range.start ?? beforeAllKeys, operation.range.end ?? behindAllKeys)
     }
     try {
-      await batch.flush()
+      await batch.flush() // @stage driver.write:rocksdb
     } catch (thrown) {
       throw fromRocks(thrown, 'writeBatch', this.directory)
     }

@@ -19,6 +19,7 @@ import { glossary } from './glossary/en'
 import { en as timeBar } from './time-bar/en'
 import { en as inside } from './inside/en'
 import { en as history } from './history/en'
+import { en as stageCode } from './stage-code/en'
 import { en as stageSentence } from './stage-sentences/en'
 import { programTexts } from './program-texts'
 import { en as shell } from './shell/en'
@@ -88,6 +89,7 @@ export const en = {
   cluster,
   savedCluster,
   timeBar,
+  stageCode,
   stageSentence,
   vectorData,
   regions,

@@ -29,6 +29,7 @@ import { zhCN as watchSearch } from './watch-search/zh-cn'
 import { zhCN as raftBench } from './raft-bench/zh-cn'
 import { zhCN as workbench } from './workbench/zh-cn'
 import { zhCN as newCluster } from './new-cluster/zh-cn'
+import { zhCN as stageCode } from './stage-code/zh-cn'
 import { zhCN as stageSentence } from './stage-sentences/zh-cn'
 import { zhCN as timeBar } from './time-bar/zh-cn'
 import { zhCN as savedCluster } from './saved-cluster/zh-cn'
@@ -142,6 +143,7 @@ export const zhCN: Messages = {
   cluster,
   savedCluster,
   timeBar,
+  stageCode,
   stageSentence,
   data,
   newTable,

@@ -51,7 +51,7 @@ export const splitRegion: RegionCommandHandler<'CMD_SPLIT'> = {
   validate: requireChangeable,
   async run(command, context) {
     await context.stage(command, 'region.validateSplit')
-    const region = requireChangeable(command, context)
+    const region = requireChangeable(command, context) // @stage region.validateSplit
     const { jobId, childId, key } = command
     const isDone = region.lastChangeJobId === command.jobId
     const change: RegionChange = { kind: 'split', jobId, childId, key }
@@ -65,7 +65,7 @@ export const mergeRegion: RegionCommandHandler<'CMD_MERGE'> = {
   validate: requireChangeable,
   async run(command, context) {
     await context.stage(command, 'region.validateMerge')
-    const region = requireChangeable(command, context)
+    const region = requireChangeable(command, context) // @stage region.validateMerge
     const change = mergeStep(command)
     const isDone = region.lastChangeJobId === command.jobId && hasEffect(region, change)
     if (!isDone) await context.storage.engineOf(region).changeRegion(changeContext(command, region, context), change)
@@ -93,7 +93,7 @@ export const changePeers: RegionCommandHandler<'CMD_CHANGE_PEER'> = {
   validate: requireChangeable,
   async run(command, context) {
     await context.stage(command, 'region.validatePeers')
-    const region = requireChangeable(command, context)
+    const region = requireChangeable(command, context) // @stage region.validatePeers
     const peers = membersOf(command.region)
     if (peers.voters.length === 0) {
       const message = `Region ${String(region.id)} needs at least one voter.`

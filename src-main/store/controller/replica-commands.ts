@@ -35,25 +35,25 @@ const createRegion: RegionCommandHandler<'CMD_CREATE'> = {
     // Otherwise, the store stopped before the command was recorded as done.
     if (state !== 'NORMAL') {
       await stage(command, 'region.validateCreate')
-      const { incarnation } = validateCreate(command, context)
+      const { incarnation } = validateCreate(command, context) // @stage region.validateCreate
       // The coordinators repeat a creation if they did not get the answer. The replica may have voted since.
       if (await context.isLost(regionId, incarnation)) return
       await stage(command, 'region.saveMeta')
       const region =
         meta.find(regionId) ??
-        (await meta.regions.add(command.region, { lastChangeJobId: jobId, incarnation, isJoining }))
+        (await meta.regions.add(command.region, { lastChangeJobId: jobId, incarnation, isJoining })) // @stage region.saveMeta
       // Before a power loss, the deletion may have removed the log. Without it, the replica could vote again.
       if (context.isPending(regionId, 'CMD_DELETE', 'CMD_PURGE')) return
       const engine = storage.engineOf(region)
       if (engine.supports.replicated) await stage(command, 'raft.createPeer')
       if (engine.status(regionId) === undefined) {
-        await engine.addRegion(region, foundingMembers(region), (step) => stage(command, step))
+        await engine.addRegion(region, foundingMembers(region), (step) => stage(command, step)) // @stage raft.createPeer
       }
       await stage(command, 'region.updateState')
-      await meta.regions.finishCreation(regionId)
+      await meta.regions.finishCreation(regionId) // @stage region.updateState
     }
     await stage(command, 'region.reportLeader')
-    context.elections.begin(regionId)
+    context.elections.begin(regionId) // @stage region.reportLeader
     context.report(regionId)
   },
 }
@@ -133,18 +133,18 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
   const incarnation = command.type === 'CMD_DELETE' ? command.incarnation : undefined
   // Otherwise, an earlier run removed the region but did not report it, or the region has returned since.
   if (region !== undefined && region.incarnation <= (incarnation ?? Infinity)) {
-    validateDestroy(command, region)
+    validateDestroy(command, region) // @stage region.validateDestroy
     await stage(command, 'region.updateMeta')
     // This state refuses all requests. NEW, ORPHAN and TOMBSTONE serve none anyway.
     if (replicaStateMoves[region.state].includes('DELETING')) {
-      await meta.regions.updateState(regionId, 'DELETING')
+      await meta.regions.updateState(regionId, 'DELETING') // @stage region.updateMeta
     }
     await stage(command, 'region.prepareDestroy')
-    await endRequests(regionId, context)
+    await endRequests(regionId, context) // @stage region.prepareDestroy
     const engine = storage.engineOf(region)
     if (engine.supports.replicated) await stage(command, 'raftManager.remove')
     // An interrupted earlier run may have left files.
-    await engine.removeRegion(regionId, (step) => stage(command, step))
+    await engine.removeRegion(regionId, (step) => stage(command, step)) // @stage raftManager.remove
     await stage(command, 'region.updateMeta')
     if (region.state === 'DELETING') await meta.regions.updateState(regionId, 'DELETED')
     // Running reads must not see half of the data.
@@ -158,7 +158,7 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
     await meta.regions.noteDeletion(regionId, incarnation ?? 0)
   }
   await stage(command, 'region.reportDeleted')
-  context.report(regionId)
+  context.report(regionId) // @stage region.reportDeleted
 }
 
 /**
@@ -203,7 +203,7 @@ const transferLeader: RegionCommandHandler<'CMD_TRANSFER_LEADER'> = {
   async run(command, context) {
     await context.stage(command, 'region.validateTransfer')
     const engine = context.storage.engineOf(requireReplica(command, context))
-    await engine.transferLeader(command.regionId, command.peer.storeId, context.traceOf(command))
+    await engine.transferLeader(command.regionId, command.peer.storeId, context.traceOf(command)) // @stage region.validateTransfer
   },
 }
 

@@ -38,7 +38,7 @@ export class RegionChangeFinisher {
     const { regionId } = event
     storage.noteChange(regionId)
     const reporting = () => ({ before: [], cause: text('causes.region.reportChange', { regionId }) })
-    void stage(trace, 'region.reportChange', reporting, () => report(regionId))
+    void stage(trace, 'region.reportChange', reporting, () => report(regionId)) // @stage region.reportChange
     if (event.kind === 'split' && event.isHere) {
       const isLeader = meta.find(regionId)?.leaderStoreId === storeId
       this.#onceStarted(() => {
@@ -94,14 +94,13 @@ export class RegionChangeFinisher {
       durable.catch(() => undefined)
       await storage.engineOf(region).addRegion(region, foundingMembers(region), async (step) => {
         // Otherwise a power loss could take back the region, but not its votes.
-        if (step === 'raftManager.add') await durable
+        if (step === 'raftManager.add') await durable // @stage region.startChild
       })
     })
     storage.noteChange(childId)
     const campaigning = () => ({ before: [], cause: text('causes.region.campaign', { regionId: childId }) })
-    await stage(isLeader ? trace : undefined, 'raft.campaign', campaigning, () =>
-      this.#elections.begin(childId, { isPreferred: isLeader }),
-    )
+    const campaign = () => this.#elections.begin(childId, { isPreferred: isLeader }) // @stage raft.campaign
+    await stage(isLeader ? trace : undefined, 'raft.campaign', campaigning, campaign)
     report(childId)
   }
 
@@ -113,7 +112,7 @@ export class RegionChangeFinisher {
       // The log has the freeze, which must not be lost before the merge is durable.
       await meta.storage.makeDurable()
       const removing = () => ({ before: [], cause: text('causes.region.removeSource', { regionId }) })
-      await stage(trace, 'region.removeSource', removing, () => storage.engineOf(region).removeRegion(regionId))
+      await stage(trace, 'region.removeSource', removing, () => storage.engineOf(region).removeRegion(regionId)) // @stage region.removeSource
       await meta.regions.remove(regionId)
       report(regionId)
     })

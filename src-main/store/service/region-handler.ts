@@ -146,7 +146,7 @@ export function regionHandler<Name extends RegionMethodName>(
         const wasFrozen = wallLeadMs !== undefined && clock.wallTimeMs() - endedMs - wallLeadMs > SHORTEST_PAUSE_MS
         const wasPaused = wasFrozen || (serviceTrace?.heldMs ?? 0) > 0
         const moments = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs, wasPaused }
-        Object.assign(response, { responseInfo: { timeInfo: timeInfoOf(moments, call.times) } })
+        Object.assign(response, { responseInfo: { timeInfo: timeInfoOf(moments, call.times) } }) // @stage service.respond
         if (serviceTrace !== undefined) await serviceTrace.respond(region, response, clock.monotonicMs() - startedMs)
         return response
       } finally {
@@ -155,7 +155,7 @@ export function regionHandler<Name extends RegionMethodName>(
     } catch (thrown) {
       metrics.errors++
       if (SandboxError.is(thrown, 'ENGINE_CORRUPTION')) context.onDataError?.(thrown)
-      const error = region === undefined ? thrown : withHints(thrown, region, server)
+      const error = region === undefined ? thrown : withHints(thrown, region, server) // @stage service.respond:respondError
       if (serviceTrace !== undefined) await serviceTrace.respondError(region, error, clock.monotonicMs() - startedMs)
       throw error
     } finally {

@@ -157,7 +157,7 @@ export function requireRequestRegion(regions: StoreReplicas, context: Context | 
  */
 export function checkEpoch(region: Replica, asked: WireEpoch | undefined, locations: StoreLocations): void {
   const { confVersion, version } = region.epoch
-  if (asked !== undefined && Number(asked.version) === version) return
+  if (asked !== undefined && Number(asked.version) === version) return // @stage service.validate
   const given = epochText(asked)
   const epoch = epochText({ confVersion, version })
   throw dingoError(Errno.EREGION_VERSION, text('storeErrors.otherEpoch', { region: region.id, epoch, given }), {

@@ -269,7 +269,7 @@ export class RegionIndex {
       if (paused !== undefined) await paused
       if (this.#build !== build) return
       const unchanged = part.filter(({ id }) => !writtenIds.has(id))
-      await Promise.all([this.#change(generation, unchanged), env.clock.sleep(BUILD_PAUSE_MS, cancel.signal)])
+      await Promise.all([this.#change(generation, unchanged), env.clock.sleep(BUILD_PAUSE_MS, cancel.signal)]) // @stage index.build
       build.done += part.length
       build.total = Math.max(build.total, build.done)
     }

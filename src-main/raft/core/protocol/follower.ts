@@ -69,7 +69,7 @@ function handleAppend(raft: RaftState, message: Message): void {
     return
   }
   const previous = { term: message.logTerm, index: message.index }
-  const lastNew = log.maybeAppend({ previous, entries: message.entries }, message.commit)
+  const lastNew = log.maybeAppend({ previous, entries: message.entries }, message.commit) // @stage raft.receive
   if (lastNew !== undefined) {
     response.index = lastNew
     send(raft, response)

@@ -36,7 +36,7 @@ export function maybeSendAppend(raft: RaftState, to: NodeId, sendIfEmpty: boolea
   message.logTerm = previousTerm
   message.entries = entries
   message.commit = raft.log.committedIndex
-  send(raft, message)
+  send(raft, message) // @stage raft.send
   progress.sentEntries(entries.length, payloadSize(entries))
   progress.sentCommit(raft.log.committedIndex)
   return true
@@ -129,5 +129,5 @@ function sendHeartbeat(
 
 /** Commits entries that a quorum has. If it returns true, inform the other members. */
 export function maybeCommit(raft: RaftState): boolean {
-  return raft.log.maybeCommit(raft.tracker.committedIndex(), raft.term)
+  return raft.log.maybeCommit(raft.tracker.committedIndex(), raft.term) // @stage raftNode.commit
 }

@@ -129,7 +129,7 @@ export function leaveJointIfDue(raft: RaftState): void {
   const { configuration } = raft.tracker
   if (!configuration.autoLeave || raft.log.appliedIndex < raft.pendingConfIndex || raft.role !== 'StateLeader') return
   const entry = { term: 0, index: 0, type: confChangeEntryType(LEAVE_JOINT), data: encodeConfChange(LEAVE_JOINT) }
-  const refusal = proposeAsLeader(raft, [entry])
+  const refusal = proposeAsLeader(raft, [entry]) // @stage raft.leaveJoint
   const described = describeConfiguration(configuration)
   if (refusal === undefined) {
     raft.config.markCovered('a group leaves the joint configuration of two changes')

@@ -79,6 +79,22 @@ describe('debugger', () => {
     )
   })
 
+  it('shows the code of the stage, widens it to the function, and goes to the stage that has called it', async () => {
+    const screen = await open('', heldAt('raftNode.commit'))
+    const tab = screen.findAll('.aside [role=tab]').find((each) => each.text() === 'Code')
+    await tab?.trigger('mousedown')
+    await tab?.trigger('click')
+    await expect.poll(() => screen.find('.code-tab [aria-current]').exists()).toBe(true)
+    expect(screen.get('.code-tab [aria-current]').text()).toContain('raft.log.maybeCommit(')
+    expect(screen.get('.code-tab').text()).not.toContain('Open in editor')
+    await screen.get('.code-tab .code-lines').trigger('click')
+    await expect.poll(() => document.querySelector('[role=dialog]')?.textContent).toContain('function maybeCommit')
+    const caller = screen.get('.code-tab dd button')
+    const name = caller.text()
+    await caller.trigger('click')
+    await expect.poll(() => screen.get('.code-tab dd').text()).toBe(name)
+  })
+
   it('shows the stage on which the user clicks, until the next step', async () => {
     const screen = await open(`trace=${TRACE_ID}`, heldAt('raft.ack'))
     await screen.get('.waterfall .bar').trigger('click')

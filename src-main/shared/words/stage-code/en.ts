@@ -1,0 +1,11 @@
+/** The tab Code on Live. */
+export const en = {
+  sentence: '{headline}.',
+  driver: 'The raw engine then writes the batch here.',
+  openInEditor: 'Open in editor',
+  wholeFunction: 'Show the whole function',
+  copyPath: 'Copy path',
+  calledBy: 'Called by',
+  inDingoDb: 'In DingoDB',
+  notLoaded: 'The code could not be loaded. Check your connection, and reload the page.',
+} as const

@@ -1,0 +1,29 @@
+import { engineOfRequest } from '../../../../src-main/shared/request-engine'
+import type { StageCode, StageCodes } from '../../../../src-main/shared/stage-code'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+
+/** Returns the code of a stage. The code for its cause, its operation or the engine of its request wins over the usual one. */
+export function codeOfStage(
+  codes: StageCodes,
+  event: StageEvent,
+  stages: readonly StageEvent[],
+): StageCode | undefined {
+  const { stage, cause, operation } = event
+  const cases = [cause.id.split('.').at(-1), operation, engineOfRequest(stages)]
+  return cases.map((each) => codes[`${stage}:${each ?? ''}`]).find((code) => code !== undefined) ?? codes[stage]
+}
+
+/**
+ * Returns the code that hands a batch to the storage library. It is undefined for other stages, and for a user's engine.
+ *
+ * @param rawEngine the name of the cluster's raw engine, such as `rocksdb`
+ */
+export function codeOfDriver(
+  codes: StageCodes,
+  { stage }: StageEvent,
+  stages: readonly StageEvent[],
+  rawEngine: string | undefined,
+): StageCode | undefined {
+  if (stage !== 'rawEngine.write' && stage !== 'rawEngine.columnFamily') return undefined
+  return codes[`driver.write:${engineOfRequest(stages) === 'memory' ? 'memory' : (rawEngine ?? '')}`]
+}

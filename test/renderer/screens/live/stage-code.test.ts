@@ -1,0 +1,64 @@
+import { readFileSync } from 'node:fs'
+import codes from 'virtual:stage-code'
+import { expect, it } from 'vitest'
+import type { StageCode } from '../../../../src-main/shared/stage-code'
+import type { StageName } from '../../../../src-main/shared/stages'
+import { operationNames, stageNames } from '../../../../src-main/shared/stages'
+import { en as causes } from '../../../../src-main/shared/words/causes/en'
+import { text } from '../../../../src-main/shared/words/text'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import { codeOfDriver, codeOfStage } from '../../../../src-renderer/screens/live/code/code-of-stage'
+import { dingoDbSourceOf } from '../../../../src-renderer/screens/live/code/dingodb-source'
+import { stageEvent } from '../../../tracing/stage-event'
+
+const linesOf = ({ lines }: StageCode) => lines.map((tokens) => tokens.map(([each]) => each).join(''))
+const markedLine = (code: StageCode | undefined) => code && linesOf(code)[code.line - code.first]
+const passed = (stage: StageName, given: Partial<StageEvent> = {}) => stageEvent({ stage, ...given })
+const on = (engine: string) => [passed('storage.kvPut', { cause: text('causes.storage.write', { engine }) })]
+
+it('has code for every stage: end its working line with "// @stage NAME"', () => {
+  expect(stageNames.filter((stage) => codes[stage] === undefined)).toEqual([])
+})
+
+it("names DingoDB's source for every stage", () => {
+  expect(stageNames.filter((stage) => dingoDbSourceOf(passed(stage), []) === undefined)).toEqual([])
+})
+
+it('has only markers of stages and cases that exist', () => {
+  const stages: readonly string[] = [...stageNames, 'driver.write']
+  const others: readonly string[] = [...operationNames, 'rocks', 'memory', 'rocksdb', 'level']
+  const isCase = (word: string) => others.includes(word) || JSON.stringify(causes).includes(`"${word}":`)
+  const unknown = Object.keys(codes).filter((marker) => {
+    const [stage = '', word] = marker.split(':')
+    return !stages.includes(stage) || (word !== undefined && !isCase(word))
+  })
+  expect(unknown).toEqual([])
+})
+
+it('shows whole functions, with the numbers that their lines have in the sources', () => {
+  for (const [marker, code] of Object.entries(codes)) {
+    const source = readFileSync(code.file, 'utf8').split(/\r?\n/)
+    const lines = linesOf(code)
+    const written = source.slice(code.first - 1, code.first - 1 + lines.length)
+    expect(lines, marker).toEqual(written.map((line) => line.replace(/ \/\/ @stage .*/, '')))
+    expect(source[code.line - 1], marker).toContain(marker)
+    expect(code.name, marker).toMatch(/^\w+(?:\.#?\w+)?$/)
+    expect(lines.at(-1), marker).toBe(code.name.includes('.') ? '  }' : '}')
+  }
+})
+
+it('shows the code of the engine that has the request', () => {
+  const fileOn = (engine: string) => codeOfStage(codes, passed('engine.asyncWrite'), on(engine))?.file
+  expect(fileOn('raft-kv')).toContain('/raft-kv/')
+  expect(fileOn('rocks')).toContain('/single-replica/')
+  expect(fileOn('memory')).toContain('/single-replica/')
+})
+
+it("shows the line that writes to RocksDB, but not for MemEngine or a user's engine", () => {
+  const driverOf = (engine: string, rawEngine: string) =>
+    codeOfDriver(codes, passed('rawEngine.write'), on(engine), rawEngine)
+  expect(driverOf('raft-kv', 'rocksdb')?.name).toBe('RocksDriver.#write')
+  expect(markedLine(driverOf('raft-kv', 'rocksdb'))).toContain('batch.flush()')
+  expect(driverOf('memory', 'rocksdb')?.name).toBe('MemoryDriver.write')
+  expect(driverOf('raft-kv', 'mine.mjs')).toBeUndefined()
+})
