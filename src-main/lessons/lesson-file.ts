@@ -23,6 +23,7 @@ const clusterForms = [
   'trace move STORE',
   'pause at STAGE',
   'pause STORE at STAGE',
+  'run to STORE at STAGE',
   'pause messages to STORE',
   'wait message',
   'lose message',

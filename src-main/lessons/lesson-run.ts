@@ -132,17 +132,21 @@ export class LessonRun implements LessonPlace {
 
   /** Resumes everything that the lesson has paused. */
   async resume(): Promise<void> {
-    const { tracing } = this.#parts
     this.#message = undefined
-    const breakpointIds = this.#breakpointIds
-    this.#breakpointIds = []
+    await this.#removeBreakpoints(this.#breakpointIds)
+    await this.#parts.tracing.continueAll()
+  }
+
+  /** Also resumes what they have paused. */
+  async #removeBreakpoints(breakpointIds: readonly string[]): Promise<void> {
+    const { tracing } = this.#parts
+    this.#breakpointIds = this.#breakpointIds.filter((id) => !breakpointIds.includes(id))
     for (const breakpointId of breakpointIds) {
       // The user may have removed it.
       if (tracing.state.breakpoints.some((each) => each.breakpointId === breakpointId)) {
         await tracing.removeBreakpoint(breakpointId)
       }
     }
-    await tracing.continueAll()
   }
 
   /** Ends the lesson, and restores the user's breakpoints. */
@@ -196,6 +200,8 @@ export class LessonRun implements LessonPlace {
         return this.#pauseAt(first as StageName)
       case 'pause STORE at STAGE':
         return this.#pauseAt(second as StageName, cluster.nodeOf(first as StoreRole))
+      case 'run to STORE at STAGE':
+        return this.#runTo(second as StageName, cluster.nodeOf(first as StoreRole))
       case 'pause messages to STORE':
         return this.#pauseMessagesTo(first as StoreRole)
       case 'wait message':
@@ -314,6 +320,18 @@ export class LessonRun implements LessonPlace {
     if (!stagesOfOperation.KvPut.has(stage)) return this.#addBreakpoint({ stage, nodeId, regionId: this.regionId })
     const prefixes = this.#rows.map((row) => this.#cluster.keyOf(row))
     return this.#addBreakpoint({ stage, nodeId, operation: 'KvPut', keys: { prefixes, table: undefined } })
+  }
+
+  async #runTo(stage: StageName, nodeId: number): Promise<void> {
+    const hasArrived = () =>
+      this.#view(this.#traceId)?.stages.some((each) => each.stage === stage && each.nodeId === nodeId) === true
+    // The user may have got there with "Next step".
+    if (hasArrived()) return
+    const earlier = this.#breakpointIds
+    await this.#pauseAt(stage, nodeId)
+    await this.#parts.tracing.continueAll()
+    await this.#removeBreakpoints(earlier)
+    await this.#cluster.until('notPaused', REQUEST_WITHIN_MS, hasArrived)
   }
 
   /** Before its second part. The clocks continue, because a store answers "not ready" only after a while. */

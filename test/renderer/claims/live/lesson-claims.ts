@@ -1,6 +1,7 @@
 import { idOf } from '../truth'
 import { engineLessonClaims } from './engine-lesson-claims'
 import { indexLessonClaims } from './index-lesson-claims'
+import { insideLessonClaims } from './inside-lesson-claims'
 import type { LessonClaims, Named } from './lesson-check'
 import { EXPLAINS } from './lesson-check'
 import type { LiveTruth } from './live-truth'
@@ -67,6 +68,7 @@ const prewrites = (truth: LiveTruth) => truth.calls.filter(({ method }) => metho
 
 /** For the lessons on Live, by their ids. */
 export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
+  'inside-a-store': insideLessonClaims,
   'three-engines': engineLessonClaims,
   'the-index-is-gone': indexLessonClaims,
   'one-write': {
