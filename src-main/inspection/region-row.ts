@@ -53,6 +53,8 @@ export interface RegionRow extends MeasuredSize {
   readonly rawEngine: string
   /** Without Raft, a region has one replica and no log. */
   readonly hasRaft: boolean
+  /** Whether the region uses MemEngine. Other regions leave it out, because tiles are sent often. */
+  readonly isInMemory?: boolean
 
   /** The coordinators' `RegionRaftStatus`, such as `REGION_RAFT_HEALTHY`. */
   readonly raftStatus: string
@@ -91,6 +93,7 @@ export type RegionTile = Pick<
   | 'storeIds'
   | 'learnerStoreIds'
   | 'hasRaft'
+  | 'isInMemory'
   | 'term'
   | 'index'
 >
@@ -135,6 +138,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     learnerStoreIds: facts.learnerStoreIds,
     hasRaft: usesRaft(entry),
     term: facts.figures?.raft?.term,
+    ...(entry.storeEngine === 'STORE_ENG_MEMORY' && { isInMemory: true }),
     ...(index && { index }),
   }
 }

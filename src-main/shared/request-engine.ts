@@ -13,3 +13,26 @@ export function engineOfRequest(stages: readonly StepStage[]): RequestEngine | u
   const named = requestEngines.find((engine) => engine === chosen?.cause?.parameters['engine'])
   return named ?? (stages.some(({ stage }) => stage === 'raftManager.route') ? 'raft-kv' : undefined)
 }
+
+/** How a region keeps its rows: with Raft on several stores or on one, in RocksEngine, or in MemEngine. */
+export type RowKeeping = 'replicated' | 'one-log' | 'rocks' | 'memory'
+
+/** The part of a region's tile that names its engine. */
+export interface EngineOfRegion {
+  readonly hasRaft: boolean
+  readonly isInMemory?: boolean
+  readonly storeIds: readonly number[]
+}
+
+/**
+ * Returns how the region of a request keeps its rows.
+ *
+ * @param region says it before the stages do; without both, the result is the default, `replicated`
+ */
+export function keepingOf(stages: readonly StepStage[], region: EngineOfRegion | undefined): RowKeeping {
+  const engine = engineOfRequest(stages)
+  if (engine === 'rocks' || engine === 'memory') return engine
+  if (region?.hasRaft === false) return region.isInMemory === true ? 'memory' : 'rocks'
+  const hasOthers = region?.storeIds.length !== 1 || stages.some(({ stage }) => stage === 'raft.send')
+  return hasOthers ? 'replicated' : 'one-log'
+}

@@ -140,15 +140,16 @@ export function stepOfStage(
   return { kind: chosen, phase, number, nodeId: phase === 'answer' && rank === 10 ? 0 : nodeId }
 }
 
-const failures: Readonly<Partial<Record<TextId, keyof typeof steps>>> = {
+const stepOfCause: Readonly<Partial<Record<TextId, keyof typeof steps>>> = {
+  'causes.engine.newReader.only-replica': 'read',
   'causes.service.respondError': 'refuse',
   'causes.client.unknown': 'no-answer',
   'causes.client.failed': 'fail',
 }
 
 function kindOf(stage: string, isFollower: boolean, cause: TextId | undefined): keyof typeof steps {
-  const failure = cause && failures[cause]
-  if (failure !== undefined) return failure
+  const caused = cause && stepOfCause[cause]
+  if (caused !== undefined) return caused
   if (applyingStages.has(stage)) return isFollower ? 'followers-apply' : 'leader-applies'
   // A program that does not know the leader may ask a follower.
   if (isFollower) return onFollower[stage] ?? onLeader[stage] ?? 'follower-saves'
@@ -235,6 +236,8 @@ export function nextStep<Paused extends StepStage>(
   const [furthest] = followers.sort((one, other) => stagesOn(other) - stagesOn(one) || one - other)
   const orderOf = ({ kind, number, nodeId }: RequestStep) =>
     saving.has(kind) && nodeId !== furthest ? steps['follower-confirms'].rank + 0.5 : number
+  // In a step of all replicas, the view inside a store shows one store after the other.
+  candidates.sort((one, other) => one.stage.nodeId - other.stage.nodeId)
   candidates.sort((one, other) => orderOf(one.step) - orderOf(other.step) || one.step.nodeId - other.step.nodeId)
   const [first] = candidates
   if (first === undefined) return undefined

@@ -1,3 +1,4 @@
+import type { InsideStops } from '../shared/inside-stops'
 import type { RequestTimes } from '../shared/request-times'
 import type { StepReplicas } from '../shared/request-steps'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
@@ -105,9 +106,10 @@ export interface TracingControl {
    *
    * @param keptIds paused stages that must wait, such as messages that the user delays
    * @param regionId the region that the user follows of a table that is created or deleted
+   * @param inside makes it stop at every stage on a store, too
    * @throws SandboxError TRACE_NOT_FOUND
    */
-  advance(traceId: string, keptIds: readonly string[], regionId?: number): Promise<void>
+  advance(traceId: string, keptIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void>
   /** @throws SandboxError PAUSED_REQUEST_NOT_FOUND, or INVALID_ARGUMENT if it is not a message */
   release(pauseId: string, action: MessageAction): Promise<void>
   /** Pauses all traced operations at their next stage. */

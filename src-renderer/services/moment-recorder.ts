@@ -97,9 +97,10 @@ export class MomentRecorder {
     const before = this.#present.request
     const isSame = before?.summary.traceId === request?.summary.traceId
     const isSameStep = isSame && JSON.stringify(before?.step) === JSON.stringify(request?.step)
+    const isNewPart = (request?.inside?.part ?? 1) > (before?.inside?.part ?? 1)
     const isNewResult = hasEnded(request) && !(isSame && hasEnded(before))
     this.#change({ request })
-    if (request?.step !== undefined && !isSameStep) this.#add({ kind: 'step' })
+    if (request?.step !== undefined && (!isSameStep || isNewPart)) this.#add({ kind: 'step' })
     else if (isNewResult) this.#add({ kind: 'result' })
     else if (request === undefined && before !== undefined) this.#add(undefined)
     else this.#gather()

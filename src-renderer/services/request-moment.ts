@@ -1,5 +1,12 @@
-import type { RequestPhase, RequestStep, StepReplicas } from '../../src-main/shared/request-steps'
-import { nextStep, phasesOf } from '../../src-main/shared/request-steps'
+import { isChange } from '../../src-main/shared/change-steps'
+import type { InsideStops } from '../../src-main/shared/inside-stops'
+import { isOnShownStore } from '../../src-main/shared/inside-stops'
+import type { EngineOfRegion, RowKeeping } from '../../src-main/shared/request-engine'
+import { keepingOf } from '../../src-main/shared/request-engine'
+import type { ShownPhase } from '../../src-main/shared/request-phases'
+import { shownPhaseOf, shownPhasesOf } from '../../src-main/shared/request-phases'
+import type { RequestStep, StepReplicas } from '../../src-main/shared/request-steps'
+import { nextStep } from '../../src-main/shared/request-steps'
 import { tablePhasesOf } from '../../src-main/shared/table-steps'
 import { stageId } from '../../src-main/shared/trace-order'
 import type { EntryIdentity, StageEvent } from '../../src-main/tracing/stage-event'
@@ -18,6 +25,15 @@ export interface PausedMessage {
   readonly content?: 'lead' | 'snapshot' | undefined
 }
 
+/** A stop in the view "Inside a store", which has several for one step. */
+export interface InsideStop {
+  readonly stageId: string
+  /** Its place in the step, from 1. */
+  readonly part: number
+  /** Whether the stop is one stage on the shown store. Otherwise, it is the step of another node. */
+  readonly isOneStage: boolean
+}
+
 /** How far a request is. */
 export interface RequestMoment {
   readonly summary: TraceSummary
@@ -26,7 +42,11 @@ export interface RequestMoment {
   /** The next one; undefined if nothing is paused. */
   readonly step: RequestStep | undefined
   /** The latest one that has begun; undefined after the last one. */
-  readonly phase: RequestPhase | undefined
+  readonly phase: ShownPhase | undefined
+  /** Decides the phases and the texts. Undefined means `replicated`. */
+  readonly keeping?: RowKeeping
+  /** Undefined if the moment was not reached in the view "Inside a store". */
+  readonly inside?: InsideStop | undefined
   /** The stage that the next step begins with, or the last one. */
   readonly stage: StageEvent | undefined
   /** The latest one of the region. Transactions and changes of members have several, merges also in another region. */
@@ -41,6 +61,12 @@ const messageShares: Readonly<Record<string, number>> = { 'raft.send': 0.3, 'raf
 /** The client looks for the leader, which checks the request: a refused request begins again here. */
 const LAST_STEP_OF_CHECK = 2
 
+/** What the page knows beside the trace. */
+interface RequestContext {
+  readonly region?: EngineOfRegion | undefined
+  readonly inside?: InsideStops | undefined
+}
+
 /**
  * @param paused operations of the request
  * @param keptIds paused messages that the user keeps waiting
@@ -51,20 +77,33 @@ export function requestMoment(
   paused: readonly PausedOperation[],
   keptIds: readonly string[],
   before: RequestMoment | undefined,
+  { region, inside }: RequestContext = {},
 ): RequestMoment {
   const waiting = paused.filter(({ pauseId }) => !keptIds.includes(pauseId))
   const next = nextStep(waiting.length > 0 ? waiting : paused, stages, replicas)
   const stageById = new Map(stages.map((event) => [stageId(event), event]))
   const entries = stages.flatMap(({ entry }) => entry ?? [])
+  const { operation } = summary
+  // The other changes create, move or remove replicas, so their number says nothing about the steps.
+  const keepsReplicas = !isChange(operation) || operation === 'SplitRegion' || operation === 'MergeRegion'
+  const keeping = keepsReplicas ? keepingOf(stages, region) : 'replicated'
+  const tablePhases = tablePhasesOf(stages)
+  const phases = tablePhases ?? shownPhasesOf(operation, keeping)
+  // When a table is created or deleted, each stage on a store is a step already.
+  const stops = tablePhases === undefined ? inside : undefined
+  const at = next?.paused[0]
   return {
     summary,
     stages,
     replicas,
     step: next?.step,
     phase: next
-      ? phaseOf(next.step, tablePhasesOf(stages) ?? phasesOf(summary.operation), before?.phase)
+      ? phaseOf(next.step, shownPhaseOf(next.step.phase, operation, keeping), phases, before?.phase)
       : summary.error && before?.phase,
-    stage: next === undefined ? stages.at(-1) : stageById.get(next.paused[0]?.stageId ?? ''),
+    keeping,
+    inside: stops &&
+      at && { stageId: at.stageId, part: partOf(next.step, at, before), isOneStage: isOnShownStore(at, stops) },
+    stage: next === undefined ? stages.at(-1) : stageById.get(at?.stageId ?? ''),
     pausedIds: paused.map((each) => each.stageId),
     entry: entries.findLast(({ regionId }) => regionId === (summary.regionId ?? regionId)),
     messages: paused.flatMap(({ pauseId, stage, nodeId, stageId: id }) => {
@@ -76,6 +115,11 @@ export function requestMoment(
       return [{ pauseId, from, to, share, content, isAnswer: stage === 'raft.ack', isKept: keptIds.includes(pauseId) }]
     }),
   }
+}
+
+function partOf(step: RequestStep, at: PausedOperation, before: RequestMoment | undefined): number {
+  if (before?.inside === undefined || before.step?.kind !== step.kind || before.step.nodeId !== step.nodeId) return 1
+  return before.inside.stageId === at.stageId ? before.inside.part : before.inside.part + 1
 }
 
 /** @param cause the id of the text that explains the stage of a message */
@@ -102,10 +146,11 @@ export function clientStateOf({ summary: { state, error, durationMs }, step }: R
 
 /** Phases overlap, so the bar stays at the latest one, until the client tries again. */
 function phaseOf(
-  { phase, number }: RequestStep,
-  phases: readonly RequestPhase[],
-  before: RequestPhase | undefined,
-): RequestPhase {
+  { number }: RequestStep,
+  phase: ShownPhase,
+  phases: readonly ShownPhase[],
+  before: ShownPhase | undefined,
+): ShownPhase {
   if (before === undefined || number <= LAST_STEP_OF_CHECK) return phase
   return phases.indexOf(before) > phases.indexOf(phase) ? before : phase
 }

@@ -48,6 +48,39 @@ it('runs a write in thirteen steps, and answers before the last follower has the
   ])
 })
 
+/** Steps a write in the view inside a store. @returns the stage of each stop, by the role of its node */
+async function stopsInside(cluster: SteppedCluster, storeId: number | undefined) {
+  const { controller } = cluster
+  const { traceId } = await cluster.run(cluster.stepping.run(ada, { step: 'each' }))
+  await cluster.nextPause(traceId)
+  const stops = { client: [] as string[], leader: [] as string[], followers: [] as string[] }
+  for (;;) {
+    const { stages, replicas } = controller.trace(traceId)
+    const at = nextStep(controller.state.pauses, stages, replicas)?.paused[0]
+    if (at === undefined) return stops
+    stops[at.nodeId === 0 ? 'client' : at.nodeId === cluster.leaderId ? 'leader' : 'followers'].push(at.stage)
+    await cluster.run(controller.advance(traceId, [], undefined, { storeId }))
+  }
+}
+
+it('stops at every stage on the shown store, and at the steps of the other nodes', async () => {
+  const cluster = await SteppedCluster.withRegion()
+  const { client, leader, followers } = await stopsInside(cluster, cluster.leaderId)
+  expect(client).toEqual(['client.kvPut', 'client.result'])
+  // After the commit, the leader sends the entry again to the follower that has not answered yet.
+  expect(leader.join(' ')).toBe(
+    'service.validate storage.kvPut engine.asyncWrite raftManager.route raftNode.propose raft.send raft.send log.append log.sync raftNode.commit raft.send stateMachine.onApply rawEngine.write closure.run storage.writeCallback service.respond',
+  )
+  expect(followers.join(' ')).toBe('raft.receive raft.ack raft.receive stateMachine.onApply stateMachine.onApply')
+})
+
+it('stops at every stage on all stores while the view follows the request', async () => {
+  const { followers } = await stopsInside(await SteppedCluster.withRegion(), undefined)
+  const saving = ['raft.receive', 'log.append', 'log.sync', 'raft.ack']
+  const applying = ['stateMachine.onApply', 'rawEngine.write']
+  expect(followers).toEqual([...saving, 'raft.receive', ...saving, ...applying, ...applying])
+})
+
 const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64')
 
 it('runs a transaction over two regions in two phases, as one trace', async () => {

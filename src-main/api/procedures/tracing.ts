@@ -117,11 +117,18 @@ export const tracingRouter = router({
   step: procedure
     .input(pause.extend({ kind: z.enum(stepKinds) }))
     .mutation(({ ctx, input }) => ctx.stepping.running().controller.step(input.pauseId, input.kind)),
-  /** To the next step of a request that pauses at each stage. `keptIds` stay paused. */
+  /** To the next step of a request that pauses at each stage. `keptIds` stay paused. With `inside`, stages on a store are steps, too. */
   advance: procedure
-    .input(z.strictObject({ traceId, keptIds: z.array(stageId).max(100), regionId: id.optional() }))
+    .input(
+      z.strictObject({
+        traceId,
+        keptIds: z.array(stageId).max(100),
+        regionId: id.optional(),
+        inside: z.strictObject({ storeId: z.number().optional() }).optional(),
+      }),
+    )
     .mutation(({ ctx, input }) =>
-      ctx.stepping.running().controller.advance(input.traceId, input.keptIds, input.regionId),
+      ctx.stepping.running().controller.advance(input.traceId, input.keptIds, input.regionId, input.inside),
     ),
   release: procedure
     .input(pause.extend({ action }))

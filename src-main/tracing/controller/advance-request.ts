@@ -1,5 +1,8 @@
 import type { Clock } from '../../env'
+import type { InsideStops } from '../../shared/inside-stops'
+import { isOnShownStore } from '../../shared/inside-stops'
 import { nextStep } from '../../shared/request-steps'
+import { parentOfPart } from '../../shared/trace-order'
 import type { PausedOperation, TracingControl } from '../tracing-views'
 
 /** Other nodes pause within this time, if they pause at all. */
@@ -13,6 +16,7 @@ export async function advanceRequest(
   clock: Clock,
   traceId: string,
   keptIds: ReadonlySet<string>,
+  inside: InsideStops | undefined,
 ): Promise<void> {
   /** Nodes report it later; one that is paused itself only when it is resumed. */
   const released = new Set<string>()
@@ -23,19 +27,28 @@ export async function advanceRequest(
     return nextStep(control.state.pauses.filter(isPaused), stages, replicas)
   }
   const first = next()
-  const isSameStep = (now: ReturnType<typeof next>) =>
-    now?.step.kind === first?.step.kind && now?.step.nodeId === first?.step.nodeId
+  const start = first?.paused[0]
+  if (first === undefined || start === undefined) return
+  const isShown = (paused: PausedOperation) => isOnShownStore(paused, inside)
+  const isSameStop = (now: ReturnType<typeof next>) => {
+    const at = now?.paused[0]
+    if (now === undefined || at === undefined) return false
+    // The parts of a stage are no stops of their own.
+    if (isShown(start)) return at === start || (at.nodeId === start.nodeId && at.stage in parentOfPart)
+    return !isShown(at) && now.step.kind === first.step.kind && now.step.nodeId === first.step.nodeId
+  }
   const isRunning = () =>
     control.trace(traceId).summary.state === 'running' ||
     control.state.pauses.some(({ pauseId }) => released.has(pauseId))
   // Other nodes may still have to pause, and one of them may come before those that have.
   const quietMs = () => (isRunning() ? REQUEST_PAUSES_WITHIN_MS : OTHERS_PAUSE_WITHIN_MS)
-  for (let now = first; now !== undefined && isSameStep(now); now = next()) {
-    for (const { pauseId } of now.paused) {
+  for (let now: ReturnType<typeof next> = first; now !== undefined && isSameStop(now); now = next()) {
+    const due = isShown(start) ? now.paused.slice(0, 1) : now.paused.filter((paused) => !isShown(paused))
+    for (const { pauseId } of due) {
       released.add(pauseId)
       await control.release(pauseId, { kind: 'deliver' })
     }
-    await settled(control, clock, quietMs, () => isSameStep(next()))
+    await settled(control, clock, quietMs, () => isSameStop(next()))
   }
 }
 

@@ -1,3 +1,4 @@
+import type { InsideStops } from '../../shared/inside-stops'
 import type { RequestTimes } from '../../shared/request-times'
 import { inOrder, criticalPath } from '../../shared/trace-order'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -169,7 +170,7 @@ export class TraceController implements TracingControl {
     return { ...this.#newsOf(trace), stages, criticalPath: criticalPath(stages) }
   }
 
-  async advance(traceId: string, keptIds: readonly string[], regionId?: number): Promise<void> {
+  async advance(traceId: string, keptIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void> {
     // A breakpoint or another kind of step has paused it otherwise.
     if (!this.#stops.some((stop) => stop.traceId === traceId && stop.at === 'each')) {
       const others = this.#stops.filter((stop) => stop.traceId !== traceId)
@@ -179,7 +180,7 @@ export class TraceController implements TracingControl {
     const { clock } = this.#options
     const isTableJob = tableJobKindOf(this.trace(traceId).stages) !== undefined
     if (isTableJob) await advanceTableJob(this, clock, traceId, regionId)
-    else await advanceRequest(this, clock, traceId, new Set(keptIds))
+    else await advanceRequest(this, clock, traceId, new Set(keptIds), inside)
   }
 
   stage(traceId: string, id: string): StageEvent {

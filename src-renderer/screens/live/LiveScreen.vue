@@ -4,7 +4,8 @@ import { computed, defineAsyncComponent, onActivated, onDeactivated, ref, watch 
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isChange } from '../../../src-main/shared/change-steps'
-import { isRead, phasesOf } from '../../../src-main/shared/request-steps'
+import { shownPhasesOf } from '../../../src-main/shared/request-phases'
+import { isRead } from '../../../src-main/shared/request-steps'
 import { followedRegionOf, tableJobKindOf, tablePhasesOf } from '../../../src-main/shared/table-steps'
 import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
@@ -45,6 +46,7 @@ import RequestAside from './RequestAside.vue'
 import RequestPhases from './RequestPhases.vue'
 import TableJobPicture from './table-job/TableJobPicture.vue'
 import { useTableJob } from './table-job/use-table-job'
+import { whyTextId } from './step-text-ids'
 import TransactionPicture from './TransactionPicture.vue'
 import { useLiveHeadline } from './use-headline'
 import { useLiveRequest } from './use-live-request'
@@ -67,7 +69,7 @@ const router = useRouter()
 const live = useLiveStore()
 const lesson = useLessonStore()
 const tracing = useTracingStore()
-const { view: shownAs } = useLiveView()
+const { view: shownAs, storeId: chosenStoreId } = useLiveView()
 const views = computed(() => liveViews.map((value) => ({ value, label: t(`live.view.${value}`) })))
 const { stage, selected } = useSelectedStage()
 endSelectionAtNextStep()
@@ -84,7 +86,11 @@ const traceId = computed(() => {
   const chosen = route.query['trace']
   return lesson.onLive?.traceId ?? (typeof chosen === 'string' ? chosen : undefined)
 })
-const request = useLiveRequest(() => traceId.value)
+const insideStops = computed(() => (shownAs.value === 'inside' ? { storeId: chosenStoreId.value } : undefined))
+const request = useLiveRequest(
+  () => traceId.value,
+  () => insideStops.value,
+)
 /** The request as it was at the shown moment. */
 const shown = computed(() => live.shown?.request)
 /** Of its first row: a transaction can have rows in other regions. */
@@ -144,7 +150,8 @@ const phases = computed(() => {
   if (at === undefined || (at.step === undefined && !hasResult.value)) return undefined
   const hasRead = at.stages.some(({ stage }) => stage === 'client.txnGet')
   const all =
-    tablePhasesOf(at.stages) ?? phasesOf(at.summary.operation).filter((each) => each !== 'read-rows' || hasRead)
+    tablePhasesOf(at.stages) ??
+    shownPhasesOf(at.summary.operation, at.keeping ?? 'replicated').filter((each) => each !== 'read-rows' || hasRead)
   return {
     names: all.map((each) => t(`live.phase.${each}`)),
     at:
@@ -158,9 +165,8 @@ openForLesson(isDrawerOpen, () => lesson.onLive)
 
 /** The first sentence of the explanation, while the rest of it is closed. */
 const why = computed(() => {
-  const { step } = shown.value ?? {}
-  if (!isNarrow.value || isDrawerOpen.value || step === undefined) return undefined
-  const [sentence] = /^.*?(?:[.?](?= |$)|[。？])/.exec(t(`live.why.${step.kind}.text`)) ?? []
+  if (!isNarrow.value || isDrawerOpen.value || shown.value?.step === undefined) return undefined
+  const [sentence] = /^.*?(?:[.?](?= |$)|[。？])/.exec(t(`${whyTextId(shown.value)}.text`)) ?? []
   return sentence
 })
 
@@ -194,7 +200,7 @@ const explainsRequest = computed(() => {
 const idleWords = computed(() => {
   if (headline.isElection.value) return vote.why.value
   if (hasVectors.value) return { title: t('indexState.why.title'), text: t('indexState.why.text') }
-  return { title: t('live.idle.title'), text: t('live.idle.text') }
+  return { title: t('live.idle.title'), text: t(region.hasRaft.value ? 'live.idle.text' : 'live.idle.withoutRaft') }
 })
 
 const rows = useRowActions(region, () => shown.value)

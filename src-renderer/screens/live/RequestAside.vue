@@ -3,7 +3,6 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import type { RequestMoment } from '../../services/request-moment'
-import { hasEnded } from '../../services/request-moment'
 import type { MenuItem } from '../../ui/menu-item'
 import TabStrip from '../../ui/TabStrip.vue'
 import { useSelectedStage } from '../debugger/use-selected-stage'
@@ -12,6 +11,7 @@ import StageFacts from '../debugger/variables/StageFacts.vue'
 import CodeTab from './CodeTab.vue'
 import { useLiveView } from './live-view'
 import { useLiveWords } from './live-words'
+import { whyTextId } from './step-text-ids'
 import SuggestionList from './SuggestionList.vue'
 
 /** Explains the selected stage, or else the step of the shown moment. The slot is for the times of the request. */
@@ -23,13 +23,7 @@ const { view } = useLiveView()
 const { stage, selected } = useSelectedStage()
 const tab = ref<'why' | 'data' | 'code'>('why')
 const tabs = computed(() => (['why', 'data', 'code'] as const).map((id) => ({ id, label: t(`live.tab.${id}`) })))
-const kind = computed(() => {
-  const { step, stages } = request
-  if (step === undefined) return hasEnded(request) ? 'done' : 'running'
-  return step.kind === 'leader-applies' && !stages.some(({ stage }) => stage === 'raftNode.propose')
-    ? 'no-log'
-    : step.kind
-})
+const why = computed(() => whyTextId(request))
 /** The nodes whose storage engines took part in the request. */
 const engineNodes = computed(() => [
   ...new Set(
@@ -44,8 +38,8 @@ const engineNodes = computed(() => [
     <template v-if="tab === 'why'">
       <StageFacts v-if="selected" :stage="selected" :request />
       <template v-else>
-        <h2>{{ t(`live.why.${kind}.title`) }}</h2>
-        <p>{{ t(`live.why.${kind}.text`) }}</p>
+        <h2>{{ t(`${why}.title`) }}</h2>
+        <p>{{ t(`${why}.text`) }}</p>
         <slot />
       </template>
       <SuggestionList v-if="!selected && suggestions.length > 0" :suggestions="suggestions" />

@@ -12,6 +12,7 @@ import { useRowTextStore } from '../../services/row-text-store'
 import { formatSeconds } from '../../ui/format'
 import { useDecisionWords } from '../regions/scheduling/use-decision-words'
 import { isDeletion, tracedKeyOf, writtenValueOf } from './read-answer'
+import { stepTextId } from './step-text-ids'
 import type { ElectionReason } from './use-election-reasons'
 import { voteRefusalOf } from './vote-round'
 
@@ -21,9 +22,6 @@ type NamedOperation = Exclude<OperationName, RowOperation>
 /** Users see these by their row: `Write people/ada`. */
 const isOfRow = (operation: OperationName): operation is RowOperation =>
   operation.startsWith('Kv') || operation === 'Transaction' || operation === 'TxnGet'
-
-/** Steps that have other words if the row is deleted. */
-const deletingSteps = ['leader-applies', 'leader-locks', 'followers-apply', 'followers-lock'] as const
 
 const MOST_CHARACTERS = 24
 /** The beginning of a long value. */
@@ -101,11 +99,7 @@ export function useLiveWords() {
   }
 
   function stepText({ kind, nodeId, peerId = 0 }: RequestStep, request?: RequestMoment): string {
-    const deleting = request && isDeletion(request) ? deletingSteps.find((each) => each === kind) : undefined
-    return t(deleting ? `live.deleting.${deleting}` : `live.step.${kind}`, {
-      node: nameOf(nodeId),
-      store: nameOf(peerId),
-    })
+    return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId) })
   }
 
   /** Names an operation that is not named by its row. */

@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import { engineOfRequest } from '../../../src-main/shared/request-engine'
+import { keepingOf } from '../../../src-main/shared/request-engine'
 import type { Messages } from '../../../src-main/shared/words/messages'
 import type { TextId } from '../../../src-main/shared/words/text'
 import type { StageEvent } from '../../../src-main/tracing/stage-event'
@@ -39,8 +39,9 @@ export function useStageSentence() {
   const engineName = useEngineName()
   const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('stageSentence.client')
 
-  function rawEngineOf(stages: readonly StageEvent[]): string {
-    const title = engineOfRequest(stages) === 'memory' ? 'memory' : session.view?.engine
+  function rawEngineOf({ regionId }: StageEvent, stages: readonly StageEvent[]): string {
+    const region = overview.overview?.tiles.find((tile) => tile.regionId === regionId)
+    const title = keepingOf(stages, region) === 'memory' ? 'memory' : session.view?.engine
     if (title === 'memory') return t('stageSentence.memory')
     return title === undefined ? t('stageSentence.rawEngine') : engineName(title)
   }
@@ -51,7 +52,7 @@ export function useStageSentence() {
     const family = cause.parameters['family']
     return t(other === undefined ? `stageSentence.of.${stage}` : `stageSentence.instead.${other}`, {
       peer: peerId === undefined ? '' : nameOf(peerId),
-      rawEngine: stage.startsWith('rawEngine.') ? rawEngineOf(stages) : '',
+      rawEngine: stage.startsWith('rawEngine.') ? rawEngineOf(event, stages) : '',
       family: typeof family === 'string' ? family : '',
     })
   }

@@ -96,12 +96,14 @@ export function useClientView() {
   }
 
   /** How the client has chosen the store, before it calls. */
-  function lookUpOf({ step }: RequestMoment): Partial<StageRequest> {
+  function lookUpOf({ step, keeping }: RequestMoment): Partial<StageRequest> {
     const call = calls.value.at(-1)
     const storeId = call && storeOf(call)
     if (step?.kind !== 'find-leader' || call === undefined || storeId === undefined) return {}
     const { isRepeated, isLookedUp, knowsLeader } = call
-    const how = isRepeated ? 'again' : !knowsLeader ? 'tries' : isLookedUp ? 'told' : 'remembers'
+    const ofLeader = !knowsLeader ? 'tries' : isLookedUp ? 'told' : 'remembers'
+    const ofStore = isLookedUp ? 'toldStore' : 'remembersStore'
+    const how = isRepeated ? 'again' : keeping === 'rocks' || keeping === 'memory' ? ofStore : ofLeader
     return {
       state: t(`live.client.${how}`, { store: nameOf(storeId) }),
       // Between two attempts, the client may have asked without a trace.

@@ -1,6 +1,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isChange } from '../../../src-main/shared/change-steps'
+import { countStep } from '../../../src-main/shared/request-phases'
 import { isRead } from '../../../src-main/shared/request-steps'
 import { errorWords } from '../../services/error-words'
 import { useHistoryWords } from '../../services/history-words'
@@ -16,6 +17,7 @@ import { formatBytes, formatDurationMs, formatSeconds } from '../../ui/format'
 import type { EventLine } from './EventLines.vue'
 import { useLiveWords } from './live-words'
 import { useTableJobWords } from './use-table-job-words'
+import { useStageSentence } from './stage-sentence'
 import { transactionOf } from './use-transaction'
 import { useElectionReasons } from './use-election-reasons'
 import { isDeletion, readAnswerOf, tracedKeyOf } from './read-answer'
@@ -42,6 +44,7 @@ export function useLiveHeadline(region: LiveRegion) {
   const indexWords = useIndexWords()
   const { nameOf, listOf, eventText, stepText, changeText, requestText } = useLiveWords()
   const tableJob = useTableJobWords()
+  const { stageHeadline } = useStageSentence()
   const reasonOf = useElectionReasons(() => region.regionId.value)
 
   const runningIn = (moment: Moment) => region.storeIds.value.filter((id) => isRunningIn(moment, id))
@@ -59,6 +62,7 @@ export function useLiveHeadline(region: LiveRegion) {
     }
     if (news?.kind === 'index') return indexWords.sentence(news.event, nameOf(news.storeId))
     if (news?.kind === 'fault') return historyText(news.event)
+    if (request?.inside?.isOneStage === true && request.stage) return stageHeadline(request.stage, request.stages)
     if (request?.step?.kind === 'send-entry') return sendingText(moment, request, request.step.nodeId)
     if (request?.step !== undefined) return stepText(request.step, request)
     // The picture stays that of the job, so its result stays, too.
@@ -89,7 +93,9 @@ export function useLiveHeadline(region: LiveRegion) {
     const tookMs = summary.times?.wasPaused === false ? summary.times.totalMs : summary.durationMs
     const time = formatDurationMs(tookMs ?? 0, locale.value)
     const isReading = isRead(summary.operation)
-    if (summary.state === 'unknown') return t(isReading ? 'live.readUnknown' : 'live.writeUnknown')
+    if (summary.state === 'unknown') {
+      return t(isReading ? 'live.readUnknown' : isDeletion(request) ? 'live.deleteUnknown' : 'live.writeUnknown')
+    }
     if (summary.error?.code === 'CLIENT_CLOSED') return t('live.programStopped')
     if (summary.error !== undefined) {
       return t('live.requestFailed', { why: errorWords(t, summary.error).what })
@@ -182,11 +188,14 @@ export function useLiveHeadline(region: LiveRegion) {
     const isStep = request?.step !== undefined && !isElection.value
     if (isStep && isChange(request.summary.operation)) return change
     if (isStep) {
-      const isReading = isRead(request.summary.operation)
-      // The steps are counted for three replicas. A transaction has those of several requests.
-      const isCounted = !isReading && request.summary.operation !== 'Transaction' && region.storeIds.value.length === 3
+      const { summary, keeping = 'replicated', inside } = request
       const name = requestText(request)
-      return isCounted ? t('live.aboutStep', { request: name, number: request.step.number }) : name
+      const counted = countStep(request.step, summary.operation, keeping, region.storeIds.value.length)
+      if (counted === undefined) return name
+      const aboutStep = t('live.aboutStep', { request: name, ...counted })
+      return inside === undefined || inside.part === 1
+        ? aboutStep
+        : t('live.aboutPart', { step: aboutStep, part: inside.part })
     }
     if (news?.kind === 'result' && change !== '') return change
     // While a leader hands over, its last moment can be newer.

@@ -2,10 +2,12 @@ import type { ComputedRef, Ref } from 'vue'
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useRoute } from 'vue-router'
 import type { MessageAction } from '../../../src-main/tracing/breakpoint'
+import type { InsideStops } from '../../../src-main/shared/inside-stops'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
 import { idInAddress } from '../../services/address-number'
 import { toApiError, useApiClient } from '../../services/api-client'
 import { useLiveStore } from '../../services/live-store'
+import { useOverviewStore } from '../../services/overview-store'
 import { requestMoment } from '../../services/request-moment'
 import type { RequestMoment } from '../../services/request-moment'
 import { useTracingStore } from '../../services/tracing-store'
@@ -27,8 +29,15 @@ export interface LiveRequest {
   readonly keep: (pauseId: string) => void
 }
 
-/** Reports the progress of a request to the live store, and takes it from step to step. */
-export function useLiveRequest(traceId: () => string | undefined): LiveRequest {
+/**
+ * Reports the progress of a request to the live store, and takes it from step to step.
+ *
+ * @param inside returns undefined unless the view "Inside a store" is shown
+ */
+export function useLiveRequest(
+  traceId: () => string | undefined,
+  inside: () => InsideStops | undefined = () => undefined,
+): LiveRequest {
   const { tracing: api } = useApiClient()
   const tracing = useTracingStore()
   const live = useLiveStore()
@@ -43,6 +52,11 @@ export function useLiveRequest(traceId: () => string | undefined): LiveRequest {
   const route = useRoute()
   /** Of a table that is created or deleted, the steps are those of this region. */
   const followedRegionId = computed(() => (route.name === 'live' ? idInAddress(route.query['region']) : undefined))
+  const overview = useOverviewStore()
+  const region = computed(() => {
+    const { regionId } = tracing.state?.traces.find((each) => each.traceId === traceId()) ?? {}
+    return overview.overview?.tiles.find((tile) => tile.regionId === regionId)
+  })
 
   let last: RequestMoment | undefined
   watch(
@@ -53,13 +67,19 @@ export function useLiveRequest(traceId: () => string | undefined): LiveRequest {
         keptIds.value,
         isStepping.value,
         followedRegionId.value,
+        region.value,
+        inside(),
       ] as const,
     ([trace, pauses, kept, isMoving, regionId]) => {
       const summary = tracing.state?.traces.find((each) => each.traceId === traceId()) ?? trace?.summary
       const isSame = last?.summary.traceId === traceId()
       if (!isMoving) {
         const followed = trace && { ...trace, replicas: { ...trace.replicas, followedRegionId: regionId } }
-        last = followed && summary && requestMoment({ ...followed, summary }, pauses, kept, isSame ? last : undefined)
+        const context = { region: region.value, inside: inside() }
+        last =
+          followed &&
+          summary &&
+          requestMoment({ ...followed, summary }, pauses, kept, isSame ? last : undefined, context)
       }
       live.receiveRequest(last, isMoving)
     },
@@ -118,7 +138,8 @@ export function useLiveRequest(traceId: () => string | undefined): LiveRequest {
       // If nothing else is paused, the next step delivers the messages that were kept.
       const isOtherPaused = paused.value.some(({ pauseId }) => !keptIds.value.includes(pauseId))
       const kept = isOtherPaused ? [...keptIds.value] : []
-      if (id !== undefined) await api.advance.mutate({ traceId: id, keptIds: kept, regionId: followedRegionId.value })
+      if (id !== undefined)
+        await api.advance.mutate({ traceId: id, keptIds: kept, regionId: followedRegionId.value, inside: inside() })
     })
     if (isAskedAgain) await advance()
   }

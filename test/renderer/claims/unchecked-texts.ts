@@ -22,10 +22,10 @@ export const onlyExplain = idsOf({
   'live.view': 'cluster inside stages',
   live: `
     explanation events you stage noTableText back readIt openInData next finish toNow moments clickMark vote
-    watchVote write read delete seeHistory tryIt splitHint slowMotion tools now noData`,
+    aboutPart watchVote write read delete seeHistory tryIt splitHint slowMotion tools now noData`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `
-    find-leader check log replicate commit apply prove read answer read-rows lock commit-rows unlock plan report
+    check replicate apply read answer read-rows lock commit-rows unlock plan report
     check-table plan-regions save-plan create-replicas elect delete-replicas`,
   'live.why': `
     find-leader.title ask-lock.title ask-commit.title ask-unlock.title ask-rollback.title meet-lock.title
@@ -35,12 +35,20 @@ export const onlyExplain = idsOf({
     plan-change.title send-command.title check-command.title replicate-change.title leave-joint.title
     save-change.title catch-up.title hand-over.title take-over.title split.title freeze.title unfreeze.title
     merge.title members.title lead.title create-replica.title campaign.title remove-replica.title
-    report-change.title decide-merge.title update-map.title finish-change.title running.title find-leader.text
+    report-change.title decide-merge.title update-map.title finish-change.title running.title
     ask-lock.text ask-commit.text meet-lock.text check.text append-entry.text follower-saves.text
     follower-confirms.text commit-all.text prove-leadership.text read.text answer-request.text followers-apply.text
     followers-lock.text plan-change.text send-command.text check-command.text replicate-change.text leave-joint.text
     save-change.text hand-over.text freeze.text members.text lead.text create-replica.text report-change.text
     update-map.text ${whyOfTableSteps}`,
+  'live.variant': `
+    reading.why.answer.title reading.why.no-answer.title readingFromLeader.why.find-leader.title
+    deleting.why.find-leader.title deleting.why.leader-applies.title deleting.why.leader-locks.title
+    deleting.why.answer.title oneLog.why.append-entry.title oneLog.why.leader-saves.title oneLog.why.commit.title
+    oneLog.why.prove-leadership.title oneLog.why.answer.title oneLog.why.no-answer.title
+    noRaft.why.find-leader.title noRaft.why.check.title noRaft.why.leader-applies.title noRaft.why.refuse.title
+    noRaft.why.answer.title noRaft.why.no-answer.title memory.why.leader-applies.title memory.why.read.title
+    memory.why.answer.title`,
   'live.whyVote': 'noLeader.title noLeader.text ask.text',
   'live.idle': 'title text',
   'live.client': 'coordinator',

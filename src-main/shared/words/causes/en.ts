@@ -39,7 +39,7 @@ export const en = {
   storage: {
     write: 'The request becomes a write for the engine of the region: {engine}.',
     read: 'The definition of the region names the engine to read from: {engine}.',
-    writeCallback: 'The engine reports that the write is durable and applied on this node, or why it failed.',
+    writeCallback: 'The engine reports that the write is applied on this node, or why it failed.',
   },
   region: {
     step: 'The coordinators sent {command} for region {regionId}. Each step begins when the previous one is durable.',

@@ -35,7 +35,7 @@ export const zhCN: Texts<typeof en> = {
   storage: {
     write: '请求变成对该 Region 所用引擎的写入：{engine}。',
     read: 'Region 的定义指明从哪个引擎读取：{engine}。',
-    writeCallback: '引擎报告写入在本节点已持久化并应用，或失败的原因。',
+    writeCallback: '引擎报告写入在本节点已应用，或失败的原因。',
   },
   region: {
     step: 'Coordinator 对 Region {regionId} 发出了 {command}。上一步持久化之后，才开始下一步。',

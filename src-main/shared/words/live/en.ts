@@ -1,4 +1,5 @@
 import { steps } from './steps-en'
+import { variants } from './variants-en'
 
 export const en = {
   view: { cluster: 'Cluster', inside: 'Inside a store', stages: 'Stages' },
@@ -28,13 +29,8 @@ export const en = {
   read: 'Read',
   delete: 'Delete',
   deleted: 'Deleted in {time}.',
-  deleting: {
-    'leader-applies': '{node} marks the row as deleted in its storage engine',
-    'leader-locks': '{node} writes a lock for the deletion, unless it finds a conflict',
-    'followers-apply': '{node} marks the row as deleted, too',
-    'followers-lock': '{node} also writes the lock, unless it finds a conflict',
-  },
-  aboutStep: '{request} · step {number} of 13',
+  aboutStep: '{request} · step {number} of {count}',
+  aboutPart: '{step}, part {part}',
   aboutLeaderless: '{region} · no leader for {time}',
   noLeader: 'No store leads this region',
   allUpToDate: '{leader} leads. All stores are up to date.',
@@ -77,6 +73,7 @@ export const en = {
   readNothing: 'Read in {time}. There is no such row, or it is empty.',
   readUnknown: 'The read got no answer.',
   writeUnknown: 'The write was not confirmed. It may still have happened.',
+  deleteUnknown: 'The delete was not confirmed. It may still have happened.',
   requestFailed: 'The request failed: {why}',
   programStopped: 'Your program has stopped',
   term: 'term {term}',
@@ -122,6 +119,7 @@ export const en = {
     missing: 'missing here',
   },
   ...steps,
+  variant: variants,
   transaction: {
     transfer: 'Transfer {amount} from {from} to {to}',
     change: 'Change {rows}',
@@ -200,6 +198,8 @@ export const en = {
   },
   idle: {
     title: 'What you see',
+    withoutRaft:
+      'The card is the only store that has this region. Its engine does not use Raft, so there is no log, no leader and no vote.',
     text: 'Each card is a store with its copy of the region: its role, and the newest entries of its log. The leader accepts writes and sends them to the others. Each small heart is a heartbeat that has reached a follower. After a few seconds without a request, a healthy region sleeps and needs none.',
   },
   suggest: {
@@ -236,6 +236,8 @@ export const en = {
     notAsked: 'not asked',
     told: 'learns that {store} leads',
     remembers: 'remembers that {store} leads',
+    toldStore: 'learns that {store} has the region',
+    remembersStore: 'remembers that {store} has the region',
     tries: 'knows no leader, and tries {store}',
     again: 'tries again with {store}',
     version: 'version {version}',

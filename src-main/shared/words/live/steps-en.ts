@@ -6,7 +6,10 @@ export const steps = {
   phase: {
     ...tableSteps.phase,
     'find-leader': 'Find the leader',
+    'find-store': 'Find the store',
     check: 'Check',
+    write: 'Write',
+    delete: 'Delete',
     log: 'Add to log',
     replicate: 'Replicate',
     commit: 'Commit',
@@ -104,19 +107,19 @@ export const steps = {
     },
     'append-entry': {
       title: 'Why a log?',
-      text: 'All stores apply the same writes in the same order. The place in the log is that order.',
+      text: 'All stores apply the same changes in the same order. The place in the log is that order.',
     },
     'send-entry': {
       title: 'Why before its own disk?',
       text: 'The leader sends the entry first and saves it afterwards. So all disks work at the same time.',
     },
     'leader-saves': {
-      title: 'When is the write safe?',
+      title: 'When is the entry safe?',
       text: 'Not yet. One disk can fail, so the leader waits until a majority of the stores has saved the entry.',
     },
     'follower-saves': {
       title: 'Why a majority?',
-      text: 'The write is safe as soon as more than half of the stores have it on disk. A new leader needs the votes of more than half, so at least one of its voters has the entry.',
+      text: 'The entry is safe as soon as more than half of the stores have it on disk. A new leader needs the votes of more than half, so at least one of its voters has the entry.',
     },
     'follower-confirms': {
       title: 'What does the leader learn?',
@@ -177,10 +180,6 @@ export const steps = {
     'followers-lock': {
       title: 'Why do followers need locks?',
       text: 'If one of them becomes the leader, the transaction can continue there.',
-    },
-    'no-log': {
-      title: 'Why is there no log?',
-      text: 'This region has a single copy and no Raft. No other store has to agree, so the row changes at once.',
     },
     running: {
       title: 'What happens now?',

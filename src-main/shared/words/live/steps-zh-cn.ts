@@ -7,7 +7,10 @@ export const steps: Texts<typeof en> = {
   phase: {
     ...tableSteps.phase,
     'find-leader': '查找 leader',
+    'find-store': '查找 Store',
     check: '检查',
+    write: '写入',
+    delete: '删除',
     log: '写入日志',
     replicate: '复制',
     commit: '提交',
@@ -102,19 +105,19 @@ export const steps: Texts<typeof en> = {
     },
     'append-entry': {
       title: '为什么要有日志？',
-      text: '所有 Store 都按同样的顺序应用同样的写入。日志中的位置就是这个顺序。',
+      text: '所有 Store 都按同样的顺序应用同样的更改。日志中的位置就是这个顺序。',
     },
     'send-entry': {
       title: '为什么先发送，再写自己的磁盘？',
       text: 'leader 先发出条目，再自己保存，这样所有磁盘可以同时工作。',
     },
     'leader-saves': {
-      title: '什么时候写入才算安全？',
+      title: '什么时候条目才算安全？',
       text: '现在还不算。一块磁盘可能损坏，所以 leader 要等到多数 Store 都保存了该条目。',
     },
     'follower-saves': {
       title: '为什么需要多数派？',
-      text: '超过半数的 Store 把条目写入磁盘后，写入就安全了。新的 leader 需要超过半数的选票，所以投票给它的 Store 中至少有一个有该条目。',
+      text: '超过半数的 Store 把条目写入磁盘后，条目就安全了。新的 leader 需要超过半数的选票，所以投票给它的 Store 中至少有一个有该条目。',
     },
     'follower-confirms': {
       title: 'leader 由此知道什么？',
@@ -149,7 +152,7 @@ export const steps: Texts<typeof en> = {
       text: '这个 Store 不是该 Region 的 leader，或者你的程序知道的 Region 版本已过期。你的程序从应答中得知原因，然后重新请求。',
     },
     'no-answer': {
-      title: '写入生效了吗？',
+      title: '请求生效了吗？',
       text: '你的程序无法知道：Store 停止时，多数 Store 可能已经保存了条目，也可能还没有。读取这行数据就能知道。',
     },
     fail: {
@@ -173,10 +176,6 @@ export const steps: Texts<typeof en> = {
       text: 'follower 从 leader 得知条目已提交，然后也修改自己的数据。',
     },
     'followers-lock': { title: '为什么 follower 也需要锁？', text: '如果其中一个成为 leader，事务可以在那里继续。' },
-    'no-log': {
-      title: '为什么没有日志？',
-      text: '这个 Region 只有一个副本，不使用 Raft。不需要其他 Store 同意，所以数据会立即修改。',
-    },
     running: {
       title: '现在正在发生什么？',
       text: '请求正在运行，中途不会暂停。你的程序在等待应答。',

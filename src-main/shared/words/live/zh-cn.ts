@@ -1,6 +1,7 @@
 import type { Texts } from '../messages'
 import type { en } from './en'
 import { steps } from './steps-zh-cn'
+import { variants } from './variants-zh-cn'
 
 export const zhCN: Texts<typeof en> = {
   view: { cluster: '集群', inside: 'Store 内部', stages: '阶段' },
@@ -30,13 +31,8 @@ export const zhCN: Texts<typeof en> = {
   read: '读取',
   delete: '删除',
   deleted: '删除完成，用时 {time}。',
-  deleting: {
-    'leader-applies': '{node} 在存储引擎中把这行标记为已删除',
-    'leader-locks': '如果没有冲突，{node} 把用于删除的锁写入存储引擎',
-    'followers-apply': '{node} 也把这行标记为已删除',
-    'followers-lock': '如果没有冲突，{node} 也写入这把锁',
-  },
-  aboutStep: '{request} · 第 {number} 步，共 13 步',
+  aboutStep: '{request} · 第 {number} 步，共 {count} 步',
+  aboutPart: '{step}，第 {part} 部分',
   aboutLeaderless: '{region} · 已有 {time} 没有 leader',
   noLeader: '此 Region 没有 leader',
   allUpToDate: '{leader} 是 leader，所有 Store 都已同步。',
@@ -78,6 +74,7 @@ export const zhCN: Texts<typeof en> = {
   readNothing: '读取完成，用时 {time}。没有这行数据，或者它的值为空。',
   readUnknown: '读取没有收到应答。',
   writeUnknown: '写入没有得到确认，但可能已经生效。',
+  deleteUnknown: '删除未得到确认，但它仍可能已经生效。',
   requestFailed: '请求失败：{why}',
   programStopped: '你的程序已停止',
   term: 'term {term}',
@@ -123,6 +120,7 @@ export const zhCN: Texts<typeof en> = {
     missing: '此处缺失',
   },
   ...steps,
+  variant: variants,
   transaction: {
     transfer: '从 {from} 向 {to} 转 {amount}',
     change: '修改 {rows}',
@@ -201,6 +199,7 @@ export const zhCN: Texts<typeof en> = {
   },
   idle: {
     title: '图中是什么',
+    withoutRaft: '这张卡片是唯一拥有此 Region 的 Store。它的引擎不使用 Raft，所以没有日志、没有 leader，也没有投票。',
     text: '每张卡片是一个 Store 和它上面的 Region 副本：它的角色，以及日志中最新的条目。leader 接受写入，并发给其他 Store。每个心形图标表示 follower 收到的一次心跳。几秒钟没有请求后，健康的 Region 会休眠，不再需要心跳。',
   },
   suggest: {
@@ -237,6 +236,8 @@ export const zhCN: Texts<typeof en> = {
     notAsked: '未询问',
     told: '得知 leader 是 {store}',
     remembers: '记得 leader 是 {store}',
+    toldStore: '得知此 Region 在 {store} 上',
+    remembersStore: '记得此 Region 在 {store} 上',
     tries: '不知道谁是 leader，先问 {store}',
     again: '向 {store} 重试',
     version: '版本 {version}',

@@ -33,6 +33,18 @@ const notShown = [
   ...['event.refused.old-term', 'ballot.old-term', 'ballot.already-voted'].map((name) => `live.${name}`),
   // Live shows a deleted table for longer than the claims allow, until its next overview.
   'live.tableGone',
+  // The only store fails or refuses during a step, or a read or a delete gets no answer.
+  ...['oneLog.why.no-answer', 'noRaft.why.no-answer', 'noRaft.why.refuse', 'reading.why.no-answer'].map(
+    (name) => `live.variant.${name}.text`,
+  ),
+  'live.deleteUnknown',
+  // Rarer requests to a region with one replica.
+  ...[
+    'oneLog.step.commit-all',
+    'oneLog.step.replicate-change',
+    'noRaft.step.ask-unlock',
+    'noRaft.step.ask-rollback',
+  ].map((name) => `live.variant.${name}`),
   // A store that crashes, or does not stop in time.
   ...['live.state.failed', 'history.node-failed.cluster', 'history.node-killed.cluster'],
   // A cancelled merge, the lock of another transaction, and a scheduler that moves a leader.

@@ -15,6 +15,7 @@ import { requestClaims, transactionClaims } from './request-claims'
 import { stageClaims } from './stage-claims'
 import { tableStepClaims } from './table-step-claims'
 import type { TrueProgram } from './true-program'
+import { variantClaims } from './variant-claims'
 import { voteClaims } from './vote-claims'
 
 /** For the texts that only Live shows, or that mean something else there than in the Lab. */
@@ -22,6 +23,7 @@ export const liveClaims: Claims = {
   ...stageClaims,
   ...voteClaims,
   ...requestClaims,
+  ...variantClaims,
   ...transactionClaims,
   ...changeClaims,
   ...tableStepClaims,

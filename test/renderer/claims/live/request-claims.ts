@@ -112,10 +112,10 @@ export const requestClaims = ofLive({
   'live.step.leader-locks': locks(true),
   'live.step.followers-apply': applies('value', false),
   'live.step.followers-lock': locks(false),
-  'live.deleting.leader-applies': deletes(true),
-  'live.deleting.followers-apply': deletes(false),
-  'live.deleting.leader-locks': locks(true),
-  'live.deleting.followers-lock': locks(false),
+  'live.variant.deleting.step.leader-applies': deletes(true),
+  'live.variant.deleting.step.followers-apply': deletes(false),
+  'live.variant.deleting.step.leader-locks': locks(true),
+  'live.variant.deleting.step.followers-lock': locks(false),
   'live.step.others-finish': ({ node }, truth) =>
     follows(truth, node) && truth.hasMajority((id) => id !== idOf(node) && truth.hasSaved(id)),
   'live.step.prove-leadership': ({ node }, truth) => waitsFor(truth, node) && isRead(truth),
@@ -133,7 +133,7 @@ export const requestClaims = ofLive({
     rowsOf(truth).every((row) => truth.read(row) === truth.atRequest.read(row)),
   'live.why.leader-applies.text': (_said, truth) => hasRaft(truth) && isSafe(truth),
   'live.why.answer.text': (_said, truth) =>
-    isRead(truth) || !hasRaft(truth) || truth.hasMajority((id) => holders(truth).includes(id)),
+    !isRead(truth) && truth.voters.length > 1 && truth.hasMajority((id) => holders(truth).includes(id)),
   'live.why.others-finish.title': (_said, truth) => lastCall(truth)?.end !== undefined,
   'live.why.others-finish.text': (_said, truth) => isSafe(truth),
   'live.why.followers-apply.title': (_said, truth) => lastCall(truth)?.end !== undefined,
@@ -144,16 +144,16 @@ export const requestClaims = ofLive({
   'live.why.no-answer.text': (_said, truth) => !isRead(truth) && answerOf(truth)?.refusal === undefined,
   'live.why.fail.text': (_said, truth) =>
     isRead(truth) || !truth.will((then) => rowsOf(truth).some((row) => then.read(row) !== truth.atRequest.read(row))),
-  'live.why.no-log.title': (_said, truth) => !hasRaft(truth),
-  'live.why.no-log.text': (_said, truth) => !hasRaft(truth) && truth.stores.length === 1,
   'live.why.running.text': (_said, truth) => !truth.isOver,
   'live.why.done.text': (_said, truth) => truth.isOver,
 
-  'live.aboutStep': ({ request, number }, truth) => {
+  'live.aboutStep': ({ request, number, count }, truth) => {
     const [row, value] = Object.entries((lastCall(truth) ?? truth.nextCall)?.rows ?? {})[0] ?? []
-    const isNamed =
-      row === undefined || [`Delete ${row}`, `Write ${row}`, `Write ${row} = ${value ?? ''}`].includes(String(request))
-    return isNamed && truth.voters.length === 3 && Number(number) <= 13
+    const names = [`Read ${row}`, `Delete ${row}`, `Write ${row}`, `Write ${row} = ${value ?? ''}`]
+    const isNamed = row === undefined || names.includes(String(request))
+    const ofWrite = truth.voters.length === 1 ? 7 : 3 * truth.voters.length + 4
+    const steps = !hasRaft(truth) ? 4 : String(request).startsWith('Read') ? 5 : ofWrite
+    return isNamed && count === steps && Number(number) <= steps
   },
   'live.allStages': ({ count }, truth) => count === truth.request?.stageCount,
   'live.fact.entryText': ({ index, term }, truth) =>
@@ -177,6 +177,7 @@ export const requestClaims = ofLive({
   'live.readUnknown': (_said, truth) =>
     truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),
   'live.writeUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
+  'live.deleteUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.requestFailed': (_said, truth) => isFailure(truth.request?.error),
   'live.programStopped': (_said, truth) => failsWith(truth, 'CLIENT_CLOSED'),
 

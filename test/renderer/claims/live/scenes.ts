@@ -210,10 +210,32 @@ const scenesOfUser = {
     })
   },
 
+  async 'a write inside a store'(user: User) {
+    const { router } = user.page
+    await user.createTable()
+    await user.put('ada', 'blue')
+    await user.do(router.replace({ query: { ...router.currentRoute.value.query, view: 'inside' } }))
+    await user.stepTo()
+  },
+
+  async 'a Raft group with one replica'(user: User) {
+    await user.createTable({ replicas: 1 })
+    await user.stepThroughRow()
+  },
+
+  async 'a region in memory'(user: User) {
+    await user.createTable({ replicas: 1, engine: 'memory' })
+    await user.stepThroughRow()
+  },
+
+  async 'a transaction without Raft'(user: User) {
+    await user.createTable({ replicas: 1, engine: 'rocks', namespace: 'x' })
+    await user.stepThroughRow()
+  },
+
   async 'a region without Raft'(user: User) {
     await user.createTable({ replicas: 1, engine: 'rocks' })
-    await user.put('ada', 'blue')
-    await user.stepTo()
+    await user.stepThroughRow()
     await user.do(user.page.router.replace({ name: 'live' }))
     const { tiles } = await user.page.run(user.page.client.inspection.overview.query())
     await user.node('kill', tiles[0]?.storeIds[0])

@@ -1,4 +1,4 @@
-import { getRequest, putRequest } from '../../../../src-main/shared/composed-request'
+import { deleteRequest, getRequest, putRequest } from '../../../../src-main/shared/composed-request'
 import { numberedNodeId } from '../../../../src-main/shared/node-number'
 import type { OperationName } from '../../../../src-main/shared/stages'
 import type { LivePage } from './live-page'
@@ -72,6 +72,16 @@ export class User {
 
   async get(row: string): Promise<void> {
     await this.send(getRequest(await this.key(row)))
+  }
+
+  /** Steps through a write, a read and a delete of one row. */
+  async stepThroughRow(): Promise<void> {
+    await this.put('ada', 'blue')
+    await this.stepTo()
+    await this.get('ada')
+    await this.stepTo()
+    await this.send(deleteRequest(await this.key('ada')))
+    await this.stepTo()
   }
 
   send(request: { readonly operation: OperationName; readonly json: string }, step: 'each' | false = 'each') {

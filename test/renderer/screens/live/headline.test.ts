@@ -169,7 +169,7 @@ it('names only the stores that have a written row', async () => {
 it.each(['people/2024/ada', 'r/60002/2024/ada'])('names the whole row of the key %s', async (key) => {
   ended({ operation: 'KvGet', state: 'held', key }, { step: { kind: 'find-leader', nodeId: 0, number: 1 } })
   await settle()
-  expect(headline.about.value).toBe('Read 2024/ada')
+  expect(headline.about.value).toBe('Read 2024/ada · step 1 of 5')
 })
 
 it('names no store for a written row if none is known to have it', async () => {

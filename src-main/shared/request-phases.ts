@@ -1,0 +1,48 @@
+import { isChange } from './change-steps'
+import type { RowKeeping } from './request-engine'
+import type { RequestPhase, RequestStep } from './request-steps'
+import { isRead, phasesOf } from './request-steps'
+
+/** A phase as users see it. Regions without Raft have three of their own. */
+export type ShownPhase = RequestPhase | 'find-store' | 'write' | 'delete'
+
+const withoutRaft = (keeping: RowKeeping): boolean => keeping === 'rocks' || keeping === 'memory'
+
+/** Returns the name that a phase has on the engine of a request. A phase that does not exist there joins another one. */
+export function shownPhaseOf(phase: RequestPhase, operation: string | undefined, keeping: RowKeeping): ShownPhase {
+  if (keeping === 'one-log' && phase === 'replicate') return 'log'
+  if (!withoutRaft(keeping) || isChange(operation)) return phase
+  if (phase === 'find-leader') return 'find-store'
+  if (phase === 'prove') return 'read'
+  if (phase !== 'log' && phase !== 'replicate' && phase !== 'commit' && phase !== 'apply') return phase
+  return operation?.includes('Delete') === true ? 'delete' : 'write'
+}
+
+/** Returns the phases of a request on its engine, in order. */
+export function shownPhasesOf(operation: string | undefined, keeping: RowKeeping): readonly ShownPhase[] {
+  return [...new Set(phasesOf(operation).map((phase) => shownPhaseOf(phase, operation, keeping)))]
+}
+
+/** The values of `RequestStep.number` that a request passes; undefined if their order is not fixed. */
+function stepNumbersOf(operation: string | undefined, keeping: RowKeeping, stores: number) {
+  if (isChange(operation) || operation === 'Transaction') return undefined
+  if (isRead(operation)) return withoutRaft(keeping) ? [1, 2, 4, 10] : [1, 2, 3, 4, 10]
+  if (withoutRaft(keeping)) return [1, 2, 9, 10]
+  if (keeping === 'one-log') return [1, 2, 3, 5, 8, 9, 10]
+  return stores === 3 ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13] : undefined
+}
+
+/**
+ * Returns the place of a step among those of its request, from 1. It is undefined for transactions, for changes, and for
+ * writes to two or to more than three replicas.
+ */
+export function countStep(
+  step: RequestStep,
+  operation: string | undefined,
+  keeping: RowKeeping,
+  stores: number,
+): { readonly number: number; readonly count: number } | undefined {
+  const numbers = stepNumbersOf(operation, keeping, stores)
+  if (numbers?.includes(step.number) !== true) return undefined
+  return { number: numbers.indexOf(step.number) + 1, count: numbers.length }
+}

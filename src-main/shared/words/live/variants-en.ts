@@ -1,0 +1,139 @@
+/** Texts that replace those of steps-en.ts in some requests, or on some engines. */
+export const variants = {
+  reading: {
+    step: {},
+    why: {
+      answer: {
+        title: 'What does the answer contain?',
+        text: 'The newest value of the row, or nothing if there is no such row. A read changes nothing.',
+      },
+      'no-answer': {
+        title: 'What now?',
+        text: 'A read changes nothing, so your program can simply ask again.',
+      },
+    },
+  },
+  readingFromLeader: {
+    step: {},
+    why: {
+      'find-leader': {
+        title: 'Why ask for the leader?',
+        text: 'Only the leader of a region is sure to have the newest rows. Your program asks a coordinator once and remembers the answer.',
+      },
+    },
+  },
+  deleting: {
+    step: {
+      'append-entry': '{node} adds the delete to its log',
+      'leader-applies': '{node} marks the row as deleted in its storage engine',
+      'leader-locks': '{node} writes a lock for the deletion, unless it finds a conflict',
+      'followers-apply': '{node} marks the row as deleted, too',
+      'followers-lock': '{node} also writes the lock, unless it finds a conflict',
+    },
+    why: {
+      'find-leader': {
+        title: 'Why ask for the leader?',
+        text: 'Only the leader of a region may delete its rows. Your program asks a coordinator once and remembers the answer.',
+      },
+      'leader-applies': {
+        title: 'Why only a mark?',
+        text: 'The row gets a new version that says “deleted”. Reads that began earlier may still need the old versions, so these are removed later.',
+      },
+      'leader-locks': {
+        title: 'Can others still read the row?',
+        text: 'Yes. The delete counts only once the transaction is committed.',
+      },
+      answer: {
+        title: 'What does the answer promise?',
+        text: 'A confirmed delete is on the disks of a majority, and no later read finds the old row.',
+      },
+    },
+  },
+  /** RaftKvEngine with one replica. */
+  oneLog: {
+    step: {
+      commit: '{node} has saved the entry, and commits it',
+      'commit-all': '{node} has saved the commit: all rows of the transaction have changed',
+      'replicate-change': '{node} adds the change to its log',
+    },
+    why: {
+      'append-entry': {
+        title: 'Why a log for one replica?',
+        text: 'The region uses Raft, so it can get more replicas later. After a crash, the store applies the log again.',
+      },
+      'leader-saves': {
+        title: 'When is the entry safe?',
+        text: 'As soon as it is on this disk. The region has no other replica to wait for.',
+      },
+      commit: {
+        title: 'What does committed mean?',
+        text: 'The only replica has the entry on disk, so the entry survives a restart.',
+      },
+      'prove-leadership': {
+        title: 'Whom does it ask?',
+        text: 'No other store. The only replica of a region needs only its own vote.',
+      },
+      answer: {
+        title: 'What does the answer promise?',
+        text: 'A confirmed change is on the disk of one store, and every later read sees it. If that disk is lost, so is the change.',
+      },
+      'no-answer': {
+        title: 'Did it happen?',
+        text: 'Your program cannot know: the store may have stopped before or after it saved the entry. Read the row to find out.',
+      },
+    },
+  },
+  /** RocksEngine and MemEngine. */
+  noRaft: {
+    step: {
+      'find-leader': 'Your program looks up which store has the region',
+      'ask-lock': 'Your program asks the store to lock the rows',
+      'ask-commit': 'Your program asks the store to commit the transaction',
+      'ask-unlock': 'Your program asks the store to remove the other locks',
+      'ask-rollback': 'Your program asks the store to remove its locks',
+    },
+    why: {
+      'find-leader': {
+        title: 'Which store has the row?',
+        text: 'This region is on a single store. Your program asks a coordinator once and remembers the answer.',
+      },
+      check: {
+        title: 'Which checks are made?',
+        text: 'Does this store have the region, does the key belong to it, and does your program know the current version of the region? If not, the request is refused.',
+      },
+      'leader-applies': {
+        title: 'Why is there no log?',
+        text: 'This region has a single copy and no Raft. No other store has to agree, so the row changes at once.',
+      },
+      refuse: {
+        title: 'Why is it refused?',
+        text: 'A check has failed, or the engine has reported an error. The answer gives your program the reason.',
+      },
+      answer: {
+        title: 'What does the answer promise?',
+        text: 'A confirmed change is in the raw engine of one store, and every later read sees it. If that store loses its data, no other store has the change.',
+      },
+      'no-answer': {
+        title: 'Did it happen?',
+        text: 'Your program cannot know: the store may have stopped before or after it changed the row. Read the row to find out.',
+      },
+    },
+  },
+  memory: {
+    step: {},
+    why: {
+      'leader-applies': {
+        title: 'Why is there no disk?',
+        text: 'MemEngine keeps its rows only in the memory of this store. The row changes at once, and nothing is saved.',
+      },
+      read: {
+        title: 'Where is the row?',
+        text: 'In the memory of this store. MemEngine has no files.',
+      },
+      answer: {
+        title: 'What does the answer promise?',
+        text: 'Every later read sees the change, until the store restarts. Then the region is empty.',
+      },
+    },
+  },
+}

@@ -1,0 +1,37 @@
+import { isRead } from '../../../src-main/shared/request-steps'
+import type { RequestStepKind } from '../../../src-main/shared/request-steps'
+import { variants } from '../../../src-main/shared/words/live/variants-en'
+import type { RequestMoment } from '../../services/request-moment'
+import { hasEnded } from '../../services/request-moment'
+import { isDeletion } from './read-answer'
+
+type Variant = keyof typeof variants
+
+/** If several of them have a text for a step, the first one wins. */
+function variantsOf(request: RequestMoment): readonly Variant[] {
+  const { summary, step, keeping } = request
+  const isReading = isRead(summary.operation) || step?.phase === 'read-rows'
+  const found: Variant[] = []
+  if (isReading) found.push('reading')
+  if (keeping === 'memory') found.push('memory')
+  if (keeping === 'memory' || keeping === 'rocks') found.push('noRaft')
+  if (keeping === 'one-log') found.push('oneLog')
+  if (isReading) found.push('readingFromLeader')
+  else if (isDeletion(request)) found.push('deleting')
+  return found
+}
+
+function textIdOf(part: 'step' | 'why', kind: RequestStepKind, request: RequestMoment | undefined): string {
+  const variant = request && variantsOf(request).find((each) => kind in variants[each][part])
+  return variant === undefined ? `live.${part}.${kind}` : `live.variant.${variant}.${part}.${kind}`
+}
+
+/** Returns the id of the headline of a step, which depends on the request and on the engine of its region. */
+export const stepTextId = (kind: RequestStepKind, request: RequestMoment | undefined): string =>
+  textIdOf('step', kind, request)
+
+/** Returns the id that has the `title` and the `text` which explain the present step of a request. */
+export function whyTextId(request: RequestMoment): string {
+  if (request.step !== undefined) return textIdOf('why', request.step.kind, request)
+  return hasEnded(request) ? 'live.why.done' : 'live.why.running'
+}

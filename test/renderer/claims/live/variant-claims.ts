@@ -1,0 +1,83 @@
+import { idOf } from '../truth'
+import type { LiveClaim, LiveTruth } from './live-truth'
+import { ofLive } from './live-truth'
+
+/** With those that the request will make. */
+const callsOf = (truth: LiveTruth) => truth.program.calls.filter(({ traceId }) => traceId === truth.request?.traceId)
+const callOf = (truth: LiveTruth) => truth.calls.at(-1) ?? truth.nextCall
+const hasRaft = (truth: LiveTruth) => truth.replicas.length > 0
+
+/** Before the first call of a request, or in one. */
+const reads: LiveClaim = (_said, truth) => [callOf(truth), truth.nextCall].some((call) => call?.method.endsWith('Get'))
+const deletes: LiveClaim = (_said, truth) =>
+  callsOf(truth).every(({ method, rows }) => !method.endsWith('Get') && !Object.values(rows).some(Boolean))
+const hasOneLog: LiveClaim = (_said, truth) => hasRaft(truth) && truth.voters.length === 1
+const hasNoRaft: LiveClaim = (_said, truth) => !hasRaft(truth) && truth.stores.length === 1
+const isInMemory: LiveClaim = (_said, truth) =>
+  truth.command('tables.create')?.input['engine'] === 'memory' && !hasRaft(truth)
+const usesRaft: LiveClaim = (_said, truth) => hasRaft(truth)
+const onlyLogHasSaved: LiveClaim = (said, truth, sentence) =>
+  hasOneLog(said, truth, sentence) && truth.hasSaved(truth.leader?.storeId)
+const hasRegion: LiveClaim = ({ store }, truth) => !hasRaft(truth) && truth.stores[0] === idOf(store)
+
+/** The texts that depend on the request or on the engine of its region. */
+export const variantClaims = ofLive({
+  'live.phase.find-leader': usesRaft,
+  'live.phase.log': usesRaft,
+  'live.phase.commit': usesRaft,
+  'live.phase.prove': usesRaft,
+  'live.phase.find-store': hasNoRaft,
+  'live.phase.write': (said, truth, sentence) => hasNoRaft(said, truth, sentence) && !deletes(said, truth, sentence),
+  'live.phase.delete': deletes,
+  'live.idle.withoutRaft': hasNoRaft,
+  'live.client.toldStore': hasRegion,
+  'live.client.remembersStore': hasRegion,
+  'live.why.find-leader.text': (said, truth, sentence) => hasRaft(truth) && !reads(said, truth, sentence),
+
+  'live.variant.reading.why.answer.text': reads,
+  'live.variant.reading.why.no-answer.text': reads,
+  'live.variant.readingFromLeader.why.find-leader.text': (said, truth, sentence) =>
+    hasRaft(truth) && reads(said, truth, sentence),
+
+  'live.variant.deleting.step.append-entry': (said, truth, sentence) =>
+    deletes(said, truth, sentence) && truth.leads(said['node']),
+  'live.variant.deleting.why.find-leader.text': deletes,
+  'live.variant.deleting.why.leader-applies.text': deletes,
+  'live.variant.deleting.why.leader-locks.text': (_said, truth) =>
+    truth.rowNames.every((row) => truth.read(row) === truth.atRequest.read(row)),
+  'live.variant.deleting.why.answer.text': (said, truth, sentence) =>
+    deletes(said, truth, sentence) && truth.hasMajority((id) => truth.hasSaved(id)),
+
+  'live.variant.oneLog.step.commit': onlyLogHasSaved,
+  'live.variant.oneLog.step.commit-all': onlyLogHasSaved,
+  'live.variant.oneLog.step.replicate-change': hasOneLog,
+  'live.variant.oneLog.why.append-entry.text': hasOneLog,
+  'live.variant.oneLog.why.leader-saves.text': hasOneLog,
+  'live.variant.oneLog.why.commit.text': onlyLogHasSaved,
+  'live.variant.oneLog.why.prove-leadership.text': hasOneLog,
+  'live.variant.oneLog.why.answer.text': onlyLogHasSaved,
+  'live.variant.oneLog.why.no-answer.text': hasOneLog,
+
+  'live.variant.noRaft.step.find-leader': hasNoRaft,
+  'live.variant.noRaft.step.ask-lock': hasNoRaft,
+  'live.variant.noRaft.step.ask-commit': hasNoRaft,
+  'live.variant.noRaft.step.ask-unlock': hasNoRaft,
+  'live.variant.noRaft.step.ask-rollback': hasNoRaft,
+  'live.variant.noRaft.why.find-leader.text': hasNoRaft,
+  'live.variant.noRaft.why.check.text': hasNoRaft,
+  'live.variant.noRaft.why.leader-applies.text': hasNoRaft,
+  'live.variant.noRaft.why.refuse.text': hasNoRaft,
+  'live.variant.noRaft.why.answer.text': (said, truth, sentence) =>
+    hasNoRaft(said, truth, sentence) && !isInMemory(said, truth, sentence) && !reads(said, truth, sentence),
+  'live.variant.noRaft.why.no-answer.text': hasNoRaft,
+
+  'live.variant.memory.why.leader-applies.text': isInMemory,
+  'live.variant.memory.why.read.text': isInMemory,
+  'live.variant.memory.why.answer.text': isInMemory,
+
+  // The headline of a stage names a store that is paused at just this stage.
+  'stageSentence.headline': ({ node }, truth, { parts }) =>
+    parts.every(
+      ({ id }) => !id.startsWith('stageSentence.of.') || truth.isPausedAt(id.slice('stageSentence.of.'.length), node),
+    ),
+})
