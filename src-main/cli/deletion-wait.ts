@@ -35,8 +35,9 @@ export async function dropAndReport(
     wait,
     signal,
     timeoutMs: givenTimeoutMs(options) ?? DELETION_TIMEOUT_MS,
-    onProgress: ({ count }) => {
-      output.progress(count && english(deletionCountText(count)))
+    onProgress: ({ left, count }) => {
+      const regions = left.length > 1 ? `${String(left.length)} regions are left. In the slowest, ` : ''
+      output.progress(count && regions + english(deletionCountText(count)))
     },
   })
   const line = isOwn && !wait ? `Began to delete ${dropped.name}.` : `Dropped ${dropped.name}.`

@@ -35,19 +35,19 @@ describe('command table drop', () => {
     expect(await regionCount()).toBe(0)
   })
 
-  it.each(['--partitions 2', '--vector 2'])(
-    'shows the count, and ends with status 4 without a majority (%s)',
-    async (kind) => {
-      await run(`table create people ${kind}`)
-      await kill(20_002, 20_003)
-      const shown: Array<string | undefined> = []
-      line.onProgress = (text) => shown.push(text)
-      const { status, stdout, stderr } = await run('table drop people --timeout 3000')
-      expect([status, stdout]).toEqual([4, ''])
-      expect(stderr).toContain('The table is being deleted: 1 of 3 stores has finished; 2 are needed.')
-      expect(shown).toContain('1 of 3 stores has finished; 2 are needed')
-    },
-  )
+  it.each([
+    ['--partitions 2', '2 regions are left. In the slowest, '],
+    ['--vector 2', ''],
+  ])('shows the count, and ends with status 4 without a majority (%s)', async (kind, regions) => {
+    await run(`table create people ${kind}`)
+    await kill(20_002, 20_003)
+    const shown: Array<string | undefined> = []
+    line.onProgress = (text) => shown.push(text)
+    const { status, stdout, stderr } = await run('table drop people --timeout 3000')
+    expect([status, stdout]).toEqual([4, ''])
+    expect(stderr).toContain('The table is being deleted: 1 of 3 stores has finished; 2 are needed.')
+    expect(shown).toContain(`${regions}1 of 3 stores has finished; 2 are needed`)
+  })
 
   it('ends as soon as a second store returns', async () => {
     await run('table create people')

@@ -41,6 +41,9 @@ const stores = computed(() => {
             }}</StatusBadge>
           </li>
         </ul>
+        <p v-if="job.deletion && job.total > 1">
+          {{ t('newTable.job.count.drop', { ready: job.ready, total: job.total }) }}
+        </p>
         <p class="quiet">
           {{ t(session.remote && !job.deletion ? 'data.deleteTable.onDingoDb' : 'data.deleteTable.rule') }}
         </p>
