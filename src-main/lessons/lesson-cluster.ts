@@ -47,6 +47,8 @@ const LONGEST_LESSON_MS = 30 * 60_000
 export class LessonCluster {
   readonly #parts: LessonClusterParts
   readonly #signal: AbortSignal
+  /** A name that no table has. */
+  #name = TABLE
   #table: DefinedTable | undefined
   /** Only in a lesson that compares engines. */
   readonly #ofEngine = new Map<StorageEngineName, { readonly table: DefinedTable; readonly regionId: number }>()
@@ -59,7 +61,7 @@ export class LessonCluster {
   /** A running store without a replica of the region. */
   #free: number | undefined
   #program: ClusterClient | undefined
-  /** The last split or move, which may still be paused. */
+  /** The last creation, split or move, which may still be paused. */
   #change: Promise<unknown> = Promise.resolve()
   /** By the lesson, from all other nodes. */
   #disconnected: number | undefined
@@ -80,7 +82,7 @@ export class LessonCluster {
   }
 
   get tableName(): string {
-    return this.#table?.name ?? TABLE
+    return this.#table?.name ?? this.#name
   }
 
   get colours(): VectorTable {
@@ -89,36 +91,58 @@ export class LessonCluster {
   }
 
   /**
-   * Repairs what is broken, adds missing stores, and creates the table with a single region.
+   * Repairs what is broken, and adds missing stores.
    * @param stores that the lesson needs
    */
-  async prepare(stores: number, rows: LessonRows): Promise<void> {
+  async prepare(stores: number): Promise<void> {
     const { client, clock, host } = this.#parts
-    const running = () => host.nodes().filter(({ role, state }) => role === 'store' && state === 'running')
     // A store that does not start is replaced by a new one.
     await host.repairAll().catch(() => undefined)
-    while (running().length < stores) await host.addStore()
+    while (this.#running().length < stores) await host.addStore()
     await removeLessonTables(client)
     await stopSchedulersUntil(client, clock.wallTimeMs() + LONGEST_LESSON_MS)
     // After a long silence, a store takes no replica until the coordinators hear from it again.
     await this.until('notCaughtUp', COPIES_WITHIN_MS, async () => {
       const known = await client.inspection.stores()
       const online = new Set(known.flatMap(({ id, state }) => (state === 'STORE_NORMAL' ? id : [])))
-      return running().every(({ nodeId }) => online.has(nodeId))
+      return this.#running().every(({ nodeId }) => online.has(nodeId))
     })
-    const replicas = Math.min(running().length, MOST_REPLICAS)
-    const [region] = await (rows === 'colours' ? this.#createColours(replicas) : this.#createTable(replicas, rows))
+    this.#name = await this.#freeName(TABLE, '-')
+  }
+
+  #running() {
+    return this.#parts.host.nodes().filter(({ role, state }) => role === 'store' && state === 'running')
+  }
+
+  /** Creates the table with a single region, and gives its stores their roles. Call it after {@link prepare}. */
+  create(rows: LessonRows, traceId?: string): Promise<void> {
+    return this.#changeRegion(this.#create(rows, traceId))
+  }
+
+  /** Resolves when more than half of the table's stores have deleted it, which may take as long as the user reads. */
+  async drop(traceId: string): Promise<void> {
+    assert(this.#table !== undefined, 'the lesson has its table')
+    const options = { wait: true, traceId, timeoutMs: LONGEST_LESSON_MS, signal: this.#signal }
+    await this.#parts.client.tables.drop(this.#table, options)
+  }
+
+  async #create(rows: LessonRows, traceId: string | undefined): Promise<void> {
+    const { client } = this.#parts
+    const replicas = Math.min(this.#running().length, MOST_REPLICAS)
+    const [region] = await (rows === 'colours'
+      ? this.#createColours(replicas)
+      : this.#createTable(replicas, rows, traceId))
     this.#regionId = Number(region?.id?.entityId ?? 0)
     const { entry } = await client.regions.get(this.#regionId)
     this.#stores = storeIdsOf(entry).sort((one, other) => one - other)
-    this.#free = running().find(({ nodeId }) => !this.#stores.includes(nodeId))?.nodeId
+    this.#free = this.#running().find(({ nodeId }) => !this.#stores.includes(nodeId))?.nodeId
     await this.waitLeader()
     this.engineStoreId = this.nodeOf('leader')
     // A store that has just started would still receive older entries.
     if (replicas > 1) await this.waitCopies()
   }
 
-  /** Adds a table on RocksEngine and one on MemEngine, both on the store `leader`. Call it after {@link prepare}. */
+  /** Adds a table on RocksEngine and one on MemEngine, both on the store `leader`. Call it after {@link create}. */
   async addOtherEngines(): Promise<void> {
     const { tables } = this.#parts.client
     assert(this.#table !== undefined && this.#regionId !== undefined, 'the lesson has its first table')
@@ -139,14 +163,17 @@ export class LessonCluster {
     this.#regionId = chosen.regionId
   }
 
-  async #createTable(replicas: number, rows: LessonRows) {
+  async #createTable(replicas: number, rows: LessonRows, traceId: string | undefined) {
     const { tables } = this.#parts.client
-    this.#table = await tables.create({
-      name: await this.#freeName(TABLE, '-'),
-      comment: LESSON_TABLE,
-      replicas,
-      ...(rows === 'transactions' && { namespace: 'x' }),
-    })
+    this.#table = await tables.create(
+      {
+        name: this.#name,
+        comment: LESSON_TABLE,
+        replicas,
+        ...(rows === 'transactions' && { namespace: 'x' }),
+      },
+      { traceId },
+    )
     return tables.regions(this.#table)
   }
 

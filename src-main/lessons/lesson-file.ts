@@ -21,6 +21,10 @@ const clusterForms = [
   'trace split at KEY',
   /** Moves the replica of this store to `free`. */
   'trace move STORE',
+  /** Creates the lesson's table. No store has a role until that has ended. */
+  'trace create',
+  /** Begins to delete the lesson's table. */
+  'trace drop',
   'pause at STAGE',
   'pause STORE at STAGE',
   'run to STORE at STAGE',
@@ -35,6 +39,8 @@ const clusterForms = [
   'reconnect',
   'wait leader',
   'wait copies',
+  /** Until the coordinator has counted the store's report. */
+  'wait deleted on STORE',
   'flush',
   'compact',
   'find KEY in memory|file',

@@ -7,12 +7,13 @@ import type { OperationName, StageName } from '../shared/stages'
 import { isClientCall, stagesOfOperation } from '../shared/stages'
 import { runComposed } from '../stepping/composed-operation'
 import type { TraceController } from '../tracing/controller/trace-controller'
+import { traceTableRequest } from '../tracing/table-request'
 import type { RequestTrace } from '../tracing/trace-probe'
 import type { PausedOperation, TracingControl } from '../tracing/tracing-views'
 import type { LessonMessage, LessonScene, LessonSearch, LessonText } from './lesson'
 import { lessonParts } from './lesson'
 import type { LessonClusterParts, LessonRows } from './lesson-cluster'
-import { cleanUp, LessonCluster } from './lesson-cluster'
+import { cleanUp, LessonCluster, MOST_REPLICAS } from './lesson-cluster'
 import { LessonColours } from './lesson-colours'
 import type { LessonFailure } from './lesson-failure'
 import { lessonFailed } from './lesson-failure'
@@ -55,6 +56,8 @@ export class LessonRun implements LessonPlace {
   readonly #rows: readonly string[]
   readonly #kind: LessonRows
   readonly #comparesEngines: boolean
+  /** Whether the user watches the creation of the lesson's table. */
+  readonly #showsCreation: boolean
   readonly #colours: LessonColours
   readonly #ofUser = new UserBreakpoints()
   readonly #onTrace: () => void
@@ -83,6 +86,7 @@ export class LessonRun implements LessonPlace {
     const has = (forms: RegExp) => steps.some((step) => step.kind === 'statement' && forms.test(step.statement.form))
     this.#kind = has(/^(search|watch) /) ? 'colours' : has(/ transfer /) ? 'transactions' : 'pairs'
     this.#comparesEngines = has(/^use engine /)
+    this.#showsCreation = has(/^trace create$/)
     this.#colours = new LessonColours(this.#cluster, parts.client)
   }
 
@@ -119,7 +123,9 @@ export class LessonRun implements LessonPlace {
     // Stores choose no leader while a request that the user has left keeps their time paused.
     await this.#parts.tracing.continueAll()
     await this.#ofUser.setAside(this.#parts.tracing)
-    await this.#cluster.prepare(this.#lesson.stores, this.#kind)
+    await this.#cluster.prepare(this.#lesson.stores)
+    if (this.#showsCreation) return
+    await this.#cluster.create(this.#kind)
     if (this.#comparesEngines) await this.#cluster.addOtherEngines()
     if (this.#kind === 'colours') return
     // The client of traced requests may still know a former leader, which would refuse the first one of the lesson.
@@ -196,6 +202,12 @@ export class LessonRun implements LessonPlace {
         return this.#traceChange('SplitRegion', (traceId) => cluster.split(first, traceId))
       case 'trace move STORE':
         return this.#traceChange('MigratePeer', (traceId) => cluster.move(first as StoreRole, traceId))
+      case 'trace create':
+        return this.#traceCreation()
+      case 'trace drop':
+        return this.#traceDrop()
+      case 'wait deleted on STORE':
+        return this.#waitDeleted(cluster.nodeOf(first as StoreRole))
       case 'pause at STAGE':
         return this.#pauseAt(first as StageName)
       case 'pause STORE at STAGE':
@@ -286,6 +298,34 @@ export class LessonRun implements LessonPlace {
     await this.#follow(traceId)
   }
 
+  async #traceCreation(): Promise<void> {
+    await this.#follow(await this.#traceTable('CreateTable', (traceId) => this.#cluster.create(this.#kind, traceId)))
+    // The stores work at the same time, and the next text is about all of them.
+    const pausedStores = () =>
+      this.#parts.tracing.state.pauses.filter(({ stage }) => stage.startsWith('region.')).length
+    await this.#cluster.until('notPaused', STAGE_WITHIN_MS, () => [0, MOST_REPLICAS].includes(pausedStores()))
+  }
+
+  /** It does not wait, because stores may be down. */
+  async #traceDrop(): Promise<void> {
+    this.#show(await this.#traceTable('DropTable', (traceId) => this.#cluster.drop(traceId)))
+  }
+
+  /** @returns the id of the trace */
+  async #traceTable(operation: OperationName, change: (traceId: string) => Promise<void>): Promise<string> {
+    const table = { name: this.#cluster.tableName, keys: [{ from: '', to: '' }] }
+    const work = (trace: RequestTrace) => traceTableRequest(trace, table, () => change(trace.traceId))
+    return (await this.#parts.tracing.runWork(operation, undefined, work, { step: false, key: table.name })).traceId
+  }
+
+  #waitDeleted(storeId: number): Promise<void> {
+    const isCounted = () =>
+      this.#view(this.#traceId)?.stages.some(
+        ({ stage, peerId }) => stage === 'coordinator.applyReport' && peerId === storeId,
+      ) === true
+    return this.#cluster.until('notCaughtUp', REQUEST_WITHIN_MS, isCounted)
+  }
+
   async #traceTransfer(wanted: Transfer, key: string): Promise<void> {
     const work = (trace: RequestTrace) =>
       runComposed(this.#cluster.program, tracedTransfer(wanted), trace, () => undefined)
@@ -300,10 +340,14 @@ export class LessonRun implements LessonPlace {
     await this.#isOver(this.#traceId)
   }
 
-  async #follow(traceId: string): Promise<void> {
+  #show(traceId: string): void {
     this.#traceId = traceId
     this.#recorder.followTrace()
     this.#onTrace()
+  }
+
+  async #follow(traceId: string): Promise<void> {
+    this.#show(traceId)
     if (this.#breakpointIds.length > 0) await this.#pausedOperation(REQUEST_WITHIN_MS)
     else await this.#isOver(this.#traceId)
   }

@@ -6,6 +6,7 @@ import type { LessonClaims, Named } from './lesson-check'
 import { EXPLAINS } from './lesson-check'
 import type { LiveTruth } from './live-truth'
 import { areSame } from './live-truth'
+import { tableLessonClaims } from './table-lesson-claims'
 
 // A text is checked while the lesson waits for the user. One that it replaces before is checked then, too.
 
@@ -70,6 +71,7 @@ const prewrites = (truth: LiveTruth) => truth.calls.filter(({ method }) => metho
 export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
   'inside-a-store': insideLessonClaims,
   'three-engines': engineLessonClaims,
+  'a-table-is-born': tableLessonClaims,
   'the-index-is-gone': indexLessonClaims,
   'one-write': {
     'You write a row.': ({ leader, other, third }, truth) =>
