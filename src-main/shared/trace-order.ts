@@ -169,9 +169,15 @@ export function causingStage(event: OrderedStage, ordered: readonly OrderedStage
       return before.findLast(({ stage, messageId }) => stage === 'raft.send' && messageId === event.messageId)
     case 'raftNode.commit': {
       const sync = before.findLast(({ nodeId, stage }) => nodeId === event.nodeId && stage === 'log.sync')
-      const acks = before.filter(({ stage, peerId }) => stage === 'raft.ack' && peerId === event.nodeId)
+      const sinceProposal = before.slice(
+        before.findLastIndex(({ nodeId, stage }) => nodeId === event.nodeId && stage === 'raftNode.propose') + 1,
+      )
+      const sends = sinceProposal.filter(({ nodeId, stage }) => nodeId === event.nodeId && stage === 'raft.send')
+      const needed = Math.ceil(new Set(sends.map(({ peerId }) => peerId)).size / 2)
+      const acks = sinceProposal.filter(({ stage, peerId }) => stage === 'raft.ack' && peerId === event.nodeId)
+      // Further followers may have confirmed before the leader got to commit, but it did not wait for them.
+      const ack = acks[needed - 1] ?? acks.at(-1)
       // Leader and followers write in parallel, so the commit waited for the later one.
-      const ack = acks.at(-1)
       if (ack === undefined) return sync
       return sync === undefined || ack.endedAtMs > sync.endedAtMs ? ack : sync
     }

@@ -1,6 +1,6 @@
 <script setup lang="ts" generic="Row">
 import { useElementSize } from '@vueuse/core'
-import { computed, ref, useId, useSlots, useTemplateRef, watch, watchEffect } from 'vue'
+import { computed, ref, shallowRef, useId, useSlots, useTemplateRef, watch, watchEffect } from 'vue'
 import { useColumnDrag, withWidths } from './column-widths'
 import type { ColumnWidths } from './column-widths'
 import { columnsInView, SIDE_STEP_PX } from './data-grid'
@@ -23,7 +23,6 @@ const {
   selectedKey = undefined,
   sort = undefined,
   bandOf = undefined,
-  edgeLabel = undefined,
   label,
 } = defineProps<{
   rows?: ReadonlyArray<Row | undefined>
@@ -38,8 +37,6 @@ const {
   sort?: GridSort | undefined
   /** A group heading's text; undefined for other rows. */
   bandOf?: ((row: Row) => string | undefined) | undefined
-  /** Names the edge of a title. With it, Tab reaches the edges, and the arrow keys move them. */
-  edgeLabel?: ((title: string) => string) | undefined
   /** For screen readers. */
   label: string
 }>()
@@ -49,8 +46,7 @@ const emit = defineEmits<{
   sort: [sort: GridSort]
   visible: [range: GridRange]
 }>()
-/** Only needed if the widths must outlive the grid. */
-const widths = defineModel<ColumnWidths>('widths', { default: () => ({}) })
+const widths = shallowRef<ColumnWidths>({})
 defineSlots<Record<`cell-${string}`, (props: { row: Row }) => unknown>>()
 
 const HEAD_PX = 28
@@ -194,15 +190,6 @@ const ariaSort = (column: GridColumn<Row>) => {
   return sort.descending ? 'descending' : 'ascending'
 }
 
-function edgeAttributes({ title, width }: GridColumn<Row>): Readonly<Record<string, string | number>> {
-  if (edgeLabel === undefined) return { 'aria-hidden': 'true' }
-  const now = Math.round(width)
-  return {
-    ...{ role: 'separator', tabindex: 0, 'aria-orientation': 'vertical', 'aria-label': edgeLabel(title) },
-    ...{ 'aria-valuenow': now, 'aria-valuemax': Math.max(now, Math.round(widthPx.value)) },
-  }
-}
-
 defineExpose({ scrollTo: move })
 </script>
 
@@ -243,8 +230,7 @@ defineExpose({ scrollTo: move })
           <span
             v-if="columns.length > 1"
             class="edge"
-            v-bind="edgeAttributes(column)"
-            @keydown="drag.press($event, column.id)"
+            aria-hidden="true"
             @pointerdown="drag.start($event, column.id)"
             @pointermove="drag.move"
             @lostpointercapture="drag.end"
@@ -323,10 +309,6 @@ defineExpose({ scrollTo: move })
   cursor: col-resize;
   touch-action: none;
   user-select: none;
-}
-
-.edge:focus-visible {
-  outline-offset: -2px;
 }
 
 .edge:hover,

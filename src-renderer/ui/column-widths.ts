@@ -5,7 +5,6 @@ import type { GridColumn } from './data-grid'
 export type ColumnWidths = Readonly<Record<string, number>>
 
 const MIN_WIDTH_PX = 40
-const stepsPx: Readonly<Partial<Record<string, number>>> = { ArrowLeft: -16, ArrowRight: 16 }
 
 /** A column with a chosen width no longer grows. */
 export function withWidths<Row>(
@@ -18,7 +17,7 @@ export function withWidths<Row>(
   })
 }
 
-/** Handles the pointer and keys on the edge of a header cell. The cells have the id of their column in `data-column`. */
+/** Handles the pointer on the edge of a header cell. The cells have the id of their column in `data-column`. */
 export function useColumnDrag(widths: Ref<ColumnWidths>) {
   let drag: { readonly id: string; readonly fromX: number; readonly before: ColumnWidths } | undefined
 
@@ -41,18 +40,6 @@ export function useColumnDrag(widths: Ref<ColumnWidths>) {
     widths.value = { ...before, [id]: Math.max(MIN_WIDTH_PX, (before[id] ?? 0) + byPx) }
   }
 
-  /** The arrows move the edge, and Enter restores all widths. */
-  function press(event: KeyboardEvent, id: string): void {
-    if (!(event.target instanceof Element) || event.ctrlKey || event.metaKey || event.altKey) return
-    const stepPx = stepsPx[event.key]
-    if (stepPx !== undefined) resize(widthsUpTo(event.target, id), id, stepPx)
-    else if (event.key === 'Enter') widths.value = {}
-    else return
-    event.preventDefault()
-    // Screens have their own use for the arrows.
-    event.stopPropagation()
-  }
-
   function move({ clientX }: PointerEvent): void {
     if (drag !== undefined) resize(drag.before, drag.id, clientX - drag.fromX)
   }
@@ -61,5 +48,5 @@ export function useColumnDrag(widths: Ref<ColumnWidths>) {
     drag = undefined
   }
 
-  return { start, move, end, press }
+  return { start, move, end }
 }

@@ -98,13 +98,20 @@ it('has the same times as the trace of the request, within 5 %', async () => {
   expect(times.wasPaused).toBe(false)
 })
 
+it('gives a trace the same total as its parts', async () => {
+  const traceId = await cluster.tracePut('key', 'total', false)
+  await cluster.isOver(traceId)
+  const { durationMs, times } = cluster.controller.trace(traceId).summary
+  expect(durationMs).toBe(times?.totalMs)
+})
+
 it('does not call a request slow that the user has paused', async () => {
   const traceId = await cluster.tracePut('key', 'paused', true)
   await cluster.nextPause(traceId)
   await cluster.run(cluster.env.clock.sleep(300))
   await cluster.run(cluster.controller.continueAll())
   await cluster.isOver(traceId)
-  expect(sentenceOf(cluster.controller.trace(traceId).summary.times!)).toMatch(/^The debugger paused/)
+  expect(sentenceOf(cluster.controller.trace(traceId).summary.times!)).toMatch(/^The cluster was paused/)
 })
 
 it('counts only the slowest of the prewrites that a transaction sends at the same time', async () => {

@@ -168,6 +168,24 @@ describe('the critical path', () => {
     expect(path.at(-1)).toBe('0.2')
   })
 
+  it('goes through the follower that completed the majority, not through one that confirmed after it', () => {
+    const stages = told(
+      [CLIENT, 'client.kvPut', 1],
+      [LEADER, 'service.validate', 2],
+      [LEADER, 'raft.send', 3, { messageId: 'a', peerId: FOLLOWER }],
+      [LEADER, 'raft.send', 3.2, { messageId: 'b', peerId: OTHER }],
+      [FOLLOWER, 'raft.receive', 4, { messageId: 'a' }],
+      [OTHER, 'raft.receive', 4.5, { messageId: 'b' }],
+      [FOLLOWER, 'raft.ack', 5, { messageId: 'c', peerId: LEADER }],
+      [OTHER, 'raft.ack', 5.5, { messageId: 'd', peerId: LEADER }],
+      [LEADER, 'raftNode.commit', 6],
+      [LEADER, 'service.respond', 7],
+      [CLIENT, 'client.result', 8],
+    )
+    const followers = criticalPath(inOrder(stages)).filter((id) => /^2000[23]/.test(id))
+    expect(followers).toEqual(['20002.1', '20002.2'])
+  })
+
   it('goes through both phases of a transaction', () => {
     const stages = told(
       [CLIENT, 'client.prewrite', 1],

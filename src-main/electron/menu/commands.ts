@@ -30,7 +30,7 @@ export const pageCommands = {
   storage: { id: 'view.storage', accelerator: 'Control+5' },
   metrics: { id: 'view.metrics', accelerator: 'Control+6' },
   workbench: { id: 'view.workbench', accelerator: 'Control+7' },
-  debugger: { id: 'view.trace' },
+  stages: { id: 'tracing.stages' },
   run: { id: 'tracing.run', accelerator: 'F5' },
   pause: { id: 'tracing.pause', accelerator: 'F6' },
   stepOver: { id: 'tracing.over', accelerator: 'F10' },

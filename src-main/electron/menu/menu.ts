@@ -97,7 +97,7 @@ export function menuTemplate(
       line,
       ...(['back', 'forward'] as const).map(inPage),
       line,
-      ...(['learn', 'live', 'data', 'regions', 'storage', 'metrics', 'workbench', 'debugger'] as const).map(inPage),
+      ...(['learn', 'live', 'data', 'regions', 'storage', 'metrics', 'workbench', 'stages'] as const).map(inPage),
     ]),
     menu('runMenu', [
       ...(['run', 'pause'] as const).map(inPage),

@@ -1,5 +1,6 @@
 import type { RequestTimes } from '../../shared/request-times'
 import { stageId } from '../../shared/trace-order'
+import { activeMsBetween, idleSpansOf } from '../../shared/trace-pauses'
 import type { SerializedSandboxError } from '../../shared/sandbox-error'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -175,10 +176,7 @@ export function summaryOf(trace: Trace, isHeld: boolean): TraceSummary {
     regionId,
     key,
     startedAtMs,
-    durationMs:
-      endedAtMs === undefined
-        ? undefined
-        : Math.max(0, endedAtMs - startedAtMs - pausedTimeMs(stages.values(), endedAtMs)),
+    durationMs: durationOf(trace),
     state: isHeld ? 'held' : endedAtMs === undefined ? 'running' : error === undefined ? 'done' : stateOf(error),
     error,
     stageCount: stages.size,
@@ -186,22 +184,12 @@ export function summaryOf(trace: Trace, isHeld: boolean): TraceSummary {
   }
 }
 
-/**
- * The time for which a trace was paused. Overlapping pauses count once.
- *
- * @param endedAtMs when the client had its response; later pauses do not count
- */
-function pausedTimeMs(stages: Iterable<StageEvent>, endedAtMs: number): number {
-  const pauses = [...stages].filter(({ heldMs }) => heldMs > 0)
-  pauses.sort((one, other) => one.startedAtMs - other.startedAtMs)
-  let totalMs = 0
-  let untilMs = -Infinity
-  for (const { startedAtMs, heldMs } of pauses) {
-    const endMs = Math.min(startedAtMs + heldMs, endedAtMs)
-    totalMs += Math.max(0, endMs - Math.max(startedAtMs, untilMs))
-    untilMs = Math.max(untilMs, endMs)
-  }
-  return totalMs
+/** The one total of a request, which all screens and commands show. */
+function durationOf({ startedAtMs, endedAtMs, stages, times }: Trace): number | undefined {
+  if (endedAtMs === undefined) return undefined
+  // The parts of the client's own figure add up to it, and the trace is a little longer.
+  if (times?.wasPaused === false) return times.totalMs
+  return activeMsBetween(startedAtMs, endedAtMs, idleSpansOf([...stages.values()]))
 }
 
 function stateOf({ code }: SerializedSandboxError): 'failed' | 'unknown' {

@@ -1,10 +1,4 @@
-import { parentOfPart } from '../../../src-main/shared/trace-order'
-import type { OperationName, PartStageName, StageName } from '../../../src-main/shared/stages'
-
-/** Undefined if the stage is not a part. */
-export function parentStage(stage: StageName): StageName | undefined {
-  return stage in parentOfPart ? parentOfPart[stage as PartStageName] : undefined
-}
+import type { OperationName, StageName } from '../../../src-main/shared/stages'
 
 /** Where messages can be dropped, delayed or duplicated. */
 export const messageStages: readonly StageName[] = ['raft.send', 'raft.receive', 'raft.ack']

@@ -24,8 +24,6 @@ import { onEscape } from '../../ui/escape'
 import type { MenuItem } from '../../ui/menu-item'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 import WholeCluster from '../cluster/WholeCluster.vue'
-import DebuggerView from '../debugger/DebuggerView.vue'
-import StagesAside from '../debugger/StagesAside.vue'
 import TraceError from '../debugger/TraceError.vue'
 import { provideBreakpointCommand } from '../debugger/use-breakpoint'
 import { endSelectionAtNextStep, useSelectedStage } from '../debugger/use-selected-stage'
@@ -44,6 +42,8 @@ import MomentBar from './MomentBar.vue'
 import OwnRequestDialog from './own-request/OwnRequestDialog.vue'
 import RequestAside from './RequestAside.vue'
 import RequestPhases from './RequestPhases.vue'
+import StagesAside from './stages/StagesAside.vue'
+import StagesView from './stages/StagesView.vue'
 import TableJobPicture from './table-job/TableJobPicture.vue'
 import { useTableJob } from './table-job/use-table-job'
 import { whyTextId } from './step-text-ids'
@@ -198,6 +198,7 @@ const explainsRequest = computed(() => {
 })
 /** The explanation in the side panel while no request is shown. */
 const idleWords = computed(() => {
+  if (shownAs.value === 'stages') return { title: t('live.idle.title'), text: t('tracing.stages.about') }
   if (headline.isElection.value) return vote.why.value
   if (hasVectors.value) return { title: t('indexState.why.title'), text: t('indexState.why.text') }
   return { title: t('live.idle.title'), text: t(region.hasRaft.value ? 'live.idle.text' : 'live.idle.withoutRaft') }
@@ -281,7 +282,7 @@ provideCommands([
       <RequestPhases v-if="phases" class="phases" v-bind="phases" />
       <TraceError v-if="request.error.value" :error="request.error.value" />
       <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" :table-id="region.tableId.value" />
-      <DebuggerView v-if="shownAs === 'stages'" @select="isDrawerOpen = true" />
+      <StagesView v-if="shownAs === 'stages'" @select="isDrawerOpen = true" />
       <InsideStore v-else-if="shownAs === 'inside'" />
       <TableJobPicture
         v-else-if="job.view.value"

@@ -11,6 +11,7 @@ import StageFacts from '../debugger/variables/StageFacts.vue'
 import CodeTab from './CodeTab.vue'
 import { useLiveView } from './live-view'
 import { useLiveWords } from './live-words'
+import { useStageSentence } from './stage-sentence'
 import { whyTextId } from './step-text-ids'
 import SuggestionList from './SuggestionList.vue'
 
@@ -19,6 +20,7 @@ const { request, suggestions } = defineProps<{ request: RequestMoment; suggestio
 
 const { t } = useI18n()
 const { nameOf } = useLiveWords()
+const { stageHeadline } = useStageSentence()
 const { view } = useLiveView()
 const { stage, selected } = useSelectedStage()
 const tab = ref<'why' | 'data' | 'code'>('why')
@@ -36,14 +38,14 @@ const engineNodes = computed(() => [
   <div class="aside column">
     <TabStrip v-model="tab" :tabs="tabs" :label="t('live.explanation')" />
     <template v-if="tab === 'why'">
-      <StageFacts v-if="selected" :stage="selected" :request />
+      <StageFacts v-if="selected" :stage="selected" :request :title="stageHeadline(selected, request.stages)" />
       <template v-else>
         <h2>{{ t(`${why}.title`) }}</h2>
         <p>{{ t(`${why}.text`) }}</p>
         <slot />
       </template>
       <SuggestionList v-if="!selected && suggestions.length > 0" :suggestions="suggestions" />
-      <StageFacts v-if="!selected && stage && request.step" :stage :request />
+      <StageFacts v-if="!selected && stage && request.step" :stage :request :title="t('tracing.fact.title')" />
     </template>
     <template v-else-if="tab === 'data'">
       <StageData :stage :stages="request.stages" />

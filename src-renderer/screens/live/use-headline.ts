@@ -89,9 +89,7 @@ export function useLiveHeadline(region: LiveRegion) {
 
   function resultText(moment: Moment, request: RequestMoment): string | undefined {
     const { summary, entry, stages } = request
-    // The bar beside it has the client's own figure, which is a little shorter than the trace.
-    const tookMs = summary.times?.wasPaused === false ? summary.times.totalMs : summary.durationMs
-    const time = formatDurationMs(tookMs ?? 0, locale.value)
+    const time = formatDurationMs(summary.durationMs ?? 0, locale.value)
     const isReading = isRead(summary.operation)
     if (summary.state === 'unknown') {
       return t(isReading ? 'live.readUnknown' : isDeletion(request) ? 'live.deleteUnknown' : 'live.writeUnknown')

@@ -39,7 +39,7 @@ async function ignoreResumed(action: Promise<void>): Promise<void> {
   }
 }
 
-/** The debugger adds commands for a selected stage. */
+/** Live adds commands for a selected stage. */
 export function provideSteppingCommands(): void {
   const { t } = useI18n()
   const tracing = useTracingStore()
@@ -139,7 +139,7 @@ export function provideSteppingCommands(): void {
         run: () => own.open(kind),
       })),
       {
-        id: 'tracing.debugger',
+        id: 'tracing.stages',
         title: () => t('tracing.title'),
         group: 'run',
         unavailable: withoutCluster,

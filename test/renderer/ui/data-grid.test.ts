@@ -41,6 +41,24 @@ describe('data grid', () => {
     wrapper.unmount()
   })
 
+  it('resizes a column, and restores it after a double click', async () => {
+    const wrapper = await grid()
+    const title = wrapper.get('[data-column=id]')
+    const edge = title.get('.edge')
+    title.element.getBoundingClientRect = () => new DOMRect(0, 0, 80, 27)
+    edge.element.setPointerCapture = () => undefined
+    await edge.trigger('pointerdown', { button: 0, clientX: 200 })
+    await edge.trigger('pointermove', { clientX: 0 })
+    expect(title.attributes('style')).toContain('40px')
+    await edge.trigger('pointermove', { clientX: 250 })
+    await edge.trigger('lostpointercapture')
+    await edge.trigger('pointermove', { clientX: 300 })
+    expect(wrapper.get('[role=gridcell]').attributes('style')).toContain('130px')
+    await edge.trigger('dblclick')
+    expect(title.attributes('style')).toContain('80px')
+    wrapper.unmount()
+  })
+
   it('reports which rows are in view', async () => {
     const wrapper = await grid()
     const [first] = wrapper.emitted('visible')!.at(-1) as [{ from: number; to: number }]

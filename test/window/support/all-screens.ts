@@ -57,7 +57,7 @@ export const screens: readonly ShownScreen[] = [
   { name: 'workbench-raft', address: '/workbench/raft', ready: 'section.choose a' },
   { name: 'lab', address: '/lab', ready: '[role=slider]' },
   { name: 'lab-raft', address: linkToTwoLeaders, ready: 'article.down' },
-  { name: 'debugger', address: '/live?view=debugger', ready: '.debugger' },
+  { name: 'stages', address: '/live?view=stages', ready: 'section.stages' },
   { name: 'about', address: '/system', ready: 'table' },
   { name: 'inspector', address: ({ regionId }) => `/live?inspect=region-${String(regionId)}`, ready: '.fields dd' },
   {
@@ -67,9 +67,9 @@ export const screens: readonly ShownScreen[] = [
     during: 'a paused put',
   },
   {
-    name: 'debugger-paused',
-    address: (_table, traceId) => `/live?view=debugger&trace=${traceId}`,
-    ready: '.waterfall .stands',
+    name: 'stages-paused',
+    address: (_table, traceId) => `/live?view=stages&trace=${traceId}`,
+    ready: '[role=treeitem].paused',
     during: 'a paused put',
   },
   { name: 'data-vectors', address: (_table, colours) => `/data/${colours}?id=11`, ready: rows, during: 'the colours' },

@@ -88,13 +88,19 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
     await expect.poll(() => page.getByRole('listitem', { name: /ada = blue, committed$/ }).count()).toBe(3)
   })
 
-  it('shows the stages of the write in the debugger, and the key in its bytes', async (context) => {
+  it('shows the stages of the write, and the key in its bytes', async (context) => {
     const page = await thePage(context)
-    await page.getByText('Debugger', { exact: true }).click()
-    await page.getByText('service.validate', { exact: true }).first().click()
-    const variables = page.getByRole('region', { name: 'Variables of the stage' })
+    await page.getByText('Stages', { exact: true }).click()
+    await page
+      .getByRole('treeitem', { name: /Checks the request/ })
+      .first()
+      .click()
+    await page.getByRole('tab', { name: 'Data' }).click()
+    const variables = page.getByRole('region', { name: 'Data of the stage' })
     await variables.getByText('contains the key').first().waitFor()
-    await page.getByText('Picture', { exact: true }).first().click()
+    await page.getByRole('tab', { name: 'Why' }).click()
+    await page.getByRole('treeitem', { selected: true }).click()
+    await page.getByText('Cluster', { exact: true }).first().click()
   })
 
   it('kills the leader, and shows the votes and the new leader', async (context) => {

@@ -33,7 +33,7 @@ export const en = {
   },
   service: {
     validate: 'A client called {method} for region {regionId}. The store first checks the request.',
-    respond: 'The store sends the response. The request took {totalMs} ms in all.',
+    respond: 'The store sends the response. The request has spent {totalMs} ms of its time in this store.',
     respondError: 'The store answers with an error after {totalMs} ms: {reason}',
   },
   storage: {

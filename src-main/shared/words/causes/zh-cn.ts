@@ -29,7 +29,7 @@ export const zhCN: Texts<typeof en> = {
   },
   service: {
     validate: '客户端对 Region {regionId} 调用了 {method}。Store 先检查请求。',
-    respond: 'Store 发送应答。请求共用时 {totalMs} ms。',
+    respond: 'Store 发送应答。请求的总用时中，有 {totalMs} ms 花在这个 Store 里。',
     respondError: 'Store 在 {totalMs} ms 后返回错误：{reason}',
   },
   storage: {

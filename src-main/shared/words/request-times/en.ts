@@ -43,7 +43,7 @@ export const en = {
   storeWithId: 'store {id}',
   usualCauses: 'The usual causes are slow disks or a slow network between the stores.',
   usualCausesAt: 'The usual cause is a slow disk on {store} or a slow network link to it.',
-  paused: 'The debugger paused the cluster during this request, so its times say nothing about speed.',
+  paused: 'The cluster was paused during this request, so its times say nothing about speed.',
   noTime: 'The request took no measurable time.',
   calls: '{calls} calls, one after the other.',
   parallelCalls: '{calls} calls. Of those that ran at the same time, only the last to finish counts.',

@@ -43,7 +43,7 @@ export const zhCN: Texts<typeof en> = {
   storeWithId: 'Store {id}',
   usualCauses: '常见原因是磁盘慢，或 Store 之间的网络慢。',
   usualCausesAt: '常见原因是 {store} 的磁盘慢，或到它的网络慢。',
-  paused: '调试器在这个请求期间暂停过集群，因此这些耗时不能说明快慢。',
+  paused: '集群在这个请求期间暂停过，因此这些耗时不能说明快慢。',
   noTime: '请求的耗时短到无法测量。',
   calls: '{calls} 次调用，依次进行。',
   parallelCalls: '{calls} 次调用。同时进行的调用只计最后结束的那一次。',

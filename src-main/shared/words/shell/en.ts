@@ -141,7 +141,7 @@ export const en = {
       view: 'Screen',
       go: 'Go',
       cluster: 'Cluster',
-      run: 'Debugger',
+      run: 'Stepping',
       help: 'Help',
     },
   },

@@ -141,7 +141,7 @@ export const zhCN: Texts<typeof en> = {
       view: '页面',
       go: '转到',
       cluster: '集群',
-      run: '调试器',
+      run: '单步执行',
       help: '帮助',
     },
   },

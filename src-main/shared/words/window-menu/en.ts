@@ -33,7 +33,7 @@ export const en = {
   storage: 'Storage',
   metrics: 'Metrics',
   workbench: 'Workbench',
-  debugger: 'Debugger',
+  stages: 'Stages',
   run: 'Continue',
   pause: 'Pause',
   stepOver: 'Step Over',

@@ -35,7 +35,7 @@ export const zhCN: Texts<typeof en> = {
   storage: '存储',
   metrics: '指标',
   workbench: '测试台',
-  debugger: '调试器',
+  stages: '阶段',
   run: '继续',
   pause: '暂停',
   stepOver: '单步跳过',

@@ -237,7 +237,7 @@ export const en = {
     requestNone: '{node} did not call its engine for this request',
     requestText: 'Each node keeps the last 200 calls of traced requests.',
     all: 'Show all calls',
-    openStage: 'Show the request in the debugger',
+    openStage: 'Show the stages of the request',
     down: '{node} is not running',
     noCluster: 'No cluster is running',
     noClusterText: 'Open a cluster on this machine to see what its stores ask of their storage engine.',

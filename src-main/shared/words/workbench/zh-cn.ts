@@ -228,7 +228,7 @@ export const zhCN: Texts<typeof en> = {
     requestNone: '{node} 没有为此请求调用引擎',
     requestText: '每个节点只保留跟踪请求最近的 200 次引擎调用。',
     all: '显示全部调用',
-    openStage: '在调试器中查看该请求',
+    openStage: '查看该请求的各个阶段',
     down: '{node} 未运行',
     noCluster: '没有正在运行的集群',
     noClusterText: '在本机打开一个集群，即可看到各个 Store 对存储引擎的调用。',

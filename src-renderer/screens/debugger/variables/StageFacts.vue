@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { stageId } from '../../../../src-main/shared/trace-order'
 import { nameNodes } from '../../../../src-main/shared/words/name-nodes'
 import type { StageEvent } from '../../../../src-main/tracing/stage-event'
 import { runCommand } from '../../../services/commands/run-command'
@@ -10,16 +11,21 @@ import { nodeLabel } from '../../../services/node-label'
 import { useOverviewStore } from '../../../services/overview-store'
 import type { RequestMoment } from '../../../services/request-moment'
 import { textWords } from '../../../services/text-words'
+import { useTracingStore } from '../../../services/tracing-store'
 import ActionButton from '../../../ui/ActionButton.vue'
+import { formatStageMs, stageSpans } from '../../live/stages/stage-times'
 import TraceError from '../TraceError.vue'
 import { useBreakpointAt } from '../use-breakpoint'
 
 /** Says why a stage happens, where and when, and offers a breakpoint at it. */
-const { stage } = defineProps<{ stage: StageEvent; request: RequestMoment }>()
+const { stage, request } = defineProps<{ stage: StageEvent; request: RequestMoment; title: string }>()
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const overview = useOverviewStore()
 const breakpoint = useBreakpointAt(() => stage)
+const tracing = useTracingStore()
+const span = computed(() => stageSpans(request, tracing.state?.frozenTimes ?? [])(stage))
+const isPaused = computed(() => request.pausedIds.includes(stageId(stage)))
 const label = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('tracing.client')
 
 function entityOf(nodeId: number): Entity {
@@ -38,7 +44,7 @@ const entry = computed(() => {
 
 <template>
   <section class="stage-facts stack">
-    <h2>{{ t('tracing.fact.title') }}</h2>
+    <h2>{{ title }}</h2>
     <p class="copyable breaks">{{ textWords(t, nameNodes(stage.cause, label)) }}</p>
     <TraceError v-if="stage.error" :error="stage.error" />
     <dl>
@@ -63,6 +69,12 @@ const entry = computed(() => {
       <template v-if="entry">
         <dt>{{ t('live.fact.entry') }}</dt>
         <dd><EntityChip :entity="entry.entity" :label="entry.label" /></dd>
+      </template>
+      <template v-if="!isPaused">
+        <dt>{{ t('tracing.fact.began') }}</dt>
+        <dd>{{ formatStageMs(span.fromMs, locale) }}</dd>
+        <dt>{{ t('tracing.fact.took') }}</dt>
+        <dd>{{ formatStageMs(span.toMs - span.fromMs, locale) }}</dd>
       </template>
       <template v-if="stage.fate">
         <dt>{{ t('tracing.fact.message') }}</dt>

@@ -34,7 +34,7 @@ it('times a write on Live: not one that was stepped through, and with the store 
   await user.createTable()
   await user.put('ada', 'blue')
   await user.stepTo()
-  expect(said()).toMatch(/^The debugger paused [^\d]*$/)
+  expect(said()).toMatch(/^The cluster was paused [^\d]*$/)
 
   await user.do(page.client.nodes.slowDisk.mutate({ nodeId: user.leader, delayMs: 500 }), 2_000)
   await timeWrite()

@@ -30,7 +30,7 @@ export class SomeTrace {
       traceId: TRACE_ID,
       startedAtMs,
       endedAtMs: startedAtMs + 0.5,
-      cause: text('causes.client.failed', { reason: `Why ${stage}.` }),
+      cause: text('causes.log.append', { index: this.stages.length }),
       ...given,
     })
     this.stages.push(event)

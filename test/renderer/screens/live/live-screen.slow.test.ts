@@ -223,10 +223,10 @@ it('opens the right column of a narrow window while a lesson runs', async () => 
   expect(isOpen()).toBe(false)
 })
 
-it('writes a row to the table of the shown region, and stays in the debugger', async () => {
+it('writes a row to the table of the shown region, and stays in Stages', async () => {
   const { api, screen } = await mountScreen()
   api.answers.set('tables.jobs', () => [])
-  await api.router.push('/live?view=debugger')
+  await api.router.push('/live?view=stages')
   const tables = [{ tableId: 60_001, name: 'users', rowFormat: 'key-value' }]
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'dingo', tables }])
   const segment = { regionId: 80_001, startKey: { bytes: Uint8Array.of(0) }, endKey: { bytes: Uint8Array.of(2) } }
@@ -239,7 +239,7 @@ it('writes a row to the table of the shown region, and stays in the debugger', a
     .find((each) => each.text().startsWith('Write a row'))
     ?.trigger('click')
   await flushPromises()
-  expect(api.router.currentRoute.value.query).toEqual({ view: 'debugger', trace: 'a1' })
+  expect(api.router.currentRoute.value.query).toEqual({ view: 'stages', trace: 'a1' })
   const written = api.calls.findLast(({ procedure }) => procedure === 'keyspace.resolve')
   expect(written?.input).toMatchObject({ key: { tableId: 60_001, text: 'ada' } })
 })

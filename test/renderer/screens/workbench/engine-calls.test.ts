@@ -153,7 +153,7 @@ describe('engine calls', () => {
     expect(screen.get('h2').text()).toBe('S1 called its engine once for this request')
     await screen.findAll('[role=row]')[1]?.trigger('click')
     await flushPromises()
-    await press(screen, 'Show the request in the debugger')
+    await press(screen, 'Show the stages of the request')
     expect(api.router.currentRoute.value.fullPath).toBe('/live?view=stages&trace=a1&stage=20001.7')
   })
 

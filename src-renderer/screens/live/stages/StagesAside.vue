@@ -2,16 +2,16 @@
 import { ChevronLeft } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useLiveStore } from '../../services/live-store'
-import { useTracingStore } from '../../services/tracing-store'
-import DropdownMenu from '../../ui/DropdownMenu.vue'
-import type { MenuItem } from '../../ui/menu-item'
-import { mayDiscardVisible } from '../../ui/unsaved-input'
-import BreakpointList from './breakpoints/BreakpointList.vue'
-import { useDebuggerAddress } from './debugger-address'
-import type { SideName } from './debugger-address'
-import RequestList from './RequestList.vue'
-import { useTraceExport } from './use-export'
+import { useLiveStore } from '../../../services/live-store'
+import { useTracingStore } from '../../../services/tracing-store'
+import DropdownMenu from '../../../ui/DropdownMenu.vue'
+import type { MenuItem } from '../../../ui/menu-item'
+import { mayDiscardVisible } from '../../../ui/unsaved-input'
+import BreakpointList from '../../debugger/breakpoints/BreakpointList.vue'
+import { useDebuggerAddress } from '../../debugger/debugger-address'
+import type { SideName } from '../../debugger/debugger-address'
+import RequestList from '../../debugger/RequestList.vue'
+import { useTraceExport } from '../../debugger/use-export'
 
 /** Live's right column: the explanation in its slot, or the list of breakpoints or of earlier requests. */
 defineProps<{ hasLinks: boolean }>()
@@ -68,7 +68,6 @@ async function open(next: SideName | undefined): Promise<void> {
 }
 
 .link {
-  align-self: start;
   padding: 0;
   border: 0;
   background: none;
@@ -79,6 +78,10 @@ async function open(next: SideName | undefined): Promise<void> {
 
 .link[aria-current='true'] {
   color: var(--color-text);
+}
+
+.side > .link {
+  align-self: start;
 }
 
 footer {

@@ -3,6 +3,7 @@ import type { VueWrapper } from '@vue/test-utils'
 import { defineComponent, h, KeepAlive, ref } from 'vue'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { TracingState, TraceView } from '../../../../src-main/tracing/tracing-views'
+import { text } from '../../../../src-main/shared/words/text'
 import { findCommand } from '../../../../src-renderer/services/commands/command-registry'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import KeptScreen from '../../../../src-renderer/shell/KeptScreen.vue'
@@ -39,7 +40,7 @@ beforeEach(() => {
 const shell = defineComponent({ render: () => h('div', [h(StepAnnouncer), h(LiveScreen)]) })
 
 async function open(query: string, state: TracingState): Promise<VueWrapper> {
-  await door.router.push(`/live?view=debugger&${query}`)
+  await door.router.push(`/live?view=stages&${query}`)
   const screen = mount(shell, {
     global: { plugins: [door.plugin()] },
     attachTo: document.body,
@@ -64,18 +65,39 @@ function heldAt(stageName: string, isMessage = false): TracingState {
   return someTracing({ isFrozen: true, pauses: [someHold(event, isMessage)], traces: [someSummary()] })
 }
 
-describe('debugger', () => {
+/** Opens a put that has its answer, and whose second follower was too late for it. */
+async function openAnswered(): Promise<VueWrapper> {
+  const [, far] = FOLLOWERS
+  scene.pass('service.respond', LEADER)
+  scene.pass('raft.receive', far, { peerId: LEADER, messageId: 'm2' })
+  scene.pass('log.append', far)
+  scene.pass('client.result', 0, { cause: text('causes.client.answered') })
+  const summary = someSummary({ state: 'done', durationMs: 15 })
+  view = scene.view({ summary })
+  const screen = await open(`trace=${TRACE_ID}`, someTracing({ traces: [summary] }))
+  await expect.poll(() => rowsOf(screen)).not.toEqual([])
+  return screen
+}
+
+/** The node and the sentence of each row, indented as on the screen. */
+const rowsOf = (screen: VueWrapper) =>
+  screen.findAll('[role=treeitem]').map((row) => {
+    const says = row.get('.says').text().replace(/\s+/g, ' ').replace(' · the answer waited for it', '')
+    return `${'  '.repeat(Number(row.attributes('aria-level')) - 1)}${row.get('.node').text()} ${says}`
+  })
+
+describe('Stages', () => {
   it('explains how to see a request if there is none', async () => {
     const screen = await open('', someTracing())
-    expect(screen.get('.debugger').text()).toContain('No request selected')
+    expect(screen.get('.stages').text()).toContain('No request selected')
   })
 
   it('shows the stage of the moment, and why it happens', async () => {
     const screen = await open('', heldAt('raftNode.commit'))
     expect(variables(screen)).toContain('StageraftNode.commit')
-    expect(variables(screen)).toContain('Why raftNode.commit.')
+    expect(variables(screen)).toContain('The log takes the entry at index 10.')
     expect(screen.get('[aria-live=polite].unseen').text()).toBe(
-      'S2 is paused at raftNode.commit. The request failed: Why raftNode.commit.',
+      'S2 is paused at raftNode.commit. The log takes the entry at index 10. Until the next sync, a crash may lose it.',
     )
   })
 
@@ -97,7 +119,7 @@ describe('debugger', () => {
 
   it('shows the stage on which the user clicks, until the next step', async () => {
     const screen = await open(`trace=${TRACE_ID}`, heldAt('raft.ack'))
-    await screen.get('.waterfall .bar').trigger('click')
+    await screen.get('[role=treeitem]').trigger('click')
     await flushPromises()
     expect(variables(screen)).toContain('client.kvPut')
     useTracingStore().receive(heldAt('raftNode.commit'))
@@ -107,7 +129,7 @@ describe('debugger', () => {
 
   it('does not return to Live when the request goes on while another screen is visible', async () => {
     const [{ nodeId, sequence }] = scene.stages as [TraceView['stages'][number]]
-    await door.router.push(`/live?view=debugger&trace=${TRACE_ID}&stage=${String(nodeId)}.${String(sequence)}`)
+    await door.router.push(`/live?view=stages&trace=${TRACE_ID}&stage=${String(nodeId)}.${String(sequence)}`)
     const route = door.router.currentRoute.value
     const isShown = ref(true)
     const live = () => h(KeptScreen, { route }, () => h(LiveScreen))
@@ -124,39 +146,64 @@ describe('debugger', () => {
     expect(door.router.currentRoute.value.fullPath).toBe('/metrics')
   })
 
-  it('says in full why the chosen stage happens, also beside the list of breakpoints', async () => {
-    const screen = await open('side=breakpoints', heldAt('raftNode.commit'))
-    expect(screen.get('.debugger .why').text()).toMatch(/^Why raftNode.commit \(S2\): .*Why raftNode.commit.$/)
+  it('opens for links to the debugger', async () => {
+    const screen = await open('', someTracing())
+    await door.router.push('/live?view=debugger')
+    await flushPromises()
+    expect(screen.find('.stages').exists()).toBe(true)
   })
 
-  it('resizes a column, and restores it after a double click', async () => {
-    const screen = await open('', heldAt('raftNode.commit'))
-    const title = screen.get('[data-column=stage]')
-    const edge = title.get('.edge')
-    title.element.getBoundingClientRect = () => new DOMRect(0, 0, 168, 27)
-    edge.element.setPointerCapture = () => undefined
-    await edge.trigger('pointerdown', { button: 0, clientX: 200 })
-    await edge.trigger('pointermove', { clientX: 0 })
-    expect(title.attributes('style')).toContain('40px')
-    await edge.trigger('pointermove', { clientX: 250 })
-    await edge.trigger('lostpointercapture')
-    await edge.trigger('pointermove', { clientX: 300 })
-    expect(screen.get('.debugger [role=gridcell]').attributes('style')).toContain('218px')
-    await edge.trigger('dblclick')
-    expect(title.attributes('style')).toContain('168px')
+  it('indents each stage below its cause, and folds what the answer did not wait for', async () => {
+    const screen = await openAnswered()
+    expect(rowsOf(screen)).toEqual([
+      'You Finds the store and sends the write',
+      '  S2 Checks the request',
+      '  S2 Proposes a new log entry',
+      '    S2 Sends the entry to S1',
+      '      S1 Receives the entry from S2',
+      '      S1 Appends the entry to its log',
+      '      S1 Confirms the entry to S2',
+      '    S2 Sends the entry to S3 · 2 more stages',
+      '    S2 Appends the entry to its log · 1 more stage',
+      '  S2 Commits the entry',
+      '  S2 Sends the answer',
+      'You Gets the answer',
+    ])
+    const outlined = screen.findAll('[role=treeitem].beside').map((row) => row.get('.says').text())
+    expect(outlined).toEqual([expect.stringContaining('to S3'), expect.stringContaining('Appends')])
   })
 
-  it('resizes a column with the arrow keys, and restores it with Enter', async () => {
-    const screen = await open('', heldAt('raftNode.commit'))
-    const title = screen.get('[data-column=stage]')
-    const edge = title.get('[role=separator][tabindex="0"]')
-    title.element.getBoundingClientRect = () => new DOMRect(0, 0, Number(edge.attributes('aria-valuenow')), 27)
-    for (const key of ['ArrowRight', 'ArrowRight', 'ArrowLeft']) await edge.trigger('keydown', { key })
-    expect(screen.get('.debugger [role=gridcell]').attributes('style')).toContain('184px')
-    // On Live, these keys otherwise go to another moment.
+  it('unfolds a branch by a click, and folds it by a key without going to another moment', async () => {
+    const screen = await openAnswered()
+    const branch = screen.get('[role=treeitem][aria-expanded=false]')
+    await branch.get('.fold').trigger('click')
+    expect(rowsOf(screen)).toContain('      S3 Receives the entry from S2')
+    expect(query()['stage']).toBeUndefined()
+    await branch.trigger('keydown', { key: 'ArrowLeft' })
+    expect(rowsOf(screen)).not.toContain('      S3 Receives the entry from S2')
     expect(useLiveStore().isNow).toBe(true)
-    await edge.trigger('keydown', { key: 'Enter' })
-    expect(title.attributes('style')).toContain('168px')
+  })
+
+  it('filters by node, sentence and name, also in folded branches', async () => {
+    const screen = await openAnswered()
+    await screen.get('.stages input').setValue('s3 log.append')
+    expect(rowsOf(screen)).toEqual(['S3 Appends the entry to its log'])
+    await screen.get('.stages input').setValue('nothing like it')
+    expect(screen.get('.stages').text()).toContain('No stage matches the filter.')
+  })
+
+  it('does not say what the answer waited for before there is one', async () => {
+    const screen = await open('', heldAt('raftNode.commit'))
+    expect(screen.get('.stages').text()).not.toContain('waited')
+    expect(screen.get('[role=treeitem][aria-selected=true]').text()).toMatch(/Commits the entry +· paused/)
+  })
+
+  it('leads from the explanation to the breakpoints and back', async () => {
+    const screen = await open('', heldAt('raftNode.commit'))
+    await screen.get('aside footer button').trigger('click')
+    await expect.poll(() => screen.get('aside').text()).toContain('No breakpoints yet')
+    await screen.get('aside button').trigger('click')
+    await expect.poll(() => screen.get('aside [role=tablist]').text()).toBe('WhyDataCode')
   })
 
   it('shows the request at a breakpoint, and resumes everything with one button or its key', async () => {
@@ -189,13 +236,13 @@ describe('debugger', () => {
     expect(callsOf('tracing.release')).toMatchObject([{ action: { kind: 'drop' } }])
   })
 
-  it('marks a dropped message in its details and in the table', async () => {
+  it('marks a dropped message in its details and in its row', async () => {
     const [near] = FOLLOWERS
     const dropped = scene.pass('raft.receive', near, { peerId: LEADER, messageId: 'm9', fate: 'dropped' })
     view = scene.view({ summary: someSummary() })
     const screen = await open(`trace=${TRACE_ID}&stage=${near}.${dropped.sequence}`, someTracing())
     await expect.poll(() => variables(screen)).toContain('Messagelost')
-    const rows = screen.findAll('[role=row]').map((row) => row.text())
+    const rows = screen.findAll('[role=treeitem]').map((row) => row.text())
     expect(rows.filter((row) => row.includes('lost'))).toHaveLength(1)
   })
 
@@ -218,6 +265,6 @@ describe('debugger', () => {
     expect(callsOf('tracing.setRule')).toMatchObject([{ oneIn: 1 }])
     await screen.get('.traces [role=row][aria-selected]').trigger('click')
     await flushPromises()
-    expect(query()).toEqual({ view: 'debugger', trace: TRACE_ID })
+    expect(query()).toEqual({ view: 'stages', trace: TRACE_ID })
   })
 })

@@ -1,0 +1,62 @@
+/** The part of StageEvent on which its duration depends. All are in ms; a stage pauses before it works. */
+export interface TimedStage {
+  readonly startedAtMs: number
+  readonly endedAtMs: number
+  readonly heldMs: number
+}
+
+/** A span of wall time. */
+export interface WallSpan {
+  readonly fromMs: number
+  readonly toMs: number
+}
+
+/** Returns the spans in order, with those that overlap joined. */
+function joined(spans: readonly WallSpan[]): readonly WallSpan[] {
+  const result: WallSpan[] = []
+  for (const span of [...spans].sort((one, other) => one.fromMs - other.fromMs)) {
+    const last = result.at(-1)
+    if (last === undefined || span.fromMs > last.toMs) result.push(span)
+    else result[result.length - 1] = { fromMs: last.fromMs, toMs: Math.max(last.toMs, span.toMs) }
+  }
+  return result
+}
+
+/**
+ * Returns the spans, in order, in which a request only waited for the user. While one of its stages is paused, another one
+ * can work; that time belongs to the request.
+ *
+ * @param otherPauses pauses that the stages do not report yet
+ */
+export function idleSpansOf(stages: readonly TimedStage[], otherPauses: readonly WallSpan[] = []): readonly WallSpan[] {
+  const pauses = stages
+    .filter(({ heldMs }) => heldMs > 0)
+    .map(({ startedAtMs, heldMs }) => ({ fromMs: startedAtMs, toMs: startedAtMs + heldMs }))
+    .concat(otherPauses)
+  if (pauses.length === 0) return []
+  // A stage during which a pause ended may have waited for that.
+  const work = joined(
+    stages
+      .map(({ startedAtMs, heldMs, endedAtMs }) => ({ fromMs: startedAtMs + heldMs, toMs: endedAtMs }))
+      .filter((span) => span.toMs > span.fromMs && !pauses.some(({ toMs }) => toMs > span.fromMs && toMs <= span.toMs)),
+  )
+
+  const idle: WallSpan[] = []
+  for (const pause of joined(pauses)) {
+    let { fromMs } = pause
+    for (const span of work) {
+      if (span.toMs <= fromMs || span.fromMs >= pause.toMs) continue
+      if (span.fromMs > fromMs) idle.push({ fromMs, toMs: span.fromMs })
+      fromMs = span.toMs
+    }
+    if (fromMs < pause.toMs) idle.push({ fromMs, toMs: pause.toMs })
+  }
+  return idle
+}
+
+/** Returns the ms between two moments without the `idle` spans, and 0 if the second moment is the earlier one. */
+export function activeMsBetween(fromMs: number, toMs: number, idle: readonly WallSpan[]): number {
+  let ms = toMs - fromMs
+  for (const span of idle) ms -= Math.max(0, Math.min(toMs, span.toMs) - Math.max(fromMs, span.fromMs))
+  return Math.max(0, ms)
+}

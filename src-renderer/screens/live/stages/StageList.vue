@@ -1,0 +1,311 @@
+<script setup lang="ts">
+import { ChevronRight } from '@lucide/vue'
+import { computed, useTemplateRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { stageId } from '../../../../src-main/shared/trace-order'
+import { useOverviewStore } from '../../../services/overview-store'
+import type { RequestMoment } from '../../../services/request-moment'
+import StoreBadge from '../../../services/StoreBadge.vue'
+import { moveFocus } from '../../../ui/move-focus'
+import { useSelectedStage } from '../../debugger/use-selected-stage'
+import { useLiveWords } from '../live-words'
+import { axisTicks, formatStageMs } from './stage-times'
+import { useStageRows } from './use-stage-rows'
+import type { StageRow } from './use-stage-rows'
+
+/** All stages of a request until the shown moment: each below its cause, with its bar on a common axis. */
+const { request } = defineProps<{ request: RequestMoment }>()
+const emit = defineEmits<{ select: [] }>()
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const { nameOf } = useLiveWords()
+const { selected, select } = useSelectedStage()
+const { rows, endMs, filter, knowsPath, setOpen } = useStageRows(
+  () => request,
+  () => selected.value,
+)
+const list = useTemplateRef<HTMLElement>('list')
+/** The stage that the right column explains. After the request, that is only one which the user selects. */
+const shownId = computed(() => {
+  const stage = selected.value ?? (request.step && request.stage)
+  return stage && stageId(stage)
+})
+const tabStopId = computed(() => (rows.value.find(({ id }) => id === shownId.value) ?? rows.value[0])?.id)
+
+const share = (ms: number) => `${String((100 * ms) / (endMs.value || 1))}%`
+const barOf = (fromMs: number, toMs: number) => ({ left: share(fromMs), width: share(Math.max(0, toMs - fromMs)) })
+
+function noteOf({ event, isPaused }: StageRow): string | undefined {
+  if (isPaused) return t('tracing.state.held')
+  if (event.error !== undefined) return t('tracing.state.failed')
+  return event.fate && t(`tracing.fate.${event.fate}`)
+}
+
+/** A second click on the selected stage returns to the explanation of the moment. */
+async function choose({ id, event }: StageRow): Promise<void> {
+  const isSelected = event === selected.value
+  await select(isSelected ? undefined : id)
+  if (!isSelected) emit('select')
+}
+
+function onKey(event: KeyboardEvent, row: StageRow): void {
+  if (event.altKey || event.ctrlKey || event.metaKey) return
+  if (event.key === 'Enter' || event.key === ' ') {
+    event.preventDefault()
+    void choose(row)
+  } else if (event.key === 'ArrowLeft' || event.key === 'ArrowRight') {
+    // Live would go to another moment.
+    event.stopPropagation()
+    if (row.isOpen !== undefined) setOpen(row.id, event.key === 'ArrowRight')
+  } else moveFocus(event, [...(list.value?.querySelectorAll<HTMLElement>('[role=treeitem]') ?? [])])
+}
+
+watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.scrollIntoView({ block: 'nearest' }), {
+  flush: 'post',
+})
+</script>
+
+<template>
+  <header class="row wrap rigid">
+    <input
+      v-model="filter"
+      type="search"
+      :placeholder="t('tracing.stages.filter', { count: request.stages.length }, request.stages.length)"
+      :aria-label="t('tracing.stages.filter', { count: request.stages.length }, request.stages.length)"
+    />
+    <p class="small quiet">{{ t(knowsPath ? 'tracing.stages.legend' : 'tracing.stages.withoutPauses') }}</p>
+  </header>
+  <div class="line axis rigid small quiet numbers" aria-hidden="true">
+    <div class="track">
+      <span v-for="tick in axisTicks(endMs)" :key="tick" class="nowrap" :style="{ left: share(tick) }">{{
+        tick === 0 ? 0 : formatStageMs(tick, locale)
+      }}</span>
+    </div>
+  </div>
+  <p v-if="rows.length === 0 && filter !== ''" class="none quiet" role="status">{{ t('tracing.stages.noMatch') }}</p>
+  <div v-if="rows.length > 0" ref="list" class="list scroll" role="tree" :aria-label="t('live.view.stages')">
+    <div
+      v-for="row in rows"
+      :key="row.id"
+      class="line"
+      :class="{
+        critical: row.isCritical === true,
+        beside: row.isCritical === false,
+        paused: row.isPaused,
+        failed: row.event.error,
+      }"
+      role="treeitem"
+      :aria-level="row.depth + 1"
+      :aria-expanded="row.isOpen"
+      :aria-selected="row.id === shownId"
+      :tabindex="row.id === tabStopId ? 0 : -1"
+      @click="choose(row)"
+      @keydown="onKey($event, row)"
+    >
+      <StoreBadge v-if="overview.storesById.has(row.event.nodeId)" class="node" :store-id="row.event.nodeId" />
+      <b v-else class="node small nowrap" :class="{ you: row.event.nodeId === 0 }">{{ nameOf(row.event.nodeId) }}</b>
+      <span class="says" :style="{ '--depth': row.depth }">
+        <span v-if="row.isOpen !== undefined" class="fold" @click.stop="setOpen(row.id, !row.isOpen)">
+          <ChevronRight :size="13" aria-hidden="true" />
+        </span>
+        {{ row.sentence }}
+        <span v-if="row.foldedCount > 0" class="quiet nowrap"
+          >· {{ t('tracing.stages.more', { count: row.foldedCount }, row.foldedCount) }}</span
+        >
+        <span v-if="noteOf(row)" class="note nowrap medium"> · {{ noteOf(row) }}</span>
+        <span v-if="row.isCritical" class="unseen"> · {{ t('tracing.stages.waitedFor') }}</span>
+      </span>
+      <span class="track"
+        ><span v-if="row.isCritical && row.nextMs" class="wait" :style="barOf(row.toMs, row.nextMs)" /><i
+          :style="barOf(row.fromMs, row.toMs)"
+      /></span>
+      <span class="time small quiet numbers nowrap">{{
+        row.isPaused ? '' : formatStageMs(row.toMs - row.fromMs, locale)
+      }}</span>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+header {
+  justify-content: space-between;
+  gap: 4px 16px;
+  padding: 0 14px 6px;
+}
+
+input {
+  width: 220px;
+  height: 28px;
+  padding: 0 10px;
+  border: 1px solid var(--color-line-strong);
+  border-radius: 8px;
+  background: var(--color-surface);
+  color: inherit;
+  font: inherit;
+}
+
+.none {
+  padding: 0 14px;
+}
+
+/* Both keep room for the scrollbar, so that the bars stay below their times. */
+.list,
+.axis {
+  overflow-x: hidden;
+  scrollbar-gutter: stable;
+}
+
+.list {
+  flex: 1 1 0;
+  min-height: 0;
+}
+
+.line {
+  display: grid;
+  grid-template-columns: 30px minmax(0, 46%) minmax(0, 1fr) 64px;
+  align-items: center;
+  min-height: 26px;
+  padding: 0 6px 0 14px;
+  outline-offset: -2px;
+}
+
+.axis {
+  overflow-y: hidden;
+}
+
+[role='treeitem'] {
+  cursor: pointer;
+}
+
+[role='treeitem']:hover {
+  background: var(--color-hover);
+}
+
+[role='treeitem'][aria-selected='true'] {
+  background: var(--color-selected);
+}
+
+.line .node {
+  justify-self: start;
+  min-width: 24px;
+  height: 18px;
+  line-height: 18px;
+  text-align: center;
+}
+
+.you,
+.note {
+  color: var(--color-done-by-person);
+}
+
+.says {
+  position: relative;
+  margin-left: calc(var(--depth) * 16px);
+  padding: 4px 10px 4px 18px;
+  font-size: 12.5px;
+  line-height: 18px;
+}
+
+.beside .says {
+  color: var(--color-text-muted);
+}
+
+.fold {
+  position: absolute;
+  top: 0;
+  left: -5px;
+  display: grid;
+  place-items: center;
+  width: 24px;
+  height: 26px;
+  color: var(--color-text-muted);
+}
+
+[aria-expanded='true'] .fold {
+  rotate: 90deg;
+}
+
+.track {
+  position: relative;
+  grid-column: 3;
+  height: 10px;
+  margin-right: 4px;
+}
+
+.axis .track {
+  height: 18px;
+}
+
+.wait {
+  position: absolute;
+  top: 4px;
+  height: 2px;
+  background: var(--color-line-strong);
+}
+
+.axis span {
+  position: absolute;
+  translate: -50%;
+}
+
+i {
+  position: absolute;
+  min-width: 4px;
+  height: 10px;
+  border-radius: 3px;
+  background: var(--color-line-strong);
+}
+
+.critical i {
+  background: var(--color-text);
+}
+
+.beside i {
+  background: none;
+  box-shadow: inset 0 0 0 1.3px var(--color-line-strong);
+}
+
+.paused i {
+  background: var(--color-done-by-person);
+  box-shadow: none;
+}
+
+.failed i {
+  background: var(--color-alarm);
+  box-shadow: none;
+}
+
+.failed .note {
+  color: var(--color-alarm);
+}
+
+.time {
+  text-align: end;
+}
+
+@container (max-width: 760px) {
+  .axis span:nth-child(even):not(:nth-child(2):last-child) {
+    display: none;
+  }
+}
+
+@container (max-width: 500px) {
+  .line {
+    grid-template-columns: 30px minmax(0, 1fr) 18% 58px;
+    padding-left: 8px;
+  }
+
+  .says {
+    margin-left: calc(var(--depth) * 8px);
+  }
+
+  .axis span:not(:first-child) {
+    display: none;
+  }
+
+  .line.axis span:last-child {
+    display: block;
+  }
+}
+</style>

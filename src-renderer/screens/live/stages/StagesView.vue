@@ -1,0 +1,28 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import { useLiveStore } from '../../../services/live-store'
+import EmptyState from '../../../ui/EmptyState.vue'
+import StageList from './StageList.vue'
+
+/** Live's view of where the time of the shown request went. */
+const emit = defineEmits<{ select: [] }>()
+const { t } = useI18n()
+const live = useLiveStore()
+</script>
+
+<template>
+  <section class="stages column">
+    <StageList v-if="live.shown?.request" :request="live.shown.request" @select="emit('select')" />
+    <EmptyState v-else :title="t('tracing.empty.title')" :text="t('tracing.empty.text')" />
+  </section>
+</template>
+
+<style scoped>
+.stages {
+  flex: 1;
+  min-height: 400px;
+  padding: 12px 0 10px;
+  border-radius: var(--radius-panel);
+  background: var(--color-canvas);
+}
+</style>

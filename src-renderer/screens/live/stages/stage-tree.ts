@@ -1,0 +1,96 @@
+import { parentOfPart, stageId } from '../../../../src-main/shared/trace-order'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+
+/** A stage with those that it has caused. */
+export interface StageBranch {
+  readonly id: string
+  readonly event: StageEvent
+  /** 0 for a stage that no other one has caused. */
+  readonly depth: number
+  readonly parent: StageBranch | undefined
+  readonly children: StageBranch[]
+}
+
+const wholeOfPart: Readonly<Record<string, string | undefined>> = parentOfPart
+const regionOf = ({ regionId, entry }: StageEvent) => regionId ?? entry?.regionId
+
+/** Whether a stage is a detail of another one, such as one column family of a batch. */
+export const isPartOfStage = ({ stage }: StageEvent): boolean => stage in parentOfPart
+
+/**
+ * Puts each stage below its cause. Stages that only follow each other on one node are siblings, so the tree stays flat.
+ *
+ * @param stages with causes before effects
+ * @returns the branches that have no cause, in order
+ */
+export function stageTree(stages: readonly StageEvent[]): readonly StageBranch[] {
+  const roots: StageBranch[] = []
+  const earlier: StageBranch[] = []
+  /** The branch below which a node continues its work on a region. */
+  const places = new Map<string, StageBranch | undefined>()
+
+  function parentOf(event: StageEvent, place: string): StageBranch | undefined {
+    const { stage, nodeId, messageId, entry } = event
+    const last = (fits: (other: StageEvent) => boolean) => earlier.findLast((each) => fits(each.event))
+    const isOfRegion = (other: StageEvent) => (regionOf(other) ?? regionOf(event)) === regionOf(event)
+    const lastHere = (...names: readonly string[]) =>
+      last((other) => other.nodeId === nodeId && names.includes(other.stage) && isOfRegion(other))
+    const continueBelow = (cause: StageBranch | undefined) => {
+      places.set(place, cause)
+      return cause
+    }
+
+    if (nodeId === 0 || stage.startsWith('coordinator.')) return undefined
+    const whole = wholeOfPart[stage]
+    if (whole !== undefined) return lastHere(whole) ?? places.get(place)
+    if (stage.startsWith('region.validate')) {
+      const isPush = (other: StageEvent) => other.stage === 'coordinator.pushRegionCmd' && other.peerId === nodeId
+      const isOwn = (other: StageEvent) => other.cause.parameters['regionId'] === event.regionId
+      return continueBelow(last((other) => isPush(other) && isOwn(other)) ?? last(isPush))
+    }
+    switch (stage) {
+      case 'service.validate':
+        return continueBelow(
+          last((other) => other.nodeId === 0 && isOfRegion(other)) ?? last((other) => other.nodeId === 0),
+        )
+      case 'raft.receive':
+        return last((other) => messageId !== undefined && other.messageId === messageId && other.nodeId !== nodeId)
+      case 'raft.send':
+      case 'log.append':
+      case 'log.sync':
+      case 'raft.ack':
+      case 'snapshot.install': {
+        const start = lastHere('raftNode.propose', 'raft.receive')
+        if (start === undefined) return places.get(place)
+        return start.event.stage === 'raft.receive' ? start.parent : start
+      }
+      case 'stateMachine.onApply': {
+        // A follower applies the entry whenever it learns of the commit, which is no stage.
+        const hasCommitted = lastHere('raftNode.commit')?.event.entry?.index === entry?.index
+        return hasCommitted ? places.get(place) : undefined
+      }
+      case 'rawEngine.write': {
+        const apply = lastHere('stateMachine.onApply')
+        return apply !== undefined && apply.event.entry?.index === entry?.index ? apply : places.get(place)
+      }
+      default:
+        return places.get(place)
+    }
+  }
+
+  for (const event of stages) {
+    const place = `${String(event.nodeId)} ${String(regionOf(event))}`
+    const parent = parentOf(event, place)
+    const branch = { id: stageId(event), event, depth: (parent?.depth ?? -1) + 1, parent, children: [] }
+    if (parent === undefined) roots.push(branch)
+    else parent.children.push(branch)
+    if (parent === undefined && event.stage === 'stateMachine.onApply') places.set(place, branch)
+    earlier.push(branch)
+  }
+  return roots
+}
+
+/** Returns all branches below this one, each before its children. */
+export function branchesBelow({ children }: StageBranch): readonly StageBranch[] {
+  return children.flatMap((child) => [child, ...branchesBelow(child)])
+}

@@ -1,0 +1,122 @@
+import { computed, reactive, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { criticalPath, stageId } from '../../../../src-main/shared/trace-order'
+import type { StageEvent } from '../../../../src-main/tracing/stage-event'
+import type { RequestMoment } from '../../../services/request-moment'
+import { useTracingStore } from '../../../services/tracing-store'
+import { useLiveWords } from '../live-words'
+import { useStageSentence } from '../stage-sentence'
+import { stageSpans } from './stage-times'
+import type { StageSpan } from './stage-times'
+import { branchesBelow, isPartOfStage, stageTree } from './stage-tree'
+import type { StageBranch } from './stage-tree'
+
+/** One row of Stages. Its span includes the stages that are folded into it. */
+export interface StageRow extends StageSpan {
+  readonly id: string
+  readonly event: StageEvent
+  readonly sentence: string
+  readonly depth: number
+  /** Undefined for a row without stages below it. */
+  readonly isOpen: boolean | undefined
+  /** How many stages are folded into the row. */
+  readonly foldedCount: number
+  /** Whether the answer waited for it; undefined while that is unknown. */
+  readonly isCritical: boolean | undefined
+  /** When the next stage began that the answer waited for. Messages and queues take the time in between. */
+  readonly nextMs: number | undefined
+  readonly isPaused: boolean
+}
+
+/** Returns the rows of a request's stages, the end of its time axis, and the user's means to filter and to fold them. */
+export function useStageRows(request: () => RequestMoment, selected: () => StageEvent | undefined) {
+  const { locale } = useI18n()
+  const tracing = useTracingStore()
+  const { nameOf } = useLiveWords()
+  const { stageSentence } = useStageSentence()
+  const filter = ref('')
+  /** The branches that the user has opened or closed, by id. */
+  const opened = reactive(new Map<string, boolean>())
+  watch(
+    () => request().summary.traceId,
+    () => {
+      opened.clear()
+    },
+  )
+
+  const roots = computed(() => stageTree(request().stages))
+  const spanOf = computed(() => stageSpans(request(), tracing.state?.frozenTimes ?? []))
+  const endMs = computed(() => Math.max(0, ...request().stages.map((event) => spanOf.value(event).toMs)))
+  /** Undefined before the answer, and for jobs, in which no store answers a client. */
+  const critical = computed(() => {
+    const { stages } = request()
+    const path = new Set(criticalPath(stages))
+    return stages.some((event) => event.nodeId !== 0 && path.has(stageId(event))) ? path : undefined
+  })
+
+  const nextStages = computed(() => {
+    const path = request().stages.filter((event) => critical.value?.has(stageId(event)))
+    return new Map(path.map((event, at) => [event, path[at + 1]]))
+  })
+
+  function deservesRow({ id, event }: StageBranch): boolean {
+    if (request().pausedIds.includes(id) || event === selected()) return true
+    if (event.error !== undefined || event.fate !== undefined) return true
+    return critical.value?.has(id) ?? !isPartOfStage(event)
+  }
+
+  function rowOf({ id, event, depth }: StageBranch, isOpen?: boolean, folded: readonly StageBranch[] = []): StageRow {
+    const own = spanOf.value(event)
+    const next = nextStages.value.get(event)
+    return {
+      id,
+      event,
+      sentence: stageSentence(event, request().stages),
+      depth,
+      isOpen,
+      foldedCount: folded.length,
+      isCritical: isCritical(id, folded),
+      nextMs: next && spanOf.value(next).fromMs,
+      isPaused: request().pausedIds.includes(id),
+      fromMs: own.fromMs,
+      toMs: Math.max(own.toMs, ...timed(folded).map((each) => spanOf.value(each.event).toMs)),
+    }
+  }
+
+  /** A part lasts as long as the work after it, which would stretch the bar of its stage. */
+  const timed = (branches: readonly StageBranch[]) => branches.filter(({ event }) => !isPartOfStage(event))
+
+  /** The bar of a folded row covers its stages, so it is filled only if the answer waited for some of those. */
+  function isCritical(id: string, folded: readonly StageBranch[]): boolean | undefined {
+    const path = critical.value
+    if (path === undefined) return undefined
+    return timed(folded).length === 0 ? path.has(id) : folded.some((each) => path.has(each.id))
+  }
+
+  function rowsOf(branch: StageBranch): readonly StageRow[] {
+    const below = branchesBelow(branch)
+    if (below.length === 0) return [rowOf(branch)]
+    const isOpen = opened.get(branch.id) ?? below.some(deservesRow)
+    return isOpen ? [rowOf(branch, true), ...branch.children.flatMap(rowsOf)] : [rowOf(branch, false, below)]
+  }
+
+  const rows = computed(() => {
+    const words = filter.value.toLocaleLowerCase(locale.value).match(/\S+/g)
+    if (words === null) return roots.value.flatMap(rowsOf)
+    return roots.value
+      .flatMap((root) => [root, ...branchesBelow(root)])
+      .map((branch) => rowOf({ ...branch, depth: 0 }))
+      .filter(({ event, sentence }) => {
+        const text = `${nameOf(event.nodeId)} ${sentence} ${event.stage}`.toLocaleLowerCase(locale.value)
+        return words.every((word) => text.includes(word))
+      })
+  })
+
+  return {
+    rows,
+    endMs,
+    filter,
+    knowsPath: computed(() => critical.value !== undefined),
+    setOpen: (id: string, isOpen: boolean) => void opened.set(id, isOpen),
+  }
+}
