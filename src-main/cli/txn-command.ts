@@ -9,6 +9,7 @@ import { bytesToHex } from '../shared/hex'
 import { bytesJson } from '../shared/row-files/row-json'
 import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
+import { shortWords } from '../shared/row-files/row-json'
 import type { Statement } from '../shared/statements'
 import { parseStatement } from '../shared/statements'
 import { wordsOfLine } from '../shared/words-of-line'
@@ -113,6 +114,15 @@ function partsOf(line: string): readonly [name: string, text: string] {
   return [name, text]
 }
 
+/** Splits a line as a shell does, but refuses JSON such as `{"a":1}`, from which a shell removes the quotation marks. */
+function wordsOfStatement(line: string): readonly string[] {
+  const words = wordsOfLine(line)
+  const isUnchanged = (word: string) => line.includes(word) || line.includes(JSON.stringify(word))
+  const changed = words.find((word) => /^[{[]/.test(word) && !isUnchanged(word))
+  if (changed === undefined) return words
+  throw refused(`This JSON would be stored as ${shortWords(changed)}`, 'Put it in single quotes')
+}
+
 /** The transactions of one script, by name. */
 class TransactionSession {
   readonly #tables: TableReader
@@ -143,7 +153,7 @@ class TransactionSession {
   async run(line: string): Promise<StatementResult | undefined> {
     const [name, text] = partsOf(line)
     try {
-      const statement = parseStatement(forms, {}, text, wordsOfLine)
+      const statement = parseStatement(forms, {}, text, wordsOfStatement)
       const timer =
         (this.#open.has(name) ? this.#timers.get(name) : undefined) ??
         (await requestTimer(this.#tables.client(), this.#options, this.#world))

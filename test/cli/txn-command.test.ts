@@ -38,6 +38,12 @@ it('reads quotes as the shell does', async () => {
   expect(stderr).toMatch(/^line 4: .*A quotation mark in the command is not closed[^]*rolled back/)
 })
 
+it('refuses JSON that would lose its quotation marks', async () => {
+  const { stdout, stderr } = await run(`begin\nput a '{"a":1}'\nput b "[\\"b\\"]"\nscan\nput c {"a":1}\ncommit`)
+  expect(stdout).toMatch(/\{"a":1\}\n.*\["b"\]/)
+  expect(stderr).toMatch(/^line 5: .*would be stored as \{a:1\}[^]*rolled back/)
+})
+
 it('shows how transactions affect each other', async () => {
   const { status, stdout, stderr } = await run(
     'a: begin\nb: begin\na: put x 1\nb: put x 2\na: commit\nb: get x\nb: commit',
