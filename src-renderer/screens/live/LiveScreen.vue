@@ -113,6 +113,7 @@ const headline = useLiveHeadline(region)
 const job = useTableJob(region)
 /** The first table has no region while it is planned, and the last one has none when it is deleted. */
 const isEmpty = computed(() => region.isEmpty.value && job.view.value === undefined)
+const regionName = computed(() => job.regionName.value ?? region.name.value)
 const faults = computed(() => job.suggestions.value ?? view.suggestions.value)
 
 /** Regions are watched only while this screen is in front. */
@@ -147,6 +148,7 @@ const phases = computed(() => {
     const phase = votePhaseOf(news.replica)
     return phase && { names: votePhases.map((each) => t(`live.votePhase.${each}`)), at: votePhases.indexOf(phase) }
   }
+  if (job.phases.value !== undefined) return job.phases.value
   if (at === undefined || (at.step === undefined && !hasResult.value)) return undefined
   const hasRead = at.stages.some(({ stage }) => stage === 'client.txnGet')
   const all =
@@ -172,7 +174,7 @@ const why = computed(() => {
 
 /** The request has just ended. Then "Next step" stays at its place, but does nothing. */
 const hasResult = computed(() => live.shown?.news?.kind === 'result')
-const hasSteps = computed(() => request.isPaused.value || hasResult.value || !live.isNow)
+const hasSteps = computed(() => request.isPaused.value || job.isOpen.value || hasResult.value || !live.isNow)
 const canStep = computed(() => !live.isNow || (request.isPaused.value && !request.isStepping.value))
 /** At an earlier moment, a step leads to the next one. */
 const step = () => (live.isNow ? request.advance() : live.move(1))
@@ -194,7 +196,7 @@ const write = () => (hasVectors.value ? openData('add') : void rows.write())
 /** After a request, the right column turns to what the cluster does next, unless the user looks at its stages. */
 const explainsRequest = computed(() => {
   if (shownAs.value === 'stages' || selected.value !== undefined) return true
-  return !headline.isElection.value && !isAfterRequest(live.shown)
+  return !headline.isElection.value && (job.view.value !== undefined || !isAfterRequest(live.shown))
 })
 /** The explanation in the side panel while no request is shown. */
 const idleWords = computed(() => {
@@ -252,8 +254,8 @@ provideCommands([
 <template>
   <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.live')" :aside-label="t('live.explanation')" flush>
     <template #about>
-      <span v-if="regions.length > 1" class="region"><DropdownMenu :label="region.name.value" :items="regions" /></span>
-      <span v-else class="region quiet one-line">{{ region.name.value }}</span>
+      <span v-if="regions.length > 1" class="region"><DropdownMenu :label="regionName" :items="regions" /></span>
+      <span v-else class="region quiet one-line">{{ regionName }}</span>
     </template>
     <template #commands>
       <KeptLeaders v-if="!lessonShown" class="slow" />
@@ -340,6 +342,7 @@ provideCommands([
         <RequestAside
           v-if="shown && explainsRequest"
           :request="shown"
+          :why-id="job.whyId.value"
           :suggestions="[...(hasResult ? afterwards : []), ...faults]"
         >
           <LiveTimes v-if="hasResult && shown.summary.times" :times="shown.summary.times" :again="timed.again.value" />

@@ -16,7 +16,16 @@ import { whyTextId } from './step-text-ids'
 import SuggestionList from './SuggestionList.vue'
 
 /** Explains the selected stage, or else the step of the shown moment. The slot is for the times of the request. */
-const { request, suggestions } = defineProps<{ request: RequestMoment; suggestions: readonly MenuItem[] }>()
+const {
+  request,
+  suggestions,
+  whyId = undefined,
+} = defineProps<{
+  request: RequestMoment
+  suggestions: readonly MenuItem[]
+  /** The id of another explanation than that of the step. */
+  whyId?: string | undefined
+}>()
 
 const { t } = useI18n()
 const { nameOf } = useLiveWords()
@@ -25,7 +34,7 @@ const { view } = useLiveView()
 const { stage, selected } = useSelectedStage()
 const tab = ref<'why' | 'data' | 'code'>('why')
 const tabs = computed(() => (['why', 'data', 'code'] as const).map((id) => ({ id, label: t(`live.tab.${id}`) })))
-const why = computed(() => whyTextId(request))
+const why = computed(() => whyId ?? whyTextId(request))
 /** The nodes whose storage engines took part in the request. */
 const engineNodes = computed(() => [
   ...new Set(

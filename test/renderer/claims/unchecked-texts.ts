@@ -66,6 +66,8 @@ export const onlyExplain = idsOf({
   'jobPicture.step': `
     check-create save-record create-peer init-peer add-peer set-normal report-created check-drop set-deleting
     prepare-drop remove-peer close-peer set-deleted report-deleted`,
+  'jobPicture.why': `
+    waiting-create.title waiting-drop.title late-create.title late-drop.title done-create.title done-drop.title`,
   'jobPicture.check': 'is-new range-is-valid store-is-peer',
   'jobPicture.request': 'other-create other-drop',
   lab: `

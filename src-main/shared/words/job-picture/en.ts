@@ -22,14 +22,15 @@ export const en = {
   },
   region: 'Region {region}',
   regionWithKeys: 'Region {region}, {keys}',
-  mark: '{region}. Stores that are done: {count} of {all}',
+  mark: '{region}. Stores that are done: {finished} of {all}',
   mapState: 'State in the coordinators’ map',
   onlyPlanned: 'none yet',
   reportedBy: 'Reported by',
   noLeader: 'no leader yet',
   someLeader: 'its leader',
   leader: '{store}, the leader',
-  deletedOn: 'Deleted on {count} of {all} store; needs {needed} | Deleted on {count} of {all} stores; needs {needed}',
+  deletedOn:
+    'Deleted on {deleted} of {all} store; needs {needed} | Deleted on {deleted} of {all} stores; needs {needed}',
   state: '{state}',
   storeState: 'State on this store',
   noState: 'none',
@@ -68,6 +69,32 @@ export const en = {
     waiting: 'Waits for the vote: {step}',
     skipped: 'Not needed here: {step}',
     failed: 'Failed: {step}',
+  },
+  why: {
+    'waiting-create': {
+      title: 'Why is the table not ready yet?',
+      text: 'A region stays NEW until its leader reports. For that, more than half of its stores must run and have their replica. A store that is down continues when it returns.',
+    },
+    'waiting-drop': {
+      title: 'Why is the table not deleted yet?',
+      text: 'More than half of each region’s stores must report that their replica is gone. Then the others are too few to elect a leader. A store that is down continues when it returns.',
+    },
+    'late-create': {
+      title: 'Why is the table ready without all stores?',
+      text: 'More than half of the stores are enough to elect a leader, and to read and write. The others create their replicas as soon as they can.',
+    },
+    'late-drop': {
+      title: 'Why is the table deleted without all stores?',
+      text: 'More than half of the stores have deleted their replicas, so the region can never serve again. The others delete their rows as soon as they can.',
+    },
+    'done-create': {
+      title: 'What exists now?',
+      text: 'The coordinators have the table and its regions. Each store of this region has a replica, with a saved record of its own.',
+    },
+    'done-drop': {
+      title: 'What is left?',
+      text: 'The stores have removed the rows and the record of this region. The coordinators remember that it is DELETED.',
+    },
   },
   suggest: {
     kill: {

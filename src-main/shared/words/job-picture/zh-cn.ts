@@ -24,14 +24,14 @@ export const zhCN: Texts<typeof en> = {
   },
   region: 'Region {region}',
   regionWithKeys: 'Region {region}，{keys}',
-  mark: '{region}。已完成的 Store：{count}/{all}',
+  mark: '{region}。已完成的 Store：{finished}/{all}',
   mapState: 'Coordinator 映射表中的状态',
   onlyPlanned: '尚无',
   reportedBy: '上报者',
   noLeader: '还没有 leader',
   someLeader: '它的 leader',
   leader: '{store}（leader）',
-  deletedOn: '{all} 个 Store 中已有 {count} 个删除；需要 {needed} 个',
+  deletedOn: '{all} 个 Store 中已有 {deleted} 个删除；需要 {needed} 个',
   state: '{state}',
   storeState: '本 Store 的状态',
   noState: '无',
@@ -70,6 +70,32 @@ export const zhCN: Texts<typeof en> = {
     waiting: '等待选举：{step}',
     skipped: '这里不需要：{step}',
     failed: '失败：{step}',
+  },
+  why: {
+    'waiting-create': {
+      title: '为什么表还不能用？',
+      text: '在 leader 上报之前，Region 一直是 NEW。为此，必须有超过半数的 Store 正在运行并且已有副本。停机的 Store 恢复后会继续。',
+    },
+    'waiting-drop': {
+      title: '为什么表还不算删除？',
+      text: '每个 Region 都必须有超过半数的 Store 上报副本已删除。这样，剩下的副本就不足以选出 leader。停机的 Store 恢复后会继续。',
+    },
+    'late-create': {
+      title: '为什么不用等所有 Store，表就能用？',
+      text: '超过半数的 Store 就足以选出 leader 并进行读写。其余 Store 会尽快创建自己的副本。',
+    },
+    'late-drop': {
+      title: '为什么不用等所有 Store，表就算删除了？',
+      text: '超过半数的 Store 已删除副本，这个 Region 再也无法提供服务。其余 Store 会尽快删除自己的行。',
+    },
+    'done-create': {
+      title: '现在有了什么？',
+      text: 'Coordinator 保存着这张表和它的 Region。这个 Region 的每个 Store 都有一个副本，并各自保存了一条记录。',
+    },
+    'done-drop': {
+      title: '还剩下什么？',
+      text: '各个 Store 已移除这个 Region 的行和记录。Coordinator 记得它的状态是 DELETED。',
+    },
   },
   suggest: {
     kill: {

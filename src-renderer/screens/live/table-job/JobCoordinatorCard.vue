@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { Crown } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import VoteChips from '../../../ui/VoteChips.vue'
 import type { JobCoordinatorView } from './job-view'
 import JobFacts from './JobFacts.vue'
 
@@ -21,10 +20,7 @@ const { t } = useI18n()
     <div class="knowledge">
       <p class="about small quiet one-line" :title="coordinator.about">{{ coordinator.about }}</p>
       <JobFacts :facts="coordinator.facts" />
-      <div v-if="coordinator.count" class="count row spread wrap small">
-        <b class="heavy">{{ coordinator.count.text }}</b>
-        <VoteChips :chips="coordinator.count.chips" needs="" />
-      </div>
+      <p v-if="coordinator.count" class="count small heavy">{{ coordinator.count }}</p>
     </div>
   </section>
 </template>
@@ -71,7 +67,6 @@ header {
 }
 
 .count {
-  gap: 2px 6px;
   margin-top: 2px;
 }
 </style>

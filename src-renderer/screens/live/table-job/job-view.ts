@@ -1,6 +1,5 @@
 import type { StepProgress } from '../../../../src-main/shared/table-job'
 import type { MenuItem } from '../../../ui/menu-item'
-import type { VoteChip } from '../../../ui/VoteChips.vue'
 
 /** One of the seven steps of a store, or one of the checks of its first step. */
 export interface JobLine {
@@ -50,8 +49,8 @@ export interface JobCoordinatorView {
   readonly facts: readonly JobFact[]
   /** Whether the shown step is its own. */
   readonly isActive: boolean
-  /** The stores that have reported the deletion. Undefined while a table is created. */
-  readonly count: { readonly text: string; readonly chips: readonly VoteChip[] } | undefined
+  /** How many stores have reported the deletion. Undefined while a table is created. */
+  readonly count: string | undefined
 }
 
 /** The progress of one region of the table. */

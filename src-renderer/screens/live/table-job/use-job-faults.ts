@@ -10,6 +10,10 @@ import { useLiveWords } from '../live-words'
 const hasDone = ({ steps }: TableJobReplica, step: ReplicaStepKind) =>
   steps.some(({ kind, progress }) => kind === step && progress === 'done')
 
+/** A replica without Raft starts when it becomes NORMAL. */
+const isSavedButNotStarted = (replica: TableJobReplica) =>
+  hasDone(replica, 'save-record') && !hasDone(replica, 'init-peer') && !hasDone(replica, 'set-normal')
+
 /** Returns what the user can do to the stores while a table is created or deleted. Earlier moments offer nothing. */
 export function useJobFaults() {
   const { t } = useI18n()
@@ -42,7 +46,7 @@ export function useJobFaults() {
   function faultsOf({ kind }: TableJobView, { replicas, deletedOn }: TableJobRegion): readonly MenuItem[] {
     const running = replicas.filter(({ storeId }) => stateOf(storeId) === 'running')
     const victim = running.findLast(({ storeId }) => !deletedOn.includes(storeId))
-    const saved = running.find((each) => hasDone(each, 'save-record') && !hasDone(each, 'set-normal'))
+    const saved = running.find(isSavedButNotStarted)
     const kill = running.length < replicas.length ? 'killAnother' : 'kill'
     return [
       ...(victim ? [suggest('kill', `${kill}.${kind}`, 'kill', victim)] : []),

@@ -15,7 +15,9 @@ import type {
 import { useJobFaults } from './use-job-faults'
 
 const isPassed = ({ progress }: TableJobReplica['steps'][number]) => progress === 'done' || progress === 'skipped'
-const hasFinished = ({ steps }: TableJobReplica) => steps.every(isPassed)
+
+/** Whether a store has no more steps to take. */
+export const hasFinishedSteps = ({ steps }: TableJobReplica) => steps.every(isPassed)
 
 /** Every store begins the last step of a creation, but only the one that wins the vote has something to report. */
 function progressOf(
@@ -73,7 +75,7 @@ export function useJobView() {
     if (stateOf(storeId) !== 'running' || command === 'ahead') return 'none'
     const last = steps.at(-1)
     if (last?.kind === 'report-deleted' && last.progress !== 'ahead') return 'report'
-    return hasFinished(replica) && region.isDone ? 'none' : 'command'
+    return hasFinishedSteps(replica) && region.isDone ? 'none' : 'command'
   }
 
   function storeOf(job: TableJobView, region: TableJobRegion, replica: TableJobReplica, place: number): JobStoreView {
@@ -95,7 +97,7 @@ export function useJobView() {
       record: recordOf(replica, region.regionId),
       arrow: arrowOf(replica, region),
       actions: actionsOf(storeId),
-      isServing: job.kind === 'create' && region.isDone && hasFinished(replica),
+      isServing: job.kind === 'create' && region.isDone && hasFinishedSteps(replica),
     }
   }
 
@@ -107,16 +109,8 @@ export function useJobView() {
     return { label, value, isChanging: state.before !== state.after }
   }
 
-  function countOf({ deletedOn, replicas, neededReports }: TableJobRegion): JobCoordinatorView['count'] {
-    const all = replicas.length
-    return {
-      text: t('jobPicture.deletedOn', { count: deletedOn.length, all, needed: neededReports }, all),
-      chips: replicas.map(({ storeId }) => ({
-        storeId,
-        name: nameOf(storeId),
-        state: deletedOn.includes(storeId) ? 'yes' : 'open',
-      })),
-    }
+  function countOf({ deletedOn, replicas: { length: all }, neededReports }: TableJobRegion): string {
+    return t('jobPicture.deletedOn', { deleted: deletedOn.length, all, needed: neededReports }, all)
   }
 
   function regionText({ regionId, keys }: TableJobRegion): string {
@@ -142,12 +136,12 @@ export function useJobView() {
 
   function markOf(region: TableJobRegion, isShown: boolean): JobRegionMark {
     const { regionId, keys, replicas } = region
-    const finished = replicas.filter(hasFinished).length
+    const finished = replicas.filter(hasFinishedSteps).length
     return {
       regionId,
       isShown,
       name: keys === undefined ? String(regionId) : keysText(keys, 'short'),
-      label: t('jobPicture.mark', { region: regionText(region), count: finished, all: replicas.length }),
+      label: t('jobPicture.mark', { region: regionText(region), finished, all: replicas.length }),
       bars: replicas.map(({ storeId, steps }, place) => ({
         ordinal: ordinalOf(storeId, place),
         share: steps.filter(isPassed).length / steps.length,

@@ -1,17 +1,23 @@
 import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { tableJobOf } from '../../../../src-main/shared/table-job'
+import { tablePhasesOf } from '../../../../src-main/shared/table-steps'
 import { idInAddress } from '../../../services/address-number'
 import { useLiveStore } from '../../../services/live-store'
+import { useRegionKeysText } from '../../../services/region-keys-text'
+import { hasEnded } from '../../../services/request-moment'
 import type { LiveRegion } from '../use-live-region'
 import { useJobFaults } from './use-job-faults'
-import { useJobView } from './use-job-view'
+import { hasFinishedSteps, useJobView } from './use-job-view'
 
 /** Returns the picture and the offered faults of a table that is created or deleted at the shown moment. */
 export function useTableJob(region: LiveRegion) {
+  const { t } = useI18n()
   const route = useRoute()
   const router = useRouter()
   const live = useLiveStore()
+  const keysText = useRegionKeysText()
   const viewOf = useJobView()
   const { suggestionsOf } = useJobFaults()
 
@@ -25,7 +31,43 @@ export function useTableJob(region: LiveRegion) {
     return regions.find(({ regionId }) => regionId === wanted) ?? regions[0]
   })
 
+  /** A region has no name in the overview before it is saved, and loses that of its table when it is dropped. */
+  const regionName = computed(() => {
+    const table = job.value?.table
+    const keys = followed.value?.keys
+    return table && keys ? t('regions.title', { table, keys: keysText(keys, 'sentence') }) : table
+  })
+
+  /** The request, if it is a job that is at none of its steps, and has not failed. */
+  const unpaused = computed(() => {
+    const request = live.shown?.request
+    return job.value && request?.step === undefined && request?.summary.error === undefined ? request : undefined
+  })
+
+  const phases = computed(() => {
+    const all = tablePhasesOf(unpaused.value?.stages ?? [])
+    if (all === undefined) return undefined
+    const names = all.map((each) => t(`live.phase.${each}`))
+    if (hasEnded(unpaused.value)) return { names, at: all.length }
+    const isSaved = followed.value?.state.before !== undefined
+    return { names, at: isSaved ? all.findIndex((each) => each.endsWith('-replicas')) : 0 }
+  })
+
+  const whyId = computed(() => {
+    if (job.value === undefined || unpaused.value === undefined) return undefined
+    if (!hasEnded(unpaused.value)) return `jobPicture.why.waiting-${job.value.kind}`
+    if (followed.value?.isDone !== true) return undefined
+    return `jobPicture.why.${followed.value.replicas.every(hasFinishedSteps) ? 'done' : 'late'}-${job.value.kind}`
+  })
+
   return {
+    regionName,
+    /** The phases while no step is shown. */
+    phases,
+    /** The id of the explanation while no step is shown. */
+    whyId,
+    /** Whether the job has begun and not ended, also if nothing is paused. */
+    isOpen: computed(() => job.value !== undefined && !hasEnded(live.shown?.request)),
     /** It is undefined for all other requests. */
     view: computed(() => job.value && viewOf(job.value, followed.value)),
     /** Whether the usual cards of Live are those of the region in the picture. */

@@ -106,19 +106,19 @@ const claims: Readonly<Record<string, LiveClaim>> = {
 
   region: isRegion,
   regionWithKeys: isRegion,
-  mark: ({ count }, truth) =>
-    Number(count) <=
+  mark: ({ finished }, truth) =>
+    Number(finished) <=
     (isCreating(truth) ? truth.stores.filter((id) => hasEffect('set-normal', truth, id)) : goneOn(truth)).length,
   state: (said, truth) => (said['card'] === undefined ? isMapState(said, truth) : isStoreState(said, truth)),
   onlyPlanned: (_said, truth) => truth.stores.length === 0,
   noLeader: (_said, truth) => !truth.isDone,
   someLeader: (_said, truth) => hadLeader(truth),
   leader: ({ store }, truth) => hasLed(truth, store),
-  deletedOn: ({ count, all, needed }, truth) =>
-    Number(count) <= goneOn(truth).length &&
+  deletedOn: ({ deleted, all, needed }, truth) =>
+    Number(deleted) <= goneOn(truth).length &&
     all === holdersOf(truth).length &&
     needed === Math.floor(all / 2) + 1 &&
-    (!truth.isDone || Number(count) >= needed),
+    (!truth.isDone || Number(deleted) >= needed),
 
   noState: ({ card }, truth) => recordOn(truth, card) === undefined,
   unchanged: ({ card }, truth) => recordOn(truth, card)?.recordEpoch === recordOn(truth.atRequest, card)?.recordEpoch,
@@ -137,6 +137,14 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'progress.waiting': ({ card }, truth) => recordOn(truth, card)?.state === 'NORMAL' && !truth.isDone,
   'progress.skipped': isSkipped,
   'progress.failed': ({ card }, truth) => recordOn(truth, card)?.state === recordOn(truth.atRequest, card)?.state,
+
+  'why.waiting-create.text': (_said, truth) => isCreating(truth) && !truth.isOver,
+  'why.waiting-drop.text': (_said, truth) => !isCreating(truth) && !truth.isOver,
+  'why.late-create.text': (_said, truth) => hadLeader(truth),
+  'why.late-drop.text': (_said, truth) => goneOn(truth).length * 2 > holdersOf(truth).length,
+  'why.done-create.text': (_said, truth) =>
+    hadLeader(truth) && truth.stores.every((id) => hasEffect('set-normal', truth, id)),
+  'why.done-drop.text': (_said, truth) => truth.stores.length === 0,
 
   'suggest.kill.create': canKill,
   'suggest.kill.drop': canKill,

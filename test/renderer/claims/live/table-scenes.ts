@@ -1,4 +1,5 @@
 import type { User } from './user'
+import { LOOK_MS } from './user'
 
 async function show(user: User, started: Promise<{ readonly traceId?: string | undefined }>): Promise<void> {
   await user.show(started.then(({ traceId = '' }) => ({ traceId })))
@@ -8,6 +9,18 @@ async function drop(user: User): Promise<void> {
   const { tables } = user.page.client
   const [created] = await user.page.run(tables.jobs.query())
   await show(user, tables.dropInSteps.mutate({ tableId: created?.tableId ?? 0 }))
+}
+
+/** @throws if Live does not offer it */
+async function choose({ page }: User, suggestion: string): Promise<void> {
+  if (!page.click(`jobPicture.suggest.${suggestion}`)) throw new Error(`Live does not offer ${suggestion}.`)
+  await page.wait(LOOK_MS)
+}
+
+async function finishUntilItWaits({ page }: User): Promise<void> {
+  page.click('live.finish')
+  await page.until(() => page.live.shown?.request?.step === undefined)
+  await page.wait(LOOK_MS)
 }
 
 /** Scenes in which the user steps through the creation and deletion of a table. */
@@ -23,6 +36,29 @@ export const tableScenes = {
     await user.stepTo()
     await user.node('start', third)
     await page.until(() => page.live.shown?.request?.step !== undefined)
+    await user.stepTo()
+  },
+
+  async 'the offered faults while a table is created and deleted'(user: User) {
+    const { page } = user
+    const [first, , third] = user.storeIds
+    await show(user, page.client.tables.createInSteps.mutate({ name: 'books' }))
+    await user.stepTo('create-peer')
+    await choose(user, 'cutPower')
+    await choose(user, 'killAnother.create')
+    await finishUntilItWaits(user)
+    await user.node('start', first)
+    await user.stepTo()
+    await choose(user, 'start')
+    await page.until(() => page.live.shown?.replicas.has(third ?? 0) === true)
+    await user.stepTo()
+
+    await drop(user)
+    await user.stepTo('send-drop')
+    await choose(user, 'kill.drop')
+    await choose(user, 'killAnother.drop')
+    await finishUntilItWaits(user)
+    await choose(user, 'start')
     await user.stepTo()
   },
 
