@@ -172,7 +172,8 @@ export class LessonCluster {
         replicas,
         ...(rows === 'transactions' && { namespace: 'x' }),
       },
-      { traceId },
+      // The user reads while a traced creation is paused.
+      traceId === undefined ? {} : { traceId, timeoutMs: LONGEST_LESSON_MS, signal: this.#signal },
     )
     return tables.regions(this.#table)
   }

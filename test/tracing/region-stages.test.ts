@@ -32,7 +32,7 @@ describe('stages of regions', () => {
         stagesOf(cluster.controller.trace(traceId), nodeId).includes('region.updateState'),
       ),
     )
-    const all = cluster.controller.trace(traceId)
+    const all = await cluster.traceWith(traceId, 'coordinator.applyReport', 1)
     expect(trace.summary.operation).toBe('CreateRegion')
     expect(stageOf(all, 'coordinator.commitMeta', coordinator().nodeId).cause.parameters['commands']).toBe(3)
     // A region without a table has no table to validate; its stores are chosen first.
@@ -41,6 +41,7 @@ describe('stages of regions', () => {
       'coordinator.planRegions',
       'coordinator.commitMeta',
       ...stores().map(() => 'coordinator.pushRegionCmd'),
+      'coordinator.applyReport',
     ])
     expectKnownStages(all.stages)
     await cluster.until(() => cluster.controller.trace(traceId).summary.state === 'done')
