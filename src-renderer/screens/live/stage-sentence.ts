@@ -23,7 +23,23 @@ const sentenceOfCause: Readonly<Partial<Record<TextId, OtherSentence>>> = {
   'causes.raft.campaign': 'askedToLead',
 }
 
-function otherSentenceOf({ stage, cause, operation }: StageEvent): OtherSentence | undefined {
+/** Whether an earlier message between the same two nodes had the same entry. */
+function isRepeated(event: StageEvent, stages: readonly StageEvent[]): boolean {
+  return stages.some(
+    ({ cause, nodeId, peerId, sequence, regionId, entry }) =>
+      cause.id === event.cause.id &&
+      nodeId === event.nodeId &&
+      peerId === event.peerId &&
+      sequence < event.sequence &&
+      regionId === event.regionId &&
+      entry?.index === event.entry?.index,
+  )
+}
+
+function otherSentenceOf(event: StageEvent, stages: readonly StageEvent[]): OtherSentence | undefined {
+  const { stage, cause, operation } = event
+  if (cause.id === 'causes.raft.send' && isRepeated(event, stages)) return 'sendAgain'
+  if (cause.id === 'causes.raft.receive' && isRepeated(event, stages)) return 'receiveAgain'
   if (cause.id === 'causes.raft.message') return stage === 'raft.receive' ? 'receiveMessage' : 'sendMessage'
   const isDelete = operation?.includes('Delete') === true
   if (isDelete && stage === 'client.kvPut') return 'sendDelete'
@@ -48,7 +64,7 @@ export function useStageSentence() {
 
   function predicateOf(event: StageEvent, stages: readonly StageEvent[]): string {
     const { stage, peerId, cause } = event
-    const other = otherSentenceOf(event)
+    const other = otherSentenceOf(event, stages)
     const family = cause.parameters['family']
     return t(other === undefined ? `stageSentence.of.${stage}` : `stageSentence.instead.${other}`, {
       peer: peerId === undefined ? '' : nameOf(peerId),

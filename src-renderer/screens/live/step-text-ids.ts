@@ -1,6 +1,8 @@
 import { isRead } from '../../../src-main/shared/request-steps'
 import type { RequestStepKind } from '../../../src-main/shared/request-steps'
 import { variants } from '../../../src-main/shared/words/live/variants-en'
+import type { Messages } from '../../../src-main/shared/words/messages'
+import type { TextId } from '../../../src-main/shared/words/text'
 import type { RequestMoment } from '../../services/request-moment'
 import { hasEnded } from '../../services/request-moment'
 import { isDeletion } from './read-answer'
@@ -30,8 +32,22 @@ function textIdOf(part: 'step' | 'why', kind: RequestStepKind, request: RequestM
 export const stepTextId = (kind: RequestStepKind, request: RequestMoment | undefined): string =>
   textIdOf('step', kind, request)
 
+/** By the cause of the stage, because a batch without a log entry has another one. */
+const whyOfStage: Readonly<Partial<Record<TextId, keyof Messages['stageSentence']['why']>>> = {
+  'causes.storage.write': 'chooseEngine',
+  'causes.storage.read': 'chooseEngine',
+  'causes.engine.asyncWrite': 'timestamp',
+  'causes.engine.route': 'findGroup',
+  'causes.log.sync': 'sync',
+  'causes.engine.rawWrite': 'batch',
+  'causes.closure.run': 'wayBack',
+  'causes.storage.writeCallback': 'wayBack',
+}
+
 /** Returns the id that has the `title` and the `text` which explain the present step of a request. */
 export function whyTextId(request: RequestMoment): string {
+  const ofStage = request.inside?.isOneStage === true && request.stage && whyOfStage[request.stage.cause.id]
+  if (ofStage) return `stageSentence.why.${ofStage}`
   if (request.step !== undefined) return textIdOf('why', request.step.kind, request)
   return hasEnded(request) ? 'live.why.done' : 'live.why.running'
 }
