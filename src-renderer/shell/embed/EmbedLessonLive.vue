@@ -1,6 +1,5 @@
 <script setup lang="ts">
-import { useElementSize } from '@vueuse/core'
-import { computed, useTemplateRef, watch } from 'vue'
+import { watch } from 'vue'
 import LessonRanges from '../../screens/live/LessonRanges.vue'
 import LiveStage from '../../screens/live/LiveStage.vue'
 import TransactionPicture from '../../screens/live/TransactionPicture.vue'
@@ -11,6 +10,7 @@ import { useTransaction } from '../../screens/live/use-transaction'
 import { useVote } from '../../screens/live/use-vote'
 import { useLessonStore } from '../../services/lesson-store'
 import { useLiveStore } from '../../services/live-store'
+import EmbedScaled from './EmbedScaled.vue'
 import EmbedStage from './EmbedStage.vue'
 
 /** The picture of a lesson on the cluster. */
@@ -24,23 +24,13 @@ watch(region.regionId, (id) => live.watchRegion(id), { immediate: true })
 
 /** In px: the minimum width at which the rows of a transaction are side by side. */
 const TRANSACTION_WIDTH = 640
-const roomSize = useElementSize(useTemplateRef<HTMLElement>('room'))
-const wholeSize = useElementSize(useTemplateRef<HTMLElement>('whole'))
-const fitted = computed(() => {
-  const scale = Math.min(
-    1.4,
-    roomSize.width.value / TRANSACTION_WIDTH,
-    roomSize.height.value / (wholeSize.height.value || 1),
-  )
-  return { width: `${TRANSACTION_WIDTH}px`, transform: `translate(-50%, -50%) scale(${scale})` }
-})
 </script>
 
 <template>
   <EmbedStage>
     <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" class="ranges" :table-id="region.tableId.value" />
-    <div v-if="transaction" ref="room" class="room canvas relative clipped">
-      <div ref="whole" class="transaction" :style="fitted">
+    <EmbedScaled v-if="transaction" :width="TRANSACTION_WIDTH">
+      <div class="transaction">
         <TransactionPicture
           :title="transaction.title"
           :cards="transaction.cards"
@@ -50,7 +40,7 @@ const fitted = computed(() => {
           :state="view.request.value?.state ?? ''"
         />
       </div>
-    </div>
+    </EmbedScaled>
     <LiveStage
       v-else
       :stores="view.stores.value"
@@ -141,15 +131,5 @@ div.ranges {
 .transaction :deep(:is(th, td)) {
   height: 22px;
   padding: 0 8px;
-}
-
-.room {
-  flex: 1;
-}
-
-.transaction {
-  position: absolute;
-  top: 50%;
-  left: 50%;
 }
 </style>

@@ -17,7 +17,7 @@ const { progress, firstStep } = defineProps<{ progress: LessonProgress; firstSte
 const onLive = defineAsyncComponent(() => import('./EmbedLessonLive.vue'))
 const pictures = {
   stores: onLive,
-  inside: onLive,
+  inside: defineAsyncComponent(() => import('./EmbedLessonInside.vue')),
   ranges: onLive,
   lab: defineAsyncComponent(() => import('./EmbedLessonLab.vue')),
   search: defineAsyncComponent(() => import('./EmbedLessonSearch.vue')),

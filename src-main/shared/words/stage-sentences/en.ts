@@ -23,7 +23,7 @@ export const en = {
       checkStatus: 'asks about another transaction',
       resolveLock: 'asks to remove an old lock',
       askCoordinator: 'Asks the coordinator',
-    result: 'gets the answer',
+      result: 'gets the answer',
     },
     service: { validate: 'checks the request', respond: 'sends the answer' },
     storage: {
@@ -107,12 +107,30 @@ export const en = {
   } satisfies ForEachStage,
   /** For stages that the explanation of their step says nothing about. */
   why: {
-    chooseEngine: { title: 'Why a layer in between?', text: 'StoreService knows only the protocol, and an engine knows only its regions. Storage connects them: the definition of each region names its engine.' },
-    timestamp: { title: 'Why a timestamp?', text: 'The engine gives each change a timestamp. The change becomes a new version of the row, so reads that began earlier still find the old one.' },
-    findGroup: { title: 'Why one group for each region?', text: 'Each region has its own leader and its own log. So regions work at the same time, and each can be split or moved alone.' },
-    sync: { title: 'Why wait for the disk?', text: 'Until the sync ends, the entry may be only in the memory of the operating system, where a power cut would lose it.' },
-    batch: { title: 'Why one batch?', text: 'The change and the index of its entry are written together. After a crash, the store knows exactly which entries it must apply again.' },
-    wayBack: { title: 'How does the result get back?', text: 'The request has been waiting in the engine. Its result goes up through the same layers: engine, Storage, StoreService.' },
+    chooseEngine: {
+      title: 'Why a layer in between?',
+      text: 'StoreService knows only the protocol, and an engine knows only its regions. Storage connects them: the definition of each region names its engine.',
+    },
+    timestamp: {
+      title: 'Why a timestamp?',
+      text: 'The engine gives each change a timestamp. The change becomes a new version of the row, so reads that began earlier still find the old one.',
+    },
+    findGroup: {
+      title: 'Why one group for each region?',
+      text: 'Each region has its own leader and its own log. So regions work at the same time, and each can be split or moved alone.',
+    },
+    sync: {
+      title: 'Why wait for the disk?',
+      text: 'Until the sync ends, the entry may be only in the memory of the operating system, where a power cut would lose it.',
+    },
+    batch: {
+      title: 'Why one batch?',
+      text: 'The change and the index of its entry are written together. After a crash, the store knows exactly which entries it must apply again.',
+    },
+    wayBack: {
+      title: 'How does the result get back?',
+      text: 'The request has been waiting in the engine. Its result goes up through the same layers: engine, Storage, StoreService.',
+    },
   },
   /** For stages that do something else in some requests. */
   instead: {

@@ -19,7 +19,7 @@ export const zhCN: Texts<typeof en> = {
       checkStatus: '查询另一个事务的状态',
       resolveLock: '请求清除旧锁',
       askCoordinator: '向 Coordinator 发送请求',
-    result: '收到应答',
+      result: '收到应答',
     },
     service: { validate: '检查请求', respond: '发送应答' },
     storage: {
@@ -102,12 +102,27 @@ export const zhCN: Texts<typeof en> = {
     index: { build: '把向量加入索引' },
   },
   why: {
-    chooseEngine: { title: '为什么中间还有一层？', text: 'StoreService 只了解协议，引擎只了解自己的 Region。Storage 把两者连起来：每个 Region 的定义都指明了它使用的引擎。' },
-    timestamp: { title: '为什么需要时间戳？', text: '引擎给每次更改一个时间戳。这次更改成为这一行的新版本，所以更早开始的读取仍能找到旧版本。' },
-    findGroup: { title: '为什么每个 Region 一个组？', text: '每个 Region 都有自己的 leader 和日志，所以各个 Region 可以同时工作，也可以单独分裂或迁移。' },
+    chooseEngine: {
+      title: '为什么中间还有一层？',
+      text: 'StoreService 只了解协议，引擎只了解自己的 Region。Storage 把两者连起来：每个 Region 的定义都指明了它使用的引擎。',
+    },
+    timestamp: {
+      title: '为什么需要时间戳？',
+      text: '引擎给每次更改一个时间戳。这次更改成为这一行的新版本，所以更早开始的读取仍能找到旧版本。',
+    },
+    findGroup: {
+      title: '为什么每个 Region 一个组？',
+      text: '每个 Region 都有自己的 leader 和日志，所以各个 Region 可以同时工作，也可以单独分裂或迁移。',
+    },
     sync: { title: '为什么要等磁盘？', text: '同步完成之前，条目可能只在操作系统的内存里，一旦断电就会丢失。' },
-    batch: { title: '为什么用一个批次？', text: '更改和它的条目序号一起写入。崩溃之后，Store 就能准确知道哪些条目需要重新应用。' },
-    wayBack: { title: '结果如何返回？', text: '请求一直在引擎里等待。它的结果沿着同样的几层向上返回：引擎、Storage、StoreService。' },
+    batch: {
+      title: '为什么用一个批次？',
+      text: '更改和它的条目序号一起写入。崩溃之后，Store 就能准确知道哪些条目需要重新应用。',
+    },
+    wayBack: {
+      title: '结果如何返回？',
+      text: '请求一直在引擎里等待。它的结果沿着同样的几层向上返回：引擎、Storage、StoreService。',
+    },
   },
   instead: {
     sendDelete: '找到 Store 并发送删除请求',

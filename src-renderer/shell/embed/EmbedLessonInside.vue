@@ -1,0 +1,43 @@
+<script setup lang="ts">
+import { watch } from 'vue'
+import { recordStoreContents } from '../../screens/live/inside/inside-store'
+import InsideStore from '../../screens/live/inside/InsideStore.vue'
+import { useLiveRegion } from '../../screens/live/use-live-region'
+import { useLiveRequest } from '../../screens/live/use-live-request'
+import { useLessonStore } from '../../services/lesson-store'
+import { useLiveStore } from '../../services/live-store'
+import EmbedScaled from './EmbedScaled.vue'
+import EmbedStage from './EmbedStage.vue'
+
+/** The picture of a lesson inside a store. */
+const live = useLiveStore()
+const lesson = useLessonStore()
+const request = useLiveRequest(() => lesson.onLive?.traceId)
+const region = useLiveRegion(() => lesson.onLive?.regionId)
+watch(region.regionId, (id) => live.watchRegion(id), { immediate: true })
+recordStoreContents(
+  () => request.isStepping.value,
+  () => true,
+)
+
+/** In px: the layers and the metadata are side by side at this width. */
+const WIDTH = 800
+</script>
+
+<template>
+  <EmbedStage>
+    <EmbedScaled :width="WIDTH">
+      <div class="store"><InsideStore /></div>
+    </EmbedScaled>
+  </EmbedStage>
+</template>
+
+<style scoped>
+.store {
+  container-type: inline-size;
+}
+
+.store :deep(.inside) {
+  max-height: none;
+}
+</style>

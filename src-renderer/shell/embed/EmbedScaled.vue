@@ -1,0 +1,32 @@
+<script setup lang="ts">
+import { useElementSize } from '@vueuse/core'
+import { computed, useTemplateRef } from 'vue'
+
+/** Lays a picture out at a fixed width in px, and scales it to the room that the frame has. */
+const { width } = defineProps<{ width: number }>()
+
+const roomSize = useElementSize(useTemplateRef<HTMLElement>('room'))
+const wholeSize = useElementSize(useTemplateRef<HTMLElement>('whole'))
+const fitted = computed(() => {
+  const scale = Math.min(1.4, roomSize.width.value / width, roomSize.height.value / (wholeSize.height.value || 1))
+  return { width: `${width}px`, transform: `translate(-50%, -50%) scale(${scale})` }
+})
+</script>
+
+<template>
+  <div ref="room" class="room canvas relative clipped">
+    <div ref="whole" class="scaled" :style="fitted"><slot /></div>
+  </div>
+</template>
+
+<style scoped>
+.room {
+  flex: 1;
+}
+
+.scaled {
+  position: absolute;
+  top: 50%;
+  left: 50%;
+}
+</style>
