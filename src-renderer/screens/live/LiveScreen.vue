@@ -285,7 +285,7 @@ provideCommands([
       <TraceError v-if="request.error.value" :error="request.error.value" />
       <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" :table-id="region.tableId.value" />
       <StagesView v-if="shownAs === 'stages'" @select="isDrawerOpen = true" />
-      <InsideStore v-else-if="shownAs === 'inside'" />
+      <InsideStore v-else-if="shownAs === 'inside'" :class="{ past: !live.isNow && !live.isFollowing }" />
       <TableJobPicture
         v-else-if="job.view.value"
         :key="shown?.summary.traceId"

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { en } from '../../../src-main/shared/words/en'
 import { claims } from './all-claims'
+import { insideClaims } from './live/inside-claims'
 import { liveClaims } from './live/live-claims'
 import { onlyExplain } from './unchecked-texts'
 
@@ -9,9 +10,16 @@ const idsIn = (texts: object, path: string): readonly string[] =>
     typeof text === 'string' ? `${path}.${name}` : idsIn(text as object, `${path}.${name}`),
   )
 
-const ids = [...idsIn(en.live, 'live'), ...idsIn(en.lab, 'lab'), ...idsIn(en.jobPicture, 'jobPicture')]
+const ids = [
+  ...idsIn(en.live, 'live'),
+  ...idsIn(en.lab, 'lab'),
+  ...idsIn(en.jobPicture, 'jobPicture'),
+  ...idsIn(en.inside, 'inside'),
+]
 const listed = [
-  ...Object.keys({ ...claims, ...liveClaims }).filter((id) => /^(live|lab|jobPicture)\./.test(id)),
+  ...Object.keys({ ...claims, ...liveClaims, ...insideClaims }).filter((id) =>
+    /^(live|lab|jobPicture|inside)\./.test(id),
+  ),
   ...onlyExplain,
 ]
 

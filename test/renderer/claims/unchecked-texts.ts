@@ -70,6 +70,16 @@ export const onlyExplain = idsOf({
     waiting-create.title waiting-drop.title late-create.title late-drop.title done-create.title done-drop.title`,
   'jobPicture.check': 'is-new range-is-valid store-is-peer',
   'jobPicture.request': 'other-create other-drop',
+  inside: 'label stores follow you writeThere creating noLog families newest snapshot holds',
+  'inside.name': 'client coordinators stateMachine',
+  'inside.short': 'service storage raft raftNodes stateMachine rocks memory ownRaw controller serverMeta regionMeta',
+  'inside.family': 'default meta',
+  'inside.lookUp': 'lock write',
+  'inside.fact': 'all region id address state interval lastReport',
+  'inside.open': 'region regions storage records',
+  'inside.purpose': `
+    client coordinators service storage raft raftNodes stateMachine rocks memory ownRaw raw controller meta serverMeta
+    regionMeta`,
   lab: `
     tools challenge hint startAgain main branch resume ownRun copy copyLink save open openText openTextAbout run
     leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause changeHint cutPower

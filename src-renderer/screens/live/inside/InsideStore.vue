@@ -28,7 +28,7 @@ const { stores, storeId, chosenId, name, contents, engine, step, partOfStep } = 
 const lines = usePartLines(view)
 const client = useClientView()
 const heartbeatAge = useHeartbeatAge()
-const writeThere = useWriteThere(() => live.shown?.request)
+const writeThere = useWriteThere(view)
 
 const path = computed(() => pathOfVisit(view.visit.value))
 const box = (part: StorePart) => ({ part, title: view.titleOf(part), line: lines.value.get(part) })

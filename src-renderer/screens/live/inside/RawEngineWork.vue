@@ -42,6 +42,7 @@ function operationLine({ family, kind, key, value = '', tracedKey }: BatchOperat
   const meaning = kind === 'appliedIndex' && view.engine.value !== 'raft' ? 'saved' : kind
   const text = t(`inside.operation.${meaning}`, {
     store: view.name.value,
+    region: view.regionId.value,
     key: family === 'meta' ? key : withTable(key),
     value: shortenedValue(rowText.textOf(tracedKey, value)),
   })
@@ -70,7 +71,12 @@ function reading({ after: [found], cause }: StageEvent) {
   const key = withTable(userKeyOf(rowOfKeyText(summary?.key ?? '')))
   const value = found?.type === 'bytes' ? rowText.textOf(tracedKeyOf(stages), textOfBytes(found.bytes)) : undefined
   const outcome = !isDone.value || found === undefined ? 'seeks' : value === undefined ? 'missing' : 'found'
-  const text = t(`inside.read.${outcome}`, { store: view.name.value, key, value: shortenedValue(value ?? '') })
+  const text = t(`inside.read.${outcome}`, {
+    store: view.name.value,
+    region: view.regionId.value,
+    key,
+    value: shortenedValue(value ?? ''),
+  })
   return { title: t('inside.newest'), lines: [{ family: 'default', text, isMarked: true }] }
 }
 

@@ -16,7 +16,7 @@ import type { InsideView } from './use-inside-view'
 const { view, hasEntries } = defineProps<{ view: InsideView; hasEntries: boolean }>()
 
 const { t } = useI18n()
-const { label, sentence } = useEntryWords()
+const { label } = useEntryWords()
 const rowText = useRowTextStore()
 const MOST_ENTRIES = 3
 
@@ -46,7 +46,6 @@ function entriesOf({ id, entries }: RegionInStore) {
   const chips = rows.map((entry) => ({
     index: entry.index,
     text: label(entry),
-    title: sentence(entry),
     classes: { deleted: hasRow(entry) && entry.value === undefined, own: false, unsaved: false },
   }))
   const known = entries.find(isOwn)
@@ -55,7 +54,7 @@ function entriesOf({ id, entries }: RegionInStore) {
     const isDeleted = known !== undefined && hasRow(known) && known.value === undefined
     const text = [index, ownRow.value ?? (known && label(known))].filter(Boolean).join(': ')
     const classes = { deleted: isDeleted, own: true, unsaved: mine.isInLog && !isSaved }
-    chips.push({ index, text, title: known === undefined ? text : sentence(known), classes })
+    chips.push({ index, text, classes })
   }
   // Newest first: the row is filled from its end, and hides what does not fit.
   return chips.toSorted((one, other) => other.index - one.index).slice(0, MOST_ENTRIES)
@@ -63,7 +62,9 @@ function entriesOf({ id, entries }: RegionInStore) {
 
 const regions = computed(() => nearbyRegions(view.regionsOf('raft'), view.regionId.value))
 const logs = computed(() =>
-  regions.value.filter(({ hasRaftNode }) => hasRaftNode).map((region) => ({ ...region, chips: entriesOf(region) })),
+  regions.value
+    .filter(({ hasRaftNode }) => hasRaftNode)
+    .map((region) => ({ id: region.id, isLeader: view.leads(region), chips: entriesOf(region) })),
 )
 const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
 </script>
@@ -73,15 +74,17 @@ const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
     <li v-for="{ id, isLeader, chips } in logs" :key="id" class="row" :class="{ other: id !== view.regionId.value }">
       <span class="id row rigid medium numbers">
         {{ id }}
-        <Crown
+        <span
           v-if="isLeader"
-          :size="13"
+          class="flex"
           role="img"
           :aria-label="t('inside.leads', { store: view.name.value, region: String(id) })"
-        />
+        >
+          <Crown :size="13" />
+        </span>
       </span>
       <ol v-if="hasEntries" class="entries flex wrap clipped">
-        <li v-for="chip in chips" :key="chip.index" class="one-line medium" :class="chip.classes" :title="chip.title">
+        <li v-for="chip in chips" :key="chip.index" class="one-line medium" :class="chip.classes" :title="chip.text">
           {{ chip.text }}
         </li>
       </ol>

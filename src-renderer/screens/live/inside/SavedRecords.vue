@@ -2,7 +2,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { nearbyRegions } from '../../../../src-main/shared/nearby-regions'
-import { tableJobOf } from '../../../../src-main/shared/table-job'
 import { engineParts } from './store-parts'
 import type { InsideView } from './use-inside-view'
 
@@ -13,10 +12,8 @@ const { t } = useI18n()
 
 /** The replica that the request creates or deletes on this store. Its stages know the record before and after the step. */
 const changing = computed(() => {
-  const { stages = [], pausedIds = [] } = view.request.value ?? {}
   const { regionId, now } = view.visit.value
-  const region = now && tableJobOf(stages, pausedIds, now)?.regions.find((each) => each.regionId === regionId)
-  const replica = region?.replicas.find(({ storeId }) => storeId === view.storeId.value)
+  const replica = now && view.jobRegion.value?.replicas.find(({ storeId }) => storeId === view.storeId.value)
   return regionId === undefined || replica?.recordEpoch.after === undefined ? undefined : { id: regionId, ...replica }
 })
 

@@ -1,6 +1,6 @@
 import { useIntervalFn } from '@vueuse/core'
 import { defineStore } from 'pinia'
-import { ref, shallowRef, watch } from 'vue'
+import { reactive, ref, shallowRef, watch } from 'vue'
 import type { StoreContents } from '../../../../src-main/inspection/store-contents'
 import { useApiClient } from '../../../services/api-client'
 import { useLiveStore } from '../../../services/live-store'
@@ -28,6 +28,8 @@ export const useInsideStore = defineStore('inside', () => {
   const selected = ref<StorePart>()
   /** By store, oldest first. */
   const recorded = shallowRef<ReadonlyMap<number, readonly Recorded[]>>(new Map())
+  /** The stores that have answered since the view was opened. Earlier answers can be minutes old. */
+  const fresh = reactive(new Set<number>())
   /** The stores whose answer is still missing, and whether they must be asked again then. */
   const asking = new Map<number, boolean>()
 
@@ -60,17 +62,20 @@ export const useInsideStore = defineStore('inside', () => {
     const earlier = (recorded.value.get(storeId) ?? []).filter(({ momentId }) => momentId < newest.momentId)
     const oldestNeeded = earlier.findLastIndex(({ momentId }) => momentId <= (live.moments[0]?.id ?? 0))
     recorded.value = new Map(recorded.value).set(storeId, [...earlier.slice(Math.max(0, oldestNeeded)), newest])
+    fresh.add(storeId)
   }
 
-  /** The last answer of a store up to a moment; undefined if it has not been asked yet. */
-  const recordedAt = (storeId: number, { id }: Moment): Recorded | undefined =>
-    recorded.value.get(storeId)?.findLast(({ momentId }) => momentId <= id)
+  /** The last answer of a store up to the shown moment; undefined if there is none yet. */
+  function shownOn(storeId: number): Recorded | undefined {
+    if (live.isNow && !fresh.has(storeId)) return undefined
+    return recorded.value.get(storeId)?.findLast(({ momentId }) => momentId <= (live.shown?.id ?? 0))
+  }
 
   watch(
     () => session.generation,
     () => (recorded.value = new Map()),
   )
-  return { selected, record, recordedAt }
+  return { selected, record, shownOn, awaitAnswers: () => fresh.clear() }
 })
 
 /**
@@ -84,7 +89,6 @@ export function recordStoreContents(isStepping: () => boolean, isShown: () => bo
   const inside = useInsideStore()
 
   function recordAll(): void {
-    if (live.regionId === undefined && !isShown()) return
     for (const { nodeId, role, state } of session.view?.nodes ?? []) {
       if (role === 'store' && state === 'running') void inside.record(nodeId, isStepping)
     }
@@ -93,6 +97,7 @@ export function recordStoreContents(isStepping: () => boolean, isShown: () => bo
   watch([() => live.moments.at(-1)?.id, isStepping, isShown], recordAll, { immediate: true })
   const refreshing = useIntervalFn(recordAll, REFRESH_MS, { immediate: false })
   watch(isShown, (is) => (is ? refreshing.resume() : refreshing.pause()), { immediate: true })
+  watch(isShown, inside.awaitAnswers)
   // The right column returns to the request with its next step.
   watch([isStepping, isShown], () => (inside.selected = undefined))
 }

@@ -1,6 +1,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { RegionInStore } from '../../../../src-main/inspection/store-contents'
 import { engineOfRequest } from '../../../../src-main/shared/request-engine'
+import { tableJobOf } from '../../../../src-main/shared/table-job'
 import { useLiveStore } from '../../../services/live-store'
 import { isAfterRequest } from '../../../services/moment'
 import { useOverviewStore } from '../../../services/overview-store'
@@ -34,17 +36,24 @@ export function useInsideView() {
     return wanted.find((id) => stores.value.some((store) => store.storeId === id)) ?? stores.value[0]?.storeId ?? 0
   })
   const isRunning = computed(() => (live.shown?.nodes.get(storeId.value) ?? 'running') === 'running')
-  const recorded = computed(() => live.shown && inside.recordedAt(storeId.value, live.shown))
+  const recorded = computed(() => inside.shownOn(storeId.value))
   const contents = computed(() => (isRunning.value ? recorded.value?.contents : undefined))
-  const visit = computed(() => storeVisitOf(request.value, storeId.value))
+  const visit = computed(() => storeVisitOf(isRunning.value ? request.value : undefined, storeId.value))
   const regionId = computed(() => visit.value.regionId ?? live.regionId)
   const region = computed(() => contents.value?.regions.find(({ id }) => id === regionId.value))
+
+  /** The region, if the request creates or deletes it. The store has no record before and after that. */
+  const jobRegion = computed(() => {
+    const { stages = [], pausedIds = [] } = request.value ?? {}
+    return tableJobOf(stages, pausedIds, step.value)?.regions.find((each) => each.regionId === regionId.value)
+  })
 
   /** The engine of the region. */
   const engine = computed<EnginePart>(() => {
     const named = engineOfRequest(visit.value.reached)
     if (named !== undefined) return named === 'raft-kv' ? 'raft' : named
-    return engineParts.find((part) => storeEngineOfPart[part] === region.value?.storeEngine) ?? 'raft'
+    const storeEngine = region.value?.storeEngine ?? jobRegion.value?.storeEngine
+    return engineParts.find((part) => storeEngineOfPart[part] === storeEngine) ?? 'raft'
   })
   /** Undefined while the step is on another store. */
   const partOfStep = computed(() => {
@@ -73,9 +82,15 @@ export function useInsideView() {
     visit,
     regionId,
     region,
+    jobRegion,
     engine,
     partOfStep,
     titleOf,
+    /** The moment has each election of its own region, which can be faster than a store's answer. */
+    leads: ({ id, isLeader }: RegionInStore) => {
+      const replica = live.shown?.replicas.get(storeId.value)
+      return replica?.regionId === id ? replica.role === 'leader' : isLeader
+    },
     /** Undefined if it is not known what the store holds. */
     countOf: (part: EnginePart) => contents.value && (contents.value.regionCounts[storeEngineOfPart[part]] ?? 0),
     regionsOf: (...parts: readonly EnginePart[]) =>

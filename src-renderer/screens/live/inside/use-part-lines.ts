@@ -26,7 +26,6 @@ const decisionOfStage: Readonly<Partial<Record<StageName, Decision>>> = {
   'storage.kvPut': 'choseEngine',
   'storage.kvGet': 'choseEngine',
   'engine.asyncWrite': 'tookWrite',
-  'raftManager.route': 'foundGroup',
   'log.append': 'appended',
   'log.sync': 'synced',
   'raft.ack': 'confirmed',
@@ -35,10 +34,7 @@ const decisionOfStage: Readonly<Partial<Record<StageName, Decision>>> = {
   'region.validateCreate': 'checkedCreate',
   'region.validateDestroy': 'checkedDestroy',
   'region.prepareDestroy': 'endedRequests',
-  'raft.createPeer': 'createdPeer',
-  'raft.initPeer': 'startedPeer',
   'raftManager.add': 'added',
-  'raftManager.remove': 'removed',
   'raft.closePeer': 'closedPeer',
 }
 

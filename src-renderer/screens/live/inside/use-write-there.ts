@@ -1,9 +1,12 @@
+import { until } from '@vueuse/core'
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { rowOfKeyText } from '../../../../src-main/shared/store-key'
 import { runAction } from '../../../services/commands/run-command'
 import { useApiClient } from '../../../services/api-client'
+import { useLiveStore } from '../../../services/live-store'
+import { useOverviewStore } from '../../../services/overview-store'
 import type { RequestMoment } from '../../../services/request-moment'
 import { useStepRequests } from '../../../services/step-request'
 import { useTableCreation } from '../../../services/table-creation'
@@ -11,6 +14,7 @@ import { useTablesStore } from '../../../services/tables-store'
 import { useTracingStore } from '../../../services/tracing-store'
 import { writtenValueOf } from '../read-answer'
 import type { EnginePart } from './store-parts'
+import type { InsideView } from './use-inside-view'
 
 const EXAMPLE_ROW = { key: 'ada', value: 'blue' }
 
@@ -22,11 +26,13 @@ function rowToRepeat(request: RequestMoment | undefined): typeof EXAMPLE_ROW {
   return isPlain ? { key, value } : EXAMPLE_ROW
 }
 
-/** "Write there": steps through the shown write again, in a small table on another engine. */
-export function useWriteThere(shown: () => RequestMoment | undefined) {
+/** "Write there": steps through the shown write again, in a small table on another engine of the shown store. */
+export function useWriteThere(view: InsideView) {
   const { t } = useI18n()
   const router = useRouter()
   const client = useApiClient()
+  const live = useLiveStore()
+  const overview = useOverviewStore()
   const tables = useTablesStore()
   const tracing = useTracingStore()
   const creation = useTableCreation()
@@ -35,22 +41,30 @@ export function useWriteThere(shown: () => RequestMoment | undefined) {
   const busy = ref<EnginePart>()
 
   async function tableOn(engine: EnginePart): Promise<number> {
-    const name = `try_${engine}`
+    const name = `try_${engine}_${view.name.value.toLowerCase()}`
+    const description = { name, engine, replicas: 1, storeId: view.storeId.value }
     await tables.load()
-    return tables.tables.find((table) => table.name === name)?.tableId ?? creation.create({ name, engine })
+    const tableId = tables.tables.find((table) => table.name === name)?.tableId ?? (await creation.create(description))
+    // The phases of the first step depend on the engine of the new region.
+    await overview.load()
+    return tableId
   }
+
+  const show = (trace: string | undefined) =>
+    router.replace({ name: 'live', query: { view: 'inside', store: view.chosenId.value, trace } })
 
   async function write(engine: EnginePart): Promise<void> {
     if (busy.value !== undefined) return
     busy.value = engine
-    const { key, value } = rowToRepeat(shown())
+    const { key, value } = rowToRepeat(live.shown?.request)
     await runAction(t('inside.writeThere'), async () => {
       // No table can be created while time is paused.
       if (tracing.pauses.length > 0) await client.tracing.continueAll.mutate()
+      await until(() => tracing.pauses.length).toBe(0)
+      await show(undefined)
       const tableId = await tableOn(engine)
       const trace = await requests.put({ kind: 'table', tableId, text: key }, new TextEncoder().encode(value))
-      // The coordinators choose the store of the table, so the view follows the request again.
-      await router.replace({ name: 'live', query: { view: 'inside', trace } })
+      await show(trace)
     })
     busy.value = undefined
   }

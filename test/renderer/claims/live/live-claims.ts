@@ -7,6 +7,7 @@ import { changeClaims } from './change-claims'
 import { clientClaims } from './client-claims'
 import { faultClaims } from './fault-claims'
 import { jobPictureClaims } from './job-picture-claims'
+import { insideClaims } from './inside-claims'
 import type { Screen } from './live-page'
 import { LAG_MS, LiveTruth, MS } from './live-truth'
 import { barClaims } from './moment-bar'
@@ -33,7 +34,7 @@ export const liveClaims: Claims = {
   ...barClaims,
 }
 
-const allClaims: Claims = { ...cardClaims, ...messageClaims, ...headlineClaims, ...liveClaims }
+const allClaims: Claims = { ...cardClaims, ...messageClaims, ...headlineClaims, ...liveClaims, ...insideClaims }
 
 /** A moment has the last report of each store, which may be so much older, in ms. */
 const REPORT_MS = 10

@@ -67,6 +67,9 @@ export class LivePage {
   /** Timers of the page are simulated until {@link close}. */
   async open(stores: number): Promise<void> {
     await this.#program.call('open', stores)
+    // Live loads them on first use, and simulated time would not wait for that.
+    await import('../../../../src-renderer/screens/live/inside/InsideStore.vue')
+    await import('../../../../src-renderer/screens/live/inside/PartAside.vue')
     await this.router.push('/live')
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] })
     const { app, root } = this.#screen.light
@@ -123,6 +126,20 @@ export class LivePage {
 
   get headline(): string {
     return this.#sentences.in(this.#screen.light.root.querySelector('.headline')?.textContent ?? '')[0]?.english ?? ''
+  }
+
+  /** The English texts of all elements that match. */
+  texts(selector: string): readonly string[] {
+    const elements = [...this.#screen.light.root.querySelectorAll(selector)]
+    return elements.map(({ textContent }) => this.#sentences.english(textContent).replaceAll(/\s+/g, ' ').trim())
+  }
+
+  /** Clicks the first element that matches. */
+  async clickOn(selector: string): Promise<void> {
+    const element = this.#screen.light.root.querySelector<HTMLElement>(selector)
+    if (element === null) throw new Error(`Live has no ${selector}. It says: ${this.headline}`)
+    element.click()
+    await this.#look()
   }
 
   /** @param label its text, or the id of that @returns whether there is such a button that can be clicked */

@@ -15,8 +15,13 @@ export class LivePlayer {
   readonly met = new Set<string>()
   readonly #program = new ProgramProcess()
 
-  async scene(name: SceneName, stores: number): Promise<string> {
-    const { check } = await this.#play(stores, name, (page) => playScene(name, page, stores))
+  scene(name: SceneName, stores: number): Promise<string> {
+    return this.use(name, stores, (page) => playScene(name, page, stores))
+  }
+
+  /** For a scene that a test plays itself. */
+  async use(name: string, stores: number, play: (page: LivePage) => Promise<void>): Promise<string> {
+    const { check } = await this.#play(stores, name, play)
     return this.#report(check)
   }
 

@@ -1,0 +1,143 @@
+import { partNames, storeEngineOfPart } from '../../../../src-renderer/screens/live/inside/store-parts'
+import type { Said } from '../claim'
+import { idOf } from '../truth'
+import type { LiveClaim } from './live-truth'
+import { LiveTruth, MS, ofLive } from './live-truth'
+
+/** The view asks the stores once a second what they hold. */
+const REFRESH_MS = 1_200
+/** It lists at most so many regions in a box. */
+const MOST_LISTED = 3
+
+/** Checks a claim in the region that the text is about, which need not be the one that Live watches. */
+const inRegion =
+  (claim: LiveClaim): LiveClaim =>
+  (said, { program, event }, sentence) =>
+    claim(said, new LiveTruth(program, Number(said['region']), event), sentence)
+
+const atLastRefresh =
+  (claim: LiveClaim): LiveClaim =>
+  (said, truth, sentence) =>
+    truth.between(truth.event - REFRESH_MS * MS, truth.event, (then) => claim(said, then, sentence))
+
+/** A box keeps its decision for the rest of the request. */
+const decided = (claim: LiveClaim): LiveClaim =>
+  inRegion((said, truth, sentence) =>
+    truth.between(truth.atRequest.event, truth.event, (then) => claim(said, then, sentence)),
+  )
+
+const passed = (stage: string): LiveClaim =>
+  decided(({ store }, truth) => truth.isPausedAt(stage, store) || truth.isOver)
+
+const recordOf = ({ store, region }: Said, truth: LiveTruth) => truth.regions(store)[Number(region)]
+const callTo = ({ store }: Said, truth: LiveTruth) => truth.calls.findLast(({ storeId }) => storeId === idOf(store))
+const rowIn = ({ key }: Said) => String(key).split('/').at(-1) ?? ''
+const isNamed = (said: Said, truth: LiveTruth) => truth.calls.some(({ rows }) => rowIn(said) in rows)
+
+/** @param said `of` lists the engines */
+function countOn({ store, of }: Said, truth: LiveTruth): number {
+  const engines = Object.entries(storeEngineOfPart).filter(([part]) => String(of).split(',').includes(part))
+  return Object.values(truth.regions(store)).filter(({ engine }) => engines.some(([, name]) => name === engine)).length
+}
+
+/** The truth lacks a replica in its last state, which its store is about to forget. */
+const isCount = (said: Said, truth: LiveTruth, count: number) =>
+  count === countOn(said, truth) || (truth.request?.operation === 'DropTable' && count === countOn(said, truth) + 1)
+
+/** A batch is shown before and after it is written. */
+const writes = (test: (said: Said, then: LiveTruth) => boolean): LiveClaim =>
+  inRegion((said, truth) => isNamed(said, truth) && truth.atRequest.will((then) => test(said, then)))
+
+const hasCurrentEpoch: LiveClaim = (said, truth) => {
+  const version = Number(String(said['epoch']).split('-')[1])
+  const regions = Object.values(truth.regions(said['store']))
+  return callTo(said, truth)?.version === version && regions.some((region) => region.version === version)
+}
+
+/** `NEW → NORMAL` is true if the record has the first value now, and then gets the second. */
+const hasRecord: LiveClaim = (said, truth) => {
+  const [state, nextState = state] = String(said['state']).split(' → ')
+  const [epoch, nextEpoch = epoch] = String(said['epoch']).split(' → ')
+  const has = (then: LiveTruth, wanted: unknown, wantedEpoch: unknown) => {
+    const record = recordOf(said, then)
+    if (wanted === 'DELETED') return record === undefined
+    return record !== undefined && record.state === wanted && record.recordEpoch === Number(wantedEpoch)
+  }
+  if (truth.isPausedAt('region.saveMeta', said['store']) && recordOf(said, truth) === undefined) {
+    return state === 'NEW' && epoch === '0'
+  }
+  const grows = Number(nextEpoch) - Number(epoch) === (nextState === state ? 0 : 1)
+  return (
+    has(truth, state, epoch) &&
+    grows &&
+    truth.will((then) => has(then, nextState, nextEpoch) || !then.isRunning(said['store']))
+  )
+}
+
+/** For the view inside a store. The stores of the simulation have the raw engine `memory`. */
+export const insideClaims = ofLive({
+  'inside.notRunning': ({ store }, truth) => !truth.isRunning(store),
+  'inside.silent': atLastRefresh(({ store }, truth) => !truth.isRunning(store)),
+  'inside.regions': atLastRefresh((said, truth) => isCount(said, truth, Number(said['count']))),
+  // A record that the step is about to save takes the place of another one.
+  'inside.more': atLastRefresh((said, truth) =>
+    [MOST_LISTED, MOST_LISTED - 1].some((listed) => isCount(said, truth, Number(said['count']) + listed)),
+  ),
+  'inside.leads': atLastRefresh(inRegion(({ store }, truth) => truth.replica(store)?.role === 'StateLeader')),
+  'inside.logEnd': atLastRefresh(inRegion(({ store, index }, truth) => truth.replica(store)?.last === index)),
+  'inside.server': ({ store, id }, truth) => idOf(store) === Number(id) && truth.isRunning(store),
+  'inside.recordEpoch': atLastRefresh(hasRecord),
+  'inside.lastReport': ({ store }, truth) => truth.isRunning(store),
+  'inside.noReport': ({ store }, truth) => truth.msWithout((then) => !then.isRunning(store)) < 2 * REFRESH_MS,
+  'inside.rawNote.memory': ({ rawEngine }) => rawEngine === 'memory',
+  'inside.rawNote.library': () => false,
+  'inside.rawNote.own': () => false,
+  'inside.calls': () => false,
+  'inside.refused': ({ error }, truth) => truth.will((then) => then.calls.some(({ end }) => end?.refusal === error)),
+
+  'inside.did.checked': hasCurrentEpoch,
+  'inside.did.checkedRow': (said, truth, sentence) =>
+    hasCurrentEpoch(said, truth, sentence) && String(said['row']) in (callTo(said, truth)?.rows ?? {}),
+  'inside.did.choseEngine': decided((said, truth) =>
+    (['raft', 'rocks', 'memory'] as const).some(
+      (part) => partNames[part] === said['engine'] && storeEngineOfPart[part] === recordOf(said, truth)?.engine,
+    ),
+  ),
+  'inside.did.tookWrite': (said, truth) => callTo(said, truth)?.method.endsWith('Get') === false,
+  'inside.did.provedLead': decided(({ store }, truth) => truth.leads(store)),
+  'inside.did.readsUnproved': () => false,
+  'inside.did.readsAlone': decided((_said, truth) => truth.stores.length === 1),
+  'inside.did.appended': inRegion(({ store, index }, truth) => (truth.replica(store)?.last ?? 0) >= Number(index)),
+  'inside.did.synced': inRegion(({ store, index }, truth) => truth.hasSaved(store, Number(index))),
+  'inside.did.confirmed': inRegion(({ store, peer, index }, truth) =>
+    truth.sent(store, peer).some(({ raft }) => raft.type === 'MsgAppResp' && raft.index >= Number(index)),
+  ),
+  'inside.did.committed': inRegion(({ index }, truth) => truth.hasMajority((id) => truth.hasSaved(id, Number(index)))),
+  'inside.did.tookEntry': inRegion(
+    ({ store, index }, truth) => (truth.replica(store)?.committed ?? 0) >= Number(index),
+  ),
+  'inside.did.checkedCreate': passed('region.saveMeta'),
+  'inside.did.checkedDestroy': passed('region.updateMeta'),
+  'inside.did.endedRequests': (said, truth) => (recordOf(said, truth)?.state ?? 'DELETING') === 'DELETING',
+  'inside.did.added': decided(({ store }, truth) => truth.replica(store) !== undefined),
+  'inside.did.closedPeer': inRegion(({ store }, truth) => truth.isDeleted(store)),
+
+  // Each batch has the record of its region, too.
+  'inside.batch': ({ count }) => Number(count) >= 1,
+  'inside.operation.version': writes((said, then) => then.row(rowIn(said), said['store']).value === said['value']),
+  'inside.operation.tombstone': writes((said, then) => then.row(rowIn(said), said['store']).value === undefined),
+  'inside.operation.lock': writes((said, then) => then.row(rowIn(said), said['store']).lock !== undefined),
+  'inside.operation.unlock': writes((said, then) => then.row(rowIn(said), said['store']).lock === undefined),
+  'inside.operation.outcome': (said, truth) => isNamed(said, truth) && truth.request?.operation === 'Transaction',
+  'inside.operation.appliedIndex': inRegion(
+    ({ store, region, key, value }, truth) =>
+      key === `META_RAFT_${String(region)}` &&
+      truth.atRequest.will((then) => then.replica(store)?.applied === Number(value)),
+  ),
+  'inside.operation.saved': (said, truth) => String(said['key']).startsWith('META_') || isNamed(said, truth),
+  'inside.operation.removed': (said, truth) => String(said['key']).startsWith('META_') || isNamed(said, truth),
+  'inside.operation.rangeRemoved': (_said, truth) => truth.request?.operation === 'KvDeleteRange',
+  'inside.read.seeks': isNamed,
+  'inside.read.found': decided((said, truth) => truth.row(rowIn(said), said['store']).value === said['value']),
+  'inside.read.missing': decided((said, truth) => truth.row(rowIn(said), said['store']).value === undefined),
+})
