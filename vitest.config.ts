@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config'
 import { BaseSequencer } from 'vitest/node'
 import type { TestSpecification } from 'vitest/node'
 import './src-main/launcher/generate.mjs'
-// Vite warns about an import without an ending here.
+// Vite warns about an import without a file extension here.
 import { stageCodeModule } from './src-main/browser/collect-stage-code.js'
 
 const slowTests = 'test/**/*.slow.test.ts'

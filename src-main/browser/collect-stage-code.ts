@@ -9,7 +9,7 @@ type SyntaxTree = ReturnType<typeof typescriptLanguage.parser.parse>
 type SyntaxNode = SyntaxTree['topNode']
 
 const MODULE = 'virtual:stage-code'
-/** It ends a line of code, so a comment that only mentions it is no marker. */
+/** A marker ends a line of code, so a comment that only mentions one does not count. */
 const MARKER = / \/\/ @stage ([\w.: -]+)$/
 
 const highlighter = tagHighlighter([
@@ -78,7 +78,7 @@ function highlightedLines(source: string, tree: SyntaxTree): CodeToken[][] {
   return lines
 }
 
-/** The member of a class, or else the declaration at the top level. A callback alone would not explain itself. */
+/** Finds the enclosing class member, or else the top-level declaration. A callback alone would not explain itself. */
 function declarationAround(node: SyntaxNode): SyntaxNode {
   const { parent } = node
   return parent === null || parent.name === 'ClassBody' || parent.name === 'Script' ? node : declarationAround(parent)
@@ -87,7 +87,7 @@ function declarationAround(node: SyntaxNode): SyntaxNode {
 const withDocstring = (node: SyntaxNode): SyntaxNode =>
   node.prevSibling?.name === 'BlockComment' ? node.prevSibling : node
 
-/** Such as `Storage.engineOf` or `planSplit`. */
+/** Returns a name such as `Storage.engineOf` or `planSplit`. */
 function nameOf(node: SyntaxNode, source: string): string {
   const declared = node.name === 'ExportDeclaration' ? (node.lastChild ?? node) : node
   const name =

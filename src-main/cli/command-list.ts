@@ -240,13 +240,13 @@ export const commands: readonly ListedCommand[] = [
   {
     path: ['trace', 'create'],
     words: 'NAME',
-    summary: 'create a table, and print the stages on coordinator and stores',
+    summary: 'create a table, and print the stages on the coordinator and stores',
     load: async () => (await import('./trace/trace-command')).traceCommands.create,
   },
   {
     path: ['trace', 'drop'],
     words: 'NAME',
-    summary: 'drop a table, and print the stages on coordinator and stores',
+    summary: 'drop a table, and print the stages on the coordinator and stores',
     load: async () => (await import('./trace/trace-command')).traceCommands.drop,
   },
   {

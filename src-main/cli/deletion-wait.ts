@@ -40,11 +40,11 @@ export async function dropAndReport(
       output.progress(count && regions + english(deletionCountText(count)))
     },
   })
-  const line = isOwn && !wait ? `Began to delete ${dropped.name}.` : `Dropped ${dropped.name}.`
+  const line = isOwn && !wait ? `Started deleting ${dropped.name}.` : `Dropped ${dropped.name}.`
   const status = await printResult(world, options, { ...dropped.json, dropped: true, confirmed: wait }, () => line)
   if (!isOwn && !options.flag('json')) {
     output.note(
-      'DingoDB deletes the data later, and does not wait for its stores. Those that have not finished are listed by: dingo-sandbox jobs',
+      'DingoDB deletes the data later, and does not wait for its stores. To list those that have not finished, run: dingo-sandbox jobs',
     )
   }
   return status

@@ -297,7 +297,7 @@ export class RegionClient {
   /**
    * Waits until dropped regions count as deleted.
    *
-   * @param what the regions belong to, for the errors
+   * @param what names the owner of the regions in error messages
    * @throws as {@link awaitDeletion}
    */
   async awaitDeletion(

@@ -15,7 +15,7 @@ import { findMappedRegion } from './find-mapped-region'
 import { readJobs } from './read-jobs'
 import { PASSING_ERRORS } from './region-creations'
 
-/** How far the stores of one region are with deleting it. */
+/** The progress of one region's stores in deleting it. */
 export interface DeletionCount {
   /** The stores that have reported the deletion. */
   readonly finishedStoreIds: readonly number[]
@@ -25,17 +25,17 @@ export interface DeletionCount {
   readonly needed: number
 }
 
-/** How far a cluster is with deleting dropped regions. */
+/** The progress of a cluster in deleting dropped regions. */
 export interface DeletionProgress {
   /** The regions that do not count as deleted yet. */
   readonly left: readonly MappedRegion[]
-  /** Of the region that lacks the most reports. Undefined if none is left, and on DingoDB, which does not count them. */
+  /** The count for the region that lacks the most reports. Undefined if none is left, and on DingoDB, which does not count them. */
   readonly count: DeletionCount | undefined
 }
 
 /** `timeoutMs` includes the wait; default {@link DELETION_TIMEOUT_MS}. */
 export interface DeletionOptions extends OperationOptions {
-  /** Called after each look at the regions. */
+  /** Called each time the regions have been read. */
   readonly onProgress?: ((progress: DeletionProgress) => void) | undefined
   /** Called when the coordinators do not answer. The wait continues. */
   readonly onObstacle?: ((obstacle: SandboxError) => void) | undefined
@@ -48,7 +48,7 @@ const PARALLEL_READS = 8
 /**
  * Waits until the coordinators have removed dropped regions. Ours do so when more than half of a region's stores have deleted it.
  *
- * @param what the regions belong to, for the errors
+ * @param what names the owner of the regions in error messages
  * @throws SandboxError CLIENT_OUTCOME_UNKNOWN after the deadline, or CANCELLED; both with `isUnderWay` in their details, because the
  * cluster continues
  */
@@ -74,7 +74,7 @@ export async function awaitDeletion(
       } catch (thrown) {
         const error = SandboxError.from(thrown)
         if (!PASSING_ERRORS.has(error.code)) throw error
-        // The last call has only the rest of the time, so its failure says nothing about the coordinators.
+        // The last call has only the remaining time, so its failure says nothing about the coordinators.
         if (deadline.remainingMs > 0) obstacle = error
         onObstacle?.(error)
       }

@@ -48,7 +48,7 @@ export interface RegionWrites {
 export interface Engine {
   readonly kind: EngineKind
   readonly supports: EngineSupport
-  /** Has the rows of this engine's regions: the store's raw engine, or one that only this engine uses. */
+  /** Holds the rows of this engine's regions: the store's raw engine, or one that only this engine uses. */
   readonly rawEngine: RawEngine
 
   /**

@@ -96,7 +96,7 @@ export class ClusterTableViews {
     )
   }
 
-  /** As {@link create}, for a vector table. */
+  /** Works like {@link create}, for a vector table. */
   async createVectors(description: VectorTableDescription, step: JobStep = false) {
     const client = this.#reader.client()
     const writer = this.#client()

@@ -9,7 +9,7 @@ import type { CatalogueTable } from './catalogue'
 import { boundaryText } from './key-view'
 
 /**
- * The keys of its table that a region has: a range, whose open ends are empty, or a part of all hashes. Undefined if the
+ * The keys of a table that belong to one region: a range, whose open ends are empty, or a part of all hashes. Undefined if the
  * table does not say. With `areIds`, the ends are the ids of vectors.
  */
 export type RegionKeys = TableRegionKeys | undefined

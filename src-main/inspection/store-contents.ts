@@ -16,7 +16,7 @@ import { listedTableIdOf, ownTableIdOf } from './region-map'
 /** A suspended store never answers. */
 const TIMEOUT_MS = 1_000
 
-/** What the parts of a store hold at one moment, as the store itself reports it. */
+/** The contents of a store's parts at one moment, as the store itself reports them. */
 export interface StoreContents {
   /** `RocksDB`, `LevelDB`, `memory`, or the name of the user's own raw engine. */
   readonly rawEngine: string

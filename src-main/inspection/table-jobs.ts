@@ -46,7 +46,7 @@ export class TableJobs {
     return progress.job
   }
 
-  /** Lists a new job. The caller gives it its work with `follow`. */
+  /** Adds a job to the list. The caller then passes its work to `follow`. */
   add(description: JobDescription): JobProgress {
     // Pages may still show jobs from before a restart.
     const jobId = `${String(Math.floor(this.#clock.wallTimeMs()))}-${String(++this.#count)}`

@@ -39,7 +39,7 @@ const clusterForms = [
   'reconnect',
   'wait leader',
   'wait copies',
-  /** Until the coordinator has counted the store's report. */
+  /** Waits until the coordinator has counted the store's report. */
   'wait deleted on STORE',
   'flush',
   'compact',

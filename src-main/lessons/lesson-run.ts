@@ -306,7 +306,7 @@ export class LessonRun implements LessonPlace {
     await this.#cluster.until('notPaused', STAGE_WITHIN_MS, () => [0, MOST_REPLICAS].includes(pausedStores()))
   }
 
-  /** It does not wait, because stores may be down. */
+  /** Starts the deletion without waiting, because stores may be down. */
   async #traceDrop(): Promise<void> {
     this.#show(await this.#traceTable('DropTable', (traceId) => this.#cluster.drop(traceId)))
   }

@@ -27,7 +27,7 @@ export interface EngineOfRegion {
 /**
  * Returns how the region of a request keeps its rows.
  *
- * @param region says it before the stages do; without both, the result is the default, `replicated`
+ * @param region names the engine before the stages do; with neither, the result is the default, `replicated`
  */
 export function keepingOf(stages: readonly StepStage[], region: EngineOfRegion | undefined): RowKeeping {
   const engine = engineOfRequest(stages)

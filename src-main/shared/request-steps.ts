@@ -77,7 +77,7 @@ export interface StepReplicas {
   readonly leaderId: number | undefined
   /** Empty if unknown. */
   readonly followerIds: readonly number[]
-  /** The region that the user follows of a table that is created or deleted; by default its first one. */
+  /** While a table is created or deleted, the region that the user follows; by default its first one. */
   readonly followedRegionId?: number | undefined
 }
 

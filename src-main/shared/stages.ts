@@ -160,7 +160,7 @@ export const transferStages = [
 /** Work that belongs to no request. A leader passes `index.build` before each part of a region's vectors. */
 const backgroundStages = ['index.build'] as const
 
-/** Our own client passes these when it creates or deletes a table. */
+/** Our own client passes through these stages when it creates or deletes a table. */
 const tableClientStages = ['client.askCoordinator', 'client.result'] as const
 
 export type PartStageName = (typeof partStages)[number]

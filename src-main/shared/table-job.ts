@@ -9,10 +9,10 @@ import { createReplicaSteps, dropReplicaSteps, replicaStepOf, tableJobKindOf } f
 import { stageId } from './trace-order'
 import type { Text } from './words/text'
 
-/** How far a step is. A store skips the steps of Raft if the engine has none, and others if an earlier run has done them. */
+/** The progress of a step. A store skips the steps of Raft if the engine has none, and others if an earlier run has done them. */
 export type StepProgress = 'done' | 'now' | 'ahead' | 'skipped' | 'failed'
 
-/** A value around the present step. Both are the same unless that step changes it. */
+/** A value before and after the present step. Both are the same unless that step changes it. */
 export interface Changing<Value> {
   readonly before: Value
   readonly after: Value
@@ -61,7 +61,7 @@ export interface TableJobRegion {
   readonly replicas: readonly TableJobReplica[]
 }
 
-/** How far the creation or deletion of a table is. */
+/** The progress of creating or deleting a table. */
 export interface TableJobView {
   readonly kind: 'create' | 'drop'
   /** It is undefined if another program has sent the request. */
@@ -90,13 +90,13 @@ export interface TableJobStage extends StepStage {
 interface JobStages {
   readonly kind: TableJobView['kind']
   readonly all: readonly TableJobStage[]
-  /** Those that are not paused. */
+  /** The stages that are not paused. */
   readonly passed: readonly TableJobStage[]
   readonly now: TableJobStage | undefined
 }
 
 /**
- * Describes how far the creation or deletion of a table is. It returns undefined for the stages of any other request.
+ * Describes the progress of creating or deleting a table. It returns undefined for the stages of any other request.
  *
  * @param pausedIds the ids of the stages that are paused, which have not taken effect
  * @param shown the stage of the present step, such as `RequestMoment.stage`; by default the first one that is paused

@@ -2,7 +2,7 @@
 import type { Region, RegionStateName } from './model/region'
 import type { ReplicaStateName } from './model/replica'
 
-/** The keys of its table that a region has: a range, whose open ends are empty, or a part of all hashes. */
+/** The keys of a table that belong to one region: a range, whose open ends are empty, or a part of all hashes. */
 export type TableRegionKeys =
   | { readonly from: string; readonly to: string; readonly areIds?: true }
   | { readonly hashPart: number; readonly hashParts: number }

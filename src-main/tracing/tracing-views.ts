@@ -105,7 +105,7 @@ export interface TracingControl {
    * Lets a request that pauses at each stage run to its next step (shared/request-steps.ts).
    *
    * @param keptIds paused stages that must wait, such as messages that the user delays
-   * @param regionId the region that the user follows of a table that is created or deleted
+   * @param regionId the region that the user follows while a table is created or deleted
    * @param inside makes it stop at every stage on a store, too
    * @throws SandboxError TRACE_NOT_FOUND
    */

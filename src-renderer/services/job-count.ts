@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import type { TableJob } from '../../src-main/inspection/tables'
 
-/** Returns a function that says how far a job is, such as "Deleted on 1 of 3 stores; needs 2". */
+/** Returns a function that describes the progress of a job, such as "Deleted on 1 of 3 stores; needs 2". */
 export function useJobCount(): (job: TableJob) => string {
   const { t } = useI18n()
   return ({ kind, ready, total, deletion }) => {

@@ -122,7 +122,7 @@ export class MomentRecorder {
     this.heartbeats.value = new Map()
     this.#change({ replicas: new Map(), leaderlessSinceMs: undefined })
     const { request } = this.#present
-    // A table job has its first steps before its regions are known, and goes on when the user follows another one.
+    // A table job has its first steps before its regions are known, and continues when the user follows another one.
     const isOfJob = (moment: Moment) => moment.request?.summary.traceId === request?.summary.traceId
     const kept = this.#showsTableJob() ? this.timeline.moments.value.filter(isOfJob) : []
     this.timeline.moments.value = kept.map((moment) => ({ ...moment, replicas: new Map() }))

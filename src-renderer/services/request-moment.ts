@@ -61,7 +61,7 @@ const messageShares: Readonly<Record<string, number>> = { 'raft.send': 0.3, 'raf
 /** The client looks for the leader, which checks the request: a refused request begins again here. */
 const LAST_STEP_OF_CHECK = 2
 
-/** What the page knows beside the trace. */
+/** The facts that the page has in addition to the trace. */
 interface RequestContext {
   readonly region?: EngineOfRegion | undefined
   readonly inside?: InsideStops | undefined

@@ -56,15 +56,15 @@ export function useStepRequests(step: 'each' | false = 'each') {
     return actions.run(operation, json, step)
   }
 
-  /** Creates a table, and pauses at the first step whatever `step` is. */
+  /** Creates a table, and pauses at the first step regardless of `step`. */
   const createTable = async (table: TableDescription): Promise<string> =>
     traceIdOf(await tables.createInSteps.mutate(table))
 
-  /** Creates a vector table, and pauses at the first step whatever `step` is. */
+  /** Creates a vector table, and pauses at the first step regardless of `step`. */
   const createVectorTable = async (table: Parameters<typeof vectors.create.mutate>[0]): Promise<string> =>
     traceIdOf(await vectors.createInSteps.mutate(table))
 
-  /** Deletes a table or a vector table, and pauses at the first step whatever `step` is. */
+  /** Deletes a table or a vector table, and pauses at the first step regardless of `step`. */
   const dropTable = async (tableId: number): Promise<string> => traceIdOf(await tables.dropInSteps.mutate({ tableId }))
 
   return { put, replace, get, remove, createTable, createVectorTable, dropTable }

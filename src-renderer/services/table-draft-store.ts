@@ -34,7 +34,7 @@ export interface DraftColumn {
 
 /** Keeps the fields of all kinds of tables and partitioning, so that switching loses nothing. */
 export interface TableForm {
-  /** What the rows consist of. */
+  /** The kind of rows that the table will have. */
   kind: 'keyValue' | 'sql' | 'vectors'
   name: string
   /** Vector tables are always split by range. */
@@ -231,7 +231,7 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
   }
 
   /**
-   * Empties the form, which returns if the table cannot be created.
+   * Empties the form, and restores it if the table cannot be created.
    *
    * @param how `createInSteps` pauses the job at its first step, and gives it a trace
    * @returns the job, or undefined if the call failed

@@ -73,7 +73,7 @@ describe('command table drop', () => {
     await kill(20_002, 20_003)
     expect(await run('table drop people --no-wait')).toMatchObject({
       status: 0,
-      stdout: 'Began to delete table people.\n',
+      stdout: 'Started deleting table people.\n',
     })
     expect(await regionCount()).toBe(1)
   })

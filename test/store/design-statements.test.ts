@@ -315,7 +315,7 @@ describe('creating and deleting a region', () => {
     expect(states).toEqual(['REGION_NEW NORMAL', 'REGION_DELETING NORMAL'])
   })
 
-  it('statement 14: each store creates a region in seven steps, and the leader tells the coordinator', async () => {
+  it('statement 14: each store creates a region in seven steps, and the leader reports to the coordinator', async () => {
     const stages = await traced(createRequest({ name: newName() }), 'region.reportLeader', 3)
     for (const storeId of STORES) {
       expect(stagesOn(stages, storeId)).toEqual([

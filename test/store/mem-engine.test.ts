@@ -175,8 +175,10 @@ describe('choosing an engine', () => {
     const client = new ClusterClient({ ...cluster.env, channels, coordinators: cluster.host.addresses().coordinators })
     const table = { name: 'T', engine: 'memory' } as const
     const range = { start: keyOf('a'), end: keyOf('b') }
-    await expect(cluster.run(client.tables.create(table))).rejects.toThrow('DingoDB have no MemEngine')
-    await expect(cluster.run(client.regions.create({ ...table, range }))).rejects.toThrow('DingoDB have no MemEngine')
+    await expect(cluster.run(client.tables.create(table))).rejects.toThrow('DingoDB’s stores have no MemEngine')
+    await expect(cluster.run(client.regions.create({ ...table, range }))).rejects.toThrow(
+      'DingoDB’s stores have no MemEngine',
+    )
     expect((await cluster.run(previewTable(client, table))).problems).toMatchObject([{ code: 'engineRefused' }])
     expect(await cluster.run(client.regions.list())).toEqual([])
   })

@@ -104,7 +104,7 @@ export const inspectionRouter = router({
     .input(z.strictObject({ ...replica, index: z.int().min(1) }))
     .query(({ ctx, input }) => readLogEntry(ctx.reader, input)),
   engine: procedure.input(z.strictObject(node)).query(({ ctx, input }) => readEngine(ctx.reader, input.nodeId)),
-  /** What the parts of a store hold now, with one region and its neighbours. */
+  /** Returns the current contents of a store's parts, with one region and its neighbours. */
   storeContents: procedure
     .input(z.strictObject({ storeId: id, regionId: id.optional(), traceId: traceId.optional() }))
     .query(({ ctx, input }) => readStoreContents(ctx.reader, input)),

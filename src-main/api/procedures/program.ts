@@ -32,7 +32,7 @@ export interface SystemInfo {
   readonly openedItem: OpenedItem | undefined
 }
 
-/** Only the ending has a dot, so the page can name no file outside `src-main`. */
+/** A dot is allowed only in the extension, so the page cannot name a file outside `src-main`. */
 const sourceFile = z
   .string()
   .max(200)

@@ -34,12 +34,12 @@ export const tablesRouter = router({
   preview: procedure.input(description).query(({ ctx, input }) => ctx.tables.preview(input)),
   /** The topic `tableJob` reports progress. */
   create: procedure.input(description).mutation(({ ctx, input }) => ctx.tables.create(input)),
-  /** As `create`, but it pauses at each stage of the job's trace. */
+  /** Works like `create`, but pauses at each stage of the job's trace. */
   createInSteps: procedure.input(description).mutation(({ ctx, input }) => ctx.tables.create(input, 'each')),
   dropPreview: procedure.input(table).query(({ ctx, input }) => ctx.tables.dropPreview(input.tableId)),
   /** The topic `tableJob` reports progress. */
   drop: procedure.input(table).mutation(({ ctx, input }) => ctx.tables.drop(input.tableId)),
-  /** As `drop`, but it pauses at each stage of the job's trace. */
+  /** Works like `drop`, but pauses at each stage of the job's trace. */
   dropInSteps: procedure.input(table).mutation(({ ctx, input }) => ctx.tables.drop(input.tableId, 'each')),
   jobs: procedure.query(({ ctx }) => ctx.tables.jobs()),
   giveUp: procedure

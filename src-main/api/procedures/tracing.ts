@@ -117,7 +117,7 @@ export const tracingRouter = router({
   step: procedure
     .input(pause.extend({ kind: z.enum(stepKinds) }))
     .mutation(({ ctx, input }) => ctx.stepping.running().controller.step(input.pauseId, input.kind)),
-  /** To the next step of a request that pauses at each stage. `keptIds` stay paused. With `inside`, stages on a store are steps, too. */
+  /** Advances a request that pauses at each stage by one step. `keptIds` stay paused. With `inside`, stages on a store are steps, too. */
   advance: procedure
     .input(
       z.strictObject({

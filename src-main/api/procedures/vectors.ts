@@ -48,7 +48,7 @@ const newTable = z.strictObject({
 export const vectorsRouter = router({
   /** The topic `tableJob` reports progress. `tables.drop` drops it. */
   create: procedure.input(newTable).mutation(({ ctx, input }) => ctx.tables.createVectors(input)),
-  /** As `create`, but it pauses at each stage of the job's trace. */
+  /** Works like `create`, but pauses at each stage of the job's trace. */
   createInSteps: procedure.input(newTable).mutation(({ ctx, input }) => ctx.tables.createVectors(input, 'each')),
   /** Creates the example `colours` unless it exists. Returns its id when it has all its rows. */
   createColours: procedure.mutation(({ ctx }) => ctx.vectors.createColours()),

@@ -18,7 +18,7 @@ import { deletedRegions, jobs, regions } from '../meta/meta-table'
 import { isPending } from '../model/jobs'
 import type { ControlFunction, MetaControl } from './meta-control'
 
-/** Most regions to trace at the same time. The oldest are dropped. */
+/** The maximum number of regions that are traced at once. The oldest are forgotten first. */
 const MOST_REGIONS = 256
 
 /** Traces regions that are created until they have a leader, and dropped ones until all their stores have deleted them. */

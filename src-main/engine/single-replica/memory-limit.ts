@@ -43,7 +43,7 @@ export function bytesAddedByDatums(datums: readonly WriteDatum[]): number {
   return bytes
 }
 
-/** As {@link bytesAddedByDatums}. Only a prewrite adds rows, so a transaction that has begun to commit can always end. */
+/** Works like {@link bytesAddedByDatums}. Only a prewrite adds rows, so a transaction that has begun to commit can always finish. */
 export function bytesAddedByTransaction(request: TransactionRequest): number {
   if (request.case !== 'prewrite') return 0
   return bytesOf(request.value.mutations.filter(({ op }) => op === Op.Put || op === Op.PutIfAbsent))

@@ -112,7 +112,7 @@ async function* csvVectors(
   }
 }
 
-/** What the first line of a CSV file and all its rows say about its columns. */
+/** The columns of a CSV file, as inferred from its first line and all its rows. */
 interface CsvLayout {
   readonly names: CsvRecord
   readonly header: CsvHeader

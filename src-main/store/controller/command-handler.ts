@@ -18,7 +18,7 @@ export interface RegionCommandContext extends StoreContext {
   readonly elections: FirstElection
   /** Drops everything kept in memory about a deleted region. */
   readonly forget: (regionId: number) => void
-  /** Sends a report that is due, also while a debugger has paused the clock. */
+  /** Sends a report that is due, even while a debugger has paused the clock. */
   readonly sendDueReport: () => void
   /** Whether this store may have had a replica on a lost disk. `LostReplicas` then restores or creates it. */
   readonly isLost: (regionId: number, incarnation: number) => Promise<boolean>

@@ -33,7 +33,7 @@ export async function advanceRequest(
   const isSameStop = (now: ReturnType<typeof next>) => {
     const at = now?.paused[0]
     if (now === undefined || at === undefined) return false
-    // The parts of a stage are no stops of their own.
+    // The request does not stop at the parts of a stage.
     if (isShown(start)) return at === start || (at.nodeId === start.nodeId && at.stage in parentOfPart)
     return !isShown(at) && now.step.kind === first.step.kind && now.step.nodeId === first.step.nodeId
   }

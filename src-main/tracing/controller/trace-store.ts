@@ -184,7 +184,7 @@ export function summaryOf(trace: Trace, isHeld: boolean): TraceSummary {
   }
 }
 
-/** The one total of a request, which all screens and commands show. */
+/** The total time of a request, which all screens and commands show. */
 function durationOf({ startedAtMs, endedAtMs, stages, times }: Trace): number | undefined {
   if (endedAtMs === undefined) return undefined
   // The parts of the client's own figure add up to it, and the trace is a little longer.

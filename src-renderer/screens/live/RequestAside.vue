@@ -23,7 +23,7 @@ const {
 } = defineProps<{
   request: RequestMoment
   suggestions: readonly MenuItem[]
-  /** The id of another explanation than that of the step. */
+  /** The id of an explanation to show instead of the step's. */
   whyId?: string | undefined
 }>()
 

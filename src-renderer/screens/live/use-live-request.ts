@@ -50,7 +50,7 @@ export function useLiveRequest(
   )
 
   const route = useRoute()
-  /** Of a table that is created or deleted, the steps are those of this region. */
+  /** While a table is created or deleted, the steps are those of this region. */
   const followedRegionId = computed(() => (route.name === 'live' ? idInAddress(route.query['region']) : undefined))
   const overview = useOverviewStore()
   const region = computed(() => {

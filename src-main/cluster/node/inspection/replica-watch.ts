@@ -19,7 +19,7 @@ import { replicaState, storesInEvent } from './replica-state'
 
 /** The least time between two moments that have no event. */
 const STATE_INTERVAL_MS = 25
-/** After some elections, rows must still be among them. */
+/** Enough entries that some still contain rows after a few elections. */
 const SHOWN_ENTRIES = 16
 
 /** A ReplicaMoment before the log's entries are added. */

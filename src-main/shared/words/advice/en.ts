@@ -32,7 +32,7 @@ export const en = {
   forceTransfer: 'Force the transfer: requests in flight may then fail, and clients repeat them.',
   laterKey: 'Split it at a later key.',
   createAgain: 'Fix this, then drop the table or region and create it again.',
-  startStoresToDelete: 'The cluster continues, and nodes that are down finish when they return.',
+  startStoresToDelete: 'The deletion continues, and nodes that are down finish when they return.',
   deleteRows: 'Delete its rows instead.',
   completeKey: 'Enter the complete key with namespace byte and partition id.',
 

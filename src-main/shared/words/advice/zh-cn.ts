@@ -34,7 +34,7 @@ export const zhCN: Texts<typeof en> = {
   forceTransfer: '可以强制更换：正在处理的请求可能失败，客户端会重试。',
   laterKey: '请选择更靠后的 key。',
   createAgain: '请解决此问题，然后删除该表或 Region，再重新创建。',
-  startStoresToDelete: '集群会继续执行，停机的节点恢复后会完成删除。',
+  startStoresToDelete: '删除仍会继续，停机的节点恢复后会完成删除。',
   deleteRows: '请改为删除它的行。',
   completeKey: '请输入包含命名空间字节和分区 ID 的完整 key。',
 

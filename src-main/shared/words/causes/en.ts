@@ -9,7 +9,7 @@ export const en = {
         'The client tries again: attempt {attempt}, at {address}, for region {region} (epoch {epoch}). Result of the previous attempt: {reason}',
     },
     askCoordinator: 'Only the coordinators change the list of tables, so the client asks their leader about {table}.',
-    tableDone: 'The coordinators say that all regions of the table are finished, and the client returns.',
+    tableDone: 'The coordinators report that the work on all regions of the table is done, and the client returns.',
     answered: 'The region answered, and the client returns the result.',
     unknown: 'The client does not know whether the request had an effect. {reason}',
     failed: 'The request failed: {reason}',
@@ -33,7 +33,7 @@ export const en = {
   },
   service: {
     validate: 'A client called {method} for region {regionId}. The store first checks the request.',
-    respond: 'The store sends the response. The request has spent {totalMs} ms of its time in this store.',
+    respond: 'The store sends the response. The request spent {totalMs} ms of its total time in this store.',
     respondError: 'The store answers with an error after {totalMs} ms: {reason}',
   },
   storage: {

@@ -235,7 +235,7 @@ export const en = {
   isExecutable: 'it is an executable',
   oldNode: 'this version of Node cannot confine it, but version 24 can',
   noEditor: 'A browser cannot open files of this machine. Open it in your editor.',
-  noSources: 'This program has no sources to open. Start its window from a checkout of its repository.',
+  noSources: 'This installation has no source files to open. Start the window from a clone of the repository.',
   noFileDialog: 'A browser cannot choose a file of this machine. Start the program with {option} and its path.',
   unknownEngine: 'There is no engine {engine}. Choose one of the list.',
   foreignData: 'it contains data of another program. Choose an empty directory.',

@@ -2,11 +2,11 @@
 export const glossary = {
   put: {
     name: 'Put (KvPut)',
-    text: 'Writes one key. It passes StoreService, Storage and an engine, and ends in the raw engine.',
+    text: 'Writes one key. It passes through StoreService, Storage and an engine, and ends in the raw engine.',
   },
   get: {
     name: 'Get (KvGet)',
-    text: "Reads one key. It passes StoreService, Storage and the engine's reader, which asks the raw engine.",
+    text: "Reads one key. It passes through StoreService, Storage and the engine's reader, which asks the raw engine.",
   },
   createTable: {
     name: 'Create a table or region (CreateTable, CreateRegion)',
@@ -65,7 +65,7 @@ export const glossary = {
   stateMachine: { name: 'State machine', text: "Applies the committed entries of a region's log to the raw engine." },
   storeMetaManager: {
     name: 'StoreMetaManager (StoreServerMeta, StoreRegionMeta)',
-    text: "Holds the store's own state, which is not saved, and the metadata of its regions, which is.",
+    text: "Holds the store's own state, which is not saved, and the saved metadata of its regions.",
   },
   regionRecord: {
     name: 'META_REGION (saved metadata)',

@@ -16,7 +16,7 @@ export const glossary: Texts<typeof en> = {
   },
   dropTable: {
     name: '删除表或 Region（DropTable、DropRegion）',
-    text: '每个 Store 分七步删除自己的副本。每个 Region 都有超过半数的副本报告完成后，表才算删除。',
+    text: '每个 Store 分七步删除自己的副本。每个 Region 都有超过半数的副本上报完成后，表才算删除。',
   },
   region: { name: 'Region', text: '一段 key 范围，是集群复制、迁移、分裂和合并的单位。' },
   partition: {
@@ -65,7 +65,7 @@ export const glossary: Texts<typeof en> = {
     text: '每次状态变化时，Store 都把 Region 的最新元数据保存在“META_REGION_ 加 Region id”这个 key 下。',
   },
   recordEpoch: {
-    name: '记录版本（record epoch）',
+    name: '记录 epoch（record epoch）',
     text: '某个 Store 上已保存的 Region 元数据的版本，从 0 开始，每次状态变化加一。',
   },
   snapshot: {

@@ -36,7 +36,7 @@ export const en = {
     memory: 'one for the whole store, in memory',
     own: 'your own raw engine',
   },
-  calls: 'Its last calls for this request: {calls}',
+  calls: 'Its latest calls for this request: {calls}',
   refused: 'failed with {error}',
   did: {
     checked: 'epoch {epoch} is current',
@@ -47,13 +47,13 @@ export const en = {
     readsUnproved: 'reads without proof',
     readsAlone: 'the only replica needs no proof',
     appended: 'entry {index} is in the log',
-    synced: 'entry {index} is on the disk',
+    synced: 'entry {index} is on disk',
     confirmed: 'confirmed entry {index} to {peer}',
     committed: 'a majority has entry {index} on disk',
     tookEntry: 'entry {index} is committed',
     checkedCreate: 'region {region} passed the three checks',
     checkedDestroy: 'region {region} can be deleted',
-    endedRequests: 'region {region} takes no more requests',
+    endedRequests: 'region {region} accepts no more requests',
     added: 'added region {region}',
     closedPeer: 'closed the peer of region {region}',
   },
@@ -93,9 +93,9 @@ export const en = {
   },
   purpose: {
     client:
-      'A client asks the coordinators which region has a key. Then it sends its request to the store that leads this region.',
+      'A client asks the coordinators which region contains a key. Then it sends its request to the store that leads this region.',
     coordinators:
-      'The coordinators keep the map of all regions. They send commands to the stores, and each store reports its regions to them at intervals.',
+      'The coordinators keep the map of all regions. They send commands to the stores, and each store reports its regions to them regularly.',
     service:
       'StoreService receives the requests of clients. It checks that the region is here, that the client knows its current epoch, and that the key is in its range.',
     storage:
@@ -117,6 +117,6 @@ export const en = {
     serverMeta:
       'StoreServerMeta has the state of the store. It is not saved: the id and the address come from the configuration at each start, and the coordinators confirm the state.',
     regionMeta:
-      'StoreRegionMeta has the metadata of all regions of this store, and the store reports it to the coordinators at intervals. Each change of state is saved at once under META_REGION_ and the id, and replaces the earlier version. The record epoch is that version: it grows by one with each change of state.',
+      'StoreRegionMeta has the metadata of all regions of this store, and the store reports it to the coordinators regularly. Each change of state is saved at once under META_REGION_ and the id, and replaces the earlier version. The record epoch is that version: it grows by one with each change of state.',
   },
 }

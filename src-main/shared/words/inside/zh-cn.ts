@@ -26,7 +26,7 @@ export const zhCN: typeof en = {
   noLog: '这里的 Region 只有一个副本，没有日志。请求直接交给底层引擎。',
   regions: '{count} 个 Region',
   more: '还有 {count} 个',
-  leads: '{store} 是 Region {region} 的 Leader',
+  leads: '{store} 是 Region {region} 的 leader',
   logEnd: '日志到条目 {index} 为止',
   server: 'Store {id}，状态 {state}',
   recordEpoch: '记录 epoch {epoch}',
@@ -37,14 +37,14 @@ export const zhCN: typeof en = {
     memory: '整个 Store 共用一个，在内存中',
     own: '你自己的底层引擎',
   },
-  calls: '它为此请求执行的最近调用：{calls}',
+  calls: '它最近为此请求执行的调用：{calls}',
   refused: '失败：{error}',
   did: {
     checked: 'epoch {epoch} 是最新的',
     checkedRow: 'epoch {epoch} 是最新的，{row} 在范围内',
     choseEngine: 'Region {region} 使用 {engine}',
     tookWrite: '已分配时间戳',
-    provedLead: '{store} 仍是 Leader',
+    provedLead: '{store} 仍是 leader',
     readsUnproved: '不经确认直接读取',
     readsAlone: '唯一的副本无需确认',
     appended: '条目 {index} 已进入日志',
@@ -68,7 +68,7 @@ export const zhCN: typeof en = {
     appliedIndex: '{key}：已应用到索引 {value}',
     saved: '{key}：保存',
     removed: '{key}：删除',
-    rangeRemoved: '删除一段键范围',
+    rangeRemoved: '删除一段 key 范围',
   },
   families: '主要的列族',
   family: { default: '各行及其版本', meta: 'StoreRegionMeta 的记录，以及已应用的索引' },
@@ -93,27 +93,28 @@ export const zhCN: typeof en = {
     records: '在“存储”中查看列族 meta',
   },
   purpose: {
-    client: '客户端先向 Coordinator 查询键属于哪个 Region，再把请求发给该 Region 的 Leader 所在的 Store。',
+    client: '客户端先向 Coordinator 查询 key 属于哪个 Region，再把请求发给该 Region 的 leader 所在的 Store。',
     coordinators: 'Coordinator 保存所有 Region 的映射，并向 Store 发送命令。每个 Store 定期向它们上报自己的 Region。',
     service:
-      'StoreService 接收客户端的请求。它检查 Region 是否在这里、客户端是否知道最新的 epoch，以及键是否在范围内。',
+      'StoreService 接收客户端的请求。它检查 Region 是否在这里、客户端是否知道最新的 epoch，以及 key 是否在范围内。',
     storage:
       'Storage 管理一个 Store 的全部存储，把每个请求交给其 Region 的引擎。它下面有两层接口：Engine，以及再下一层的 RawEngine。',
     raft: 'RaftKvEngine 用 Raft 复制每个 Region，用于生产环境。多数副本落盘后，写入才算数。',
     raftNodes:
-      'RaftNodeManager 为此 Store 上的每个 Region 保留一个 Raft 节点。每个 Region 有自己的 Raft 组、Leader 和日志。',
+      'RaftNodeManager 为此 Store 上的每个 Region 保留一个 Raft 节点。每个 Region 有自己的 Raft 组、leader 和日志。',
     stateMachine:
       '每个 Region 有一个 RegionStateMachine。它把已提交的日志条目变成交给底层引擎的批次，在每个副本上顺序都相同。',
     rocks: 'RocksEngine 只在一个 Store 上保存一个副本，不用 Raft。重启后数据还在，但这个 Store 丢失后数据也随之丢失。',
-    memory: 'MemEngine 在内存中保存一个副本，主要用于测试。它包含自己的底层引擎。重启后，它的 Region 还在，但是空的。',
+    memory:
+      'MemEngine 在内存中保存一个副本，主要用于测试。它包含自己的底层引擎。重启后，它的 Region 还在，但数据已清空。',
     ownRaw: '这个底层引擎只有 MemEngine 使用。它把数据放在内存中，不写磁盘。',
-    raw: '底层引擎以字节形式保存键和值，并隐藏所用库的细节。RaftKvEngine、RocksEngine 和已保存的记录共用它。它可以换成别的底层引擎。',
+    raw: '底层引擎以字节形式保存 key 和值，并隐藏所用库的细节。RaftKvEngine、RocksEngine 和已保存的记录共用它。它可以换成别的底层引擎。',
     controller:
       'RegionController 执行 Coordinator 的命令，例如创建、分裂或删除 Region。它先保存每条命令，因此重启后可以继续执行。',
     meta: 'StoreMetaManager 持有 Store 的元数据，分为两部分：StoreServerMeta 描述 Store 本身，StoreRegionMeta 描述它的 Region。',
     serverMeta:
       'StoreServerMeta 记录 Store 的状态。它不会被保存：ID 和地址在每次启动时来自配置，状态由 Coordinator 确认。',
     regionMeta:
-      'StoreRegionMeta 持有此 Store 上所有 Region 的元数据，Store 定期把它上报给 Coordinator。状态每次变化都立即保存到“META_REGION_ 加 ID”这个键下，并覆盖旧版本。记录 epoch 就是版本号：状态每变一次，它就加一。',
+      'StoreRegionMeta 持有此 Store 上所有 Region 的元数据，Store 定期把它上报给 Coordinator。状态每次变化都立即保存到“META_REGION_ 加 ID”这个 key 下，并覆盖旧版本。记录 epoch 就是版本号：状态每变一次，它就加一。',
   },
 }

@@ -60,8 +60,8 @@ export const zhCN: Texts<typeof en> = {
   },
   check: {
     'is-new': '是新的 Region 吗？',
-    'range-is-valid': '键范围有效吗？',
-    'store-is-peer': '本 Store 是成员吗？',
+    'range-is-valid': 'key 范围有效吗？',
+    'store-is-peer': '本 Store 是 peer 吗？',
   },
   progress: {
     done: '已完成：{step}',

@@ -33,19 +33,19 @@ export const tableSteps = {
     'init-peer': '{node} initialises the Raft peer',
     'add-peer': '{node} adds the peer to its RaftNodeManager',
     'set-normal': '{node} sets its replica to NORMAL',
-    'report-created': '{node} is ready: if it is elected, it tells the coordinator',
-    'report-ready': '{node} tells the coordinator that the region is ready',
+    'report-created': '{node} is ready: if it is elected, it reports to the coordinator',
+    'report-ready': '{node} reports to the coordinator that the region is ready',
     'learn-leader': '{store} was elected: {node} sets the region to NORMAL',
     'learn-ready': '{store} has reported: {node} sets the region to NORMAL',
     'check-drop': '{node} checks the request',
     'set-deleting': '{node} sets its replica to DELETING',
-    'prepare-drop': '{node} lets running requests end',
+    'prepare-drop': '{node} lets running requests finish',
     'remove-peer': '{node} removes the peer from its RaftNodeManager',
     'close-peer': '{node} closes the Raft node and deletes its log',
     'set-deleted': '{node} sets its replica to DELETED and removes the rows',
-    'report-deleted': '{node} tells the coordinator that its replica is gone',
-    'count-deletion': '{node} counts the report of {store}: not enough yet',
-    'count-majority': '{node} counts the report of {store}: the region is deleted',
+    'report-deleted': '{node} reports to the coordinator that its replica is gone',
+    'count-deletion': '{node} counts the report from {store}: not enough yet',
+    'count-majority': '{node} counts the report from {store}: the region is deleted',
     'count-late': '{node} learns that {store} has finished, too',
     'create-others': 'The stores create the other regions',
     'delete-others': 'The stores delete the other regions',
@@ -64,7 +64,7 @@ export const tableSteps = {
     },
     'check-new-table': {
       title: 'Which checks are made?',
-      text: 'Is the name free, are the partitions valid, and do enough stores run? If not, the request is refused and nothing changes.',
+      text: 'Is the name free, are the partitions valid, and are enough stores running? If not, the request is refused and nothing changes.',
     },
     'find-table': {
       title: 'Which checks are made?',
@@ -88,7 +88,7 @@ export const tableSteps = {
     },
     'send-drop': {
       title: 'What if a store is down?',
-      text: 'Its command stays open. The coordinator sends it again when the store returns, also if the table counts as deleted by then.',
+      text: 'Its command stays pending. The coordinator sends it again when the store returns, even if the table counts as deleted by then.',
     },
     'check-create': {
       title: 'Which checks are made?',
@@ -108,7 +108,7 @@ export const tableSteps = {
     },
     'add-peer': {
       title: 'What is the manager for?',
-      text: 'A store has a peer for each of its regions. RaftNodeManager finds the right one for each write and each Raft message. Until now, messages for this region found none.',
+      text: 'A store has a peer for each of its regions. RaftNodeManager finds the right one for each write and each Raft message. Before this step, messages for this region found no peer.',
     },
     'set-normal': {
       title: 'Why are there two states?',
@@ -116,7 +116,7 @@ export const tableSteps = {
     },
     'report-created': {
       title: 'Why only the leader?',
-      text: 'One replica does not make a region usable. A leader needs the votes of more than half of the replicas, so its report proves that enough of them run.',
+      text: 'One replica does not make a region usable. A leader needs the votes of more than half of the replicas, so its report proves that enough of them are running.',
     },
     'report-ready': {
       title: 'Why is there no election?',
@@ -128,11 +128,11 @@ export const tableSteps = {
     },
     'learn-ready': {
       title: 'Why are there two states?',
-      text: 'The store has called its replica NORMAL already. The coordinators keep the state of the region themselves, and change it only when a report arrives.',
+      text: 'The store has already set its replica to NORMAL. The coordinators keep the state of the region themselves, and change it only when a report arrives.',
     },
     'check-drop': {
       title: 'Which checks are made?',
-      text: 'Does this store have the replica, and is it free? A replica in the middle of a split or merge must finish that first.',
+      text: 'Does this store have the replica, and is the replica free to be deleted? A replica in the middle of a split or merge must finish that first.',
     },
     'set-deleting': {
       title: 'Why not delete at once?',
@@ -140,7 +140,7 @@ export const tableSteps = {
     },
     'prepare-drop': {
       title: 'What happens to running requests?',
-      text: 'The store closes the scans of this region, and gives requests that it has accepted half a second to end.',
+      text: 'The store closes the scans of this region, and waits up to half a second for accepted requests to finish.',
     },
     'remove-peer': {
       title: 'Do the other replicas have to agree?',
@@ -160,15 +160,15 @@ export const tableSteps = {
     },
     'count-deletion': {
       title: 'How many reports are needed?',
-      text: 'One from more than half of the region’s stores. Until then, at least half of the replicas may still have all rows.',
+      text: 'More than half of the region’s stores must report. Until then, at least half of the replicas may still have all rows.',
     },
     'count-majority': {
       title: 'Why is more than half enough?',
-      text: 'The remaining replicas are too few to elect a leader, so they can never serve the region again. They are deleted later, also on a store that is down now.',
+      text: 'The remaining replicas are too few to elect a leader, so they can never serve the region again. They are deleted later, even on a store that is down now.',
     },
     'count-late': {
       title: 'Did the deletion wait for this store?',
-      text: 'No. The region counted as deleted already. The coordinator kept the command for this store open, so that no rows are left behind.',
+      text: 'No. The region already counted as deleted. The coordinator kept the command for this store pending, so that no rows are left behind.',
     },
     'create-others': {
       title: 'What happens in the other regions?',
@@ -188,7 +188,7 @@ export const tableSteps = {
     },
     'table-failed': {
       title: 'What went wrong?',
-      text: 'Your program gets the reason. If the plan was saved before, the cluster still carries it out.',
+      text: 'Your program gets the reason. If the plan was already saved, the cluster still carries it out.',
     },
   },
 }

@@ -35,8 +35,8 @@ export const tableSteps: Texts<typeof en> = {
     'init-peer': '{node} 初始化 Raft peer',
     'add-peer': '{node} 把 peer 加入自己的 RaftNodeManager',
     'set-normal': '{node} 把自己的副本设为 NORMAL',
-    'report-created': '{node} 已就绪：如果当选，就通知 Coordinator',
-    'report-ready': '{node} 通知 Coordinator：Region 已就绪',
+    'report-created': '{node} 已就绪：如果当选，就上报 Coordinator',
+    'report-ready': '{node} 向 Coordinator 上报：Region 已就绪',
     'learn-leader': '{store} 已当选：{node} 把 Region 设为 NORMAL',
     'learn-ready': '{store} 已上报：{node} 把 Region 设为 NORMAL',
     'check-drop': '{node} 检查请求',
@@ -45,14 +45,14 @@ export const tableSteps: Texts<typeof en> = {
     'remove-peer': '{node} 把 peer 移出自己的 RaftNodeManager',
     'close-peer': '{node} 关闭 Raft 节点并删除它的日志',
     'set-deleted': '{node} 把自己的副本设为 DELETED，并删除数据',
-    'report-deleted': '{node} 通知 Coordinator：副本已删除',
+    'report-deleted': '{node} 向 Coordinator 上报：副本已删除',
     'count-deletion': '{node} 计入 {store} 的上报：还不够',
     'count-majority': '{node} 计入 {store} 的上报：Region 已删除',
     'count-late': '{node} 得知 {store} 也完成了',
     'create-others': '各 Store 创建其余的 Region',
     'delete-others': '各 Store 删除其余的 Region',
-    'table-created': '你收到回答：表已可用',
-    'table-deleted': '你收到回答：表已删除',
+    'table-created': '你收到应答：表已可用',
+    'table-deleted': '你收到应答：表已删除',
     'table-failed': '你收到一个错误',
   },
   why: {
@@ -77,7 +77,7 @@ export const tableSteps: Texts<typeof en> = {
       text: '表的每个分区成为一个 Region。副本放在运行中且 Region 最少的 Store 上。此时还没有保存任何内容。',
     },
     'save-plan': {
-      title: '为什么什么都还没有就先保存？',
+      title: '为什么还没创建就先保存？',
       text: '表、它的 Region 以及发给 Store 的命令都写入 Coordinator 自己的 Raft 日志。如果这个 Coordinator 故障，下一个可以接着做。',
     },
     'save-drop': {
@@ -85,11 +85,11 @@ export const tableSteps: Texts<typeof en> = {
       text: '这一步之后就不能了。表立即从表的列表中消失，但数据还在各 Store 上。删除数据的命令保存在 Coordinator 的 Raft 日志里。',
     },
     'send-create': {
-      title: '如果有 Store 宕机呢？',
+      title: '如果有 Store 停机呢？',
       text: 'Coordinator 会重发命令，直到 Store 接受。Store 先保存命令，所以断电之后能自己继续。',
     },
     'send-drop': {
-      title: '如果有 Store 宕机呢？',
+      title: '如果有 Store 停机呢？',
       text: '发给它的命令会一直保留。Store 恢复后 Coordinator 再次发送，即使那时表已经算作删除。',
     },
     'check-create': {
@@ -109,7 +109,7 @@ export const tableSteps: Texts<typeof en> = {
       text: '成员列表、日志，以及把日志应用到底层引擎的状态机。它以 follower 的身份启动，还没有 leader。',
     },
     'add-peer': {
-      title: 'manager 有什么用？',
+      title: '管理器有什么用？',
       text: 'Store 的每个 Region 都有一个 peer。RaftNodeManager 为每次写入和每条 Raft 消息找到对应的 peer。在此之前，发给这个 Region 的消息找不到 peer。',
     },
     'set-normal': {
@@ -126,7 +126,7 @@ export const tableSteps: Texts<typeof en> = {
     },
     'learn-leader': {
       title: '所有 Store 都必须完成吗？',
-      text: '不必。超过半数的 Store 已选出 leader，足以读写。宕机的 Store 恢复后再创建自己的副本。',
+      text: '不必。超过半数的 Store 已选出 leader，足以读写。停机的 Store 恢复后再创建自己的副本。',
     },
     'learn-ready': {
       title: '为什么有两个状态？',
@@ -161,15 +161,15 @@ export const tableSteps: Texts<typeof en> = {
       text: '正在删除的 Region 没有能代表所有副本的 leader，所以 Coordinator 要统计上报。',
     },
     'count-deletion': {
-      title: '需要多少个上报？',
-      text: '超过该 Region 半数的 Store。在此之前，至少一半的副本可能仍有全部数据。',
+      title: '需要多少个 Store 上报？',
+      text: '该 Region 所在的 Store 中，必须有超过半数上报。在此之前，至少一半的副本可能仍有全部数据。',
     },
     'count-majority': {
       title: '为什么超过半数就够了？',
-      text: '剩下的副本太少，选不出 leader，所以再也不能提供服务。它们稍后会被删除，现在宕机的 Store 也一样。',
+      text: '剩下的副本太少，选不出 leader，所以再也不能提供服务。它们稍后会被删除，现在停机的 Store 也一样。',
     },
     'count-late': {
-      title: '删除等这个 Store 了吗？',
+      title: '删除时等待这个 Store 了吗？',
       text: '没有。Region 已经算作删除。Coordinator 一直保留着发给这个 Store 的命令，以免留下数据。',
     },
     'create-others': {
@@ -182,11 +182,11 @@ export const tableSteps: Texts<typeof en> = {
     },
     'table-created': {
       title: '你的程序在等什么？',
-      text: '计划一保存，Coordinator 就回答了。之后你的程序反复查询，直到每个 Region 都能处理请求。',
+      text: '计划一保存，Coordinator 就应答了。之后你的程序反复查询，直到每个 Region 都能处理请求。',
     },
     'table-deleted': {
       title: '你的程序在等什么？',
-      text: '计划一保存，Coordinator 就回答了。之后你的程序反复查询，直到每个 Region 都有超过半数的 Store 上报。',
+      text: '计划一保存，Coordinator 就应答了。之后你的程序反复查询，直到每个 Region 都有超过半数的 Store 上报。',
     },
     'table-failed': {
       title: '出了什么问题？',

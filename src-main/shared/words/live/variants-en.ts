@@ -103,7 +103,7 @@ export const variants = {
       },
       'leader-applies': {
         title: 'Why is there no log?',
-        text: 'This region has a single copy and no Raft. No other store has to agree, so the row changes at once.',
+        text: 'This region has a single replica and no Raft. No other store has to agree, so the row changes at once.',
       },
       refuse: {
         title: 'Why is it refused?',

@@ -83,7 +83,7 @@ export const zhCN: Texts<typeof en> = {
     keyColumnUnknown: '主键中的列 {name} 不在表中。',
     partitionsRange: '分区数量为 {least} 到 {most}。',
     boundaryNotAscending: '边界必须大于前一个边界。',
-    boundaryImpossible: '“{key}”不是列 {name} 的类型 {type} 的值。',
+    boundaryImpossible: '“{key}”不符合列 {name} 的类型 {type}。',
     keyImpossible: '“{key}”不是有效的 Unicode 文本。',
     idImpossible: '“{key}”不是向量的 id。请输入从 1 开始的整数。',
     boundaryEmpty: '边界不能为空。请输入一个值，或移除它。',

@@ -4,7 +4,7 @@ export const en = {
   noStore: 'The cluster has no store {store}.',
   readOnly: 'The cluster is read-only ({reason}).',
   noReason: 'no reason given',
-  tooManyRecords: 'The records of transactions in this range have more than {size} MiB. Ask for a smaller range.',
+  tooManyRecords: 'The transaction records in this range exceed {size} MiB. Ask for a smaller range.',
   tooManyRegions: 'This request would exceed the limit of {count} regions per cluster.',
 
   beingChanged: 'Region {region} is being changed by job {job} ({name}).',

@@ -4,7 +4,7 @@ type LayerOf<Name> = Name extends `${infer Layer}.${string}` ? Layer : never
 type NameIn<Layer extends string, Name> = Name extends `${Layer}.${infer Rest}` ? Rest : never
 type ForEachStage = { readonly [Layer in LayerOf<StageName>]: Readonly<Record<NameIn<Layer, StageName>, string>> }
 
-/** What a node does in a stage, without the subject. `peer` is the other end of a message. */
+/** The sentence for each stage, without its subject. `peer` is the other end of a message. */
 export const en = {
   headline: '{node} {does}',
   client: 'Your program',
@@ -22,7 +22,7 @@ export const en = {
       rollback: 'asks to remove its locks',
       checkStatus: 'asks about another transaction',
       resolveLock: 'asks to remove an old lock',
-      askCoordinator: 'Asks the coordinator',
+      askCoordinator: 'asks the coordinator',
       result: 'gets the answer',
     },
     service: { validate: 'checks the request', respond: 'sends the answer' },

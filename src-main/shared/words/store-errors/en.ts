@@ -14,7 +14,7 @@ export const en = {
   DISK_OPEN_FILE_LIMIT:
     'Region {region} accepts no writes on this store, because its process has reached the limit of open files. Raise the limit (ulimit -n), then restart the store.',
   memoryFull:
-    'The write to region {region} does not fit: MemEngine has at most {most} MiB on each store, for all its rows and their old versions. Delete a table on MemEngine, or use a table with another engine.',
+    'The write to region {region} does not fit: MemEngine can use at most {most} MiB on each store, for all its rows and their old versions. Delete a table on MemEngine, or use a table with another engine.',
   longKey: 'The key {key} has {bytes} bytes. Use at most {most}.',
   longValue: 'A value has {bytes} bytes. Use at most {most}.',
   longAnswer: 'The answer would have {bytes} bytes of values, but the limit is {most}. Ask for fewer keys.',

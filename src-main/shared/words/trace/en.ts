@@ -52,7 +52,7 @@ export const en = {
   fate: { dropped: 'lost', duplicated: 'delivered twice', delayed: 'delayed' },
   stages: {
     about:
-      'Each row is one stage of a request on one node, below the stage that caused it. Its bar shows when it worked. Select a row to see why it happens, its data and its code.',
+      'Each row is one stage of a request on one node, below the stage that caused it. Its bar shows when it ran. Select a row to see why it happens, its data and its code.',
     filter: 'Filter 1 stage | Filter {count} stages',
     noMatch: 'No stage matches the filter.',
     legend: 'Filled: the answer waited for it · pauses are left out',
@@ -72,7 +72,7 @@ export const en = {
     from: 'from',
     to: 'to',
     region: 'Region',
-    began: 'Began after',
+    began: 'Started after',
     took: 'Duration',
     message: 'Message',
   },

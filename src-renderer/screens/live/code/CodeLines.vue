@@ -6,7 +6,7 @@ import type { StageCode } from '../../../../src-main/shared/stage-code'
 /** The lines of a function with their numbers. A long line wraps below its own beginning, but in an excerpt only the marked one does. */
 const { code, most = Infinity } = defineProps<{
   code: StageCode
-  /** Shows only so many lines, around the marked one. */
+  /** Shows only this many lines, around the marked one. */
   most?: number
 }>()
 

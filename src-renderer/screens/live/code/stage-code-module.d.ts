@@ -1,4 +1,4 @@
-/** The build makes it from the sources, in `src-main/browser/collect-stage-code.ts`. */
+/** The build generates this module from the sources, in `src-main/browser/collect-stage-code.ts`. */
 declare module 'virtual:stage-code' {
   // eslint-disable-next-line @typescript-eslint/consistent-type-imports -- a declared module cannot import a relative path
   const codes: import('../../../../src-main/shared/stage-code').StageCodes

@@ -19,7 +19,7 @@ import { useInsideView } from './use-inside-view'
 import { usePartLines } from './use-part-lines'
 import { useWriteThere } from './use-write-there'
 
-/** The parts of one store at the shown moment, with the way of the request through them. */
+/** The parts of one store at the shown moment, with the path of the request through them. */
 const { t } = useI18n()
 const live = useLiveStore()
 const inside = useInsideStore()

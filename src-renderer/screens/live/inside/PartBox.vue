@@ -8,14 +8,14 @@ import type { PartLine } from './use-part-lines'
 const { line = undefined, note = undefined } = defineProps<{
   part: StorePart
   title: string
-  /** It takes the place of the note. */
+  /** Replaces the note. */
   line?: PartLine | undefined
   note?: string | undefined
-  /** It lies in another box. */
+  /** Whether the box is inside another one. */
   isInner?: boolean
-  /** It is outside the store, or has no regions. */
+  /** Whether the part is outside the store, or has no regions. */
   isDashed?: boolean
-  /** Its line is below the title. */
+  /** Whether the box shows its line below the title. */
   isStacked?: boolean
 }>()
 

@@ -80,7 +80,7 @@ function reading({ after: [found], cause }: StageEvent) {
   return { title: t('inside.newest'), lines: [{ family: 'default', text, isMarked: true }] }
 }
 
-/** What the raw engine holds, while the request has no work for it. */
+/** The contents of the raw engine, shown while the request has no work for it. */
 function holding() {
   const families = isShared ? (['default', 'meta'] as const) : (['default'] as const)
   const lines = families.map((family) => ({ family, text: t(`inside.family.${family}`), isMarked: false }))

@@ -20,7 +20,7 @@ interface Recorded {
   readonly contents: StoreContents | undefined
 }
 
-/** What the stores held at each moment of Live, and the box that the user has selected. */
+/** The contents of the stores at each moment of Live, and the box that the user has selected. */
 export const useInsideStore = defineStore('inside', () => {
   const { inspection } = useApiClient()
   const live = useLiveStore()

@@ -13,7 +13,7 @@ export type PathGap = 'service' | 'storage' | 'engine' | 'stateMachine' | 'raw'
 /** Says for each gap how far the request and its answer have come. */
 export function pathOfVisit({ reached, passed, now }: StoreVisit): Readonly<Record<PathGap, PathCrossing>> {
   const has = (stages: readonly StageEvent[], pattern: RegExp) => stages.some(({ stage }) => pattern.test(stage))
-  // A stage that waits behind the shown step has not begun for the user.
+  // A stage that comes after the shown step has not begun for the user.
   const begun = reached.filter((stage) => stage === now || passed.includes(stage))
   const isCalled = has(begun, /^service\.validate/)
   const isInEngine = isCalled && has(begun, /^(engine|raftManager|rawEngine)\./)

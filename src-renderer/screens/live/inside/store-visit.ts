@@ -2,7 +2,7 @@ import { stageId } from '../../../../src-main/shared/trace-order'
 import type { StageEvent } from '../../../../src-main/tracing/stage-event'
 import type { RequestMoment } from '../../../services/request-moment'
 
-/** The way of a request through one store. Of a transaction or a repeated request, it is only the latest call. */
+/** The path of a request through one store. For a transaction or a repeated request, it covers only the latest call. */
 export interface StoreVisit {
   /** It is undefined until the request reaches the store. */
   readonly regionId: number | undefined

@@ -13,7 +13,7 @@ import type { StorePart } from './store-parts'
 import { partNames, partOfStage } from './store-parts'
 import type { InsideView } from './use-inside-view'
 
-/** What a box does in the shown step, or what it has decided before. */
+/** A line that says what a box does in the shown step, or what it decided earlier. */
 export interface PartLine {
   readonly kind: 'now' | 'done' | 'refused'
   readonly text: string
@@ -89,7 +89,7 @@ export function usePartLines(view: InsideView) {
   return computed(() => {
     const { reached, passed } = view.visit.value
     const lines = new Map<StorePart, PartLine>()
-    // Transactions pass Storage without a stage.
+    // Transactions pass through Storage without a stage.
     const isBelowService = reached.some(({ stage }) => /^(engine|rawEngine|raftManager)\./.test(stage))
     if (reached[0]?.stage === 'service.validate' && isBelowService) lines.set('storage', decided('choseEngine'))
     for (const stage of passed) {

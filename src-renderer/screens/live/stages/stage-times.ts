@@ -4,7 +4,7 @@ import type { FrozenTime } from '../../../../src-main/tracing/tracing-views'
 import type { RequestMoment } from '../../../services/request-moment'
 import { formatDurationMs } from '../../../ui/format'
 
-/** When a stage has worked, in ms since its request began, without pauses. */
+/** The span in which a stage ran, in ms since its request began, without pauses. */
 export interface StageSpan {
   readonly fromMs: number
   readonly toMs: number

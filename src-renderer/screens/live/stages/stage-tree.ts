@@ -65,7 +65,7 @@ export function stageTree(stages: readonly StageEvent[]): readonly StageBranch[]
         return start.event.stage === 'raft.receive' ? start.parent : start
       }
       case 'stateMachine.onApply': {
-        // A follower applies the entry whenever it learns of the commit, which is no stage.
+        // A follower applies the entry whenever it learns of the commit, which is not a stage.
         const hasCommitted = lastHere('raftNode.commit')?.event.entry?.index === entry?.index
         return hasCommitted ? places.get(place) : undefined
       }

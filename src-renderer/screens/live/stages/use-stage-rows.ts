@@ -28,7 +28,7 @@ export interface StageRow extends StageSpan {
   readonly isPaused: boolean
 }
 
-/** Returns the rows of a request's stages, the end of its time axis, and the user's means to filter and to fold them. */
+/** Returns the rows of a request's stages, the end of its time axis, and the controls to filter and fold them. */
 export function useStageRows(request: () => RequestMoment, selected: () => StageEvent | undefined) {
   const { locale } = useI18n()
   const tracing = useTracingStore()

@@ -28,7 +28,7 @@ const hue = computed(() => storeHue(store.ordinal))
         <li v-for="{ text, progress } in store.checks" :key="text" :class="progress">{{ text }}</li>
       </ul>
     </JobLines>
-    <!-- The checks take the room of the record, so that the card keeps its size. -->
+    <!-- The checks take the place of the record, so that the card keeps its size. -->
     <footer v-if="store.checks.length === 0">
       <JobFacts :facts="store.facts" />
       <p class="record mono one-line" :title="store.record">{{ store.record }}</p>

@@ -66,7 +66,7 @@ export function useTableJob(region: LiveRegion) {
     phases,
     /** The id of the explanation while no step is shown. */
     whyId,
-    /** Whether the job has begun and not ended, also if nothing is paused. */
+    /** Whether the job has begun and not ended, even if nothing is paused. */
     isOpen: computed(() => job.value !== undefined && !hasEnded(live.shown?.request)),
     /** It is undefined for all other requests. */
     view: computed(() => job.value && viewOf(job.value, followed.value)),

@@ -61,7 +61,7 @@ describe('the picture of a table that is created or deleted', () => {
       draw('create', region(finished, more))
         .findAll('article ol > li:last-child p')
         .map((line) => line.attributes('title')?.split(':')[0])
-    expect(lastSteps({})).toEqual(storeIds.map(() => 'Waits for the vote'))
+    expect(lastSteps({})).toEqual(storeIds.map(() => 'Waiting for the vote'))
     expect(lastSteps({ leaderStoreId: 20_002 })).toEqual(['Not needed here', 'Done', 'Not needed here'])
   })
 
