@@ -104,7 +104,8 @@ const regionOfRequest = computed(() => {
 const isTableJob = computed(() => tableJobKindOf(tracing.traces.get(traceId.value ?? '')?.stages ?? []) !== undefined)
 const region = useLiveRegion(
   () => lesson.onLive?.regionId ?? (route.query['region'] === undefined ? regionOfRequest.value : undefined),
-  () => isTableJob.value,
+  // The form for the next request needs a region that exists.
+  () => isTableJob.value && route.query['own'] === undefined,
 )
 const vote = useVote(region)
 const view = useStageView(region, request, vote)

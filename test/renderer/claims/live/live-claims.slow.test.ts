@@ -26,10 +26,10 @@ const notShown = [
     'ResolveLock',
   ].map((name) => `live.operation.Txn${name}`),
   ...['CreateRegion', 'DropRegion', 'VectorAdd', 'VectorDelete'].map((name) => `live.operation.${name}`),
-  // Our own client knows the name of the table, which is shown instead.
-  ...['CreateTable', 'DropTable'].map((name) => `live.operation.${name}`),
   // The table of another program, a new leader of the coordinators, a store that refuses, and one that is suspended.
   ...['client.other', 'someLeader', 'progress.failed', 'suggest.resume'].map((name) => `jobPicture.${name}`),
+  // Shown only if the other regions of a table pause after a step has ended, as on a busy machine.
+  ...['create-others', 'delete-others'].map((name) => `live.step.${name}`),
   // A rare order of messages in a vote.
   ...['event.electionLost', 'whyVote.lost.title', 'whyVote.lost.text'].map((name) => `live.${name}`),
   ...['event.refused.old-term', 'ballot.old-term', 'ballot.already-voted'].map((name) => `live.${name}`),

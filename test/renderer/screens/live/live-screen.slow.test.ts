@@ -183,6 +183,29 @@ it('follows the keys of a region that is merged, says so, and drops the request 
   expect(api.router.currentRoute.value.query).toEqual({})
 })
 
+it('keeps the region of a deleted table, until the form for another request needs one that exists', async () => {
+  const { api } = await mountScreen()
+  const regions = [{ regionId: 80_009, storeIds: [20_001], storeEngine: 'STORE_ENG_RAFT_STORE', deletedOn: [] }]
+  const stage = {
+    stage: 'coordinator.validateDrop',
+    operation: 'DropTable',
+    nodeId: 22_001,
+    sequence: 1,
+    before: [],
+    after: [{ name: 'region map', json: JSON.stringify(regions) }],
+    cause: { id: 'causes.coordinator.commit', parameters: {} },
+  }
+  const summary = { traceId: 'a1', operation: 'DropTable', key: 'books', state: 'done' }
+  api.answers.set('inspection.overview', () => someOverview([someTile(80_001)]))
+  api.answers.set('tracing.trace', () => ({ summary, stages: [stage], replicas: { followerIds: [] } }))
+  await api.router.push('/live?trace=a1')
+  await flushPromises()
+  expect(useLiveStore().regionId).toBe(80_009)
+  await api.router.push('/live?trace=a1&own=write')
+  await flushPromises()
+  expect(useLiveStore().regionId).toBe(80_001)
+})
+
 it('says that the region in the address is gone', async () => {
   const { api, screen } = await mountScreen()
   api.answers.set('inspection.overview', () => someOverview([someTile(80_001)]))
