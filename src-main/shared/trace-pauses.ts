@@ -11,6 +11,9 @@ export interface WallSpan {
   readonly toMs: number
 }
 
+/** Sums of wall times differ by less than this when they mean the same instant. */
+const ROUNDING_MS = 0.002
+
 /** Returns the spans in order, with those that overlap joined. */
 function joined(spans: readonly WallSpan[]): readonly WallSpan[] {
   const result: WallSpan[] = []
@@ -38,7 +41,7 @@ export function idleSpansOf(stages: readonly TimedStage[], otherPauses: readonly
   const work = joined(
     stages
       .map(({ startedAtMs, heldMs, endedAtMs }) => ({ fromMs: startedAtMs + heldMs, toMs: endedAtMs }))
-      .filter((span) => span.toMs > span.fromMs && !pauses.some(({ toMs }) => toMs > span.fromMs && toMs <= span.toMs)),
+      .filter((span) => span.toMs > span.fromMs && !pauses.some(({ toMs }) => toMs > span.fromMs && toMs <= span.toMs + ROUNDING_MS)),
   )
 
   const idle: WallSpan[] = []

@@ -22,6 +22,10 @@ it('does not count a stage that only waits for a paused one inside it', () => {
   expect(activeMsBetween(0, 9003, idleSpansOf([stage(0, 0, 9003), stage(1, 9000, 1)]))).toBe(3)
 })
 
+it('does not count such a stage if both end at the same instant, but their times are rounded differently', () => {
+  expect(activeMsBetween(0, 9001, idleSpansOf([stage(0, 0, 9000.9998), stage(1, 9000, 0)]))).toBe(1)
+})
+
 it('never lets time run backwards or faster than the clock', () => {
   const ms = (max: number) => fc.integer({ min: 0, max })
   const stages = fc.array(fc.tuple(ms(500), fc.oneof(fc.constant(0), ms(1000)), ms(50)), { maxLength: 20 })
