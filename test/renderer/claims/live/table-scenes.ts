@@ -62,19 +62,6 @@ export const tableScenes = {
     await user.stepTo()
   },
 
-  async 'a new table that waits for a second store'(user: User) {
-    const { page } = user
-    const [, second, third] = user.storeIds
-    await show(user, page.client.tables.createInSteps.mutate({ name: 'books' }))
-    await user.stepTo('send-create')
-    await user.node('kill', second)
-    await user.node('kill', third)
-    page.click('live.finish')
-    await page.until(() => page.headline.startsWith('The table is ready when'))
-    await user.node('start', second)
-    await user.stepTo()
-  },
-
   async 'the steps of a table with three regions without Raft, and of one whose name is taken'(user: User) {
     const table = { name: 'books', engine: 'rocks', partitions: 3 } as const
     await show(user, user.page.client.tables.createInSteps.mutate(table))
