@@ -308,7 +308,7 @@ describe('system.openSource', () => {
   const opened: unknown[] = []
   beforeEach(async () => {
     opened.length = 0
-    await api.close()
+    api.close()
     api = createApi({
       sandbox: world.sandbox,
       assets: assetsOnDisk(world.env.disk, '/renderer'),
