@@ -6,7 +6,7 @@ import { storeIdsOf } from '../../src-main/shared/model/region'
 import { TestCluster } from '../support/test-cluster'
 import { CommandLine } from './support'
 
-async function start(stores: number, engine?: 'rocks', coordinators = 1) {
+async function start(stores: number, engine?: 'rocks' | 'memory', coordinators = 1) {
   const cluster = await TestCluster.start({ coordinators, stores }, { schedulers: 'on' })
   const line = new CommandLine()
   line.connect = () =>
@@ -59,18 +59,21 @@ it('says how to add a store if no other can take the replicas', async () => {
   expect(await run('drain', '20009')).toEqual(unknown('store 20009'))
 })
 
-it('names regions without a Raft group instead of waiting for them forever', async () => {
-  const { cluster, regionId, run } = await start(3, 'rocks')
-  const region = await cluster.run(cluster.client.regions.get(regionId))
-  expect(await run('drain', String(region.status.lastLeaderId))).toMatchObject({
-    status: 1,
-    stderr: expect.stringMatching(
-      new RegExp(
-        `still has 1 replica, because regions without a Raft group cannot move: region ${String(regionId)}\\.`,
+it.each(['rocks', 'memory'] as const)(
+  'names regions of the engine %s instead of waiting for them forever',
+  async (engine) => {
+    const { cluster, regionId, run } = await start(3, engine)
+    const region = await cluster.run(cluster.client.regions.get(regionId))
+    expect(await run('drain', String(region.status.lastLeaderId))).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(
+        new RegExp(
+          `still has 1 replica, because regions without a Raft group cannot move: region ${String(regionId)}\\.`,
+        ),
       ),
-    ),
-  })
-})
+    })
+  },
+)
 
 it('says that a store is not drained during a lesson', async () => {
   const { cluster, regionId, run } = await start(4)

@@ -133,7 +133,28 @@ describe('MemEngine in a running store (statement 5)', () => {
     }
     const ofRocks = await refusals('rocks')
     expect(ofRocks).not.toContain('accepted')
+    expect(ofRocks.join()).not.toContain('still being changed')
     expect(await refusals('memory')).toEqual(ofRocks)
+  })
+
+  it.each(['rocks', 'memory'] as const)('refuses to merge regions of the engine %s', async (engine) => {
+    const cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
+    const { regions } = cluster.client
+    const createRegion = (start: string, end: string) =>
+      cluster.run(regions.create({ name: start, range: { start: keyOf(start), end: keyOf(end) }, engine }))
+    const sourceId = await createRegion('a', 'm')
+    const targetId = await createRegion('m', 'z')
+    await cluster.put('ada', 'Lovelace')
+    await expect(cluster.run(regions.merge(sourceId, targetId))).rejects.toThrow('engine works without Raft')
+    expect(await cluster.run(cluster.client.inspection.jobs())).toEqual([])
+    expect(await cluster.get('ada')).toBe('Lovelace')
+  })
+
+  it.each(['rocks', 'memory'])('refuses a vector table of the engine %s', async (engine) => {
+    expect(await new CommandLine().run('table', 'create', 'V', '--vector', '2', '--engine', engine)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('--engine does not work with a vector table'),
+    })
   })
 })
 

@@ -16,7 +16,7 @@ import { markCovered } from '../../shared/coverage-points'
 import type { Job, JobOperation, ReplicaCheck } from '../../shared/model/job'
 import type { KeyRange } from '../../shared/model/key-range'
 import type { RegionEntry } from '../../shared/model/region'
-import { storeIdsOf } from '../../shared/model/region'
+import { storeIdsOf, usesRaft } from '../../shared/model/region'
 import type { RegionCommand } from '../../shared/model/region-command'
 
 /** For all replicas of the source to freeze. Clients wait for so long at most. */
@@ -65,6 +65,10 @@ function requireMergeable(source: RegionEntry, target: RegionEntry): KeyRange {
   }
   if (source.storeEngine !== target.storeEngine) {
     throw refuse(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('regionErrors.otherStoreEngine'))
+  }
+  // Its store would refuse the merge, and also the command that takes it back, so the job would never end.
+  if (!usesRaft(source)) {
+    throw dingoError(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('storeErrors.withoutRaft', { region: source.id }))
   }
   if (source.rawEngine !== target.rawEngine) {
     throw refuse(Errno.EMERGE_RAW_ENGINE_NOT_MATCH, text('regionErrors.otherRawEngine'))
