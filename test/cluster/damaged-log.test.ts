@@ -45,6 +45,20 @@ test('a store with a damaged log copies its data from the others, and keeps the 
   expect([await cluster.get('a'), await cluster.get('b')]).toEqual(['1', '2'])
 })
 
+test('a region of MemEngine does not keep a store with a damaged log from starting', async () => {
+  const cluster = await startCluster(3)
+  await cluster.createRegion()
+  await cluster.put('a', '1')
+  await cluster.run(cluster.client.tables.create({ name: 'cache', engine: 'memory', storeId: STORE }))
+  const { folders } = await damageLog(cluster)
+  await cluster.run(cluster.host.startNode(STORE))
+  expect(folders()).toContain('damaged-1')
+  const store = cluster.client.inspection.node(
+    cluster.host.nodes().find(({ nodeId }) => nodeId === STORE)?.serverAddress ?? '',
+  )
+  await cluster.until(async () => (await store.storeContents(0)).regionCounts['STORE_ENG_MEMORY'] === 1)
+})
+
 test('a store with a damaged log keeps its data while the others have no majority', async () => {
   const cluster = await startCluster(3)
   await cluster.createRegion()

@@ -87,10 +87,12 @@ export async function areLedElsewhere(
     const entries = (regionmap?.regions ?? []).map(regionEntryOf)
     // The others may wait for this store before they elect the first leader of a region without data.
     const own = entries.filter((entry) => isAssignedTo(entry, storeId) && !isWithoutData(entry))
+    // The restart empties a region of MemEngine in any case.
+    const onDisk = own.filter(({ storeEngine }) => storeEngine !== 'STORE_ENG_MEMORY')
     // Coordinators that lost their data know no regions.
     if (hasRegions && regionmap?.regions.length === 0) return false
     const slots = new Slots(MAX_AT_A_TIME)
-    return (await Promise.all(own.map((region) => slots.run(() => isLed(region))))).every(Boolean)
+    return (await Promise.all(onDisk.map((region) => slots.run(() => isLed(region))))).every(Boolean)
   } catch {
     // The coordinators do not answer, or have no leader.
     return false
