@@ -10,6 +10,13 @@ import { text } from './words/text'
 export const storageEngineNames = ['raft', 'rocks', 'memory'] as const
 export type StorageEngineName = (typeof storageEngineNames)[number]
 
+/** The words that users may give for an engine. DingoDB's protocol calls RocksEngine STORE_ENG_MONO_STORE. */
+export const storageEngineWords = [...storageEngineNames, 'mono'] as const
+export type EngineWord = (typeof storageEngineWords)[number]
+
+/** Returns the engine that a word names. */
+export const engineOfWord = (word: EngineWord): StorageEngineName => (word === 'mono' ? 'rocks' : word)
+
 /** Returns the engines that a cluster serves. @param hasOwnNodes whether its nodes are those of this program */
 export const servedEngines = (hasOwnNodes: boolean): readonly StorageEngineName[] =>
   hasOwnNodes ? storageEngineNames : ['raft', 'rocks']

@@ -22,7 +22,7 @@ import { runComposed } from './composed-operation'
 import { readComposedOperation } from './read-composed-operation'
 import type { TraceableNodes } from '../cluster/traceable-nodes'
 import { RegionLocations } from './region-locations'
-import { MAX_PARTITIONS, MAX_REPLICAS, storageEngineNames } from '../shared/table-description'
+import { engineOfWord, MAX_PARTITIONS, MAX_REPLICAS, storageEngineWords } from '../shared/table-description'
 import type { RequestTrace } from '../tracing/trace-probe'
 import type { AskedTable } from '../shared/table-stages'
 import { traceTableRequest } from '../tracing/table-request'
@@ -243,7 +243,7 @@ export function readTableOperation({ operation, json }: ComposedRequest): TableO
   const partitions = optionalNumber(data.field('partitions'), MAX_PARTITIONS)
   const replicas = optionalNumber(data.field('replicas'), MAX_REPLICAS)
   const engineField = data.field('engine')
-  const engine = engineField.exists ? engineField.oneOf(storageEngineNames) : undefined
+  const engine = engineField.exists ? engineOfWord(engineField.oneOf(storageEngineWords)) : undefined
   return {
     name,
     async run(client, { traceId }) {

@@ -93,8 +93,8 @@ describe('tracing a region with a single replica', () => {
     await isOver(traceId)
   })
 
-  it('creates and drops an unreplicated table without Raft stages', async () => {
-    const json = '{"name":"alone","engine":"rocks"}'
+  it.each(['rocks', 'mono'])('creates and drops a table of the engine %s without Raft stages', async (engine) => {
+    const json = JSON.stringify({ name: 'alone', engine })
     const created = await cluster.stepping.run({ operation: 'CreateTable', json }, { step: false })
     await cluster.until(() => traceOf(created.traceId).summary.state === 'done')
     await cluster.traceWith(created.traceId, 'region.reportLeader', 1)

@@ -1,16 +1,18 @@
 import { z } from 'zod'
 import { rowFileFormats } from '../../shared/row-files/file-table'
 import { BATCH_ROWS } from '../../shared/row-files/row-batches'
-import type { TableDescription } from '../../shared/table-description'
-import { MAX_PARTITIONS, storageEngineNames } from '../../shared/table-description'
+import type { EngineWord, TableDescription } from '../../shared/table-description'
+import { engineOfWord, MAX_PARTITIONS, storageEngineWords } from '../../shared/table-description'
 import { procedure, router } from '../trpc'
 import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes } from './inputs'
 
 /** Longer than any valid name: users may paste anything. */
 const text = z.string().max(8192)
 
+type GivenTable = Omit<TableDescription, 'engine'> & { readonly engine?: EngineWord | undefined }
+
 /** Checks only the types: `checkTable` and the cluster say what is wrong with a field. */
-const description: z.ZodType<TableDescription, TableDescription> = z.strictObject({
+const description: z.ZodType<TableDescription, GivenTable> = z.strictObject({
   name: text,
   schema: text.optional(),
   columns: z
@@ -20,7 +22,7 @@ const description: z.ZodType<TableDescription, TableDescription> = z.strictObjec
   keyColumns: z.array(text).max(512).optional(),
   partitions: z.union([z.number(), z.strictObject({ boundaries: z.array(keyBytes).max(MAX_PARTITIONS) })]).optional(),
   replicas: z.number().optional(),
-  engine: z.enum(storageEngineNames).optional(),
+  engine: z.enum(storageEngineWords).transform(engineOfWord).optional(),
   storeId: id.optional(),
   namespace: z.enum(['r', 'w', 'x']).optional(),
 })
