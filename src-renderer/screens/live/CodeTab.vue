@@ -2,11 +2,13 @@
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { withoutFolders } from '../../../src-main/shared/command-name'
+import { keepingOf } from '../../../src-main/shared/request-engine'
 import type { StageCodes } from '../../../src-main/shared/stage-code'
 import { causingStage, stageId } from '../../../src-main/shared/trace-order'
 import type { StageEvent } from '../../../src-main/tracing/stage-event'
 import { useApiClient } from '../../services/api-client'
 import { inBrowser } from '../../services/commands/platform'
+import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
 import LoadingNote from '../../ui/LoadingNote.vue'
 import { useSelectedStage } from '../debugger/use-selected-stage'
@@ -19,6 +21,7 @@ import { useStageSentence } from './stage-sentence'
 const { stage } = defineProps<{ stage: StageEvent }>()
 
 const { t } = useI18n()
+const overview = useOverviewStore()
 const session = useSessionStore()
 const { request, select } = useSelectedStage()
 const { stageHeadline } = useStageSentence()
@@ -43,9 +46,14 @@ if (!inBrowser()) {
 }
 
 const stages = computed(() => request.value?.stages ?? [])
+// The stages of a transaction do not name an engine without Raft.
+const keeping = computed(() => {
+  const region = overview.overview?.tiles.find(({ regionId }) => regionId === stage.regionId)
+  return keepingOf(stages.value, region)
+})
 const code = computed(() => codes.value && codeOfStage(codes.value, stage, stages.value))
-const driver = computed(() => codes.value && codeOfDriver(codes.value, stage, stages.value, session.view?.engine))
-const original = computed(() => dingoDbSourceOf(stage, stages.value))
+const driver = computed(() => codes.value && codeOfDriver(codes.value, stage, keeping.value, session.view?.engine))
+const original = computed(() => dingoDbSourceOf(stage, keeping.value))
 const caller = computed(() => causingStage(stage, stages.value))
 </script>
 

@@ -1,3 +1,4 @@
+import type { RowKeeping } from '../../../../src-main/shared/request-engine'
 import { engineOfRequest } from '../../../../src-main/shared/request-engine'
 import type { StageCode, StageCodes } from '../../../../src-main/shared/stage-code'
 import type { StageEvent } from '../../../../src-main/tracing/stage-event'
@@ -21,9 +22,9 @@ export function codeOfStage(
 export function codeOfDriver(
   codes: StageCodes,
   { stage }: StageEvent,
-  stages: readonly StageEvent[],
+  keeping: RowKeeping,
   rawEngine: string | undefined,
 ): StageCode | undefined {
   if (stage !== 'rawEngine.write' && stage !== 'rawEngine.columnFamily') return undefined
-  return codes[`driver.write:${engineOfRequest(stages) === 'memory' ? 'memory' : (rawEngine ?? '')}`]
+  return codes[`driver.write:${keeping === 'memory' ? 'memory' : (rawEngine ?? '')}`]
 }

@@ -1,4 +1,4 @@
-import { engineOfRequest } from '../../../../src-main/shared/request-engine'
+import type { RowKeeping } from '../../../../src-main/shared/request-engine'
 import type { StageEvent } from '../../../../src-main/tracing/stage-event'
 
 /** The first match counts. The files are below `src` of dingo-store, as of April 2026; braft and dingo-sdk are other repositories. */
@@ -27,10 +27,9 @@ const sources: ReadonlyArray<readonly [stages: RegExp, source: string]> = [
 ]
 
 /** Returns the file of DingoDB that does the work of a stage, or the library that it uses for it. It is undefined if there is none. */
-export function dingoDbSourceOf({ stage }: StageEvent, stages: readonly StageEvent[]): string | undefined {
-  const engine = engineOfRequest(stages)
+export function dingoDbSourceOf({ stage }: StageEvent, keeping: RowKeeping): string | undefined {
   // DingoDB's stores do not serve MemEngine.
-  if (engine === 'memory' && /^(?:engine|rawEngine|closure)\./.test(stage)) return undefined
-  if (engine === 'rocks' && /^(?:engine|closure)\./.test(stage)) return 'engine/mono_store_engine.cc'
+  if (keeping === 'memory' && /^(?:engine|rawEngine|closure)\./.test(stage)) return undefined
+  if (keeping === 'rocks' && /^(?:engine|closure)\./.test(stage)) return 'engine/mono_store_engine.cc'
   return sources.find(([pattern]) => pattern.test(stage))?.[1]
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import codes from 'virtual:stage-code'
 import { expect, it } from 'vitest'
+import { keepingOf } from '../../../../src-main/shared/request-engine'
 import type { StageCode } from '../../../../src-main/shared/stage-code'
 import type { StageName } from '../../../../src-main/shared/stages'
 import { operationNames, stageNames } from '../../../../src-main/shared/stages'
@@ -21,7 +22,7 @@ it('has code for every stage: end its working line with "// @stage NAME"', () =>
 })
 
 it("names DingoDB's source for every stage", () => {
-  expect(stageNames.filter((stage) => dingoDbSourceOf(passed(stage), []) === undefined)).toEqual([])
+  expect(stageNames.filter((stage) => dingoDbSourceOf(passed(stage), 'replicated') === undefined)).toEqual([])
 })
 
 it('has only markers of stages and cases that exist', () => {
@@ -56,9 +57,16 @@ it('shows the code of the engine that has the request', () => {
 
 it("shows the line that writes to RocksDB, but not for MemEngine or a user's engine", () => {
   const driverOf = (engine: string, rawEngine: string) =>
-    codeOfDriver(codes, passed('rawEngine.write'), on(engine), rawEngine)
+    codeOfDriver(codes, passed('rawEngine.write'), keepingOf(on(engine), undefined), rawEngine)
   expect(driverOf('raft-kv', 'rocksdb')?.name).toBe('RocksDriver.#write')
   expect(markedLine(driverOf('raft-kv', 'rocksdb'))).toContain('batch.flush()')
   expect(driverOf('memory', 'rocksdb')?.name).toBe('MemoryDriver.write')
   expect(driverOf('raft-kv', 'mine.mjs')).toBeUndefined()
+})
+
+it('shows no RocksDB for a transaction on MemEngine, whose stages name no engine', () => {
+  const write = passed('rawEngine.write')
+  const keeping = keepingOf([write], { hasRaft: false, isInMemory: true, storeIds: [20_001] })
+  expect(codeOfDriver(codes, write, keeping, 'rocksdb')?.name).toBe('MemoryDriver.write')
+  expect(dingoDbSourceOf(write, keeping)).toBeUndefined()
 })
