@@ -137,6 +137,17 @@ describe('creating a table step by step', () => {
     ])
   })
 
+  it('shows no election when another client drops the table before it has a leader', async () => {
+    await kill(S2)
+    await kill(S3)
+    await create({}, false)
+    await cluster.until(() => replicaOn(S1)?.state.before === 'NORMAL')
+    await cluster.run(cluster.client.tables.drop('books'))
+    await cluster.until(() => look().state === 'failed')
+    await cluster.run(cluster.env.clock.sleep(2_000))
+    expect(look().stages.map(({ stage }) => stage)).not.toContain('coordinator.applyReport')
+  })
+
   it('ends without a store that is killed, which takes its steps when it returns', async () => {
     await create()
     await stepTo('send-create')

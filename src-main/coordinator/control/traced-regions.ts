@@ -83,9 +83,10 @@ export class TracedRegions {
     return regionsInMap(draft, regionIds).flatMap((after) => {
       const before = present.find(({ regionId }) => regionId === after.regionId)
       const trace = this.#traces.get(after.regionId)
-      return before === undefined || trace === undefined || isDeepStrictEqual(before, after)
-        ? []
-        : { trace, before, after }
+      if (before === undefined || trace === undefined || isDeepStrictEqual(before, after)) return []
+      // Another client can drop a new region without a trace. That is no step of its creation.
+      const isCreation = trace.operation === 'CreateTable' || trace.operation === 'CreateRegion'
+      return isCreation && after.state !== 'REGION_NORMAL' ? [] : { trace, before, after }
     })
   }
 }
