@@ -131,6 +131,13 @@ export class MomentRecorder {
     this.timeline.show(undefined)
   }
 
+  /** Whether a running store leads the region, and this event is not its election. */
+  #isBesideLeader({ event }: ReplicaMoment): boolean {
+    const { replicas, nodes } = this.#present
+    const leads = ({ role, storeId }: ReplicaMoment) => role === 'leader' && nodes.get(storeId) === 'running'
+    return event?.kind !== 'elected' && [...replicas.values()].some(leads)
+  }
+
   #showsTableJob(): boolean {
     return tableJobKindOf(this.#present.request?.stages ?? []) !== undefined
   }
@@ -163,7 +170,8 @@ export class MomentRecorder {
         this.#change({ replicas: new Map(this.#present.replicas).set(replica.storeId, replica) })
       }
       // The picture of a table job has no votes: its first replica asks for them before the others exist.
-      if (this.#showsTableJob() && !hasEnded(this.#present.request)) continue
+      // So does a store that creates its replica late, although the region has a leader by then.
+      if (this.#showsTableJob() && (!hasEnded(this.#present.request) || this.#isBesideLeader(replica))) continue
       const isLed = isLedByOther(replica, this.#present)
       // A store that was cut off asks for votes again and again.
       if (isLed && known?.role === 'pre-candidate') continue

@@ -289,7 +289,7 @@ provideCommands([
       <InsideStore v-else-if="shownAs === 'inside'" :class="{ past: !live.isNow && !live.isFollowing }" />
       <TableJobPicture
         v-else-if="job.view.value"
-        :key="shown?.summary.traceId"
+        :key="shown?.summary.traceId ?? ''"
         :class="{ past: !live.isNow && !live.isFollowing }"
         :view="job.view.value"
         :usual-stores="job.hasUsualCards.value ? view.stores.value : []"

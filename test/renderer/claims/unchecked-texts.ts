@@ -65,7 +65,7 @@ export const onlyExplain = idsOf({
   jobPicture: 'label regions noStores showSteps showLog mapState reportedBy storeState recordEpoch',
   'jobPicture.step': `
     check-create save-record create-peer init-peer add-peer set-normal report-created check-drop set-deleting
-    prepare-drop remove-peer close-peer set-deleted report-deleted`,
+    prepare-drop remove-peer close-peer set-deleted report-deleted report-ready`,
   'jobPicture.why': `
     waiting-create.title waiting-drop.title late-create.title late-drop.title done-create.title done-drop.title`,
   'jobPicture.check': 'is-new range-is-valid store-is-peer',

@@ -27,6 +27,8 @@ export const en = {
   onlyPlanned: 'none yet',
   reportedBy: 'Reported by',
   noLeader: 'no leader yet',
+  noReport: 'no store yet',
+  itsStore: 'its only store',
   someLeader: 'its leader',
   leader: '{store}, the leader',
   deletedOn:
@@ -49,6 +51,7 @@ export const en = {
     'add-peer': 'Add it to the manager',
     'set-normal': 'Set the state to NORMAL',
     'report-created': 'Leader: report the result',
+    'report-ready': 'Tell the coordinator',
     'check-drop': 'Check the request',
     'set-deleting': 'Set the state to DELETING',
     'prepare-drop': 'Let requests finish',
@@ -73,7 +76,7 @@ export const en = {
   why: {
     'waiting-create': {
       title: 'Why is the table not ready yet?',
-      text: 'A region stays NEW until its leader reports. For that, more than half of its stores must be running and have their replica. A store that is down continues when it returns.',
+      text: 'A region stays NEW until a store reports that it can serve it. For that, more than half of its stores must be running and have their replica. A store that is down continues when it returns.',
     },
     'waiting-drop': {
       title: 'Why is the table not deleted yet?',

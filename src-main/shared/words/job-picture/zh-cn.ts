@@ -29,6 +29,8 @@ export const zhCN: Texts<typeof en> = {
   onlyPlanned: '尚无',
   reportedBy: '上报者',
   noLeader: '还没有 leader',
+  noReport: '尚未上报',
+  itsStore: '它唯一的 Store',
   someLeader: '它的 leader',
   leader: '{store}（leader）',
   deletedOn: '{all} 个 Store 中已有 {deleted} 个删除；需要 {needed} 个',
@@ -50,6 +52,7 @@ export const zhCN: Texts<typeof en> = {
     'add-peer': '加入管理器',
     'set-normal': '状态改为 NORMAL',
     'report-created': 'Leader：上报结果',
+    'report-ready': '上报 Coordinator',
     'check-drop': '检查请求',
     'set-deleting': '状态改为 DELETING',
     'prepare-drop': '等待请求结束',
@@ -74,7 +77,7 @@ export const zhCN: Texts<typeof en> = {
   why: {
     'waiting-create': {
       title: '为什么表还不能用？',
-      text: '在 leader 上报之前，Region 一直是 NEW。为此，必须有超过半数的 Store 正在运行并且已有副本。停机的 Store 恢复后会继续。',
+      text: '在有 Store 上报可以提供服务之前，Region 一直是 NEW。为此，必须有超过半数的 Store 正在运行并且已有副本。停机的 Store 恢复后会继续。',
     },
     'waiting-drop': {
       title: '为什么表还不算删除？',

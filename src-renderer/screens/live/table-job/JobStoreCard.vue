@@ -8,14 +8,22 @@ import JobFacts from './JobFacts.vue'
 import JobLines from './JobLines.vue'
 
 /** A store with its seven steps, its own state of the region, and its saved record. The slot is in its header. */
-const { store } = defineProps<{ store: JobStoreView }>()
+const { store } = defineProps<{
+  store: JobStoreView
+  /** Shows only its name, and a mark for each step. */
+  isFolded: boolean
+}>()
 
 const { t } = useI18n()
 const hue = computed(() => storeHue(store.ordinal))
 </script>
 
 <template>
-  <article class="column" :class="{ down: store.isDown }" :style="{ '--hue': hue.line, '--soft': hue.fill }">
+  <article
+    class="column"
+    :class="{ down: store.isDown, folded: isFolded }"
+    :style="{ '--hue': hue.line, '--soft': hue.fill }"
+  >
     <header class="row spread">
       <DropdownMenu :label="t('live.actionsOf', { store: store.name })" :items="store.actions">
         <span class="badge stack">{{ store.name }}</span>
@@ -106,6 +114,28 @@ footer {
 .record {
   height: 20px;
   font-size: max(11px, var(--text-least));
+}
+
+article.folded {
+  flex-direction: row;
+  align-items: center;
+  justify-content: space-between;
+  min-height: 0;
+  padding: 6px 10px;
+}
+
+.folded header {
+  gap: 8px;
+}
+
+.folded .steps {
+  display: flex;
+  margin: 0;
+}
+
+.folded footer,
+.folded .steps :deep(span) {
+  display: none;
 }
 
 @container card (max-width: 200px) {

@@ -25,23 +25,38 @@ const { view, usualStores, isOver } = defineProps<{
 defineEmits<{ choose: [regionId: number] }>()
 
 /** In px. */
-const CARD = { least: 164, most: 300, gap: 12, leastLarge: 240 }
+const CARD = { narrow: 164, wide: 220, most: 300, gap: 12, leastLarge: 240 }
 
 const { t } = useI18n()
 const { width } = useElementSize(useTemplateRef<HTMLElement>('room'))
 const isLow = useMediaQuery('(max-height: 819px)')
 const showsSteps = ref(isOver)
 
+/** One row if the cards fit when they are narrow; otherwise rows of cards that are wide enough for all their texts. */
 const columns = computed(() => {
-  const fitting = Math.floor((width.value + CARD.gap) / (CARD.least + CARD.gap))
+  const fitting = (least: number) => Math.floor((width.value + CARD.gap) / (least + CARD.gap))
   // At first, the width is unknown.
-  return Math.max(1, Math.min(width.value === 0 ? Infinity : fitting, view.stores.length))
+  const hasOneRow = width.value === 0 || fitting(CARD.narrow) >= view.stores.length
+  return Math.max(1, hasOneRow ? view.stores.length : fitting(CARD.wide))
 })
-const rowWidth = computed(() => Math.min(width.value, columns.value * (CARD.most + CARD.gap) - CARD.gap))
+const rowWidth = computed(() => {
+  const most = columns.value * (CARD.most + CARD.gap) - CARD.gap
+  return columns.value < view.stores.length ? width.value : Math.min(width.value, most)
+})
 const cardWidth = computed(() => (rowWidth.value + CARD.gap) / columns.value - CARD.gap)
 const isSmall = computed(() => cardWidth.value < CARD.leastLarge)
 /** Lines to a second row would cross the cards of the first. */
 const arrows = computed(() => (columns.value < view.stores.length ? [] : view.stores.map(({ arrow }) => arrow)))
+
+const arrowHeight = computed(() => {
+  if (columns.value < view.stores.length) return CARD.gap
+  return isLow.value ? 32 : 68
+})
+/** In a single column, the store of the present step would be out of sight below the others. */
+const activeId = computed(() => {
+  const active = view.stores.find(({ steps }) => steps.some(({ progress }) => progress === 'now'))
+  return columns.value === 1 ? active?.storeId : undefined
+})
 
 const cards = computed(() =>
   view.stores.map((store) => {
@@ -78,7 +93,7 @@ const logs = computed(() => {
         />
       </div>
       <div class="below" :style="{ maxWidth: width > 0 && cards.length > 0 ? `${rowWidth}px` : undefined }">
-        <JobArrows :arrows="arrows" :width="rowWidth" :height="isLow ? 32 : 68" :gap="CARD.gap" />
+        <JobArrows :arrows="arrows" :width="rowWidth" :height="arrowHeight" :gap="CARD.gap" />
         <p v-if="cards.length === 0" class="no-stores quiet stack">{{ t('jobPicture.noStores') }}</p>
         <div v-else class="stores" :style="{ '--columns': columns, gap: `${CARD.gap}px` }">
           <template v-for="{ store, usual } in cards" :key="store.storeId">
@@ -98,7 +113,7 @@ const logs = computed(() => {
                 </button>
               </div>
             </div>
-            <JobStoreCard v-else :store="store">
+            <JobStoreCard v-else :store="store" :is-folded="activeId !== undefined && activeId !== store.storeId">
               <button v-if="usual" class="switch small" type="button" @click="showsSteps = false">
                 {{ t('jobPicture.showLog') }}
               </button>
@@ -169,7 +184,8 @@ const logs = computed(() => {
 }
 
 .regions {
-  max-height: 134px;
+  /* Half a mark shows that there are more. */
+  max-height: 116px;
   margin-left: clamp(8px, 2cqw, 24px);
 }
 
@@ -226,7 +242,8 @@ const logs = computed(() => {
     gap: 10px;
   }
 
-  .call {
+  /* The header names the request, and the present step needs the room. */
+  .asker {
     display: none;
   }
 

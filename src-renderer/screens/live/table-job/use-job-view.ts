@@ -14,6 +14,7 @@ import type {
 } from './job-view'
 import { useJobFaults } from './use-job-faults'
 
+const hasRaft = ({ storeEngine }: TableJobRegion) => storeEngine === 'STORE_ENG_RAFT_STORE'
 const isPassed = ({ progress }: TableJobReplica['steps'][number]) => progress === 'done' || progress === 'skipped'
 
 /** Whether a store has no more steps to take. */
@@ -25,7 +26,7 @@ function progressOf(
   storeId: number,
   region: TableJobRegion,
 ): JobLine['progress'] {
-  if (step.kind !== 'report-created' || step.progress !== 'done') return step.progress
+  if (step.kind !== 'report-created' || step.progress !== 'done' || !hasRaft(region)) return step.progress
   if (region.leaderStoreId === undefined) return region.isDone ? 'done' : 'waiting'
   return region.leaderStoreId === storeId ? 'done' : 'skipped'
 }
@@ -89,7 +90,7 @@ export function useJobView() {
       isDown: state !== 'running' && state !== 'paused',
       fault: state === 'running' ? undefined : t(`live.state.${state}`),
       steps: steps.map((step) => ({
-        text: t(`jobPicture.step.${step.kind}`),
+        text: t(`jobPicture.step.${step.kind === 'report-created' && !hasRaft(region) ? 'report-ready' : step.kind}`),
         progress: progressOf(step, storeId, region),
       })),
       checks: isChecking ? checks.map(({ kind, progress }) => ({ text: t(`jobPicture.check.${kind}`), progress })) : [],
@@ -101,13 +102,18 @@ export function useJobView() {
     }
   }
 
-  function leaderFact({ leaderStoreId, state, isDone }: TableJobRegion): JobFact {
-    const label = t('jobPicture.reportedBy')
-    if (leaderStoreId === undefined)
-      return { label, value: t(isDone ? 'jobPicture.someLeader' : 'jobPicture.noLeader') }
-    const value = t('jobPicture.leader', { store: nameOf(leaderStoreId) })
-    return { label, value, isChanging: state.before !== state.after }
+  function reporterOf(region: TableJobRegion): string {
+    const { leaderStoreId, isDone } = region
+    if (!hasRaft(region)) return isDone || leaderStoreId ? t('jobPicture.itsStore') : t('jobPicture.noReport')
+    if (leaderStoreId === undefined) return t(isDone ? 'jobPicture.someLeader' : 'jobPicture.noLeader')
+    return t('jobPicture.leader', { store: nameOf(leaderStoreId) })
   }
+
+  const leaderFact = (region: TableJobRegion): JobFact => ({
+    label: t('jobPicture.reportedBy'),
+    value: reporterOf(region),
+    isChanging: region.leaderStoreId !== undefined && region.state.before !== region.state.after,
+  })
 
   function countOf({ deletedOn, replicas: { length: all }, neededReports }: TableJobRegion): string {
     return t('jobPicture.deletedOn', { deleted: deletedOn.length, all, needed: neededReports }, all)
@@ -157,7 +163,8 @@ export function useJobView() {
     if (client === 'failed') return { text, state: t('jobPicture.client.failed'), arrow: 'answer' }
     if (client === 'asking') return { text, state: t('jobPicture.client.asking'), arrow: 'request' }
     const waitsForStores = regions.some(({ state, isDone }) => state.before !== undefined && !isDone)
-    return { text, state: t(`jobPicture.client.${waitsForStores ? kind : 'waiting'}`), arrow: 'request' }
+    const needsMajority = waitsForStores && regions.every(hasRaft)
+    return { text, state: t(`jobPicture.client.${needsMajority ? kind : 'waiting'}`), arrow: 'request' }
   }
 
   return (job: TableJobView, region: TableJobRegion | undefined): JobPictureView => ({

@@ -15,6 +15,7 @@ const stageOfStep: Readonly<Record<string, string>> = {
   'add-peer': 'raftManager.add',
   'set-normal': 'region.updateState',
   'report-created': 'region.reportLeader',
+  'report-ready': 'region.reportLeader',
   'check-drop': 'region.validateDestroy',
   'set-deleting': 'region.updateMeta',
   'prepare-drop': 'region.prepareDestroy',
@@ -71,7 +72,7 @@ function isMapState({ state }: Said, truth: LiveTruth): boolean {
 
 const isDone: LiveClaim = ({ card }, truth, sentence) => {
   const step = stepIn(sentence)
-  if (step === 'report-created') return hasLed(truth, card)
+  if (step === 'report-created' || step === 'report-ready') return hasLed(truth, card)
   if (step === 'report-deleted') return isGone(truth, card)
   if (step === 'add-peer') return truth.replica(card) !== undefined
   return hasEffect(step, truth, card) ?? true
@@ -111,9 +112,11 @@ const claims: Readonly<Record<string, LiveClaim>> = {
     (isCreating(truth) ? truth.stores.filter((id) => hasEffect('set-normal', truth, id)) : goneOn(truth)).length,
   state: (said, truth) => (said['card'] === undefined ? isMapState(said, truth) : isStoreState(said, truth)),
   onlyPlanned: (_said, truth) => truth.stores.length === 0,
-  noLeader: (_said, truth) => !truth.isDone,
+  noLeader: (_said, truth) => hasRaft(truth) && !truth.isDone,
+  noReport: (_said, truth) => !hasRaft(truth) && !truth.isDone,
+  itsStore: (_said, truth) => !hasRaft(truth) && hadLeader(truth) && truth.stores.length === 1,
   someLeader: (_said, truth) => hadLeader(truth),
-  leader: ({ store }, truth) => hasLed(truth, store),
+  leader: ({ store }, truth) => hasRaft(truth) && hasLed(truth, store),
   deletedOn: ({ deleted, all, needed }, truth) =>
     Number(deleted) <= goneOn(truth).length &&
     all === holdersOf(truth).length &&

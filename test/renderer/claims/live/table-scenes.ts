@@ -1,3 +1,4 @@
+import { expect } from 'vitest'
 import type { User } from './user'
 import { LOOK_MS } from './user'
 
@@ -52,6 +53,9 @@ export const tableScenes = {
     await choose(user, 'start')
     await page.until(() => page.live.shown?.replicas.has(third ?? 0) === true)
     await user.stepTo()
+    await page.wait(2_000)
+    // The late store asks for votes in vain, which is not what this picture is about.
+    expect(page.live.moments.filter(({ news }) => news?.kind === 'raft')).toEqual([])
 
     await drop(user)
     await user.stepTo('send-drop')
