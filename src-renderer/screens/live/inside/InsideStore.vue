@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useHeartbeatAge } from '../../../services/heartbeat-age'
@@ -78,12 +79,14 @@ const trouble = computed(() => {
 
 const MARGIN_PX = 8
 const picture = useTemplateRef<HTMLElement>('picture')
-// In a small window, the box of the step can be out of sight. Only the picture scrolls, so that the buttons stay in place.
+// In a small window, the marked box can be out of sight. Only the picture scrolls, so that the buttons stay in place.
 watch(
-  [step, partOfStep],
+  [step, partOfStep, () => inside.selected, useElementSize(picture).width],
   () => {
     const frame = picture.value?.getBoundingClientRect()
-    const shown = picture.value?.querySelector('[aria-current]')?.getBoundingClientRect()
+    const shown = picture.value
+      ?.querySelector(inside.selected ? '.selected' : '[aria-current]')
+      ?.getBoundingClientRect()
     if (picture.value === null || frame === undefined || shown === undefined) return
     const below = Math.max(0, shown.bottom + MARGIN_PX - frame.bottom)
     picture.value.scrollTop += Math.min(below, shown.top - MARGIN_PX - frame.top)
