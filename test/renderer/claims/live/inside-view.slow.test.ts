@@ -100,7 +100,7 @@ describe('the view inside a store', () => {
       await user.clickOn(chosen)
       await user.walk(() => page.texts('.stores .busy[aria-pressed=false]').length > 0)
       expect(user.marked).toBeUndefined()
-      expect(page.texts('.line.done').at(-1)).toMatch(/^entry \d is on the disk$/)
+      expect(page.texts('.line.done').at(-1)).toMatch(/^entry \d is on disk$/)
       await user.do(page.client.tracing.continueAll.mutate())
       await user.node('kill', leader)
       expect(page.texts('.edge')).toEqual([expect.stringMatching(/^S\d is not running$/)])
