@@ -84,7 +84,7 @@ export class TracedRegions {
       const before = present.find(({ regionId }) => regionId === after.regionId)
       const trace = this.#traces.get(after.regionId)
       if (before === undefined || trace === undefined || isDeepStrictEqual(before, after)) return []
-      // Another client can drop a new region without a trace. That is no step of its creation.
+      // Another client can drop a new region without a trace. That is not a step of its creation.
       const isCreation = trace.operation === 'CreateTable' || trace.operation === 'CreateRegion'
       return isCreation && after.state !== 'REGION_NORMAL' ? [] : { trace, before, after }
     })

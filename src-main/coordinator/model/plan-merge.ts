@@ -66,7 +66,7 @@ function requireMergeable(source: RegionEntry, target: RegionEntry): KeyRange {
   if (source.storeEngine !== target.storeEngine) {
     throw refuse(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('regionErrors.otherStoreEngine'))
   }
-  // Its store would refuse the merge, and also the command that takes it back, so the job would never end.
+  // Its store would refuse the merge, and also the command that cancels it, so the job would never end.
   if (!usesRaft(source)) {
     throw dingoError(Errno.EMERGE_STORE_ENGINE_NOT_MATCH, text('storeErrors.withoutRaft', { region: source.id }))
   }

@@ -2,7 +2,7 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 
-/** Lays a picture out at a fixed width in px, and scales it to the room that the frame has. */
+/** Lays a picture out at a fixed width in px, and scales it to fit the frame. */
 const { width } = defineProps<{ width: number }>()
 
 const roomSize = useElementSize(useTemplateRef<HTMLElement>('room'))

@@ -20,7 +20,7 @@ export const en = {
     ownRaw: 'only for MemEngine, empty after a restart',
     controller: 'runs the commands of the coordinators',
     serverMeta: 'not saved, comes from the configuration',
-    regionMeta: 'saved at each new state, reported at intervals',
+    regionMeta: 'saved at each new state, reported regularly',
   },
   noLog: 'A region here has one replica and no log. Requests go straight to the raw engine.',
   regions: '{count} region | {count} regions',

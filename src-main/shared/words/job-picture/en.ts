@@ -51,7 +51,7 @@ export const en = {
     'add-peer': 'Add it to the manager',
     'set-normal': 'Set the state to NORMAL',
     'report-created': 'Leader: report the result',
-    'report-ready': 'Tell the coordinator',
+    'report-ready': 'Report to the coordinator',
     'check-drop': 'Check the request',
     'set-deleting': 'Set the state to DELETING',
     'prepare-drop': 'Let requests finish',
@@ -76,7 +76,7 @@ export const en = {
   why: {
     'waiting-create': {
       title: 'Why is the table not ready yet?',
-      text: 'A region stays NEW until a store reports that it can serve it. For that, more than half of its stores must be running and have their replica. A store that is down continues when it returns.',
+      text: 'A region stays NEW until a store reports that it is ready for requests. For that, more than half of its stores must be running and have their replica. A store that is down continues when it returns.',
     },
     'waiting-drop': {
       title: 'Why is the table not deleted yet?',

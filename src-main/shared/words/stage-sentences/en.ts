@@ -105,7 +105,7 @@ export const en = {
     snapshot: { save: 'saves a snapshot', install: 'installs the snapshot' },
     index: { build: 'adds vectors to its index' },
   } satisfies ForEachStage,
-  /** For stages that the explanation of their step says nothing about. */
+  /** Explanations for the stages that their step's explanation does not cover. */
   why: {
     chooseEngine: {
       title: 'Why a layer in between?',
@@ -117,11 +117,11 @@ export const en = {
     },
     findGroup: {
       title: 'Why one group for each region?',
-      text: 'Each region has its own leader and its own log. So regions work at the same time, and each can be split or moved alone.',
+      text: 'Each region has its own leader and its own log. So regions work at the same time, and each can be split or moved on its own.',
     },
     sync: {
       title: 'Why wait for the disk?',
-      text: 'Until the sync ends, the entry may be only in the memory of the operating system, where a power cut would lose it.',
+      text: 'Until the sync ends, the entry may exist only in the operating system’s memory, where a power cut would lose it.',
     },
     batch: {
       title: 'Why one batch?',

@@ -42,7 +42,7 @@ export function useInsideView() {
   const regionId = computed(() => visit.value.regionId ?? live.regionId)
   const region = computed(() => contents.value?.regions.find(({ id }) => id === regionId.value))
 
-  /** The region, if the request creates or deletes it. The store has no record before and after that. */
+  /** The region, if the request creates or deletes it. The store has no record before the creation or after the deletion. */
   const jobRegion = computed(() => {
     const { stages = [], pausedIds = [] } = request.value ?? {}
     return tableJobOf(stages, pausedIds, step.value)?.regions.find((each) => each.regionId === regionId.value)
@@ -86,7 +86,7 @@ export function useInsideView() {
     engine,
     partOfStep,
     titleOf,
-    /** The moment has each election of its own region, which can be faster than a store's answer. */
+    /** The moment records each election in its own region, so it can be newer than the store's answer. */
     leads: ({ id, isLeader }: RegionInStore) => {
       const replica = live.shown?.replicas.get(storeId.value)
       return replica?.regionId === id ? replica.role === 'leader' : isLeader

@@ -6,7 +6,7 @@ import { LiveTruth, MS, ofLive } from './live-truth'
 
 /** The view asks the stores once a second what they hold. */
 const REFRESH_MS = 1_200
-/** It lists at most so many regions in a box. */
+/** The view lists at most this many regions in a box. */
 const MOST_LISTED = 3
 
 /** Checks a claim in the region that the text is about, which need not be the one that Live watches. */
