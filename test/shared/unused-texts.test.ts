@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, it } from 'vitest'
+import { stageNames } from '../../src-main/shared/stages'
 import { en } from '../../src-main/shared/words/en'
 
 const root = resolve(import.meta.dirname, '../..')
@@ -27,8 +28,11 @@ it('has no text that nothing uses', () => {
     template.replaceAll('.', '\\.').replace(/\$\{[^{}]*\}/g, '([\\w -]+)'),
   )
   const made = [...new Set(templates)].map((template) => new RegExp(`^${template}$`))
+  // The names of stages contain a dot.
+  const stageSentences = new Set(stageNames.map((stage) => `stageSentence.of.${stage}`))
   const isUsed = (id: string) =>
     literals.has(id) ||
+    stageSentences.has(id) ||
     made.some((template) =>
       template
         .exec(id)

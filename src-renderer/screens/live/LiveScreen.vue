@@ -169,7 +169,7 @@ openForLesson(isDrawerOpen, () => lesson.onLive)
 /** The first sentence of the explanation, while the rest of it is closed. */
 const why = computed(() => {
   if (!isNarrow.value || isDrawerOpen.value || shown.value?.step === undefined) return undefined
-  const [sentence] = /^.*?(?:[.?](?= |$)|[。？])/.exec(t(`${whyTextId(shown.value)}.text`)) ?? []
+  const [sentence] = /^.*?(?:[.?](?= |$)|[。？])/.exec(t(whyTextId(shown.value, 'text'))) ?? []
   return sentence
 })
 
@@ -343,7 +343,7 @@ provideCommands([
         <RequestAside
           v-if="shown && explainsRequest"
           :request="shown"
-          :why-id="job.whyId.value"
+          :why-ids="job.whyIds.value"
           :suggestions="[...(hasResult ? afterwards : []), ...faults]"
         >
           <LiveTimes v-if="hasResult && shown.summary.times" :times="shown.summary.times" :again="timed.again.value" />

@@ -19,12 +19,12 @@ import SuggestionList from './SuggestionList.vue'
 const {
   request,
   suggestions,
-  whyId = undefined,
+  whyIds = undefined,
 } = defineProps<{
   request: RequestMoment
   suggestions: readonly MenuItem[]
-  /** The id of an explanation to show instead of the step's. */
-  whyId?: string | undefined
+  /** The ids of an explanation to show instead of the step's. */
+  whyIds?: { readonly title: string; readonly text: string } | undefined
 }>()
 
 const { t } = useI18n()
@@ -34,7 +34,7 @@ const { view } = useLiveView()
 const { stage, selected } = useSelectedStage()
 const tab = ref<'why' | 'data' | 'code'>('why')
 const tabs = computed(() => (['why', 'data', 'code'] as const).map((id) => ({ id, label: t(`live.tab.${id}`) })))
-const why = computed(() => whyId ?? whyTextId(request))
+const why = computed(() => whyIds ?? { title: whyTextId(request, 'title'), text: whyTextId(request, 'text') })
 /** The nodes whose storage engines took part in the request. */
 const engineNodes = computed(() => [
   ...new Set(
@@ -49,8 +49,8 @@ const engineNodes = computed(() => [
     <template v-if="tab === 'why'">
       <StageFacts v-if="selected" :stage="selected" :request :title="stageHeadline(selected, request.stages)" />
       <template v-else>
-        <h2>{{ t(`${why}.title`) }}</h2>
-        <p>{{ t(`${why}.text`) }}</p>
+        <h2>{{ t(why.title) }}</h2>
+        <p>{{ t(why.text) }}</p>
         <slot />
       </template>
       <SuggestionList v-if="!selected && suggestions.length > 0" :suggestions="suggestions" />

@@ -23,14 +23,14 @@ function variantsOf(request: RequestMoment): readonly Variant[] {
   return found
 }
 
-function textIdOf(part: 'step' | 'why', kind: RequestStepKind, request: RequestMoment | undefined): string {
-  const variant = request && variantsOf(request).find((each) => kind in variants[each][part])
-  return variant === undefined ? `live.${part}.${kind}` : `live.variant.${variant}.${part}.${kind}`
-}
+const variantFor = (part: 'step' | 'why', kind: RequestStepKind, request: RequestMoment | undefined) =>
+  request && variantsOf(request).find((each) => kind in variants[each][part])
 
 /** Returns the id of the headline of a step, which depends on the request and on the engine of its region. */
-export const stepTextId = (kind: RequestStepKind, request: RequestMoment | undefined): string =>
-  textIdOf('step', kind, request)
+export function stepTextId(kind: RequestStepKind, request: RequestMoment | undefined): string {
+  const variant = variantFor('step', kind, request)
+  return variant === undefined ? `live.step.${kind}` : `live.variant.${variant}.step.${kind}`
+}
 
 /** By the cause of the stage, because a batch without a log entry has another one. */
 const whyOfStage: Readonly<Partial<Record<TextId, keyof Messages['stageSentence']['why']>>> = {
@@ -44,10 +44,12 @@ const whyOfStage: Readonly<Partial<Record<TextId, keyof Messages['stageSentence'
   'causes.storage.writeCallback': 'wayBack',
 }
 
-/** Returns the id that has the `title` and the `text` which explain the present step of a request. */
-export function whyTextId(request: RequestMoment): string {
+/** Returns the id of the title or the text that explains the present step of a request. */
+export function whyTextId(request: RequestMoment, part: 'title' | 'text'): string {
   const ofStage = request.inside?.isOneStage === true && request.stage && whyOfStage[request.stage.cause.id]
-  if (ofStage) return `stageSentence.why.${ofStage}`
-  if (request.step !== undefined) return textIdOf('why', request.step.kind, request)
-  return hasEnded(request) ? 'live.why.done' : 'live.why.running'
+  if (ofStage) return `stageSentence.why.${ofStage}.${part}`
+  if (request.step === undefined) return `live.why.${hasEnded(request) ? 'done' : 'running'}.${part}`
+  const { kind } = request.step
+  const variant = variantFor('why', kind, request)
+  return variant === undefined ? `live.why.${kind}.${part}` : `live.variant.${variant}.why.${kind}.${part}`
 }

@@ -21,10 +21,16 @@ const parametersOf = (text: string) =>
 const names =
   /^(RocksDB|LevelDB|Memory|Region|Raft|Leader|Follower|Learner|Candidate|term|put|delete|Epoch|[Kk]ey|Value|Store|Coordinator|Schema|WAL|memtable|SST|ID|CSV|JSON|Hex|UTF-8|MVCC|TTL|Protobuf|L2|HNSW|Flat|DingoDB)$/
 
+/** The classes of DingoDB's design document keep their names, too. */
+const classNames = /^(RaftKvEngine|RocksEngine|MemEngine|StoreService|RaftNodeManager)$/
+
 /** Whether a text has only names, numbers, units, parameters and symbols. */
 function isMadeOfNames(text: string): boolean {
   const words = text.replace(/\{\w+\}/g, ' ').split(/[^\p{L}\p{N}-]+/u)
-  return words.every((word) => word === '' || names.test(word) || /^p?[0-9]+$|^(ms|s|KiB|MiB|GiB|B)$/.test(word))
+  return words.every(
+    (word) =>
+      word === '' || names.test(word) || classNames.test(word) || /^p?[0-9]+$|^(ms|s|KiB|MiB|GiB|B)$/.test(word),
+  )
 }
 
 const english = texts(messages.en)

@@ -9,7 +9,8 @@ export const en = {
     memory: 'One replica in memory',
   },
   engineHint: {
-    raft: 'Uses a Raft log. Unavailable while one of its stores is down. | Replicated by Raft. Keeps working when one store fails. | Replicated by Raft. Keeps working when {count} stores fail.',
+    raftWithoutSpare: 'Uses a Raft log. Unavailable while one of its stores is down.',
+    raft: 'Replicated by Raft. Keeps working when one store fails. | Replicated by Raft. Keeps working when {count} stores fail.',
     rocks: 'No Raft log. Unavailable while its store is down.',
     rocksInMemory: 'This cluster keeps data in memory, so the rows are lost when their store is killed.',
     memory: 'Its rows are lost when its store restarts.',

@@ -12,6 +12,7 @@ export const zhCN: Texts<typeof en> = {
     memory: '单副本，存于内存',
   },
   engineHint: {
+    raftWithoutSpare: '使用 Raft 日志。任何一个 Store 停机期间都不可用。',
     raft: '通过 Raft 复制，最多容忍 {count} 个 Store 故障。',
     rocks: '没有 Raft 日志。所在 Store 停机期间不可用。',
     rocksInMemory: '这个集群把数据放在内存中，所在 Store 被终止后数据就会丢失。',

@@ -42,7 +42,11 @@ export const en = {
     otlp: { save: 'Save as OTLP JSON', copy: 'Copy as OTLP JSON' },
     mermaid: { save: 'Save as Mermaid diagram', copy: 'Copy as Mermaid diagram' },
   },
-  side: { requests: 'Earlier requests', breakpoints: 'Breakpoints | 1 breakpoint | {count} breakpoints' },
+  side: {
+    requests: 'Earlier requests',
+    noBreakpoints: 'Breakpoints',
+    breakpoints: '1 breakpoint | {count} breakpoints',
+  },
   empty: {
     title: 'No request selected',
     text: 'Write a row step by step, or enter your own request. “Earlier requests” can also record those of other clients.',

@@ -45,7 +45,7 @@ export const zhCN: Texts<typeof en> = {
     otlp: { save: '保存为 OTLP JSON', copy: '复制为 OTLP JSON' },
     mermaid: { save: '保存为 Mermaid 时序图', copy: '复制为 Mermaid 时序图' },
   },
-  side: { requests: '之前的请求', breakpoints: '{count} 个断点' },
+  side: { requests: '之前的请求', noBreakpoints: '断点', breakpoints: '{count} 个断点' },
   empty: {
     title: '没有选中请求',
     text: '单步写入一行，或输入自己的请求。“之前的请求”还可以记录其他客户端的请求。',

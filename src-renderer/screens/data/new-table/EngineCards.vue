@@ -19,7 +19,8 @@ const choices = computed(() =>
     if (value === 'raft') {
       const mayFail = Math.floor((raftReplicas - 1) / 2)
       const name = t('newTable.engineName.raft', { count: raftReplicas }, raftReplicas)
-      return { value, code, name, text: t('newTable.engineHint.raft', { count: mayFail }, mayFail) }
+      const text = t(`newTable.engineHint.${mayFail === 0 ? 'raftWithoutSpare' : 'raft'}`, { count: mayFail }, mayFail)
+      return { value, code, name, text }
     }
     // A cluster without a disk has nothing from which RocksEngine could restore the rows.
     const words = value === 'rocks' && session.view?.engine === 'memory' ? 'rocksInMemory' : value

@@ -49,7 +49,13 @@ async function open(next: SideName | undefined): Promise<void> {
     <slot v-else />
     <footer v-if="hasLinks" class="row wrap rigid">
       <button class="link" type="button" :aria-current="side === 'breakpoints'" @click="open('breakpoints')">
-        {{ t('tracing.side.breakpoints', { count: breakpoints.length }, breakpoints.length) }}
+        {{
+          t(
+            breakpoints.length === 0 ? 'tracing.side.noBreakpoints' : 'tracing.side.breakpoints',
+            { count: breakpoints.length },
+            breakpoints.length,
+          )
+        }}
       </button>
       <button class="link" type="button" :aria-current="side === 'requests'" @click="open('requests')">
         {{ t('tracing.side.requests') }}

@@ -36,9 +36,9 @@ export function useJobFaults() {
     return stateOf(storeId) === 'running' ? [on('kill'), on('restart'), on('pause')] : [on('start')]
   }
 
-  const suggest = (id: string, text: string, action: NodeAction, { storeId }: TableJobReplica): MenuItem => ({
+  const suggest = (id: string, textId: string, action: NodeAction, { storeId }: TableJobReplica): MenuItem => ({
     id,
-    label: t(`jobPicture.suggest.${text}`, { store: nameOf(storeId) }),
+    label: t(textId, { store: nameOf(storeId) }),
     run: () => void control.onNode(action, storeId),
   })
 
@@ -49,8 +49,8 @@ export function useJobFaults() {
     const saved = running.find(isSavedButNotStarted)
     const kill = running.length < replicas.length ? 'killAnother' : 'kill'
     return [
-      ...(victim ? [suggest('kill', `${kill}.${kind}`, 'kill', victim)] : []),
-      ...(saved ? [suggest('power', 'cutPower', 'kill', saved)] : []),
+      ...(victim ? [suggest('kill', `jobPicture.suggest.${kill}.${kind}`, 'kill', victim)] : []),
+      ...(saved ? [suggest('power', 'jobPicture.suggest.cutPower', 'kill', saved)] : []),
     ]
   }
 
@@ -61,7 +61,7 @@ export function useJobFaults() {
       const state = stateOf(replica.storeId)
       if (state === 'running' || state === 'starting' || state === 'stopping') return []
       const action = state === 'paused' ? 'resume' : 'start'
-      return suggest(`${action}-${String(replica.storeId)}`, action, action, replica)
+      return suggest(`${action}-${String(replica.storeId)}`, `jobPicture.suggest.${action}`, action, replica)
     })
     return [...(region.isDone ? [] : faultsOf(job, region)), ...returns]
   }

@@ -53,11 +53,16 @@ export function useTableJob(region: LiveRegion) {
     return { names, at: isSaved ? all.findIndex((each) => each.endsWith('-replicas')) : 0 }
   })
 
-  const whyId = computed(() => {
+  const whyIds = computed(() => {
     if (job.value === undefined || unpaused.value === undefined) return undefined
-    if (!hasEnded(unpaused.value)) return `jobPicture.why.waiting-${job.value.kind}`
+    const { kind } = job.value
+    const idsOf = (state: 'waiting' | 'done' | 'late') => ({
+      title: `jobPicture.why.${state}-${kind}.title`,
+      text: `jobPicture.why.${state}-${kind}.text`,
+    })
+    if (!hasEnded(unpaused.value)) return idsOf('waiting')
     if (followed.value?.isDone !== true) return undefined
-    return `jobPicture.why.${followed.value.replicas.every(hasFinishedSteps) ? 'done' : 'late'}-${job.value.kind}`
+    return idsOf(followed.value.replicas.every(hasFinishedSteps) ? 'done' : 'late')
   })
 
   return {
@@ -65,7 +70,7 @@ export function useTableJob(region: LiveRegion) {
     /** The phases while no step is shown. */
     phases,
     /** The id of the explanation while no step is shown. */
-    whyId,
+    whyIds,
     /** Whether the job has begun and not ended, even if nothing is paused. */
     isOpen: computed(() => job.value !== undefined && !hasEnded(live.shown?.request)),
     /** It is undefined for all other requests. */
