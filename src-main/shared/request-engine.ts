@@ -1,8 +1,14 @@
 import type { StepStage } from './change-steps'
 
-/** RaftKvEngine, RocksEngine and MemEngine, as the stages of Storage name them. */
 const requestEngines = ['raft-kv', 'rocks', 'memory'] as const
 export type RequestEngine = (typeof requestEngines)[number]
+
+/** The stages of Storage name an engine by its class. */
+export const classOfEngine: Readonly<Record<RequestEngine, string>> = {
+  'raft-kv': 'RaftKvEngine',
+  rocks: 'RocksEngine',
+  memory: 'MemEngine',
+}
 
 /**
  * Returns the engine that the stages of a request name. It is undefined until Storage has the request, and for
@@ -10,7 +16,7 @@ export type RequestEngine = (typeof requestEngines)[number]
  */
 export function engineOfRequest(stages: readonly StepStage[]): RequestEngine | undefined {
   const chosen = stages.findLast(({ stage }) => stage === 'storage.kvPut' || stage === 'storage.kvGet')
-  const named = requestEngines.find((engine) => engine === chosen?.cause?.parameters['engine'])
+  const named = requestEngines.find((engine) => classOfEngine[engine] === chosen?.cause?.parameters['engine'])
   return named ?? (stages.some(({ stage }) => stage === 'raftManager.route') ? 'raft-kv' : undefined)
 }
 

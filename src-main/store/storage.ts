@@ -13,12 +13,18 @@ import { dingoError } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { Region } from '../shared/model/region'
 import type { Replica } from '../shared/model/replica'
+import { classOfEngine } from '../shared/request-engine'
 import { text } from '../shared/words/text'
 
 const engineKinds: Readonly<Partial<Record<Region['storeEngine'], EngineKind>>> = {
   STORE_ENG_RAFT_STORE: 'raft-kv',
   STORE_ENG_MONO_STORE: 'rocks',
   STORE_ENG_MEMORY: 'memory',
+}
+
+function engineClassOf({ storeEngine }: Pick<Region, 'storeEngine'>): string {
+  const kind = engineKinds[storeEngine]
+  return kind === undefined ? storeEngine : classOfEngine[kind]
 }
 
 type RegionOfEngine = Pick<Region, 'id' | 'storeEngine'>
@@ -131,7 +137,7 @@ export class Storage {
       'storage.kvPut',
       () => ({
         before: [requestDatum(datum)],
-        cause: text('causes.storage.write', { engine: engineKinds[region.storeEngine] ?? region.storeEngine }),
+        cause: text('causes.storage.write', { engine: engineClassOf(region) }),
       }),
       () => this.engineOf(region).writesOf(region.id),
       () => ({ after: [jsonDatum('write data', 'write-data', { datums })] }),
@@ -168,7 +174,7 @@ export class Storage {
       'storage.kvGet',
       () => ({
         before: [],
-        cause: text('causes.storage.read', { engine: engineKinds[region.storeEngine] ?? region.storeEngine }),
+        cause: text('causes.storage.read', { engine: engineClassOf(region) }),
       }),
       () => this.engineOf(region),
     )

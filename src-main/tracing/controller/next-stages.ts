@@ -1,6 +1,7 @@
 import type { StageEvent } from '../stage-event'
 import type { OperationName, StageName } from '../../shared/stages'
 import { getStages, isClientCall, putStages, stagesOfOperation, tableOperations } from '../../shared/stages'
+import { engineOfRequest } from '../../shared/request-engine'
 import { isRead } from '../../shared/request-steps'
 import { partStages } from '../../shared/trace-order'
 import type { PausedStage, StepTarget } from '../agent-messages'
@@ -76,10 +77,7 @@ function isRefused(stages: readonly StageEvent[]): boolean {
 }
 
 /** Assumes Raft until the store reports the engine. */
-function hasRaft(stages: readonly StageEvent[]): boolean {
-  const found = stages.findLast(({ stage }) => stage === 'storage.kvPut')
-  return found === undefined || found.cause.parameters['engine'] === 'raft-kv'
-}
+const hasRaft = (stages: readonly StageEvent[]): boolean => (engineOfRequest(stages) ?? 'raft-kv') === 'raft-kv'
 
 function readPlan(leaderId: number): Ahead {
   return getStages.map((stage) => ({ stage, nodeId: stage.startsWith('client.') ? CLIENT_ID : leaderId }))

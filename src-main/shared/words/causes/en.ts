@@ -37,7 +37,7 @@ export const en = {
     respondError: 'The store answers with an error after {totalMs} ms: {reason}',
   },
   storage: {
-    write: 'The request becomes a write for the engine of the region: {engine}.',
+    write: 'Storage passes the change to the engine of the region: {engine}.',
     read: 'The definition of the region names the engine to read from: {engine}.',
     writeCallback: 'The engine reports that the write is applied on this node, or why it failed.',
   },

@@ -33,7 +33,7 @@ export const zhCN: Texts<typeof en> = {
     respondError: 'Store 在 {totalMs} ms 后返回错误：{reason}',
   },
   storage: {
-    write: '请求变成对该 Region 所用引擎的写入：{engine}。',
+    write: 'Storage 把这次更改交给该 Region 所用的引擎：{engine}。',
     read: 'Region 的定义指明从哪个引擎读取：{engine}。',
     writeCallback: '引擎报告写入在本节点已应用，或失败的原因。',
   },

@@ -6,6 +6,8 @@ import type { StageCode } from '../../../../src-main/shared/stage-code'
 import type { StageName } from '../../../../src-main/shared/stages'
 import { operationNames, stageNames } from '../../../../src-main/shared/stages'
 import { en as causes } from '../../../../src-main/shared/words/causes/en'
+import type { RequestEngine } from '../../../../src-main/shared/request-engine'
+import { classOfEngine } from '../../../../src-main/shared/request-engine'
 import { text } from '../../../../src-main/shared/words/text'
 import type { StageEvent } from '../../../../src-main/tracing/stage-event'
 import { codeOfDriver, codeOfStage } from '../../../../src-renderer/screens/live/code/code-of-stage'
@@ -15,7 +17,9 @@ import { stageEvent } from '../../../tracing/stage-event'
 const linesOf = ({ lines }: StageCode) => lines.map((tokens) => tokens.map(([each]) => each).join(''))
 const markedLine = (code: StageCode | undefined) => code && linesOf(code)[code.line - code.first]
 const passed = (stage: StageName, given: Partial<StageEvent> = {}) => stageEvent({ stage, ...given })
-const on = (engine: string) => [passed('storage.kvPut', { cause: text('causes.storage.write', { engine }) })]
+const on = (engine: RequestEngine) => [
+  passed('storage.kvPut', { cause: text('causes.storage.write', { engine: classOfEngine[engine] }) }),
+]
 
 it('has code for every stage: end its working line with "// @stage NAME"', () => {
   expect(stageNames.filter((stage) => codes[stage] === undefined)).toEqual([])
