@@ -7,7 +7,7 @@ const LEADER = 20_001
 const participants = { leaderId: LEADER, followerIds: [20_002, 20_003] }
 
 /** Creates consecutive stages; the one at position `refused` has an error. */
-function passed(stages: readonly StageName[], refused?: number, engine = 'raft-kv'): StageEvent[] {
+function passed(stages: readonly StageName[], refused?: number, engine = 'RaftKvEngine'): StageEvent[] {
   return stages.map((stage, at) => {
     const nodeId = stage.startsWith('client.') ? 0 : LEADER
     const error = at === refused ? { code: 'DINGODB_ERROR', message: '', details: {} } : undefined
@@ -38,7 +38,7 @@ describe('predicted stages', () => {
   })
 
   it('predicts no Raft stages once the region is known to have no Raft', () => {
-    const passedStages = passed(['client.kvPut', 'service.validate', 'storage.kvPut'], undefined, 'rocks')
+    const passedStages = passed(['client.kvPut', 'service.validate', 'storage.kvPut'], undefined, 'RocksEngine')
     const alone = { leaderId: LEADER, followerIds: [] }
     expect(stagesAhead('KvPut', alone, passedStages).map(({ stage }) => stage)).toEqual([
       'engine.asyncWrite',

@@ -53,14 +53,14 @@ it('shows whole functions, with the numbers that their lines have in the sources
 })
 
 it('shows the code of the engine that has the request', () => {
-  const fileOn = (engine: string) => codeOfStage(codes, passed('engine.asyncWrite'), on(engine))?.file
+  const fileOn = (engine: RequestEngine) => codeOfStage(codes, passed('engine.asyncWrite'), on(engine))?.file
   expect(fileOn('raft-kv')).toContain('/raft-kv/')
   expect(fileOn('rocks')).toContain('/single-replica/')
   expect(fileOn('memory')).toContain('/single-replica/')
 })
 
 it("shows the line that writes to RocksDB, but not for MemEngine or a user's engine", () => {
-  const driverOf = (engine: string, rawEngine: string) =>
+  const driverOf = (engine: RequestEngine, rawEngine: string) =>
     codeOfDriver(codes, passed('rawEngine.write'), keepingOf(on(engine), undefined), rawEngine)
   expect(driverOf('raft-kv', 'rocksdb')?.name).toBe('RocksDriver.#write')
   expect(markedLine(driverOf('raft-kv', 'rocksdb'))).toContain('batch.flush()')
