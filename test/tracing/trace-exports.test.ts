@@ -52,6 +52,10 @@ describe('exported traces', () => {
     ])
   })
 
+  it('the diagram draws the report of a store towards the coordinator', () => {
+    expect(toMermaid([event({ stage: 'coordinator.applyReport' })], nameOf)).toContain('  n2->>n1: coordinator.')
+  })
+
   it('the exports show what the user did with a message', () => {
     const dropped = [event({ fate: 'dropped' })]
     expect(toMermaid(dropped, nameOf)).toContain('  n1-xn2: raft.send (dropped): The request failed: Entry 7')

@@ -115,7 +115,9 @@ export function toMermaid(ordered: readonly StageEvent[], nameOf: (nodeId: numbe
     const text = sentence(`${stage}${fate === undefined ? '' : ` (${fate})`}: ${english(nameNodes(cause, nameOf))}`)
     const arrow = fate === 'dropped' ? '-x' : '->>'
     const before = ordered[position - 1]
-    if (peerId !== undefined && stage !== 'raft.receive')
+    if (peerId !== undefined && stage === 'coordinator.applyReport')
+      lines.push(`  ${idOf(peerId)}${arrow}${idOf(nodeId)}: ${text}`)
+    else if (peerId !== undefined && stage !== 'raft.receive')
       lines.push(`  ${idOf(nodeId)}${arrow}${idOf(peerId)}: ${text}`)
     else if (before !== undefined && before.nodeId !== nodeId && crossesByCall(event)) {
       lines.push(`  ${idOf(before.nodeId)}->>${idOf(nodeId)}: ${text}`)

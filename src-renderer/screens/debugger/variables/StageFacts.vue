@@ -26,6 +26,7 @@ const breakpoint = useBreakpointAt(() => stage)
 const tracing = useTracingStore()
 const span = computed(() => stageSpans(request, tracing.state?.frozenTimes ?? [])(stage))
 const isPaused = computed(() => request.pausedIds.includes(stageId(stage)))
+const isFromPeer = computed(() => stage.stage === 'raft.receive' || stage.stage === 'coordinator.applyReport')
 const label = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('tracing.client')
 
 function entityOf(nodeId: number): Entity {
@@ -55,10 +56,8 @@ const entry = computed(() => {
         <EntityChip v-if="stage.nodeId !== 0" :entity="entityOf(stage.nodeId)" />
         <template v-else>{{ t('tracing.client') }}</template>
         <template v-if="stage.peerId !== undefined">
-          <span aria-hidden="true">{{ stage.stage === 'raft.receive' ? '←' : '→' }}</span>
-          <span class="unseen">{{
-            stage.stage === 'raft.receive' ? t('tracing.fact.from') : t('tracing.fact.to')
-          }}</span>
+          <span aria-hidden="true">{{ isFromPeer ? '←' : '→' }}</span>
+          <span class="unseen">{{ isFromPeer ? t('tracing.fact.from') : t('tracing.fact.to') }}</span>
           <EntityChip :entity="entityOf(stage.peerId)" />
         </template>
       </dd>
