@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { DropPreview, TableNode } from '../../../src-main/inspection/table-answers'
@@ -54,6 +54,9 @@ const definitions = computed<Definition[]>(() => {
 const holdsKeys = computed(() => preview.value !== undefined && preview.value.keyCount !== 0)
 const isConfirmed = computed(() => preview.value !== undefined && (!holdsKeys.value || typed.value === table.name))
 
+// The field appears only with the preview, after the dialog has placed the focus.
+watch(useTemplateRef<{ focus: () => void }>('nameField'), (field) => field?.focus(), { flush: 'post' })
+
 async function look(): Promise<void> {
   latestRequest.forget()
   preview.value = undefined
@@ -98,6 +101,7 @@ const dropInSteps = () =>
         <DefinitionTable :definitions />
         <TextField
           v-if="holdsKeys"
+          ref="nameField"
           v-model="typed"
           :label="t('data.deleteTable.typeName', { table: table.name })"
           mono

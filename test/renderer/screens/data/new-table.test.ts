@@ -294,6 +294,7 @@ describe('deleting a table', () => {
     expect(document.body.textContent).toContain('2.00 KiB')
     expect(deleteButton()?.disabled).toBe(true)
     const input = document.querySelector<HTMLInputElement>('.drop input')
+    expect(document.activeElement).toBe(input)
     if (input) input.value = 't1'
     input?.dispatchEvent(new Event('input'))
     await flushPromises()
