@@ -253,7 +253,13 @@ provideCommands([
 </script>
 
 <template>
-  <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.live')" :aside-label="t('live.explanation')" flush>
+  <ScreenFrame
+    v-model:drawer="isDrawerOpen"
+    class="live-frame"
+    :title="t('screen.live')"
+    :aside-label="t('live.explanation')"
+    flush
+  >
     <template #about>
       <span v-if="regions.length > 1" class="region"><DropdownMenu :label="regionName" :items="regions" /></span>
       <span v-else class="region quiet one-line">{{ regionName }}</span>
@@ -416,6 +422,22 @@ provideCommands([
 
   /* The lesson has its own progress, and needs the room. */
   .in-lesson .phases {
+    display: none;
+  }
+}
+
+/* The title row of a phone has no room for these beside the switch between the views and the sign of a pause. */
+@media (max-width: 599px) {
+  .live-frame :deep(.title-row) {
+    column-gap: 4px;
+  }
+
+  .live-frame :deep(h1) {
+    position: absolute;
+    clip-path: inset(50%);
+  }
+
+  .slow {
     display: none;
   }
 }
