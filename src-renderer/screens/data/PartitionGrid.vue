@@ -76,14 +76,14 @@ const columns = computed<Array<GridColumn<PartitionView>>>(() => [
   {
     id: 'size',
     title: t('data.structure.size'),
-    width: 112,
+    width: 128,
     align: 'end',
     text: (row) => reported.bytes(row.sizeBytes),
   },
   {
     id: 'keys',
     title: t('data.structure.keys'),
-    width: 112,
+    width: 128,
     align: 'end',
     text: (row) => reported.keys(row),
   },

@@ -12,7 +12,7 @@ export const tableSteps = {
     about: { create: 'Create table {table}', drop: 'Delete table {table}' },
     aboutStep: '{job} · step {number} of 7 on {node}',
     waiting: {
-      create: 'The table is ready when each of its regions has a leader.',
+      create: 'The table is ready when all its regions are NORMAL.',
       drop: 'The table counts as deleted when more than half of the stores have reported.',
     },
     done: { create: 'Created {table} in {time}.', drop: 'Deleted {table} in {time}.' },
@@ -92,7 +92,7 @@ export const tableSteps = {
     },
     'check-create': {
       title: 'Which checks are made?',
-      text: 'Three. The region must be new on this store: absent, or still NEW with record epoch 0. Its key range must be valid. And this store must be one of its peers.',
+      text: 'There are three checks. The region must be new on this store: absent, or still NEW with record epoch 0. Its key range must be valid. And this store must be one of its peers.',
     },
     'save-record': {
       title: 'Why save first?',

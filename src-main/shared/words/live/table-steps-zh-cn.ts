@@ -14,7 +14,7 @@ export const tableSteps: Texts<typeof en> = {
     about: { create: '创建表 {table}', drop: '删除表 {table}' },
     aboutStep: '{job} · {node} 上的第 {number} 步，共 7 步',
     waiting: {
-      create: '每个 Region 都有了 leader，表才可用。',
+      create: '所有 Region 都变为 NORMAL，表才可用。',
       drop: '超过半数的 Store 上报之后，表才算删除。',
     },
     done: { create: '已创建 {table}，用时 {time}。', drop: '已删除 {table}，用时 {time}。' },

@@ -93,7 +93,7 @@ export const zhCN: Texts<typeof en> = {
     none: '没有集群',
     temporary: '临时集群',
     local: '{count} 个 Store，本机',
-    inTab: '{count} 个 Store，在此标签页中',
+    inTab: '{count} 个 Store，本页内',
     readOnly: '远程，只读',
     writing: '远程，允许修改',
     reconnecting: '远程，正在重新连接',
