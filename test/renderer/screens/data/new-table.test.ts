@@ -11,6 +11,7 @@ import { closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { detail, table } from './some-tables'
 
+const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 let api: FakeApi
 let screen: VueWrapper
 
@@ -31,6 +32,7 @@ const job = (change: Partial<TableJob>): TableJob => ({
 })
 
 beforeEach(() => {
+  happyWindow.happyDOM.setViewport({ width: 1440 })
   document.body.innerHTML = ''
   api = new FakeApi()
   new FakeKeyspace(api).segments = []
