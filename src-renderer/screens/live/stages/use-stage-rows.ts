@@ -1,5 +1,6 @@
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { maxOf } from '../../../../src-main/shared/collections'
 import { criticalPath, stageId } from '../../../../src-main/shared/trace-order'
 import type { StageEvent } from '../../../../src-main/tracing/stage-event'
 import type { RequestMoment } from '../../../services/request-moment'
@@ -46,7 +47,7 @@ export function useStageRows(request: () => RequestMoment, selected: () => Stage
 
   const roots = computed(() => stageTree(request().stages))
   const spanOf = computed(() => stageSpans(request(), tracing.state?.frozenTimes ?? []))
-  const endMs = computed(() => Math.max(0, ...request().stages.map((event) => spanOf.value(event).toMs)))
+  const endMs = computed(() => maxOf([0, ...request().stages.map((event) => spanOf.value(event).toMs)]))
   /** Undefined before the answer, and for jobs, in which no store answers a client. */
   const critical = computed(() => {
     const { stages } = request()
@@ -79,7 +80,7 @@ export function useStageRows(request: () => RequestMoment, selected: () => Stage
       nextMs: next && spanOf.value(next).fromMs,
       isPaused: request().pausedIds.includes(id),
       fromMs: own.fromMs,
-      toMs: Math.max(own.toMs, ...timed(folded).map((each) => spanOf.value(each.event).toMs)),
+      toMs: maxOf([own.toMs, ...timed(folded).map((each) => spanOf.value(each.event).toMs)]),
     }
   }
 
