@@ -57,6 +57,7 @@ export const screens: readonly ShownScreen[] = [
   { name: 'workbench-raft', address: '/workbench/raft', ready: 'section.choose a' },
   { name: 'lab', address: '/lab', ready: '[role=slider]' },
   { name: 'lab-raft', address: linkToTwoLeaders, ready: 'article.down' },
+  { name: 'inside', address: '/live?view=inside', ready: 'text=StoreRegionMeta' },
   { name: 'stages', address: '/live?view=stages', ready: 'section.stages' },
   { name: 'about', address: '/system', ready: 'table' },
   { name: 'inspector', address: ({ regionId }) => `/live?inspect=region-${String(regionId)}`, ready: '.fields dd' },
