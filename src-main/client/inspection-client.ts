@@ -50,7 +50,7 @@ import type {
 import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
 import type { NodeIdentity } from '../rpc/messages/node-identity'
 import { nodeIdentityOf } from '../rpc/messages/node-identity'
-import { askForRegionsIn } from './region-client'
+import { askForRegionsIn } from './regions-in-range'
 import { ALL_TENANTS } from '../shared/model/region'
 
 const MAX_FINISHED_JOBS = 1_000

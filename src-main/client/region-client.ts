@@ -12,7 +12,6 @@ import type { Job } from '../shared/model/job'
 import { commandsOf } from '../shared/model/job'
 import type { Region } from '../shared/model/region'
 import { StoreInState, StoreType } from '../rpc/generated/dingodb/common_pb'
-import type { ScanRegionInfo } from '../rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
@@ -24,6 +23,7 @@ import type { ClientCore, MapOptions } from './client-core'
 import { checkClientRange } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { findMappedRegion } from './find-mapped-region'
+import { askForRegionsIn } from './regions-in-range'
 import { InspectionClient } from './inspection-client'
 import type { ChangeRegionOptions } from './region-changes'
 import { awaitRegionChange, findRegionChange } from './region-changes'
@@ -341,17 +341,6 @@ export class RegionClient {
 /** Whether a new region can be used. */
 const hasLeader = ({ entry, status }: MappedRegion): boolean =>
   entry.state !== 'REGION_NEW' && status.lastLeaderId !== undefined
-
-/** The coordinators' answer about the regions that overlap with the range, by key. */
-export async function askForRegionsIn(
-  core: ClientCore,
-  range: KeyRange,
-  options: OperationOptions,
-): Promise<ScanRegionInfo[]> {
-  checkClientRange(range)
-  const request = { key: range.start, rangeEnd: range.end, limit: 0n }
-  return (await core.ask(CoordinatorService.method.scanRegions, request, core.deadline(options))).regions
-}
 
 /** @throws SandboxError INVALID_ARGUMENT if the stores do not have this engine */
 export async function requireServedEngine(
