@@ -41,7 +41,10 @@ export function idleSpansOf(stages: readonly TimedStage[], otherPauses: readonly
   const work = joined(
     stages
       .map(({ startedAtMs, heldMs, endedAtMs }) => ({ fromMs: startedAtMs + heldMs, toMs: endedAtMs }))
-      .filter((span) => span.toMs > span.fromMs && !pauses.some(({ toMs }) => toMs > span.fromMs && toMs <= span.toMs + ROUNDING_MS)),
+      .filter(
+        (span) =>
+          span.toMs > span.fromMs && !pauses.some(({ toMs }) => toMs > span.fromMs && toMs <= span.toMs + ROUNDING_MS),
+      ),
   )
 
   const idle: WallSpan[] = []

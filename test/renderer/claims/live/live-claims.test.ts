@@ -13,7 +13,13 @@ describe('Live says only what is true', () => {
 
   it('in the lesson about leaders, which has a write and two elections', async () => {
     player = new LivePlayer()
-    expect(await player.lesson(lessons.find(({ lessonId }) => lessonId === 'choose-a-leader')!, 3, 400)).toBe('')
+    expect(
+      await player.lesson(
+        lessons.find(({ lessonId }) => lessonId === 'choose-a-leader')!,
+        3,
+        400,
+      ),
+    ).toBe('')
     expect([...player.met]).toEqual(expect.arrayContaining(['live.needsVotes', 'live.writeDone', 'Restart {other}']))
   })
 })
