@@ -26,8 +26,8 @@ const notShown = [
     'ResolveLock',
   ].map((name) => `live.operation.Txn${name}`),
   ...['CreateRegion', 'DropRegion', 'VectorAdd', 'VectorDelete'].map((name) => `live.operation.${name}`),
-  // The table of another program, a new leader of the coordinators, a store that refuses, and one that is suspended.
-  ...['client.other', 'someLeader', 'progress.failed', 'suggest.resume'].map((name) => `jobPicture.${name}`),
+  // A new leader of the coordinators, a store that refuses, and one that is suspended.
+  ...['someLeader', 'progress.failed', 'suggest.resume'].map((name) => `jobPicture.${name}`),
   // Shown only if the other regions of a table pause after a step has ended, as on a busy machine.
   ...['create-others', 'delete-others'].map((name) => `live.step.${name}`),
   // A rare order of messages in a vote.

@@ -66,6 +66,21 @@ export const tableScenes = {
     await user.stepTo()
   },
 
+  async 'a new table that waits for its second store'(user: User) {
+    const { page } = user
+    await show(user, page.client.tables.createInSteps.mutate({ name: 'books' }))
+    await user.stepTo('send-create')
+    await choose(user, 'kill.create')
+    await choose(user, 'killAnother.create')
+    await user.stepTo('create-peer')
+    await finishUntilItWaits(user)
+    // After a while without news, the headline says what the job waits for.
+    await page.wait(6_000)
+    expect(page.live.shown?.request?.summary.state).toBe('running')
+    await choose(user, 'start')
+    await user.stepTo()
+  },
+
   async 'the steps of a table with three regions without Raft, and of one whose name is taken'(user: User) {
     const table = { name: 'books', engine: 'rocks', partitions: 3 } as const
     await show(user, user.page.client.tables.createInSteps.mutate(table))
