@@ -221,6 +221,6 @@ it('stops reading the records of a range when they no longer fit into an answer'
   }
   const reader = new TransactionReader(endless as unknown as RawEngine)
   await expect(reader.records({ key: ACCOUNTS.start, ts: 1n }, { key: ACCOUNTS.end, ts: 1n })).rejects.toThrow(
-    'more than 64 MiB',
+    'exceed 64 MiB',
   )
 })
