@@ -201,6 +201,7 @@ const explainsRequest = computed(() => {
 })
 /** The explanation in the side panel while no request is shown. */
 const idleWords = computed(() => {
+  if (shownAs.value === 'inside') return { title: t('live.idle.title'), text: t('live.idle.inside') }
   if (shownAs.value === 'stages') return { title: t('live.idle.title'), text: t('tracing.stages.about') }
   if (headline.isElection.value) return vote.why.value
   if (hasVectors.value) return { title: t('indexState.why.title'), text: t('indexState.why.text') }

@@ -50,7 +50,7 @@ export const onlyExplain = idsOf({
     noRaft.why.answer.title noRaft.why.no-answer.title memory.why.leader-applies.title memory.why.read.title
     memory.why.answer.title`,
   'live.whyVote': 'noLeader.title noLeader.text ask.text',
-  'live.idle': 'title text',
+  'live.idle': 'title text inside',
   'live.client': 'coordinator',
   'live.program': 'first second',
   'live.tab': 'why data code',

@@ -198,6 +198,8 @@ export const en = {
   },
   idle: {
     title: 'What you see',
+    inside:
+      'Each box is a part of one store. A request goes from the top to the bottom. Click a box to see what it is for.',
     withoutRaft:
       'The card is the only store that has this region. Its engine does not use Raft, so there is no log, no leader and no vote.',
     text: 'Each card is a store with its copy of the region: its role, and the newest entries of its log. The leader accepts writes and sends them to the others. Each small heart is a heartbeat that has reached a follower. After a few seconds without a request, a healthy region sleeps and needs none.',

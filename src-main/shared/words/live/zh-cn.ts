@@ -199,6 +199,7 @@ export const zhCN: Texts<typeof en> = {
   },
   idle: {
     title: '图中是什么',
+    inside: '每个方框是 Store 的一个组成部分，请求自上而下经过它们。点击方框可以查看它的作用。',
     withoutRaft: '这张卡片是唯一拥有此 Region 的 Store。它的引擎不使用 Raft，所以没有日志、没有 leader，也没有投票。',
     text: '每张卡片是一个 Store 和它上面的 Region 副本：它的角色，以及日志中最新的条目。leader 接受写入，并发给其他 Store。每个心形图标表示 follower 收到的一次心跳。几秒钟没有请求后，健康的 Region 会休眠，不再需要心跳。',
   },

@@ -51,6 +51,14 @@ describe('the view inside a store', () => {
     expect(await player.use(name, 3, (page) => scene(new InsideUser(page, 3)))).toBe('')
   }
 
+  it('explains its boxes, not the cards of Cluster, while no request is shown', () =>
+    play(async (user) => {
+      await user.createTable()
+      await user.open()
+      await user.page.wait(LOOK_MS)
+      expect(user.page.texts('p').join()).toContain('Each box is a part of one store.')
+    }))
+
   it('follows a write down to its batch, and shows an earlier step as it was', () =>
     play(async (user) => {
       const { page } = user
