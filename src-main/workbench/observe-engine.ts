@@ -26,7 +26,7 @@ export const probeBatch = new RawWriteBatch().put(probe, probe)
  * @throws the error of an engine that does not open
  */
 export async function observeEngine(open: OpenObserved, directory: string): Promise<TestedEngine> {
-  const disk = new SimulatedDisk({ random: new SeededRandom(1) })
+  const disk = new SimulatedDisk({ random: new SeededRandom(1), fileSystem: 'ext4' })
   const place = { directory, disk, observed: { syncWrites: true } }
   const engine = await open(place)
   const { name, supports } = engine

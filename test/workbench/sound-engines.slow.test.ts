@@ -22,7 +22,7 @@ const engines = {
 
 describe.each(Object.entries(engines))('%s', (_, engine) => {
   it.each(runNames.filter((run) => run !== 'conformance'))('has no defect that the run %s finds', async (run) => {
-    const { findings, checks } = await runOn(await engine(), run, SEEDS)
+    const { findings, checks } = await runOn(await engine(), run, SEEDS, { fileSystem: 'strict' })
     expect(findings).toEqual([])
     expect(checks).toBeGreaterThan(0)
   })

@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../shared/error-codes'
+import type { FileSystem } from '../../shared/file-systems'
 import type { SandboxError } from '../../shared/sandbox-error'
 import type { DiskCapacity, DiskLock } from '../disk'
 import type { DiskOperation } from '../disk-error'
@@ -106,6 +107,7 @@ export class DiskDevice {
   beforeMutation: ((event: DiskEvent) => void) | undefined
   /** Whether operations of an ended process never settle. */
   isSilentAfterEnd = false
+  fileSystem: FileSystem = 'strict'
   readonly #capacityBytes: number
   readonly #latency: DiskLatency
   readonly #keeper: DiskKeeper | undefined
@@ -179,8 +181,14 @@ export class DiskDevice {
     this.#crashCount++
     for (const mount of [...this.#mounts]) this.endMount(mount)
     const policy = crashPolicy(options)
-    this.tree.journal.crash(policy, this.random)
-    for (const file of this.#dirtyFiles) file.crash(policy, this.random)
+    const firstLostName = this.tree.journal.crash(policy, this.fileSystem, this.random)
+    for (const file of this.#dirtyFiles) {
+      if (this.fileSystem === 'ext4') {
+        file.commitTruncations(firstLostName - 1)
+        file.dropLengthsAfter(firstLostName)
+      }
+      file.crash(policy, this.random)
+    }
     this.#dirtyFiles.clear()
     this.#countUsedBytes()
   }
@@ -234,21 +242,23 @@ export class DiskDevice {
 
   writeFile(file: StoredFile, position: number, bytes: Uint8Array): number {
     this.#keeper?.onWrite(file, position, bytes)
-    return this.#changeFile(file, () => file.write(position, bytes))
+    return this.#changeFile(file, () => file.write(position, bytes, this.tree.journal.lastSequence))
   }
 
   truncateFile(file: StoredFile, size: number): number {
     this.#keeper?.onTruncate(file, size)
-    return this.#changeFile(file, () => file.truncate(size))
+    return this.#changeFile(file, () => file.truncate(size, this.tree.journal.lastSequence))
   }
 
   syncNames(directory: StoredDirectory, through: number, extent: FailureExtent): void {
     this.#keeper?.save()
-    this.tree.journal.synced(directory, through, extent, this.random)
+    if (this.fileSystem === 'strict') this.tree.journal.synced(directory, through, extent, this.random)
+    else if (extent === 'all') this.#commitJournal()
   }
 
   syncFile(file: StoredFile, through: number, extent: FailureExtent): void {
     this.#keeper?.save()
+    if (this.fileSystem === 'ext4' && extent === 'all' && file.needsJournal) this.#commitJournal()
     file.synced(through, extent, this.random)
     if (!file.isDirty) this.#dirtyFiles.delete(file)
   }
@@ -289,6 +299,12 @@ export class DiskDevice {
       const position = this.random.integer(0, bytes.length - 1)
       bytes[position] = (bytes[position] ?? 0) ^ (1 << this.random.integer(0, 7))
     }
+  }
+
+  /** ext4 commits all changes of names and all truncations together, whichever file or directory is synced. */
+  #commitJournal(): void {
+    this.tree.journal.commit()
+    for (const file of this.#dirtyFiles) file.commitTruncations(Infinity)
   }
 
   #countUsedBytes(): void {

@@ -1,3 +1,4 @@
+import type { FileSystem } from '../../shared/file-systems'
 import type { Clock } from '../clock'
 import type { Disk } from '../disk'
 import { diskError } from '../disk-error'
@@ -16,6 +17,8 @@ import type { UnsyncedFile } from './stored-tree'
 export interface SimulatedDiskOptions {
   /** Decides crashes, failures and latencies. */
   readonly random: Random
+  /** Default: `strict`, and for a fork that of its origin. */
+  readonly fileSystem?: FileSystem
   /** The clock on which latencies pass. */
   readonly clock?: SimulatedClock
   /** Default: operations complete at once. */
@@ -60,12 +63,17 @@ export class SimulatedDisk extends ForwardingDisk {
     this.#device.trace = options.trace
     this.#device.beforeMutation = options.beforeMutation
     this.#device.isSilentAfterEnd = options.silentAfterEnd ?? false
+    this.#device.fileSystem = options.fileSystem ?? 'strict'
     this.#clock = clock
     this.#mount = this.#newMount(clock)
   }
 
   get faults(): DiskFaults {
     return this.#device.faults
+  }
+
+  get fileSystem(): FileSystem {
+    return this.#device.fileSystem
   }
 
   get operationCount(): number {
@@ -86,7 +94,7 @@ export class SimulatedDisk extends ForwardingDisk {
 
   /** A disk with the same data and the same unsynced changes, which then changes on its own. */
   fork(options: SimulatedDiskOptions): SimulatedDisk {
-    const fork = new SimulatedDisk(options)
+    const fork = new SimulatedDisk({ fileSystem: this.fileSystem, ...options })
     fork.#device.copyFrom(this.#device)
     return fork
   }

@@ -1,3 +1,4 @@
+import type { FileSystem } from '../../shared/file-systems'
 import type { Random } from '../random'
 import type { CrashPolicy } from './crash-options'
 import { drawSurvival, drawSurvivors } from './crash-options'
@@ -41,6 +42,11 @@ export class NameJournal {
     return this.#resolvedThrough
   }
 
+  /** The last operation that has begun. */
+  get lastSequence(): number {
+    return this.#lastSequence
+  }
+
   record(changes: readonly NameChange[]): number {
     for (const { directory, name, node } of changes) setEntry(directory.entries, name, node)
     this.#unsynced.push({
@@ -69,6 +75,11 @@ export class NameJournal {
     this.#keep((operation) => operation.unsyncedDirectories.size === 0)
   }
 
+  /** Makes all operations durable, in every directory. */
+  commit(): void {
+    this.#keep(() => true)
+  }
+
   /** @param copyOf returns the copy of a file or directory */
   copy(copyOf: <Node extends StoredNode>(node: Node) => Node): NameJournal {
     const copy = new NameJournal()
@@ -84,13 +95,21 @@ export class NameJournal {
     return copy
   }
 
-  /** Decides which unsynced operations survive. */
-  crash(policy: CrashPolicy, random: Random): void {
+  /**
+   * Decides which unsynced operations survive.
+   *
+   * @returns the first one that was not chosen, or the number that the next operation would get
+   */
+  crash(policy: CrashPolicy, fileSystem: FileSystem, random: Random): number {
     const touched = new Set(this.#unsynced.flatMap((operation) => operation.changes.map((change) => change.directory)))
-    const survivors = drawSurvivors(drawSurvival(policy.names, random), this.#unsynced.length, random)
+    const drawn = drawSurvival(policy.names, random)
+    const survival = fileSystem === 'ext4' && drawn === 'subset' ? 'prefix' : drawn
+    const survivors = drawSurvivors(survival, this.#unsynced.length, random)
+    const firstLost = this.#unsynced[survivors.indexOf(false)]?.sequence ?? this.#lastSequence + 1
     this.#keep((_, index) => survivors[index] === true)
     this.#unsynced = []
     for (const directory of touched) directory.entries = new Map(directory.durableEntries)
+    return firstLost
   }
 
   /** Keeps the chosen operations, and the earlier ones that they depend on. */

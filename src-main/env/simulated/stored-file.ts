@@ -3,9 +3,14 @@ import { ByteStore } from './byte-store'
 import type { CrashPolicy, DrawnSurvival } from './crash-options'
 import { drawSurvival, drawSurvivors, SECTOR_BYTES } from './crash-options'
 
-type UnsyncedChange =
-  | { readonly kind: 'write'; readonly sequence: number; readonly position: number; readonly bytes: Uint8Array }
-  | { readonly kind: 'truncate'; readonly sequence: number; readonly size: number }
+type UnsyncedChange = (
+  | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
+  | { readonly kind: 'truncate'; readonly size: number }
+) & {
+  readonly sequence: number
+  /** The last operation on names before this change. */
+  readonly afterName: number
+}
 
 /** How much of a failed operation took effect. */
 export type FailureExtent = 'none' | 'part' | 'all'
@@ -20,6 +25,10 @@ export class StoredFile {
   #resolvedThrough = 0
   /** Readers still see changes that a failed sync has dropped. */
   #gaveUpChanges = false
+  /** Later bytes have no blocks yet, even if the file is longer. */
+  #writtenEnd = 0
+  /** The file is new, or has another length or more blocks than at its last sync. ext4 then syncs it through its journal. */
+  needsJournal = true
   /** An unlinked file uses space until its last handle is closed. */
   openHandles = 0
   unlinked = false
@@ -34,6 +43,8 @@ export class StoredFile {
     copy.#lastSequence = this.#lastSequence
     copy.#resolvedThrough = this.#resolvedThrough
     copy.#gaveUpChanges = this.#gaveUpChanges
+    copy.#writtenEnd = this.#writtenEnd
+    copy.needsJournal = this.needsJournal
     return copy
   }
 
@@ -47,16 +58,23 @@ export class StoredFile {
     return this.#resolvedThrough
   }
 
-  /** Keeps the array, so it must be a copy. */
-  write(position: number, bytes: Uint8Array): number {
+  /** Keeps the array, so it must be a copy. @param afterName the last operation on names so far */
+  write(position: number, bytes: Uint8Array, afterName = 0): number {
+    if (position + bytes.length > this.#writtenEnd) {
+      this.#writtenEnd = position + bytes.length
+      this.needsJournal = true
+    }
     this.visible.write(position, bytes)
-    this.#unsynced.push({ kind: 'write', sequence: ++this.#lastSequence, position, bytes })
+    this.#unsynced.push({ kind: 'write', sequence: ++this.#lastSequence, afterName, position, bytes })
     return this.#lastSequence
   }
 
-  truncate(size: number): number {
+  /** @param afterName the last operation on names so far */
+  truncate(size: number, afterName = 0): number {
+    this.#writtenEnd = Math.min(this.#writtenEnd, size)
+    this.needsJournal = true
     this.visible.truncate(size)
-    this.#unsynced.push({ kind: 'truncate', sequence: ++this.#lastSequence, size })
+    this.#unsynced.push({ kind: 'truncate', sequence: ++this.#lastSequence, afterName, size })
     return this.#lastSequence
   }
 
@@ -73,6 +91,7 @@ export class StoredFile {
     if (extent === 'all' && !this.#gaveUpChanges && this.#unsynced.every(({ sequence }) => sequence <= through)) {
       this.#unsynced = []
       this.durable.copyFrom(this.visible)
+      this.needsJournal = false
       return
     }
     let covered = 0
@@ -84,6 +103,32 @@ export class StoredFile {
     if (covered > 0 && extent !== 'all') this.#gaveUpChanges = true
     if (covered === this.#unsynced.length) this.#unsynced = []
     else this.#unsynced.splice(0, covered)
+  }
+
+  /** Makes the truncations durable that came before this operation on names. ext4 has both in one journal. */
+  commitTruncations(beforeName: number): void {
+    let kept: UnsyncedChange[] = []
+    for (const change of this.#unsynced) {
+      if (change.kind === 'truncate' && change.afterName < beforeName) {
+        this.durable.truncate(change.size)
+        kept = kept.flatMap((earlier) => partBefore(change.size, earlier))
+      } else kept.push(change)
+    }
+    this.#unsynced = kept
+  }
+
+  /** Forgets the changes of length that came after this operation on names. ext4 cannot keep them without it. */
+  dropLengthsAfter(name: number): void {
+    const kept: UnsyncedChange[] = []
+    let size = this.durable.size
+    for (const change of this.#unsynced) {
+      if (change.afterName < name) {
+        size = change.kind === 'truncate' ? change.size : Math.max(size, change.position + change.bytes.length)
+        kept.push(change)
+      } else if (change.kind === 'truncate') break
+      else kept.push(...partBefore(size, change))
+    }
+    this.#unsynced = kept
   }
 
   /** Decides which unsynced changes survive. */
@@ -99,6 +144,7 @@ export class StoredFile {
     })
     this.#unsynced = []
     this.#gaveUpChanges = false
+    this.#writtenEnd = Math.min(this.#writtenEnd, this.durable.size)
     this.visible.copyFrom(this.durable)
   }
 
@@ -139,6 +185,12 @@ export class StoredFile {
   #extendTo(size: number): void {
     if (size > this.durable.size) this.durable.truncate(size)
   }
+}
+
+/** The part of a write before a position, if it has one. */
+function partBefore(end: number, change: UnsyncedChange): UnsyncedChange[] {
+  if (change.kind === 'truncate') return [change]
+  return change.position < end ? [{ ...change, bytes: change.bytes.subarray(0, end - change.position) }] : []
 }
 
 function applyWhole(change: UnsyncedChange, store: ByteStore): void {

@@ -131,6 +131,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     engine,
     isExecutable: typeof job.engine === 'object' && 'command' in job.engine,
     env,
+    fileSystem: job.fileSystem ?? 'ext4',
     stopwatch,
     seeds,
     remainingMs,

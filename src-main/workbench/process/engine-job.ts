@@ -1,4 +1,5 @@
 import type { RawEngineSpec } from '../../cluster/user-engine'
+import type { FileSystem } from '../../shared/file-systems'
 import type { BenchWorkload } from '../bench/workload'
 import type { RunName, TestedEngineView } from '../run-events'
 
@@ -14,6 +15,8 @@ export interface EngineJob {
   readonly seed?: number | undefined
   /** Default: 10 s for random operations (15 s for `volume`), otherwise no limit. */
   readonly timeMs?: number | undefined
+  /** Decides what a power loss can take. Default: `ext4`. */
+  readonly fileSystem?: FileSystem | undefined
   /** Default: a run with random operations ends at its first defect. */
   readonly keepGoing?: KeepGoing | undefined
   /** Reports every operation before it begins, to find the one that crashes. */

@@ -102,6 +102,8 @@ export class FileReplay {
         return
       }
       case 'fsync':
+        if (path !== undefined) await this.#syncWithMetadata(path)
+        return
       case 'fdatasync':
         if (path !== undefined) await this.#sync(path)
         return
@@ -181,6 +183,14 @@ export class FileReplay {
     const file = await this.#disk.open(path, { mode: 'open' })
     await file.truncate(size)
     await file.close()
+  }
+
+  /** Unlike `fdatasync`, `fsync` also stores when the file was written or renamed. For that, ext4 commits its journal. */
+  async #syncWithMetadata(path: string): Promise<void> {
+    const disk = this.#disk
+    const commits = disk.fileSystem === 'ext4' && disk.unsyncedFiles().some((file) => file.path === path)
+    await this.#sync(path)
+    if (commits) await disk.syncDirectory(parentPath(path))
   }
 
   async #sync(path: string): Promise<void> {

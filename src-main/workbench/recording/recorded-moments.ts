@@ -2,6 +2,7 @@ import type { Random } from '../../env'
 import { SimulatedDisk } from '../../env/simulated'
 import type { DiskEvent } from '../../env/simulated'
 import type { OperationList } from '../../raw-engines/operations/operation'
+import type { FileSystem } from '../../shared/file-systems'
 import { WriteHistory } from '../operations/write-history'
 import { processEnd } from '../runs/power-loss-moment'
 import type { PowerLossMoment } from '../runs/power-loss-moment'
@@ -64,7 +65,7 @@ export async function recordedMoments(
   { operations }: OperationList,
   directory: string,
   trace: string,
-  random: Random,
+  { random, fileSystem }: { readonly random: Random; readonly fileSystem: FileSystem },
   recovered: RecoveredFiles | undefined,
   doing: () => void,
 ): Promise<RecordedMoments> {
@@ -81,7 +82,7 @@ export async function recordedMoments(
     if (moments.length * disk.usedBytes > MOST_KEPT_BYTES) moments = moments.filter((_, index) => index % 2 === 0)
     moments.push({ disk: disk.fork({ random }), next, at, begun: history.length, resolved, durable })
   }
-  const disk = new SimulatedDisk({ random, capacityBytes: MOST_BYTES, beforeMutation: keep })
+  const disk = new SimulatedDisk({ random, fileSystem, capacityBytes: MOST_BYTES, beforeMutation: keep })
   if (recovered !== undefined) {
     await writeTree(disk, REPLAYED_DIRECTORY, recovered.tree)
     disk.crash(processEnd)

@@ -87,12 +87,12 @@ class ParallelTest {
   }
 
   async run(): Promise<Failure | undefined> {
-    const { engine, env } = this.#context
+    const { engine, env, fileSystem } = this.#context
     if (!engine.usesDisk) return this.#runOnMachine()
     const clock = new SimulatedClock()
     const delay = () => ({ kind: 'uniform', minMs: 0, maxMs: this.#random.pick(mostDelays) }) as const
     const latency = { read: delay(), write: delay(), name: delay(), sync: delay() }
-    const disk = new SimulatedDisk({ random: this.#random, clock, latency, silentAfterEnd: true })
+    const disk = new SimulatedDisk({ random: this.#random, fileSystem, clock, latency, silentAfterEnd: true })
     if (this.#stalled === 'sync')
       disk.faults.add({ operations: ['sync'], fault: stall, probability: SYNC_STALL_PROBABILITY })
     try {

@@ -106,7 +106,12 @@ class FaultTest {
     const trace = (event: DiskEvent) => {
       if (event.error === 'DISK_IO' || event.error === 'DISK_FULL') this.#failedOperation ??= event
     }
-    this.#disk = new SimulatedDisk({ random: this.#random, trace, silentAfterEnd: true })
+    this.#disk = new SimulatedDisk({
+      random: this.#random,
+      fileSystem: context.fileSystem,
+      trace,
+      silentAfterEnd: true,
+    })
     this.#disk.faults.add({ ...rule, path: isEngineFile })
     this.#place = this.#placeOn(this.#disk)
   }

@@ -94,7 +94,8 @@ class PowerLossTest {
       const begun = this.#history.length
       this.#moments.push({ disk: this.#fork(disk), next, at, begun, resolved, durable })
     }
-    const disk = new SimulatedDisk({ random: this.#random, silentAfterEnd: true, beforeMutation: keep })
+    const { fileSystem } = this.#context
+    const disk = new SimulatedDisk({ random: this.#random, fileSystem, silentAfterEnd: true, beforeMutation: keep })
     try {
       const session = await this.#start(disk)
       for (const operation of this.#list.operations) {

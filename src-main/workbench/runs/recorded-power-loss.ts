@@ -126,11 +126,11 @@ class RecordedPowerLossTest {
     random: Random,
     recovered?: RecoveredFiles,
   ): Promise<RecordedMoments> {
-    const { env, record, doing } = this.#context
+    const { env, record, doing, fileSystem } = this.#context
     if (recovered !== undefined) await writeTree(env.disk, `${place}/${recordedFiles.engine}`, recovered.tree)
     await record(list, place)
     const trace = new TextDecoder().decode(await env.disk.readFile(`${place}/${recordedFiles.trace}`))
-    const recorded = await recordedMoments(list, place, trace, random, recovered, () => {
+    const recorded = await recordedMoments(list, place, trace, { random, fileSystem }, recovered, () => {
       doing(() => text('engines.repeatRecorded'))
     })
     for (const file of recorded.mapped) this.#mapped.add(file)

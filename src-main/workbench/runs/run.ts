@@ -1,6 +1,7 @@
 import type { Clock, Disk, Env } from '../../env'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { OperationList } from '../../raw-engines/operations/operation'
+import type { FileSystem } from '../../shared/file-systems'
 import type { KeepGoing } from '../process/engine-job'
 import type { Finding, RunName, TestedEngineView } from '../run-events'
 import { text } from '../../shared/words/text'
@@ -22,6 +23,8 @@ export interface RunContext {
   readonly isExecutable: boolean
   /** The clock is for limits: where the system allows it, it does not count waits for a processor. */
   readonly env: Pick<Env, 'clock' | 'disk' | 'memory'>
+  /** Decides what a power loss can take. */
+  readonly fileSystem: FileSystem
   /** Measures how long calls take. */
   readonly stopwatch: Pick<Clock, 'monotonicMs'>
   /** Numbers to draw operations from: one given by the user, or 1, 2, … until the time is up. */

@@ -1,4 +1,5 @@
 import type { OperationList } from '../../../src-main/raw-engines/operations/operation'
+import type { FileSystem } from '../../../src-main/shared/file-systems'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -57,6 +58,7 @@ export async function runOn(
   {
     operations,
     rule,
+    fileSystem = 'ext4',
     isExecutable = false,
     limitMs,
     isShortening = false,
@@ -65,6 +67,7 @@ export async function runOn(
   }: {
     operations?: OperationList
     rule?: string
+    fileSystem?: FileSystem
     isExecutable?: boolean
     limitMs?: number
     isShortening?: boolean
@@ -87,6 +90,7 @@ export async function runOn(
     const outcome = await run({
       engine,
       isExecutable,
+      fileSystem,
       env: { clock, disk: machineDisk, memory: memoryUsage },
       stopwatch: clock,
       seeds: () => seeds,

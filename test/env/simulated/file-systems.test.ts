@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest'
+import { SeededRandom } from '../../../src-main/env'
+import { SimulatedDisk } from '../../../src-main/env/simulated'
+import type { FileSystem } from '../../../src-main/shared/file-systems'
+
+const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
+
+async function create(disk: SimulatedDisk, path: string, content: string) {
+  const file = await disk.open(path, { mode: 'create' })
+  await file.write(0, bytesOf(content))
+  await file.sync()
+  return file
+}
+
+/** All different results of many power losses, each like `/a=text /b=`. */
+async function remainsOf(fileSystem: FileSystem, work: (disk: SimulatedDisk) => Promise<unknown>): Promise<string[]> {
+  const random = new SeededRandom(1)
+  const disk = new SimulatedDisk({ random, fileSystem })
+  await work(disk)
+  const remains = new Set<string>()
+  for (let loss = 0; loss < 500; loss += 1) {
+    const fork = disk.fork({ random })
+    fork.crash()
+    const files = [...fork.visibleFiles()].map(([path, bytes]) => `${path}=${new TextDecoder().decode(bytes)}`)
+    remains.add(files.sort().join(' '))
+  }
+  return [...remains].sort()
+}
+
+describe('a power loss on ext4', () => {
+  it('keeps the name of a new file that was synced, and of its new directory, unlike the strict file system', async () => {
+    const work = async (disk: SimulatedDisk) => {
+      await disk.makeDirectory('/db')
+      await create(disk, '/db/a', 'one')
+    }
+    expect(await remainsOf('ext4', work)).toEqual(['/db/a=one'])
+    expect(await remainsOf('strict', work)).toEqual(['', '/db/a=one'])
+  })
+
+  it('keeps a rename and a truncation once another file has grown and was synced', async () => {
+    const remains = await remainsOf('ext4', async (disk) => {
+      const log = await create(disk, '/log', '1')
+      const file = await create(disk, '/a', 'one')
+      await disk.rename('/a', '/b')
+      await file.truncate(2)
+      await log.writeDurably(1, bytesOf('2'))
+    })
+    expect(remains).toEqual(['/b=on /log=12'])
+  })
+
+  it('can lose a rename if a later sync only overwrites bytes', async () => {
+    const remains = await remainsOf('ext4', async (disk) => {
+      const log = await create(disk, '/log', '1')
+      await create(disk, '/a', 'one')
+      await disk.rename('/a', '/b')
+      await log.writeDurably(0, bytesOf('2'))
+    })
+    expect(remains).toEqual(['/a=one /log=2', '/b=one /log=2'])
+  })
+
+  it('keeps all names after the sync of any directory, but no bytes', async () => {
+    const remains = await remainsOf('ext4', async (disk) => {
+      await disk.makeDirectory('/db')
+      await (await disk.open('/db/a', { mode: 'create' })).write(0, bytesOf('1'))
+      await disk.syncDirectory('/')
+    })
+    expect(remains).toEqual(['/db/a=', '/db/a=\0', '/db/a=1'])
+  })
+
+  it('changes names and lengths in their order', async () => {
+    const remains = await remainsOf('ext4', async (disk) => {
+      const first = await create(disk, '/a', 'one')
+      const second = await create(disk, '/b', 'two')
+      await create(disk, '/c', '')
+      await first.truncate(0)
+      await disk.remove('/c')
+      await disk.rename('/a', '/d')
+      await second.truncate(1)
+    })
+    expect(remains).toEqual(['/a= /b=two', '/a= /b=two /c=', '/a=one /b=two /c=', '/b=t /d=', '/b=two /d='])
+  })
+})
