@@ -17,6 +17,7 @@ async function rowsAfter(...operations: readonly string[]): Promise<readonly Com
     true,
   )({
     ...{ engine: { ...engine, open: (options) => engine.open({ ...options, disk: env.disk }) }, isExecutable: false },
+    fileSystem: 'ext4',
     env: { clock: env.clock, disk: env.disk, memory: () => ({}) as never },
     ...{ seeds: () => [], remainingMs: () => Infinity, doing: nothing, progress: nothing, report: nothing },
     stopwatch: env.clock,
