@@ -93,7 +93,13 @@ export default {
 
     let lastWrite = Promise.resolve()
     return {
-      capabilities: { persistent: true, syncWrites: true, survivesProcessDeath: false },
+      capabilities: {
+        persistent: true,
+        syncWrites: true,
+        survivesProcessDeath: false,
+        verifiesReads: true,
+        reportsDamagedLog: true,
+      },
       ...readsOf(() => state),
       write(batch, { sync }) {
         // One after another; the caller gets the error.

@@ -21,6 +21,10 @@ export interface RawEngineSupport {
   /** Without it, a delete range reads and deletes each key. */
   readonly nativeDeleteRange: boolean
   readonly inspection: boolean
+  /** A damaged file causes an error, and never wrong data. The workbench tests an engine that promises it. */
+  readonly verifiesReads?: boolean
+  /** A damaged log causes an error, unless the damage is in its last write. */
+  readonly reportsDamagedLog?: boolean
   /** Longer keys are refused with ENGINE_INVALID_KEY, longer values with ENGINE_INVALID_VALUE. */
   readonly limits: RawEngineLimits
 }

@@ -3,7 +3,7 @@ import type { EngineOperation } from '../raw-engines/operations/operation'
 import type { RawEngineSupport } from '../raw-engines/raw-engine'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
-import type { TextValue } from '../shared/words/text'
+import type { Text, TextValue } from '../shared/words/text'
 
 /** In the order in which they run: the first one finds most defects within a second, and explains them best. */
 export const runNames = [
@@ -55,6 +55,13 @@ export interface EngineCrash {
   readonly doing: TextValue
 }
 
+/** Replaces the finding if an engine crashes or hangs in a situation for which it has promised nothing. */
+export interface CrashExcuse {
+  readonly note: Text
+  /** How many checks the run has made so far. */
+  readonly checks: number
+}
+
 /** A defect that some operations show. */
 export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' | 'details'> {
   /** Index of the last operation that matters. Default: all do. */
@@ -76,8 +83,15 @@ export type ProcessEvent =
   /** The engine does not load or open. */
   | { readonly kind: 'refused'; readonly error: SerializedSandboxError }
   /** Sent at least every 100 ms while the engine answers. */
-  | { readonly kind: 'progress'; readonly done: number; readonly total?: number | undefined; readonly doing: TextValue }
+  | {
+      readonly kind: 'progress'
+      readonly done: number
+      readonly total?: number | undefined
+      readonly doing: TextValue
+      readonly excuse?: CrashExcuse | undefined
+    }
   | { readonly kind: 'finding'; readonly finding: Finding }
+  | { readonly kind: 'note'; readonly note: Text }
   | { readonly kind: 'step'; readonly step: ReplayStep }
   | { readonly kind: 'measured'; readonly measurement: Measurement }
   /** The process waits for a line on its standard input. */

@@ -32,7 +32,13 @@ const lineLog: EngineModule = {
     let text = good.map((line) => `${line}\n`).join('')
     const bytes = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'))
     const engine: StorageEngine = {
-      capabilities: { persistent: true, syncWrites: true, survivesProcessDeath: true },
+      capabilities: {
+        persistent: true,
+        syncWrites: true,
+        survivesProcessDeath: true,
+        verifiesReads: true,
+        reportsDamagedLog: true,
+      },
       get: (columnFamily, key) => {
         const value = pairs.get(`${columnFamily}/${Buffer.from(key).toString('hex')}`)
         return Promise.resolve(value === undefined ? undefined : bytes(value))

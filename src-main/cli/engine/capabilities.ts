@@ -25,6 +25,8 @@ export function capabilitiesText({ name, declared, observed, notReopened, unconf
       flag('synchronous writes', 'syncWrites'),
       flag('locks its directory', 'locksDirectory'),
       flag('deletes ranges', 'nativeDeleteRange'),
+      flag('verifies each read', 'verifiesReads'),
+      flag('reports a damaged log', 'reportsDamagedLog'),
       row('bytes of a key', ({ limits }) => limits?.maxKeyBytes?.toLocaleString('en')),
       row('bytes of a value', ({ limits }) => limits?.maxValueBytes?.toLocaleString('en')),
     ].filter(([, ...cells]) => cells.some((cell) => cell !== '')),

@@ -34,6 +34,8 @@ const SUPPORT_WITHOUT_DISK: RawEngineSupport = {
   nativeColumnFamilies: true,
   nativeDeleteRange: true,
   inspection: false,
+  verifiesReads: true,
+  reportsDamagedLog: true,
   limits: rawEngineLimits,
 }
 

@@ -90,6 +90,10 @@ export interface EngineCapabilities {
   readonly locksDirectory: boolean
   /** `write` accepts the operation `delete-range`. Otherwise each key is deleted. */
   readonly nativeDeleteRange: boolean
+  /** Each read is checked, so a damaged file causes an error, and never wrong or missing data. */
+  readonly verifiesReads: boolean
+  /** A damaged log causes an error, instead of being dropped from there on. Only its last write may count as interrupted. */
+  readonly reportsDamagedLog: boolean
   readonly limits: Partial<RawEngineLimits>
 }
 

@@ -88,7 +88,15 @@ function engineOn(engine: EngineProcess, declared: ReadonlyMap<string, string>):
 const textPairs = (answer: FrameReader): ReadonlyMap<string, string> =>
   new Map(answer.list(() => [answer.text(), answer.text()]))
 
-const flags = ['persistent', 'survivesProcessDeath', 'syncWrites', 'locksDirectory', 'nativeDeleteRange'] as const
+const flags = [
+  'persistent',
+  'survivesProcessDeath',
+  'syncWrites',
+  'locksDirectory',
+  'nativeDeleteRange',
+  'verifiesReads',
+  'reportsDamagedLog',
+] as const
 const limits = ['maxKeyBytes', 'maxValueBytes'] as const
 
 function capabilitiesFrom(declared: ReadonlyMap<string, string>): Partial<EngineCapabilities> {

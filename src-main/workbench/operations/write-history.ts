@@ -75,6 +75,12 @@ export class WriteHistory {
     return contentOf(this.#states[writes]?.[0]?.state ?? new Map())
   }
 
+  /** Whether the engine had to hold any key during its first writes. Empty batches and deletes need not reach its files. */
+  hadData(writes: number): boolean {
+    const hasKeys = (content: Content) => [...content.values()].some((entries) => entries.length > 0)
+    return this.#states.slice(0, writes + 1).some((_, index) => hasKeys(this.content(index)))
+  }
+
   /** Describes a content for which {@link writesIn} returned nothing. */
   explain(content: Content, least: number): { title: Text; expected: string; actual: string } {
     const lost = this.writesIn(content, 0, least - 1)

@@ -6,7 +6,7 @@ import type { ErrorDetail } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 import { withoutDirectory } from '../operations/engine-error'
-import type { Finding, ProcessEvent, RunResult, TestedEngineView } from '../run-events'
+import type { CrashExcuse, Finding, ProcessEvent, RunResult, TestedEngineView } from '../run-events'
 
 /** An engine that does not answer for so long is stuck. Without the time in which it waited for a processor. */
 const SILENT_MS = 10_000
@@ -75,6 +75,8 @@ export async function attemptJob(
   })
   silence.begin(START_MS)
   const findings: Finding[] = []
+  const notes: TextValue[] = []
+  let excuse: CrashExcuse | undefined
   let observed: TestedEngineView | undefined
   let last: ProcessEvent | undefined
   let lastOperation: TextValue = text('engines.itsStart')
@@ -90,7 +92,11 @@ export async function attemptJob(
       silence.begin(SILENT_MS)
       if (event.kind === 'opened') observed = event.engine
       if (event.kind === 'finding') findings.push(event.finding)
-      if (event.kind === 'progress') lastOperation = event.doing
+      if (event.kind === 'note') notes.push(event.note)
+      if (event.kind === 'progress') {
+        lastOperation = event.doing
+        excuse = event.excuse
+      }
       onEvent(event)
     }
   } finally {
@@ -107,13 +113,27 @@ export async function attemptJob(
     throw new SandboxError(code, said === undefined ? message : withoutDirectory(said), { details, advice })
   }
   const isDone = last?.kind === 'ended' || last?.kind === 'skipped'
+  const end = isDone ? undefined : { status: isSilent ? undefined : status }
+  if (end !== undefined && excuse !== undefined) {
+    notes.push(text('engines.excusedCrash', { crash: endText(end, lastOperation), excuse: excuse.note }))
+    return {
+      observed,
+      findings,
+      checks: excuse.checks,
+      notes,
+      skipped: undefined,
+      end: undefined,
+      lastOperation,
+      output,
+    }
+  }
   return {
     observed,
     findings,
     checks: last?.kind === 'ended' ? last.checks : 0,
-    notes: (last?.kind === 'ended' ? last.notes : undefined) ?? [],
+    notes: last?.kind === 'ended' ? [...(last.notes ?? []), ...notes] : notes,
     skipped: last?.kind === 'skipped' ? last.reason : undefined,
-    end: isDone ? undefined : { status: isSilent ? undefined : status },
+    end,
     lastOperation,
     output,
   }

@@ -10,7 +10,7 @@ import { observeCapabilities, writeBeforeKill } from '../observe-capabilities'
 import type { OpenObserved } from '../observe-engine'
 import { observeEngine } from '../observe-engine'
 import { runRecorded } from '../recording/recorded-run'
-import type { Finding, ProcessEvent } from '../run-events'
+import type { CrashExcuse, Finding, ProcessEvent } from '../run-events'
 import type { Runs, TestedEngine } from '../runs/run'
 import type { EngineJob } from './engine-job'
 import type { TaskContext } from '../task'
@@ -80,16 +80,20 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   let reportedMs = -Infinity
   let length = { done: 0, total: undefined as number | undefined }
   let current: () => TextValue = () => text('engines.itsStart')
+  let excuse: CrashExcuse | undefined
   const reportProgress = (isAlways: boolean) => {
     const nowMs = stopwatch.monotonicMs()
     if (!isAlways && nowMs - reportedMs < REPORT_EVERY_MS) return
     reportedMs = nowMs
     const now = current()
-    post({ kind: 'progress', ...length, doing: typeof now === 'string' ? now.slice(0, 200) : now })
+    post({ kind: 'progress', ...length, doing: typeof now === 'string' ? now.slice(0, 200) : now, excuse })
   }
-  const doing = (operation: () => TextValue) => {
+  const doing = (operation: () => TextValue, itsExcuse?: CrashExcuse) => {
+    // The host must never excuse the wrong operation.
+    const isAlways = job.everyOperation || excuse !== undefined || itsExcuse !== undefined
     current = operation
-    reportProgress(job.everyOperation)
+    excuse = itsExcuse
+    reportProgress(isAlways)
   }
   reportProgress(true)
   if (job.recorded !== undefined) {
@@ -127,6 +131,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   const report = (finding: Finding) => {
     post({ kind: 'finding', finding: explainMissingMethods(finding, engine) })
   }
+  const noted = new Set<string>()
   const outcome = await task({
     engine,
     isExecutable: typeof job.engine === 'object' && 'command' in job.engine,
@@ -144,6 +149,10 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
       length = { done, total }
     },
     report,
+    note: (note) => {
+      if (!noted.has(note.id)) post({ kind: 'note', note })
+      noted.add(note.id)
+    },
     post,
     usage,
     pause: async () => {

@@ -17,6 +17,7 @@ import type { Failure } from '../run-events'
 import { emptyPlace } from './differential'
 import { NOT_PERSISTENT } from './run'
 import type { WorkbenchRun, RunContext } from './run'
+import { unlessEmpty } from './power-loss-moment'
 import { search } from './search'
 import { text } from '../../shared/words/text'
 
@@ -205,11 +206,24 @@ class ParallelTest {
         if (failure !== undefined) return failure
         await session.close({ flush: false })
       } catch (thrown) {
-        return { title: text('engines.parallelPowerLoss', { reason: reasonOf(thrown) }) }
+        const title = text('engines.parallelPowerLoss', { reason: reasonOf(thrown) })
+        const failure = unlessEmpty(this.#context, hadDurableData(this.#calls, at), { title })
+        if (failure !== undefined) return failure
       }
     }
     return undefined
   }
+}
+
+/** Whether a put was acknowledged as durable before this event. */
+function hadDurableData(calls: readonly Call[], at: number): boolean {
+  const ended = calls.filter(({ returnedAt }) => returnedAt < at)
+  const puts = ended.filter(
+    ({ operation }) => operation.kind === 'write' && operation.changes.some(({ kind }) => kind === 'put'),
+  )
+  return ended
+    .filter(({ operation }) => operation.kind === 'flush' || (operation.kind === 'write' && operation.sync))
+    .some((sync) => puts.some((put) => put === sync || put.returnedAt < sync.calledAt))
 }
 
 const IDLE_MS = 10

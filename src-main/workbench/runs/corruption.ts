@@ -14,6 +14,8 @@ import { isSameAnswer } from '../operations/same-answer'
 import { WriteHistory } from '../operations/write-history'
 import type { Failure } from '../run-events'
 import { answersOf, MachineFiles, SimulatedFiles } from './engine-files'
+import { FlipJudge } from './flip-judge'
+import type { Harm } from './flip-judge'
 import { reasonToSkip } from './run'
 import type { WorkbenchRun, RunContext } from './run'
 import type { CaseAttempt } from './search'
@@ -39,14 +41,16 @@ const FEWER_FLIPS = 25
 const FLIPS_DURING_USE = 50
 
 /**
- * Flips stored bits, before the engine opens its files and while it uses them. The engine must return correct data or an error. Every write is synced, so only the last one can look
- * like one that a power loss has interrupted.
+ * Flips stored bits, before the engine opens its files and while it uses them. The engine must return correct data or an error,
+ * as far as it promises that ({@link FlipJudge}). Every write is synced, so only the last one can look like one that a power loss
+ * has interrupted.
  */
 export const corruption: WorkbenchRun = async (context) => {
   const { engine, isExecutable } = context
   // Native packages are not the work of the user, and some ignore damage.
   const reason = reasonToSkip({ ...engine, usesDisk: engine.usesDisk || isExecutable })
   if (reason !== undefined) return { skipped: reason }
+  const judge = new FlipJudge(context)
   return search(context, {
     name: 'corruption',
     draw: (random, seed) => {
@@ -63,11 +67,16 @@ export const corruption: WorkbenchRun = async (context) => {
       operations.some((operation) => operation.kind === 'write' && !operation.sync)
         ? text('engines.needsSyncs')
         : undefined,
-    attempt: (list, seed) => flipBits(context, list, seed),
+    attempt: (list, seed) => flipBits(context, judge, list, seed),
   })
 }
 
-async function flipBits(context: RunContext, list: OperationList, seed: number): Promise<CaseAttempt> {
+async function flipBits(
+  context: RunContext,
+  judge: FlipJudge,
+  list: OperationList,
+  seed: number,
+): Promise<CaseAttempt> {
   const { engine, doing } = context
   const { usesDisk } = engine
   const random = new SeededRandom(seed)
@@ -76,6 +85,7 @@ async function flipBits(context: RunContext, list: OperationList, seed: number):
   const images = new Map<'notClosed' | 'wasClosed', SimulatedDisk>()
   const files = usesDisk ? new SimulatedFiles(context, list, random) : await MachineFiles.create(context, list, random)
   try {
+    doing(() => text('engines.openUndamaged'))
     const session = await answer(EngineSession.start(files.place))
     for (const operation of list.operations) {
       doing(() => formatOperation(operation))
@@ -89,23 +99,26 @@ async function flipBits(context: RunContext, list: OperationList, seed: number):
     return { checks: 0, failure: { title: reasonOf(thrown) } }
   }
   const allowed = [history.content(), beforeLastChange(history)]
+  const shorter = Array.from({ length: history.length }, (_, writes) => history.content(writes))
   let checks = 0
   for (const [ending, image] of images) {
     for (const { path, position } of placesIn(image, random, usesDisk ? FLIPS : FEWER_FLIPS)) {
       const damaged = image.fork({ random, silentAfterEnd: true })
       damaged.damage(path, { position, length: 1 })
-      doing(() => text('engines.openFlipped', { path }))
+      judge.begin(text('engines.openFlipped', { path }))
       checks += 1
       const details = [text('engines.flipped', { position, path, ending: text(`engines.${ending}`) })]
       let session: EngineSession | undefined
+      let harm: Harm | undefined
       try {
         session = await answer(EngineSession.start(files.placeOf(damaged)))
-        const failure = await answer(wrongData(session.engine, allowed))
-        if (failure !== undefined) return { checks, failure: { ...failure, details } }
+        harm = await answer(harmIn(session.engine, allowed, shorter))
       } catch (thrown) {
-        if (thrown instanceof NoAnswerError) return { checks, failure: { title: thrown.words, details } }
+        harm = harmOfError(thrown)
       }
-      await session?.close({ flush: false }).catch(() => undefined)
+      if (session !== undefined) await answer(session.close({ flush: false })).catch(() => undefined)
+      const failure = harm && judge.defectOf(harm, details)
+      if (failure !== undefined) return { checks, failure }
     }
   }
   const image = usesDisk ? images.get('notClosed') : undefined
@@ -113,10 +126,29 @@ async function flipBits(context: RunContext, list: OperationList, seed: number):
     checks += 1
     const used = image.fork({ random, silentAfterEnd: true })
     const place = () => placesIn(used, random, FLIPS_DURING_USE)[flip]
-    const failure = await flipDuringUse(context, list, used, place, history, allowed[1] ?? history.content())
+    const failure = await flipDuringUse(context, judge, list, used, place, history, shorter)
     if (failure !== undefined) return { checks, failure }
   }
   return { checks, failure: undefined }
+}
+
+/** An engine that reports an error has noticed the damage. */
+const harmOfError = (thrown: unknown): Harm | undefined =>
+  thrown instanceof NoAnswerError ? { promise: 'verifiesReads', failure: { title: thrown.words } } : undefined
+
+/**
+ * @param shorter the contents that are left if the engine drops the end of its log
+ * @throws the error of an engine that has noticed the damage
+ */
+async function harmIn(
+  engine: RawEngine,
+  allowed: readonly Content[],
+  shorter: readonly Content[],
+): Promise<Harm | undefined> {
+  const failure = await wrongData(engine, allowed)
+  if (failure === undefined) return undefined
+  if ((await wrongData(engine, [...allowed, ...shorter])) !== undefined) return { promise: 'verifiesReads', failure }
+  return { promise: 'reportsDamagedLog', failure: { ...failure, title: text('engines.droppedLog') } }
 }
 
 /** An engine need not store a write without an effect, such as a deletion of no keys. */
@@ -138,33 +170,35 @@ interface DamagedPlace {
 /**
  * The engine has read its files before. It must not write damaged data again as if it were correct.
  *
- * @param earlier without the last stored write, which can look as if a power loss had interrupted it
+ * @param shorter the contents that are left if the engine drops the end of its log
  */
 async function flipDuringUse(
   context: RunContext,
+  judge: FlipJudge,
   { columnFamilies }: OperationList,
   disk: SimulatedDisk,
   placeOfDamage: () => DamagedPlace | undefined,
   before: WriteHistory,
-  earlier: Content,
+  shorter: readonly Content[],
 ): Promise<Failure | undefined> {
   const { engine, doing } = context
   const answer = answersOf(context)
+  doing(() => text('engines.openUndamaged'))
   const session = await answer(EngineSession.start(placeOn(disk, engine, columnFamilies)))
-  const readAll = (...allowed: readonly Content[]) => wrongData(session.engine, allowed)
+  const readAll = (...allowed: readonly Content[]) => harmIn(session.engine, allowed, [])
   await answer(readContent(session.engine))
   const place = placeOfDamage()
   if (place === undefined) return undefined
   const { path, position } = place
   disk.damage(path, { position, length: 1 })
-  doing(() => text('engines.useFlipped', { path }))
+  judge.begin(text('engines.useFlipped', { path }))
 
   const history = before.first(before.length)
   const put = { kind: 'put', columnFamily: 'default', key: laterKey, value: laterKey } as const
   history.write([put])
   const [without, written] = [history.content(history.length - 1), history.content()]
   let isWritten = false
-  const steps: ReadonlyArray<() => Promise<Failure | undefined>> = [
+  const steps: ReadonlyArray<() => Promise<Harm | undefined>> = [
     () => readAll(without),
     async () => {
       await session.run({ kind: 'write', changes: [put], sync: true })
@@ -180,20 +214,16 @@ async function flipDuringUse(
       await session.run({ kind: 'reopen' })
       return undefined
     },
-    () => readAll(written, without, ...(isWritten ? [] : [earlier])),
+    () => harmIn(session.engine, [written, without, ...(isWritten ? [] : [beforeLastChange(before)])], shorter),
   ]
   const details = [
     text('engines.flipped', { position, path, ending: text('engines.duringUse') }),
     text('engines.thenUsed'),
   ]
   for (const step of steps) {
-    try {
-      const failure = await answer(step())
-      if (failure !== undefined) return { ...failure, details }
-    } catch (thrown) {
-      // It has noticed the damage, and must not return wrong data later.
-      if (thrown instanceof NoAnswerError) return { title: thrown.words, details }
-    }
+    // After an error, it must not return wrong data either.
+    const harm = await answer(step()).catch(harmOfError)
+    if (harm !== undefined) return judge.defectOf(harm, details)
   }
   await session.close({ flush: false }).catch(() => undefined)
   return undefined

@@ -13,6 +13,7 @@ import type { Answer, EngineOperation, OperationList } from '../../raw-engines/o
 import { formatAnswer, formatOperation } from '../../raw-engines/operations/operation-text'
 import { WriteHistory } from '../operations/write-history'
 import type { Failure } from '../run-events'
+import { unlessEmpty } from './power-loss-moment'
 import { reasonToSkip } from './run'
 import type { WorkbenchRun, RunContext } from './run'
 import type { CaseAttempt } from './search'
@@ -77,10 +78,13 @@ export const diskFaults: WorkbenchRun = async (context) => {
 /** Thrown to end a test at its first failure. */
 class Wrong extends Error {
   readonly failure: Failure
+  /** False if the engine cannot open, and had no durable data. */
+  readonly isLoss: boolean
 
-  constructor(failure: Failure) {
+  constructor(failure: Failure, isLoss = true) {
     super(english(failure.title))
     this.failure = failure
+    this.isLoss = isLoss
   }
 }
 
@@ -131,7 +135,7 @@ class FaultTest {
       const details = failed && [
         text('engines.failedDiskOperation', { operation: `${failed.operation} ${failed.path}` }),
       ]
-      return { ...thrown.failure, at: this.#at, details }
+      return unlessEmpty(this.#context, thrown.isLoss, { ...thrown.failure, at: this.#at, details })
     }
   }
 
@@ -215,7 +219,10 @@ class FaultTest {
       content = await this.#answer(readContent(engine))
       await this.#answer(engine.close({ flush: false }))
     } catch (thrown) {
-      throw new Wrong({ title: text('engines.diskErrorAndPowerLoss', { reason: reasonOf(thrown) }) })
+      const title = text('engines.diskErrorAndPowerLoss', { reason: reasonOf(thrown) })
+      const failure = unlessEmpty(this.#context, this.#history.hadData(this.#durable), { title })
+      if (failure === undefined) return
+      throw new Wrong(failure)
     }
     if (this.#history.writesIn(content, this.#durable) !== undefined) return
     const { title, ...difference } = this.#history.explain(content, this.#durable)
@@ -234,7 +241,9 @@ class FaultTest {
     try {
       return await this.#answer(open())
     } catch (thrown) {
-      throw new Wrong({ title: text('engines.diskErrorOpening', { reason: reasonOf(thrown) }) })
+      const kept = this.#context.engine.supports.survivesProcessDeath ? this.#history.length : this.#durable
+      const title = text('engines.diskErrorOpening', { reason: reasonOf(thrown) })
+      throw new Wrong({ title }, this.#history.hadData(kept))
     }
   }
 

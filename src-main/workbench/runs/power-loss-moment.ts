@@ -7,6 +7,7 @@ import { drawOperations, putNeighbours } from '../operations/draw-operations'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import type { WriteHistory } from '../operations/write-history'
 import type { Failure } from '../run-events'
+import type { RunContext } from './run'
 import { reasonOf } from '../operations/engine-error'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
@@ -66,6 +67,23 @@ export function wrongContent(history: WriteHistory, least: number, content: Cont
 export const cannotAfterPowerLoss = (doing: 'open' | 'readData' | 'close', thrown: unknown): Failure => ({
   title: text('engines.cannotAfterPowerLoss', { doing: text(`engines.${doing}`), reason: reasonOf(thrown) }),
 })
+
+/**
+ * Judges an engine that cannot use its files after a fault. While no data is durable, its user loses nothing by creating it
+ * again, so that is only a note. LMDB, for example, does not sync the file that its first opening writes.
+ *
+ * @param hadData whether any key had to survive
+ * @returns the failure if it is a defect
+ */
+export function unlessEmpty(
+  { note }: Pick<RunContext, 'note'>,
+  hadData: boolean,
+  failure: Failure,
+): Failure | undefined {
+  if (hadData) return failure
+  note(text('engines.nothingDurable', { what: failure.title }))
+  return undefined
+}
 
 export function describeMoment(
   { disk, next, at }: PowerLossMoment,

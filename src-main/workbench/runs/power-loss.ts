@@ -10,7 +10,15 @@ import type { EngineOperation, OperationList } from '../../raw-engines/operation
 import { formatOperation } from '../../raw-engines/operations/operation-text'
 import { WriteHistory } from '../operations/write-history'
 import type { Failure } from '../run-events'
-import { cannotAfterPowerLoss, describeMoment, drawWrites, losses, processEnd, wrongContent } from './power-loss-moment'
+import {
+  cannotAfterPowerLoss,
+  describeMoment,
+  drawWrites,
+  losses,
+  processEnd,
+  unlessEmpty,
+  wrongContent,
+} from './power-loss-moment'
 import type { PowerLossMoment } from './power-loss-moment'
 import { laterLines, laterWrites } from './second-power-loss'
 import { reasonToSkip } from './run'
@@ -136,7 +144,7 @@ class PowerLossTest {
         changes += 1
       }
       const content = await this.#read(disk.fork({ random: this.#random, silentAfterEnd: true, beforeMutation: count }))
-      if ('title' in content) return explain(content)
+      if ('title' in content) return unlessEmpty(this.#context, history.hadData(least), explain(content))
       remains = { disk, content, changes, history, least, explain }
       this.#remains.set(key, remains)
     }
@@ -154,7 +162,10 @@ class PowerLossTest {
     recovering.crashAt(undefined)
     recovering.crash()
     const content = await this.#read(recovering)
-    const failure = 'title' in content ? content : wrongContent(history, least, content)
+    const failure =
+      'title' in content
+        ? unlessEmpty(this.#context, history.hadData(least), content)
+        : wrongContent(history, least, content)
     return failure && { ...failure, details: [text('engines.recoveryInterrupted')] }
   }
 

@@ -12,7 +12,14 @@ import type { RecordedMoments, RecoveredFiles } from '../recording/recorded-mome
 import { recordedFiles } from '../recording/recorded-run'
 import { straceProblem } from '../recording/strace-problem'
 import type { Failure } from '../run-events'
-import { cannotAfterPowerLoss, describeMoment, drawWrites, processEnd, wrongContent } from './power-loss-moment'
+import {
+  cannotAfterPowerLoss,
+  describeMoment,
+  drawWrites,
+  processEnd,
+  unlessEmpty,
+  wrongContent,
+} from './power-loss-moment'
 import type { PowerLossMoment } from './power-loss-moment'
 import type { WorkbenchRun, RunContext } from './run'
 import { search } from './search'
@@ -170,7 +177,7 @@ class RecordedPowerLossTest {
       checks += losses.length
       this.#tried += losses.length
       for (const loss of losses) {
-        const failure = 'title' in content ? content : this.#judge(loss, content, history)
+        const failure = this.#judge(loss, content, history)
         if (failure === undefined) continue
         const details = [...describe(loss), ...this.#mappedNote()]
         return { checks, failure: { ...failure, at: loss.moment.at, details }, openings, recovered }
@@ -250,7 +257,8 @@ class RecordedPowerLossTest {
     return kind === processEnd && survivesProcessDeath ? moment.resolved : moment.durable
   }
 
-  #judge(loss: Loss, content: Content, history: WriteHistory): Failure | undefined {
+  #judge(loss: Loss, content: Content | Failure, history: WriteHistory): Failure | undefined {
+    if ('title' in content) return unlessEmpty(this.#context, history.hadData(this.#leastAfter(loss)), content)
     const known = history.first(loss.moment.begun)
     const failure = wrongContent(known, this.#leastAfter(loss), content)
     const { syncWrites } = this.#context.engine.declared

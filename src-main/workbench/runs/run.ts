@@ -3,7 +3,7 @@ import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import type { FileSystem } from '../../shared/file-systems'
 import type { KeepGoing } from '../process/engine-job'
-import type { Finding, RunName, TestedEngineView } from '../run-events'
+import type { CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 
@@ -55,11 +55,14 @@ export interface RunContext {
    * doing.
    *
    * @param operation called only if it is reported
+   * @param excuse is the result of the run after such a crash, if the engine has not promised to survive the operation
    */
-  doing(operation: () => TextValue): void
+  doing(operation: () => TextValue, excuse?: CrashExcuse): void
   /** Reports the progress of a run with a known length. */
   progress(done: number, total: number): void
   report(finding: Finding): void
+  /** Reports a weakness that breaks no promise of the engine. The user sees only the first note with each text. */
+  note(note: Text): void
 }
 
 export interface RunOutcome {

@@ -11,7 +11,15 @@ const { engine, needed } = defineProps<{ engine: TestedEngineView; needed: Teste
 const { t, locale } = useI18n()
 const engineWords = useEngineWords()
 
-const flags = ['persistent', 'survivesProcessDeath', 'syncWrites', 'locksDirectory', 'nativeDeleteRange'] as const
+const flags = [
+  'persistent',
+  'survivesProcessDeath',
+  'syncWrites',
+  'locksDirectory',
+  'nativeDeleteRange',
+  'verifiesReads',
+  'reportsDamagedLog',
+] as const
 const limits = ['maxKeyBytes', 'maxValueBytes'] as const
 
 /** Built-in engines are not observed, so they have no column `does`. */

@@ -667,7 +667,13 @@ export default {
     const database = new Database(disk, directory)
     await database.open()
     return {
-      capabilities: { persistent: true, survivesProcessDeath: false, syncWrites: true },
+      capabilities: {
+        verifiesReads: true,
+        reportsDamagedLog: true,
+        persistent: true,
+        survivesProcessDeath: false,
+        syncWrites: true,
+      },
       ...database.reads(() => database.hold()),
       write: (batch, { sync }) => database.write(batch, sync),
       flush: () => database.write([], true),

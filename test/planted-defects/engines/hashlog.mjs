@@ -619,7 +619,13 @@ export default {
     const database = new Database(disk, directory)
     await database.open()
     return {
-      capabilities: { persistent: true, survivesProcessDeath: true, syncWrites: true },
+      capabilities: {
+        verifiesReads: true,
+        reportsDamagedLog: true,
+        persistent: true,
+        survivesProcessDeath: true,
+        syncWrites: true,
+      },
       get: async (family, key) => (await database.getMany(family, [key]))[0],
       getMany: (family, keys) => database.getMany(family, keys),
       scan: (request) => database.scan(request),

@@ -1061,7 +1061,14 @@ export default {
     const database = new Database(disk, directory)
     await database.open()
     return {
-      capabilities: { persistent: true, survivesProcessDeath: true, syncWrites: true, nativeDeleteRange: true },
+      capabilities: {
+        verifiesReads: true,
+        reportsDamagedLog: true,
+        persistent: true,
+        survivesProcessDeath: true,
+        syncWrites: true,
+        nativeDeleteRange: true,
+      },
       ...database.reads(({ sequence }) => sequence),
       write: (batch, { sync }) => database.write(batch, sync),
       flush: () => database.write([], true),

@@ -786,7 +786,8 @@ Bytes Answer(uint8_t method, Reader& request) {
   if (method == 1) {
     request.Get<uint32_t>();
     engine = std::make_unique<Engine>(Bytes(request.String()));
-    return Pairs({{"persistent", "yes"}, {"survivesProcessDeath", "yes"}, {"syncWrites", "yes"}, {"locksDirectory", "yes"}, {"snapshots", "yes"}});
+    return Pairs({{"persistent", "yes"}, {"survivesProcessDeath", "yes"}, {"syncWrites", "yes"}, {"locksDirectory", "yes"}, {"snapshots", "yes"},
+                  {"verifiesReads", "yes"}, {"reportsDamagedLog", "yes"}});
   }
   if (method == 2) {
     uint64_t sequence = engine->SequenceOf(request.Get<uint32_t>());

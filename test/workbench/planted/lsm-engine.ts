@@ -40,6 +40,8 @@ class LsmEngine implements StorageEngine {
     survivesProcessDeath: true,
     syncWrites: true,
     nativeDeleteRange: true,
+    verifiesReads: true,
+    reportsDamagedLog: true,
   }
   readonly #disk: Disk
   readonly #directory: string

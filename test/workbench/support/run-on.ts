@@ -83,6 +83,7 @@ export async function runOn(
   readonly skipped: TextValue | undefined
 }> {
   const findings: Finding[] = []
+  const noted = new Map<string, TextValue>()
   const directory = (await mkdtemp(join(tmpdir(), 'workbench-'))).replaceAll('\\', '/')
   try {
     const clock = new CountingClock(tickMs)
@@ -103,13 +104,16 @@ export async function runOn(
       directory: () => mkdtemp(`${directory}/`),
       doing: () => undefined,
       progress: () => undefined,
+      note: (note) => {
+        if (!noted.has(note.id)) noted.set(note.id, note)
+      },
       report: (finding) => {
         findings.push(finding)
       },
     })
     if ('skipped' in outcome) return { findings, checks: 0, notes: [], skipped: outcome.skipped }
     const { checks, notes = [] } = outcome
-    return { findings, checks, notes, skipped: undefined }
+    return { findings, checks, notes: [...notes, ...noted.values()], skipped: undefined }
   } finally {
     await rm(directory, { recursive: true })
   }
