@@ -21,6 +21,7 @@ async function rowsAfter(...operations: readonly string[]): Promise<readonly Com
     env: { clock: env.clock, disk: env.disk, memory: () => ({}) as never },
     ...{ seeds: () => [], remainingMs: () => Infinity, doing: nothing, progress: nothing, report: nothing },
     stopwatch: env.clock,
+    note: nothing,
     record: () => Promise.reject(new Error()),
     directory: () => Promise.resolve('/engine'),
     post: (event) => events.push(event),
