@@ -12,7 +12,7 @@ const replacements = {
 /** Explains operations of a finding for which the engine has no method. */
 export function explainMissingMethods(
   finding: Finding,
-  { missingMethods, supports }: Pick<TestedEngineView, 'missingMethods' | 'supports'>,
+  { missingMethods, supports, declared }: Pick<TestedEngineView, 'missingMethods' | 'supports' | 'declared'>,
 ): Finding {
   const { operations = '', details = [] } = finding
   const lines: Text[] = missingMethods
@@ -20,6 +20,9 @@ export function explainMissingMethods(
     .map((method) => text('engines.missingMethod', { method, instead: replacements[method] }))
   if (!supports.nativeDeleteRange && /^(?:[^#\n]*; )?delete-range /m.test(operations)) {
     lines.push(text('engines.deleteRange'))
+  }
+  if (supports.survivesProcessDeath && declared.survivesProcessDeath === undefined && /^kill\b/m.test(operations)) {
+    lines.push(text('engines.survivalObserved'))
   }
   return lines.length === 0 ? finding : { ...finding, details: [...details, ...lines] }
 }

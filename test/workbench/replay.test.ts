@@ -1,18 +1,19 @@
 import { expect, it } from 'vitest'
+import type { EngineModule } from '../../src-main/raw-engines/module/storage-engine'
 import { parseOperations } from '../../src-main/raw-engines/operations/operation-text'
 import { replay } from '../../src-main/workbench/replay/replay'
 import type { ComparedRows, ProcessEvent } from '../../src-main/workbench/run-events'
 import { simulatedEnv } from '../../src-main/env/simulated'
+import { text } from '../../src-main/shared/words/text'
 import { lsmEngine } from './planted/lsm-engine'
 import { testedModule } from './support/run-on'
 
-/** @returns the rows after each operation */
-async function rowsAfter(...operations: readonly string[]): Promise<readonly ComparedRows[]> {
+async function replayed(module: EngineModule, operations: readonly string[]) {
   const { env } = simulatedEnv({ seed: 1 }).addNode('host')
-  const engine = await testedModule(lsmEngine, { defect: 'delete range includes its end' })
+  const engine = await testedModule(module, { defect: 'delete range includes its end' })
   const events: ProcessEvent[] = []
   const nothing = () => undefined
-  await replay(
+  const outcome = await replay(
     parseOperations(['# dingo-sandbox operations 1', ...operations].join('\n')),
     true,
   )({
@@ -27,6 +28,12 @@ async function rowsAfter(...operations: readonly string[]): Promise<readonly Com
     post: (event) => events.push(event),
     pause: () => Promise.resolve(),
   })
+  return { events, outcome }
+}
+
+/** @returns the rows after each operation */
+async function rowsAfter(...operations: readonly string[]): Promise<readonly ComparedRows[]> {
+  const { events } = await replayed(lsmEngine, operations)
   return events.flatMap((event) => (event.kind === 'step' && event.step.rows ? [event.step.rows] : []))
 }
 
@@ -42,4 +49,16 @@ it('shows the rows that differ, and counts the equal ones that have no room', as
   const rows = (await rowsAfter(...puts, "delete-range default 'g'..'h'")).at(-1)
   expect(rows?.shown.map(({ key }) => key)).toEqual(["'a'", "'b'", "'c'", "'d'", "'e'", "'h'"])
   expect([rows?.more, rows?.isMoreEqual]).toEqual([1, true])
+})
+
+it('says that an engine without the method was not compacted', async () => {
+  const withoutCompact: EngineModule = {
+    name: 'plain',
+    open: async (options) => Object.assign((await lsmEngine.open(options)) as object, { compact: undefined }),
+  }
+  const note = text('engines.compactMissing')
+  const { events, outcome } = await replayed(withoutCompact, ['compact', 'compact'])
+  expect(outcome).toMatchObject({ notes: [note] })
+  expect(events[0]).toMatchObject({ step: { answer: note } })
+  expect((await replayed(lsmEngine, ['compact'])).outcome).toMatchObject({ notes: [] })
 })

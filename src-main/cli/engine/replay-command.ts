@@ -77,7 +77,7 @@ export const replayCommand: Command = engineCommand({
         const repeat = programCommand(world, `engine replay ${quoted(file)} --engine ${engine.words}`)
         await output.write(
           finding === undefined
-            ? rightText(result, text, run, { test, repeat })
+            ? [...result.notes.map(english), rightText(result, text, run, { test, repeat })].join('\n')
             : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat)}`,
         )
       }

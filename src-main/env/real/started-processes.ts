@@ -53,13 +53,36 @@ export async function descendantsOf(pid: number): Promise<readonly number[]> {
 
 /** Of macOS and BSD. Also works on Linux. */
 export async function fromPs(): Promise<StartedProcesses> {
+  const all = await listWithPs()
+  const memoryBytes = descendants(all).reduce((sum, { residentKib = 0 }) => sum + 1024 * residentKib, 0)
+  return { memoryBytes, openFiles: undefined }
+}
+
+/** Kills a process and all that it has started, such as the program behind a script. None of them can clean up. */
+export async function killWithDescendants(pid: number): Promise<void> {
+  if (process.platform === 'win32') {
+    await promisify(execFile)('taskkill', ['/pid', String(pid), '/t', '/f'], { windowsHide: true })
+    return
+  }
+  const started =
+    process.platform === 'linux'
+      ? await descendantsOf(pid)
+      : descendants(await listWithPs(), pid).map((each) => each.pid)
+  for (const each of [pid, ...started]) {
+    try {
+      process.kill(each, 'SIGKILL')
+    } catch {
+      // It has ended.
+    }
+  }
+}
+
+async function listWithPs(): Promise<readonly ProcessEntry[]> {
   const { stdout } = await promisify(execFile)('ps', ['-A', '-o', 'pid=,ppid=,rss='])
-  const all = stdout.split('\n').map((line): ProcessEntry => {
+  return stdout.split('\n').map((line): ProcessEntry => {
     const [pid = 0, parent = 0, residentKib = 0] = line.trim().split(/\s+/).map(Number)
     return { pid, parent, residentKib }
   })
-  const memoryBytes = descendants(all).reduce((sum, { residentKib = 0 }) => sum + 1024 * residentKib, 0)
-  return { memoryBytes, openFiles: undefined }
 }
 
 function descendants(all: readonly ProcessEntry[], of = process.pid): readonly ProcessEntry[] {

@@ -25,11 +25,22 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   readonly declared: Partial<EngineCapabilities>
   /** The program does their work in another way. */
   readonly missingMethods: readonly OptionalMethod[]
+  readonly #engine: StorageEngine
 
   constructor(driver: ModuleDriver, supports: RawEngineSupport, engine: StorageEngine) {
     super(driver.name, supports, driver)
     this.declared = engine.capabilities ?? {}
     this.missingMethods = optionalMethods.filter((method) => engine[method] === undefined)
+    this.#engine = engine
+  }
+
+  /** Kills the engine's own process. An engine without one is closed without a flush. */
+  async kill(): Promise<void> {
+    try {
+      await this.#engine.killProcess?.()
+    } finally {
+      await this.close({ flush: false })
+    }
   }
 }
 

@@ -56,6 +56,8 @@ export interface StorageEngine {
   approximateSize?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
   /** Figures for display. */
   properties?(): Promise<Readonly<Record<string, string>>> | Readonly<Record<string, string>>
+  /** Kills the engine's own process, if it has one, so that tests reach its recovery. Only `close` is called afterwards. */
+  killProcess?(): Promise<void>
   readonly capabilities?: Partial<EngineCapabilities>
 }
 

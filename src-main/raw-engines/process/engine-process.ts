@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { RealClock } from '../../env'
 import { childEnvironment, closeSoonAfterExit } from '../../env/real'
 import { endWithParent } from '../../env/real/process-group'
+import { killWithDescendants } from '../../env/real/started-processes'
 import { SandboxError } from '../../shared/sandbox-error'
 import { beginningOf, textOfBytes } from '../../shared/visible-text'
 import type { FrameReader } from './frames'
@@ -20,6 +21,7 @@ const methods = {
   flush: 7,
   close: 8,
   properties: 9,
+  compact: 10,
 } as const
 
 const OK = 0
@@ -95,6 +97,21 @@ export class EngineProcess {
     })
     await this.#ended
     timer.cancel()
+  }
+
+  /**
+   * Kills the engine as a crash would, also behind a script, and waits for its end.
+   *
+   * @throws SandboxError ENGINE_IO if it had already ended by itself
+   */
+  async crash(): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure
+    try {
+      if (this.#child.pid !== undefined) await killWithDescendants(this.#child.pid)
+    } finally {
+      this.kill()
+      await this.#ended
+    }
   }
 
   kill(): void {

@@ -1,4 +1,3 @@
-import { SandboxError } from '../../shared/sandbox-error'
 import { noBytes } from '../../shared/bytes'
 import { nameOfCommand, withoutFolders } from '../../shared/command-name'
 import type { RenamedEngineModule } from '../module/engine-directory'
@@ -7,7 +6,6 @@ import { EngineProcess } from './engine-process'
 import type { FrameReader } from './frames'
 import { FrameWriter } from './frames'
 import { writeOperation } from './operation-fields'
-import { text } from '../../shared/words/text'
 
 const PROTOCOL_VERSION = 1
 const NOW = 0
@@ -37,6 +35,7 @@ export function processEngineModule(command: readonly string[]): RenamedEngineMo
 }
 
 function engineOn(engine: EngineProcess, declared: ReadonlyMap<string, string>): StorageEngine {
+  let isKilled = false
   const readsAt = (snapshot: number): Pick<Required<StorageEngine>, 'get' | 'getMany' | 'scan'> => {
     const getMany: Required<StorageEngine>['getMany'] = async (columnFamily, keys) => {
       const fields = new FrameWriter().number(snapshot).text(columnFamily).number(keys.length)
@@ -65,9 +64,15 @@ function engineOn(engine: EngineProcess, declared: ReadonlyMap<string, string>):
       async snapshot() {
         const snapshot = (await engine.call('snapshot')).number()
         const close = async () => {
-          await engine.call('release', new FrameWriter().number(snapshot))
+          if (!isKilled) await engine.call('release', new FrameWriter().number(snapshot))
         }
         return { ...readsAt(snapshot), close }
+      },
+    }),
+    ...(declared.get('compact') === 'yes' && {
+      async compact(_columnFamily, start, end) {
+        // The method rewrites everything, which is too much work for the range of one deleted region.
+        if (start === undefined && end === undefined) await engine.call('compact')
       },
     }),
     async flush() {
@@ -76,10 +81,14 @@ function engineOn(engine: EngineProcess, declared: ReadonlyMap<string, string>):
     properties: async () => Object.fromEntries(textPairs(await engine.call('properties'))),
     async close() {
       try {
-        await engine.call('close')
+        if (!isKilled) await engine.call('close')
       } finally {
         await engine.end()
       }
+    },
+    async killProcess() {
+      isKilled = true
+      await engine.crash()
     },
     capabilities: capabilitiesFrom(declared),
   }
@@ -99,13 +108,8 @@ const flags = [
 ] as const
 const limits = ['maxKeyBytes', 'maxValueBytes'] as const
 
+/** Ignores unknown names, which may be those of a later version. */
 function capabilitiesFrom(declared: ReadonlyMap<string, string>): Partial<EngineCapabilities> {
-  const known: readonly string[] = [...flags, ...limits, 'snapshots']
-  const unknown = [...declared.keys()].find((name) => !known.includes(name))
-  if (unknown !== undefined) {
-    const wrong = text('engines.unknownCapability', { capability: unknown, known: known.join(', ') })
-    throw new SandboxError('ENGINE_OPEN_FAILED', wrong)
-  }
   const given = <Name extends string, Value>(names: readonly Name[], valueOf: (text: string) => Value) =>
     Object.fromEntries(
       names.flatMap((name) => {

@@ -1,6 +1,7 @@
 import { copyBytes } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'
 import { copyRange } from '../../raw-engines/limits'
+import { ModuleRawEngine } from '../../raw-engines/module/open-module-engine'
 import { batchesOf } from '../../raw-engines/operations/many-keys'
 import type { RawEngine, RawReader, RawSnapshot } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
@@ -78,8 +79,9 @@ export class EngineSession {
         return undefined
       case 'kill':
         this.#snapshots.clear()
-        if (this.#place.kill === undefined) await this.close({ flush: false })
-        else this.#place.kill()
+        if (this.#place.kill !== undefined) this.#place.kill()
+        else if (engine instanceof ModuleRawEngine) await engine.kill()
+        else await this.close({ flush: false })
         await this.open()
         return undefined
     }

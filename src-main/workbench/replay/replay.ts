@@ -6,10 +6,12 @@ import { formatBeginning } from '../operations/differing-answers'
 import { EngineSession } from '../operations/engine-session'
 import { ModelEngine } from '../operations/model'
 import { formatOutcome, formatOutcomes, isSameOutcome, outcomeOf, scansOfEverything } from '../operations/outcome'
+import type { TestedEngineView } from '../run-events'
 import type { Task } from '../task'
 import { compareRows } from './compare-rows'
 import { FileChanges } from './file-changes'
 import { english, text } from '../../shared/words/text'
+import type { Text } from '../../shared/words/text'
 
 /** A longer list, such as a recording, is not quoted in a finding. */
 const MOST_SHOWN = 20
@@ -23,7 +25,7 @@ const MOST_COMPARED = 1_000
  */
 export const replay =
   ({ columnFamilies, operations, expected }: OperationList, stepping: boolean): Task =>
-  async ({ engine, env, directory, doing, progress, report, post, pause }) => {
+  async ({ engine, isExecutable, env, directory, doing, progress, report, post, pause }) => {
     const place = await directory()
     const session = await EngineSession.start({ open: () => engine.open({ directory: place, columnFamilies }) })
     const model = new ModelEngine()
@@ -36,11 +38,14 @@ export const replay =
       ...scansOfEverything(columnFamilies).map((operation) => ({ operation, demanded: undefined })),
     ]
     let hasFailed = false
+    const notes = new Map<string, Text>()
     for (const [index, { operation, demanded }] of steps.entries()) {
       progress(index, steps.length)
       doing(() => formatOperation(operation))
       const correct = { answer: model.run(operation) }
       const actual = await outcomeOf(session, operation)
+      const note = notDone(operation, engine, isExecutable)
+      if (note !== undefined) notes.set(english(note), note)
       const isRight =
         demanded === undefined ? isSameOutcome(actual, correct) : english(formatOutcome(actual)) === demanded
       const [right, given] =
@@ -67,7 +72,7 @@ export const replay =
               )
         const step = {
           operation: formatOperation(operation),
-          answer,
+          answer: answer === '' ? (note ?? '') : answer,
           expected: expectedText,
           files: await files.next(),
           rows: operations.length > MOST_COMPARED ? undefined : await compare(),
@@ -77,8 +82,16 @@ export const replay =
       } else if (hasFailed && !stepping) break
     }
     await session.close({ flush: false }).catch(() => undefined)
-    return { checks: operations.length }
+    return { checks: operations.length, notes: [...notes.values()] }
   }
+
+/** Says which part of an operation does not reach the engine. */
+function notDone(operation: EngineOperation, engine: TestedEngineView, isExecutable: boolean): Text | undefined {
+  if (operation.kind === 'kill' && !isExecutable) return text('engines.notKilled')
+  const compacts = operation.kind === 'compact' || (operation.kind === 'scan' && operation.compacting === true)
+  if (!compacts || !engine.missingMethods.includes('compact')) return undefined
+  return text(isExecutable ? 'engines.compactNotDeclared' : 'engines.compactMissing')
+}
 
 function rowsOf(operation: ReadOperation, answer: Answer = []): Content {
   const keys = operation.kind === 'get' ? operation.keys : []

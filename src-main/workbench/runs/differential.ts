@@ -1,10 +1,14 @@
+import type { Random } from '../../env'
 import { SeededRandom } from '../../env/seeded-random'
 import { SimulatedDisk } from '../../env/simulated'
+import type { OperationList } from '../../raw-engines/operations/operation'
+import { drawCycles } from '../operations/draw-cycles'
 import { drawAllKinds } from '../operations/draw-operations'
 import { placeOn } from '../operations/engine-place'
 import type { EnginePlace } from '../operations/engine-place'
+import { unsyncedKillIn, withSyncedKills } from '../operations/synced-kills'
 import { tryOperations } from '../operations/try-operations'
-import type { WorkbenchRun, RunContext } from './run'
+import type { WorkbenchRun, RunContext, TestedEngine } from './run'
 import { search } from './search'
 
 /** Random operations on the engine and on a model. */
@@ -12,12 +16,20 @@ export const differential: WorkbenchRun = async (context) => {
   const { engine, env, doing } = context
   return search(context, {
     name: 'differential',
-    draw: (random) => drawAllKinds(random, { ...engine.supports, usesDisk: engine.usesDisk }),
+    draw: (random, seed) => withSyncedKills(draw(random, seed, engine), engine.supports),
+    refuses: (list) => unsyncedKillIn(list, engine.supports),
     attempt: async (list) => {
       const place = await emptyPlace(context, list.columnFamilies)
       return { checks: list.operations.length, failure: await tryOperations(list, place, env.clock, doing) }
     },
   })
+}
+
+/** Seeds 2, 5, 8, … draw cycles. */
+function draw(random: Random, seed: number, { supports, usesDisk }: TestedEngine): OperationList {
+  if (supports.persistent && seed % 3 === 2) return drawCycles(random, Math.floor(seed / 3), supports.limits)
+  // Every engine is killed, because the caller adds the syncs that it needs.
+  return drawAllKinds(random, { ...supports, survivesProcessDeath: true, usesDisk })
 }
 
 /** Simulated where the engine allows it, which is faster. */

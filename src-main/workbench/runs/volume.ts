@@ -4,6 +4,7 @@ import type { OperationList } from '../../raw-engines/operations/operation'
 import { drawEqualRecords, drawHoles, drawLongScans, drawLongValue } from '../operations/draw-large-data'
 import type { DrawnSupport } from '../operations/draw-large-data'
 import { drawMany } from '../operations/draw-many'
+import { unsyncedKillIn } from '../operations/synced-kills'
 import { tryOperations } from '../operations/try-operations'
 import { text } from '../../shared/words/text'
 import { emptyPlace } from './differential'
@@ -55,6 +56,7 @@ export const volume: WorkbenchRun = async (context) => {
     {
       name: 'volume',
       draw: (random) => growing.shape.draw(random, engine.supports),
+      refuses: (list) => unsyncedKillIn(list, engine.supports),
       attempt: async (list) => {
         // A single operation can take long. The host ends an engine that does not answer.
         const place = await emptyPlace(context, list.columnFamilies)

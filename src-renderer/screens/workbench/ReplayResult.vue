@@ -32,7 +32,8 @@ const summary = computed(() => {
 const details = computed(() => {
   const { error, result } = replay
   if (error !== undefined) return engineWords(error.text ?? error.message)
-  if (finding.value === undefined) return result?.skipped && engineWords(result.skipped)
+  if (result?.skipped !== undefined) return engineWords(result.skipped)
+  if (finding.value === undefined) return result?.notes.map((note) => engineWords(note)).join('\n')
   const { title, expected, actual } = finding.value
   return [
     engineWords(title),

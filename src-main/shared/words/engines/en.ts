@@ -30,7 +30,6 @@ export const en = {
   printed:
     'The engine {name} printed this to standard output: {printed}\nOnly answers belong there: print messages to standard error.',
   missingFields: 'Fields are missing in an answer of the engine. Correct it.',
-  unknownCapability: 'The engine declares "{capability}", which is none of: {known}. Correct it.',
 
   // Errors of its methods.
   failed: '{name} in {path} failed to {doing}: {reason}',
@@ -210,6 +209,12 @@ export const en = {
   similar: '1 other rule failed in a similar way: | {count} other rules failed in a similar way:',
   andMore: '… and {count} more',
   missingMethod: 'Your engine has no method "{method}": the program {instead}.',
+  compactMissing: 'Nothing was compacted: the engine has no method "compact".',
+  compactNotDeclared: 'Nothing was compacted: the engine does not declare the capability "compact".',
+  notKilled: 'The engine was closed without a flush instead of being killed: a replay can kill only executables.',
+  unsyncedKill: 'The operations kill the engine after writes that it need not keep. Add "sync" before "kill".',
+  survivalObserved:
+    'The engine kept a write when it was killed, so the test expects that of all writes. If it does not promise that, declare that "survivesProcessDeath" is not true.',
   callsInstead: 'calls {call} instead',
   nothingInstead: 'does nothing instead',
   keepsValues: 'keeps the old values itself',

@@ -28,7 +28,6 @@ export const zhCN: Texts<typeof en> = {
   lastMessages: '{what}\n它最后的输出：\n{output}',
   printed: '引擎 {name} 在标准输出中打印了：{printed}\n标准输出只能用于应答，其他信息请打印到标准错误。',
   missingFields: '引擎的应答中缺少字段。请修正引擎的代码。',
-  unknownCapability: '引擎声明了“{capability}”，但只能声明：{known}。请修正引擎的代码。',
 
   failed: '{path} 中的 {name} 未能{doing}：{reason}',
   failedTo: '{name} 未能{doing}：{reason}',
@@ -199,6 +198,12 @@ export const zhCN: Texts<typeof en> = {
   similar: '另有 {count} 条规则以类似方式出错：',
   andMore: '… 另有 {count} 条',
   missingMethod: '你的引擎没有方法 {method}：程序{instead}。',
+  compactMissing: '没有执行压实：引擎没有方法 compact。',
+  compactNotDeclared: '没有执行压实：引擎没有声明能力 compact。',
+  notKilled: '引擎没有被杀死，而是未经刷盘就关闭了：重放只能杀死可执行程序。',
+  unsyncedKill: '这些操作在引擎不必保留的写入之后杀死引擎。请在 kill 之前加上 sync。',
+  survivalObserved:
+    '引擎被杀死时保留了一次写入，因此测试要求它保留所有写入。如果引擎不作此保证，请声明 survivesProcessDeath 为否。',
   callsInstead: '改为调用 {call}',
   nothingInstead: '此时什么也不做',
   keepsValues: '会自行保留旧值',
