@@ -8,6 +8,7 @@ import { runPastCrashes } from './past-crashes'
 import type { EngineRunner, EngineWork } from './process/run-engine-work'
 import type { Finding, ProcessEvent, RunName, RunResult, TestedEngineView } from './run-events'
 import { runNames } from './run-events'
+import { canBeCause, explainsRule } from './same-defect'
 
 export interface TestResult<Kept extends Finding> extends RunResult {
   readonly findings: readonly Kept[]
@@ -169,30 +170,28 @@ export class EngineTests<Kept extends Finding> {
     return { ...result, findings }
   }
 
-  /** @returns an earlier run that has failed, and also fails with the operations of this finding */
-  async #simplerRun(
-    run: RunName,
-    { operations, crash, seed }: Finding,
-    signal: AbortSignal | undefined,
-  ): Promise<RunName | undefined> {
-    for (const earlier of runNames.slice(0, runNames.indexOf(run))) {
+  /** @returns an earlier run that has failed, and fails in the same way with the operations of this finding */
+  async #simplerRun(run: RunName, later: Finding, signal: AbortSignal | undefined): Promise<RunName | undefined> {
+    const { operations, crash, seed } = later
+    for (const earlier of runNames.slice(0, runNames.indexOf(run)).filter((each) => canBeCause(each, later))) {
       const own = this.#results.get(earlier)?.findings.filter(({ sameAs }) => sameAs === undefined) ?? []
       if (crash !== undefined) {
         if (own.some((finding) => finding.crash !== undefined && finding.crash.end === crash.end)) return earlier
       } else if (run === 'conformance') {
-        // A rule has no operations. Both runs call the same methods, without any faults.
-        if (own.some((finding) => finding.crash === undefined)) return earlier
+        if (own.some((finding) => explainsRule(finding, later))) return earlier
       } else if (run === 'volume' && keysOfGroups(operations ?? '') > MOST_KEYS_OF_OTHERS) {
         // No earlier run writes as many keys.
         return undefined
       } else if (operations !== undefined && own.some((finding) => finding.operations !== undefined)) {
         const result = await this.#work(run, repeatTask(earlier, undefined, operations), signal, seed)
-        // A baseline accepts what is blamed on a known defect, so it must be the same one.
-        const isSame = (again: Finding) =>
-          own.some((each) =>
-            explainsFailure(signatureOfFinding(earlier, each), signatureOfFinding(earlier, { ...again, operations })),
-          )
-        if (result.findings.some((again) => this.#options.keepsGoing !== true || isSame(again))) return earlier
+        const known = own.map((each) => signatureOfFinding(earlier, each))
+        const isSame = (again: Finding) => {
+          const { symptom, needs } = signatureOfFinding(earlier, { ...again, operations })
+          // Runs with faults read without such operations. But a baseline accepts what is blamed on a known defect.
+          const reads = this.#options.keepsGoing === true ? [] : ['get', 'scan']
+          return known.some((each) => explainsFailure(each, { symptom, needs: [...needs, ...reads] }))
+        }
+        if (result.findings.some(isSame)) return earlier
       }
     }
     return undefined

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { CommandWorld } from '../../src-main/cli/command'
 import { SandboxError } from '../../src-main/shared/sandbox-error'
+import { text } from '../../src-main/shared/words/text'
 import type { Finding, ProcessEvent } from '../../src-main/workbench/run-events'
 import { CommandLine } from './support'
 
@@ -177,7 +178,8 @@ describe('engine test', () => {
       if (run === 'power-loss')
         return [{ ...lostWrite, operations: lostWrite.operations?.replace('differential', run) }]
       // The operations of the power loss are right without it, and those of the disk fault are not.
-      if (run === 'disk-faults') return [{ ...lostWrite, title: 'After a disk error' }]
+      if (run === 'disk-faults')
+        return [{ ...lostWrite, title: text('engines.diskErrorAndPowerLoss', { reason: 'No file' }) }]
       return typeof run === 'object' && run.kind === 'repeat' ? [lostWrite] : []
     })
     const { stdout } = await commands.run('engine', 'test', './mine.mjs')
@@ -185,6 +187,63 @@ describe('engine test', () => {
     const [, file = ''] =
       /2 defects were found\. One mistake can cause several: begin with this one:\n.* replay (\S+) /.exec(stdout) ?? []
     expect(Buffer.from(commands.files.get(file) ?? []).toString()).toContain('found by power-loss')
+  })
+
+  describe('does not blame an earlier defect', () => {
+    const notOpened = { ...lostWrite, title: 'The engine cannot open after a power loss' }
+    const failed = (message: string) => ({
+      expected: text('engines.noError'),
+      actual: text('engines.quoted', { text: message }),
+    })
+    const crash = (doing: 'openAfterPowerLoss' | 'itsStart') => ({
+      title: 'It has crashed',
+      crash: { end: 'SIGSEGV', doing: text(`engines.${doing}`) },
+    })
+    const rule = (title: string) => ({ title, expected: '1', actual: '0' })
+    const outputWith = async (findings: Readonly<Record<string, Finding>>, repeated = notOpened) => {
+      const { commands } = commandLine(({ run }) =>
+        [typeof run === 'string' ? findings[run] : repeated].filter((each) => each !== undefined),
+      )
+      return (await commands.run('engine', 'test', './mine.mjs')).stdout
+    }
+
+    it.each<[string, Record<string, Finding>]>([
+      ['of power losses for a flipped bit', { 'power-loss': notOpened, corruption: lostWrite }],
+      ['of power losses for a disk error without one', { 'power-loss': notOpened, 'disk-faults': lostWrite }],
+      ['of flipped bits for parallel operations', { corruption: notOpened, concurrency: lostWrite }],
+      ['for operations that fail in another way there', { differential: lostWrite, volume: lostWrite }],
+      [
+        'of power losses for a crash without one',
+        { 'power-loss': crash('openAfterPowerLoss'), volume: crash('itsStart') },
+      ],
+      [
+        'of reopening for a rule that does not reopen',
+        { differential: lostWrite, conformance: rule('iteration: seeks') },
+      ],
+      [
+        'for a rule with another error',
+        { differential: { ...lostWrite, ...failed('No file') }, conformance: { title: 'a rule', ...failed('Locked') } },
+      ],
+    ])('%s', async (_, findings) => {
+      expect(await outputWith(findings)).toContain('2 defects were found')
+    })
+
+    it('unless a rule shows the same error, or wrong data after the same kinds of operations', async () => {
+      const sameError = {
+        differential: { ...lostWrite, ...failed('No file 7') },
+        conformance: { title: 'a rule', ...failed('No file 8.') },
+      }
+      expect(await outputWith(sameError)).toContain('Probably the defect that differential')
+      const sameKinds = { differential: lostWrite, conformance: rule('closing and reopening: keeps all data') }
+      expect(await outputWith(sameKinds)).toContain('Probably the defect that differential')
+    })
+  })
+
+  it('suggests "engine shrink" for a long finding', async () => {
+    const long = { ...lostWrite, shortened: { left: 395, all: 800, isUnfinished: false } }
+    const { commands } = commandLine(({ run }) => (run === 'differential' ? [long] : []))
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout).toMatch(/^dingo-sandbox engine shrink engine-failures\S+ --engine \.\/mine\.mjs$/m)
   })
 
   it('ends with status 3 if the engine does not load, and with 2 for wrong usage', async () => {
