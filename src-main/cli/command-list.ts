@@ -292,6 +292,12 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./engine/replay-command')).replayCommand,
   },
   {
+    path: ['engine', 'shrink'],
+    words: 'FILE',
+    summary: 'omit the operations that a defect of a storage engine does not need',
+    load: async () => (await import('./engine/shrink-command')).shrinkCommand,
+  },
+  {
     path: ['engine', 'compare'],
     words: 'ENGINE',
     summary: 'find operations that two storage engines answer differently',

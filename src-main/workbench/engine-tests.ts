@@ -94,26 +94,36 @@ export class EngineTests<Kept extends Finding> {
   /**
    * Looks for fewer operations with the same failures, while the user reads the results. Ends when it finds none.
    *
+   * @param isThorough whether it also continues if 10 seconds were too short to omit any, as `engine shrink` does
    * @returns the results in the order of the runs
    * @throws SandboxError CANCELLED
    */
-  async shorten(signal: AbortSignal | undefined): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
+  async shorten(signal: AbortSignal | undefined, isThorough = false): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
     for (const run of this.#options.runs) {
       for (const index of this.#results.get(run)?.findings.keys() ?? []) {
-        while (await this.#shortenOnce(run, index, signal));
+        while (await this.#shortenOnce(run, index, signal, isThorough));
       }
     }
     return this.#inOrder()
   }
 
   /** @returns whether another attempt may be worthwhile */
-  async #shortenOnce(run: RunName, index: number, signal: AbortSignal | undefined): Promise<boolean> {
+  async #shortenOnce(
+    run: RunName,
+    index: number,
+    signal: AbortSignal | undefined,
+    isThorough: boolean,
+  ): Promise<boolean> {
     const before = this.#results.get(run)
     const last = before?.findings[index]
     if (before === undefined || last?.shortened?.isUnfinished !== true || last.sameAs !== undefined) return false
     const task = { kind: 'repeat', run, rule: undefined, operations: last.operations, isShortening: true } as const
-    const { findings } = await this.#work(run, task, signal, last.seed)
-    const shorter = findings.find((finding) => finding.shortened !== undefined && sizeOf(finding) < sizeOf(last))
+    const isShorter = (finding: Finding) => finding.shortened !== undefined && sizeOf(finding) < sizeOf(last)
+    let { findings } = await this.#work(run, task, signal, last.seed)
+    if (isThorough && !findings.some(isShorter) && findings[0]?.shortened?.isUnfinished === true) {
+      findings = (await this.#work(run, { ...task, isThorough }, signal, last.seed)).findings
+    }
+    const shorter = findings.findLast(isShorter)
     const { all } = last.shortened
     const finding: Kept =
       shorter?.shortened === undefined

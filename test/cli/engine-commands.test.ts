@@ -306,6 +306,42 @@ describe('engine compare', () => {
   })
 })
 
+describe('engine shrink', () => {
+  const shrink = (runEngine: CommandWorld['runEngine'], content = lostWrite.operations ?? '') => {
+    const commands = new CommandLine()
+    commands.files.set('long.ops', Buffer.from(content))
+    commands.runEngine = runEngine
+    return commands.run('engine', 'shrink', 'long.ops', '--engine', './mine.mjs')
+  }
+
+  it('prints the shortest list so far when the user interrupts it', async () => {
+    const operations = lostWrite.operations?.replace('reopen\n', '')
+    const { status, stdout, stderr } = await shrink(({ onEvent }) => {
+      onEvent({
+        kind: 'finding',
+        finding: { ...lostWrite, operations, shortened: { left: 2, all: 3, isUnfinished: true } },
+      })
+      return Promise.reject(new SandboxError('CANCELLED', 'Interrupted.'))
+    })
+    expect([status, stdout]).toEqual([130, expect.stringContaining("put default 'a' 'x'\nget default 'a'")])
+    expect(stderr).toMatch(/shortest list so far[^]*3 operations became 2[^]*engine replay engine-failures/)
+  })
+
+  it('refuses a file that does not fail, or that has no operations', async () => {
+    const passes = () => Promise.resolve(result())
+    expect(await shrink(passes)).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: expect.stringContaining('no defect') as string,
+    })
+    const rule = '# dingo-sandbox operations 1\n# found by conformance: a rule\n'
+    expect(await shrink(passes, rule)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('no operations') as string,
+    })
+  })
+})
+
 describe('engine replay', () => {
   const replay = async (foundBy: string, findings: readonly Finding[], ...more: readonly string[]) => {
     const { commands, works } = commandLine(() => findings)

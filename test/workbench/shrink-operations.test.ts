@@ -63,3 +63,15 @@ scan default`
   expect(findings).toMatchObject([{ shortened: { left: 3, all: 4 } }])
   expect(findings[0]?.operations).not.toContain("'x'")
 })
+
+it('shortens without a time limit if it is thorough, and reports each shorter list', async () => {
+  const engine = await testedModule(lsmEngine, { defect: 'delete range includes its end' })
+  const others = "put default 'x' '1'\n".repeat(20)
+  const operations = parseOperations(
+    `# dingo-sandbox operations 1\n${others}put default 'b' '1'\n${others}delete-range default 'a'..'b'\nscan default\n${others}`,
+  )
+  const options = { operations, isShortening: true, isThorough: true, tickMs: 60_000 }
+  const { findings } = await runOn(engine, 'differential', [1], options)
+  expect(findings[0]?.shortened).toEqual({ left: 63, all: 63, isUnfinished: true })
+  expect(findings.at(-1)?.shortened).toEqual({ left: 3, all: 63, isUnfinished: false })
+})

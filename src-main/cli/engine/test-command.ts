@@ -36,6 +36,9 @@ const summaries: Readonly<Record<RunName, string>> = {
   resources: 'leaks and slow reads',
 }
 
+/** For a finding with more, the last lines suggest `engine shrink`. */
+const MOST_EASY_OPERATIONS = 10
+
 export const testCommand: Command = engineCommand({
   details:
     `${engineWords} It runs in a process of its own, with your rights. Each defect is saved in engine-failures/, and the ` +
@@ -213,7 +216,12 @@ class PrintedTests {
         own.length === 1
           ? 'One defect was found. Repeat it:'
           : `${String(own.length)} defects were found. One mistake can cause several: begin with this one:`
-      return `${words}\n${clearest.repeat}\n`
+      const shrink = programCommand(
+        this.#world,
+        `engine shrink ${clearest.file} --engine ${this.#options.engine.words}`,
+      )
+      const isLong = (clearest.shortened?.left ?? 0) > MOST_EASY_OPERATIONS
+      return `${isLong ? `To omit more operations, without a time limit:\n${shrink}\n` : ''}${words}\n${clearest.repeat}\n`
     }
     if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
     const { words } = this.#options.engine

@@ -284,7 +284,7 @@ export class Workbench {
         // The tests wait, because each would slow the other.
         if (isComparing) await this.#bench(engine, interrupt.signal).catch(show)
         await tests.run(interrupt.signal, left)
-        await tests.shorten(interrupt.signal)
+        await tests.shorten(interrupt.signal, true)
       } catch (thrown) {
         show(thrown)
       }

@@ -53,6 +53,8 @@ export type EngineTask =
       readonly rule: string | undefined
       /** Looks for fewer operations with the same failure. */
       readonly isShortening?: boolean
+      /** Shortens without a time limit, and reports each shorter list. */
+      readonly isThorough?: boolean
     }
   /** Pauses before each round, so that several engines can take turns. */
   | { readonly kind: 'bench'; readonly workloads: readonly BenchWorkload[] }

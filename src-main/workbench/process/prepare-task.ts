@@ -27,7 +27,8 @@ export async function prepareTask(
       return replay(parseOperations(task.operations), task.stepping)
     case 'repeat': {
       const operations = task.operations === undefined ? undefined : parseOperations(task.operations)
-      return (context) => runs[task.run]({ ...context, operations, rule: task.rule, isShortening: task.isShortening })
+      const { rule, isShortening, isThorough } = task
+      return (context) => runs[task.run]({ ...context, operations, rule, isShortening, isThorough })
     }
     case 'bench':
       return bench(task.workloads)

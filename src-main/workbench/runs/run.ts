@@ -39,6 +39,8 @@ export interface RunContext {
   readonly operations?: OperationList | undefined
   /** Omits more of these operations, if possible. */
   readonly isShortening?: boolean | undefined
+  /** Shortens them without a time limit, and reports each shorter list as a finding. */
+  readonly isThorough?: boolean | undefined
   /** Only this rule of `conformance`, to repeat a finding. */
   readonly rule?: string | undefined
   /** An empty directory on the machine's disk. Only the last two are kept. */

@@ -47,11 +47,9 @@ export async function search(
     const { checks: tried, failure } = await run.attempt(list, seed)
     checks += tried
     if (failure === undefined) continue
-    if (given === undefined || isShortening) report(await shrunk(context, run, list, failure, seed))
-    else {
-      const { title, expected, actual, details } = failure
-      report({ title, seed, operations: textOf(given, failure), expected, actual, details })
-    }
+    if (context.isThorough === true) await shrinkThoroughly(context, run, list, failure, seed)
+    else if (given === undefined || isShortening) report(await shrunk(context, run, list, failure, seed))
+    else report(findingOf(given, failure, seed))
     break
   }
   return { checks }
@@ -135,12 +133,56 @@ async function shrunk(
   )
   const left = short.operations.length
   const words = `${String(left)} of ${counted(all, 'operation')} left after ${counted(attempts, 'attempt')}`
-  const { title, expected, actual, details } = failure
   return {
-    ...{ title, seed, expected, actual, details },
-    operations: textOf(short, failure, [foundBy(name, seed), `${engine.name}: ${words}`]),
+    ...findingOf(short, failure, seed, [foundBy(name, seed), `${engine.name}: ${words}`]),
     shortened: { left, all, isUnfinished: !hasTime() || (isChance && given === undefined) },
   }
+}
+
+/** Shrinks until nothing can be omitted. Reports each step, because the user can interrupt it. */
+async function shrinkThoroughly(
+  context: RunContext,
+  run: RandomRun,
+  list: OperationList,
+  first: Failure,
+  seed: number,
+): Promise<void> {
+  const all = list.operations.length
+  const symptom = symptomOfFailure(first)
+  let best = list
+  let failure = first
+  const report = (isUnfinished: boolean) => {
+    const left = best.operations.length
+    const comments = [
+      foundBy(run.name, seed),
+      `${context.engine.name}: ${String(left)} of ${counted(all, 'operation')} left`,
+    ]
+    context.report({ ...findingOf(best, failure, seed, comments), shortened: { left, all, isUnfinished } })
+  }
+  const fails = async (candidate: OperationList) => {
+    if (run.refuses?.(candidate) !== undefined) return false
+    const found = (await run.attempt(candidate, seed)).failure
+    // The user wants a short example of this defect, not of another one.
+    if (found === undefined || symptomOfFailure(found) !== symptom) return false
+    best = candidate
+    failure = found
+    report(true)
+    return true
+  }
+  report(true)
+  if (first.at !== undefined && first.at + 1 < all)
+    await fails({ ...list, operations: list.operations.slice(0, first.at + 1) })
+  // Simpler operations can make others unnecessary.
+  for (let before = Infinity; best.operations.length < before;) {
+    before = best.operations.length
+    await shrinkOperations(best, fails, () => true)
+  }
+  report(false)
+}
+
+function findingOf(list: OperationList, failure: Failure, seed: number, comments?: readonly string[]): Finding {
+  const { title, expected, actual, details } = failure
+  return { title, seed, expected, actual, details, operations: textOf(list, failure, comments) }
 }
 
 const textOf = (list: OperationList, { wrong }: Failure, comments?: readonly string[]): string =>

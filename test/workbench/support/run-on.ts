@@ -62,6 +62,7 @@ export async function runOn(
     isExecutable = false,
     limitMs,
     isShortening = false,
+    isThorough = false,
     tickMs = 500,
     measuresMemory = true,
   }: {
@@ -71,6 +72,7 @@ export async function runOn(
     isExecutable?: boolean
     limitMs?: number
     isShortening?: boolean
+    isThorough?: boolean
     /** Of the clock. There are 10 s for attempts to shorten the operations, and each looks at the clock. */
     tickMs?: number
     /** In the run `resources`; a browser does not. It takes seconds to collect the garbage of a process that tests share. */
@@ -98,6 +100,7 @@ export async function runOn(
       remainingMs: () => Infinity,
       limitMs,
       isShortening,
+      isThorough,
       operations,
       rule,
       record: () => Promise.reject(new Error('These engines are tested on simulated disks.')),
