@@ -116,7 +116,8 @@ export async function mostUntilFreed(
   write: (round: number) => Promise<void>,
 ): Promise<number | undefined> {
   let most = 0
-  for (let round = 1; most < limit; round += 1) {
+  // A file can grow beyond the limit in one step, and then stay as it is or shrink.
+  for (let round = 1; most < limit || round <= PLACES + 1; round += 1) {
     if (!hasTime()) return 0
     await write(round)
     const { usedBytes } = await meter.usage()
