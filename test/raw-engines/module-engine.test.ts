@@ -73,3 +73,38 @@ it('says that the file of an engine does not exist', async () => {
   const path = resolve('resources/engines/missing.mjs')
   await expect(loadEngineModule(path)).rejects.toThrow(`Cannot load the engine ${path}: there is no such file.`)
 })
+
+it('never scans with a bound that is longer than the longest key of the engine', async () => {
+  const root = await temporaryDirectory()
+  const tested: EngineModule = {
+    name: 'short keys',
+    open: async (options) => {
+      const engine = (await module.open(options)) as StorageEngine
+      const scan = (request: ScanRequest) => {
+        if ([request.start, request.end].some((bound) => (bound?.length ?? 0) > 2)) throw new Error('Too long')
+        return engine.scan({ ...request, limit: 1 })
+      }
+      return { ...engine, snapshot: undefined, scan, capabilities: { limits: { maxKeyBytes: 2 } } }
+    },
+  }
+  const engine = await openModuleEngine(tested, { directory: root, disk: new RealDisk() })
+  const keys = [Uint8Array.of(1, 1), Uint8Array.of(1, 0xff), Uint8Array.of(2), Uint8Array.of(0xff, 0xff)]
+  const batch = new RawWriteBatch()
+  for (const key of keys) batch.put(key, key)
+  await engine.write(batch)
+  const keysFrom = async (first: Uint8Array, reverse: boolean) => {
+    const entries = engine.iterate({ reverse })
+    entries.seek(first)
+    const found: Uint8Array[] = []
+    for await (const { key } of entries) found.push(key)
+    return found
+  }
+  for (const [index, key] of keys.entries()) {
+    expect(await keysFrom(key, false)).toEqual(keys.slice(index))
+    expect(await keysFrom(key, true)).toEqual(keys.slice(0, index + 1).reverse())
+  }
+  await engine.write(new RawWriteBatch().deleteRange({}))
+  expect(await engine.iterate().nextPage()).toEqual([])
+  await engine.close()
+  await rm(root, { recursive: true })
+})

@@ -1,3 +1,4 @@
+import { endOfPrefix } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
 import { rangeContains } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -17,8 +18,9 @@ const shown = (key: Uint8Array): string => bytesLiteral(key.subarray(0, SHOWN_KE
  * outside of the range.
  *
  * @param name of the engine
+ * @param maxKeyBytes the engine gets no longer bound, although the bound after its longest key is one byte longer
  */
-export function checkedReads(name: string, reader: EngineReads): EngineReads {
+export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: number): EngineReads {
   const wrongAnswer = (method: string, expected: Text, answer: unknown): SandboxError => {
     const isArray = Array.isArray(answer)
     const given = isArray ? text('engines.arrayOf', { what: answer.length }) : answer === null ? 'null' : typeof answer
@@ -50,6 +52,9 @@ export function checkedReads(name: string, reader: EngineReads): EngineReads {
     }
     return page
   }
+  /** An equivalent bound that is not too long. Undefined after the last possible key. */
+  const shortened = (bound: Uint8Array | undefined): Uint8Array | undefined =>
+    bound === undefined || bound.length <= maxKeyBytes ? bound : endOfPrefix(bound.subarray(0, maxKeyBytes))
   return {
     get: async (columnFamily, key) => valueFrom('get', await reader.get(columnFamily, key)),
     ...(reader.getMany !== undefined && {
@@ -61,6 +66,10 @@ export function checkedReads(name: string, reader: EngineReads): EngineReads {
         return values.map((value: unknown) => valueFrom('getMany', value))
       },
     }),
-    scan: async (request) => pageFrom(request, await reader.scan(request)),
+    async scan(asked) {
+      const request = { ...asked, start: shortened(asked.start), end: shortened(asked.end) }
+      if (asked.start !== undefined && request.start === undefined) return []
+      return pageFrom(request, await reader.scan(request))
+    },
   }
 }

@@ -8,6 +8,7 @@ import { writeWithoutRanges } from '../core/resolve-delete-ranges'
 import { SharedExclusiveLock } from '../core/shared-exclusive-lock'
 import { fromEngine } from '../native-errors'
 import type { EngineAction } from '../native-errors'
+import type { RawEngineSupport } from '../raw-engine'
 import type { RawWriteOperation } from '../raw-write-batch'
 import type { EngineReads } from './checked-reads'
 import { checkedReads } from './checked-reads'
@@ -31,27 +32,26 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   readonly #place: EngineDirectory
   readonly #disk: Disk
   readonly #pastStates: PastStates
-  readonly #obeysSync: boolean
+  readonly #supports: RawEngineSupport
   readonly #onAnswer: (() => void) | undefined
   /** Snapshots, and writes that first read what they delete, need an engine without other writes. */
   readonly #writes = new SharedExclusiveLock()
 
-  /** @param obeysSync an empty write with `sync` makes all earlier ones durable */
   constructor(
     name: string,
     engine: StorageEngine,
     place: EngineDirectory,
     disk: Disk,
-    obeysSync: boolean,
+    supports: RawEngineSupport,
     onAnswer?: () => void,
   ) {
     this.name = name
     this.#engine = engine
     this.#place = place
     this.#disk = disk
-    this.#obeysSync = obeysSync
+    this.#supports = supports
     this.#onAnswer = onAnswer
-    this.#reads = checkedReads(name, engine)
+    this.#reads = checkedReads(name, engine, supports.limits.maxKeyBytes)
     this.#pastStates = new PastStates(this.#reads)
     this.columnFamilies = place.columnFamilies
     this.directory = place.directory
@@ -92,7 +92,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
       this.#writes.exclusive(async () => {
         if (this.#engine.snapshot === undefined) return this.#pastStates.create()
         const taken = await this.#engine.snapshot()
-        return { ...checkedReads(this.name, taken), close: () => taken.close() }
+        return { ...checkedReads(this.name, taken, this.#supports.limits.maxKeyBytes), close: () => taken.close() }
       }),
     )
     // Its reader gets the error.
@@ -115,7 +115,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   }
 
   sync(): Promise<void> {
-    return this.#obeysSync ? this.#call('flush', () => this.#engine.write([], { sync: true })) : this.flush()
+    return this.#supports.syncWrites ? this.#call('flush', () => this.#engine.write([], { sync: true })) : this.flush()
   }
 
   flush(): Promise<void> {

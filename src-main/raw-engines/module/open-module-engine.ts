@@ -59,7 +59,7 @@ export async function openModuleEngine(
     const opened: unknown = await module.open({ directory, columnFamilies, disk, settings })
     const engine = await storageEngineFrom(opened, name, { disk, directory })
     const supports = supportOf({ ...observed, ...engine.capabilities }, observed.limits)
-    const driver = new ModuleDriver(name, engine, place, disk, supports.syncWrites, onAnswer)
+    const driver = new ModuleDriver(name, engine, place, disk, supports, onAnswer)
     return new ModuleRawEngine(driver, supports, engine)
   } catch (thrown) {
     await place.release()
