@@ -1,6 +1,7 @@
 import type { RawEngine } from '../raw-engines/raw-engine'
 import { RawLevelEngine } from '../raw-engines/level/raw-level-engine'
 import { RawMemEngine } from '../raw-engines/memory/raw-mem-engine'
+import type { EngineWatcher } from '../raw-engines/module/engine-watcher'
 import { openModuleEngine } from '../raw-engines/module/open-module-engine'
 import type { EngineCapabilities } from '../raw-engines/module/storage-engine'
 import { RawRocksEngine } from '../raw-engines/rocks/raw-rocks-engine'
@@ -19,13 +20,16 @@ export interface OpenRawEngineOptions {
   readonly observed?: Partial<EngineCapabilities> | undefined
   /** Of a user's engine: called after each call that it has answered. */
   readonly onAnswer?: (() => void) | undefined
+  /** Follows a user's engine during a test. */
+  readonly watcher?: EngineWatcher | undefined
 }
 
 /** @throws SandboxError ENGINE_NOT_AVAILABLE, ENGINE_LOCKED, ENGINE_OPEN_FAILED, DISK_* */
 export async function openRawEngine(engine: RawEngineSpec, options: OpenRawEngineOptions): Promise<RawEngine> {
   const { disk, directory, columnFamilies } = options
   if (typeof engine === 'object') {
-    return openModuleEngine(await loadUserEngine(engine), { ...options, settings: engine.settings })
+    if ('module' in engine) await options.watcher?.stops?.beforeOpen()
+    return openModuleEngine(await loadUserEngine(engine, options.watcher), { ...options, settings: engine.settings })
   }
   switch (engine) {
     case 'rocksdb':

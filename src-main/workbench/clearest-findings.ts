@@ -10,7 +10,9 @@ const MOST_NAMED = 5
 export function clearestFindings(run: RunName, findings: readonly Finding[]): readonly Finding[] {
   const kinds = new Map<string, Finding[]>()
   // Several experiments of a run can find the same.
-  const different = new Map(findings.map((finding) => [JSON.stringify(finding), finding])).values()
+  const different = new Map(
+    findings.map((finding) => [JSON.stringify({ ...finding, output: undefined, allOutput: undefined }), finding]),
+  ).values()
   for (const [index, finding] of [...different].entries()) {
     const kind = run === 'conformance' && finding.crash === undefined ? kindOf(finding) : String(index)
     kinds.set(kind, [...(kinds.get(kind) ?? []), finding])

@@ -38,6 +38,8 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly timeMs?: number | undefined
   /** Whether each run continues after a defect, and reports all different ones. */
   readonly keepsGoing?: boolean | undefined
+  /** Whether findings have all output of the engine, to save it. */
+  readonly keepsAllOutput?: boolean | undefined
   /** Called once for each defect, such as to save it. */
   keep(run: RunName, finding: Finding): Kept | Promise<Kept>
   onEvent(event: TestEvent<Kept>): void | Promise<void>
@@ -214,9 +216,19 @@ export class EngineTests<Kept extends Finding> {
     seed = this.#options.seed,
     keepGoing?: EngineWork['keepGoing'],
   ): Promise<RunResult> {
-    const { engine, timeMs } = this.#options
+    const { engine, timeMs, keepsAllOutput } = this.#options
     const onEvent = this.#progressOf(name)
-    return this.#runner.runEngine({ engine, run, seed, timeMs, observed: this.#observed, keepGoing, onEvent, signal })
+    return this.#runner.runEngine({
+      engine,
+      run,
+      seed,
+      timeMs,
+      observed: this.#observed,
+      keepGoing,
+      keepsAllOutput,
+      onEvent,
+      signal,
+    })
   }
 
   #progressOf(run: RunName | 'capabilities') {

@@ -4,6 +4,7 @@ import type { RawEngineSupport } from '../raw-engines/raw-engine'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
 import type { Text, TextValue } from '../shared/words/text'
+import type { EngineOutput } from './engine-output'
 
 /** In the order in which they run: the first one finds most defects within a second, and explains them best. */
 export const runNames = [
@@ -44,6 +45,10 @@ export interface Finding {
   readonly details?: readonly TextValue[] | undefined
   /** If the engine ended its process, or did not answer. `details` then has its last output. */
   readonly crash?: EngineCrash | undefined
+  /** The important lines that the engine printed in the attempt that failed. */
+  readonly output?: readonly EngineOutput[] | undefined
+  /** All of that output, for a file. It is only there if the work has `keepsAllOutput`. */
+  readonly allOutput?: string | undefined
   /** An earlier run that has probably found the same defect, with a simpler example. */
   readonly sameAs?: RunName | undefined
 }
@@ -76,6 +81,14 @@ export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' |
     | undefined
 }
 
+/** An operation of a run, which can have equal ones. */
+export interface RunPlace {
+  /** The operation in English. */
+  readonly doing: string
+  /** 1 for the first of equal operations. */
+  readonly count: number
+}
+
 /** Reported by the engine's process, as plain JSON. */
 export type ProcessEvent =
   /** Sent again when more is known. */
@@ -93,6 +106,17 @@ export type ProcessEvent =
   | { readonly kind: 'finding'; readonly finding: Finding }
   | { readonly kind: 'note'; readonly note: Text }
   | { readonly kind: 'step'; readonly step: ReplayStep }
+  | { readonly kind: 'printed'; readonly output: EngineOutput }
+  /** Earlier output does not belong to the operations that follow. */
+  | { readonly kind: 'attempt' }
+  /** The next finding is about this attempt, unless a later one fails, too. */
+  | { readonly kind: 'attempt-failed' }
+  /** For a debugger: an operation begins. */
+  | { readonly kind: 'reached'; readonly place: RunPlace }
+  /** For a debugger: the engine has opened in this process. */
+  | { readonly kind: 'process'; readonly pid: number }
+  /** The next pause is for attaching a debugger, which is impossible if strace traces the process. */
+  | { readonly kind: 'waiting'; readonly pid: number; readonly isTraced: boolean }
   | { readonly kind: 'measured'; readonly measurement: Measurement }
   /** The process waits for a line on its standard input. */
   | { readonly kind: 'paused' }
@@ -196,7 +220,7 @@ export interface RunResult {
 
 /** For the command line and files. */
 export function findingInEnglish(finding: Finding) {
-  const { title, expected, actual, details, crash } = finding
+  const { title, expected, actual, details, crash, output } = finding
   return {
     ...finding,
     title: english(title),
@@ -204,6 +228,11 @@ export function findingInEnglish(finding: Finding) {
     actual: actual === undefined ? undefined : english(actual),
     details: details?.map(english),
     crash: crash && { ...crash, doing: english(crash.doing) },
+    output: output?.map(({ during, printed }) => ({
+      during: during === undefined ? undefined : english(during),
+      printed,
+    })),
+    allOutput: undefined,
   }
 }
 

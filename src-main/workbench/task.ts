@@ -7,6 +7,8 @@ export interface TaskContext extends RunContext {
   post(event: ProcessEvent): void
   /** Resolves when the host lets this process continue. */
   pause(): Promise<void>
+  /** Whether the user may attach a debugger to the engine. */
+  readonly isDebugged?: boolean | undefined
   /** Since the start of the engine's processes. Undefined in a browser. */
   readonly usage?: (() => Promise<ProcessUsage>) | undefined
 }

@@ -122,8 +122,6 @@ describe('engine test', () => {
   it('reports an executable that ends at its first call', async () => {
     const command = `"${process.execPath}" "${oddEngine}" dies`
     const { stdout } = await commands.run('engine', 'test', '--exec', command, ...oneSeed)
-    expect(stdout).toMatch(
-      /got +The engine odd-engine.mjs ended with exit status 3\n +Its last messages:\n +out of luck\n/,
-    )
+    expect(stdout).toMatch(/\n +\| out of luck\n[^]*got +The engine odd-engine.mjs ended with exit status 3\n/)
   })
 })

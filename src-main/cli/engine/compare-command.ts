@@ -52,6 +52,7 @@ export const compareEnginesCommand: Command = engineCommand({
         run: { kind, other },
         seed,
         timeMs,
+        keepsAllOutput: true,
         onEvent: (event) => {
           if (event.kind === 'progress') world.output.progress(`${summaries[kind]}: ${english(event.doing)}`)
         },

@@ -2,12 +2,14 @@ import { crc32c } from '../../shared/crc32c'
 import { counted } from '../../shared/counted'
 import { OPERATIONS_ADDRESS, packLinked } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
+import { placeOutput, withOutputOnce } from '../../workbench/engine-output'
 import { findingFile } from '../../workbench/finding-file'
 import type { Finding, RunResult } from '../../workbench/run-events'
 import { findingInEnglish } from '../../workbench/run-events'
 import type { CommandWorld } from '../command'
 import { linkToPage } from '../link-to-page'
 import { shortenedLine } from '../own-code'
+import { outputHeading, outputLines } from './printed-output'
 import { english } from '../../shared/words/text'
 
 /** Findings are saved to this folder in the working directory. */
@@ -20,6 +22,8 @@ const LONGEST_COMMENT = 500
 
 export interface SavedFinding extends Finding {
   readonly file: string
+  /** The file with all that the engine has printed. Undefined if it printed nothing. */
+  readonly outputFile?: string | undefined
   /** The command that repeats the failure. */
   readonly repeat: string
 }
@@ -32,7 +36,7 @@ export interface SavedFinding extends Finding {
  * @param sharedRepeat is written into the file, if the command does not name that. It has no settings: others read the file
  */
 export async function saveFinding(
-  { createFile }: Pick<CommandWorld, 'createFile'>,
+  { createFile, replaceFile }: Pick<CommandWorld, 'createFile' | 'replaceFile'>,
   run: string,
   finding: Finding,
   repeat: (file: string) => string,
@@ -50,7 +54,9 @@ export async function saveFinding(
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
   }
-  return { ...finding, file, repeat: command }
+  const outputFile = finding.allOutput === undefined ? undefined : file.replace(/\.ops$/, '.log')
+  if (outputFile !== undefined) await replaceFile(outputFile, Buffer.from(finding.allOutput ?? ''))
+  return { ...finding, allOutput: undefined, file, outputFile, repeat: command }
 }
 
 /**
@@ -101,15 +107,19 @@ function findingsText(findings: readonly SavedFinding[]): string {
 }
 
 /** Begins and ends with a line break. */
-export function findingText({ file, ...finding }: Finding & { readonly file?: string }): string {
-  const { title, operations, expected, actual, details = [] } = findingInEnglish(finding)
+export function findingText({ file, outputFile, ...finding }: Finding & Partial<SavedFinding>): string {
+  const { title, operations, expected, actual, details = [] } = findingInEnglish(withOutputOnce(finding))
   const steps = (operations ?? '').split('\n').filter((line) => line !== '' && !/^(?:#|column-families )/.test(line))
+  const { beside, others } = placeOutput(steps, finding.output)
+  const stepLines = steps.flatMap((line, at) => [`  ${line}`, ...outputLines(beside.get(at))])
   const lines = [
     title,
-    ...(steps.length === 0 ? [] : ['', ...steps.map((line) => `  ${line}`), '']),
+    ...(steps.length === 0 ? [] : ['', ...stepLines, '']),
     ...(expected === undefined ? [] : comparison(expected, actual)),
     ...details,
+    ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),
     ...(file === undefined ? [] : [`saved as ${file}`]),
+    ...(outputFile === undefined ? [] : [`all that the engine printed: ${outputFile}`]),
   ]
   const printed = lines.flatMap((line) => line.split('\n')).map((line) => `  ${shortenedLine(line)}`.trimEnd())
   return `\n${printed.join('\n')}\n`

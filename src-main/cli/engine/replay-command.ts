@@ -1,15 +1,20 @@
+import type { RawEngineSpec } from '../../cluster/user-engine'
 import { counted } from '../../shared/counted'
 import { exactTextOfFile } from '../../shared/file-kind'
+import { withoutLastMessages } from '../../workbench/engine-output'
 import { fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
 import type { EngineTask } from '../../workbench/process/engine-job'
+import type { EngineWork } from '../../workbench/process/run-engine-work'
 import type { ProcessEvent, ReplayStep, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
 import { refuseUnusedSettings } from '../engine-option'
 import { refused } from '../options'
 import { programCommand, shortenedLine } from '../own-code'
+import { attachCommands, DEBUG_HINT, locateFailure } from './debugger'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
 import { findingText } from './findings'
+import { LiveOutput } from './printed-output'
 import { english } from '../../shared/words/text'
 import { quoted } from '../../shared/shell-words'
 import { resultInEnglish } from '../../workbench/run-events'
@@ -20,7 +25,14 @@ export const replayCommand: Command = engineCommand({
     `a recording of "cluster --record DIR", or written by hand: see docs/engine-operations.md. ${engineWords}`,
   options: [
     { name: 'engine', placeholder: 'ENGINE', help: 'the engine, which starts without data' },
-    { name: 'step', help: 'stop after each operation, and show its answer and the files that it has changed' },
+    {
+      name: 'step',
+      help: 'stop after each operation, and show its answer and the files that it has changed; there is no time limit',
+    },
+    {
+      name: 'wait',
+      help: "print the engine's pid, and wait for a debugger before the failing operation; with --step, in each new process",
+    },
     setOption,
     { name: 'json', help: 'print JSON instead of text' },
   ],
@@ -31,17 +43,22 @@ export const replayCommand: Command = engineCommand({
     const engine = namedEngine(name, options)
     refuseUnusedSettings(options, [engine.spec])
     options.refuseTogether('step', ['json'])
+    options.refuseTogether('wait', ['json'])
+    const waits = options.flag('wait')
+    const isOwn = typeof engine.spec !== 'string'
+    if (waits && !isOwn) throw refused(`--wait needs an engine of your own, not ${name}`)
     const text = exactTextOfFile(await world.readFile(file))
     const json = options.flag('json')
     const stepping = options.flag('step')
     const found = readFoundBy(text)
     if (stepping && found !== undefined && !hasOperations(text))
       throw refused(`${file} has no operations`, 'Omit --step')
-    const steps = stepping ? new Steps(world) : undefined
     const { output } = world
+    const live = new LiveOutput(output)
+    let steps: Steps | undefined
     try {
       const run: EngineTask = stepping ? { kind: 'replay', operations: text, stepping } : fileTask(text).run
-      const result = await world.runEngine({
+      const work: EngineWork = {
         engine: engine.spec,
         run,
         seed: found?.seed,
@@ -51,19 +68,38 @@ export const replayCommand: Command = engineCommand({
             ? await world.observeEngine({ engine: engine.spec, onEvent: () => undefined })
             : undefined,
         onEvent: (event: ProcessEvent) => {
-          if (event.kind === 'progress' && !stepping) {
+          if (steps !== undefined) steps.onEvent(event)
+          else if (event.kind === 'progress') {
             const length =
               event.total === undefined ? '' : `${String(event.done)} of ${counted(event.total, 'operation')}: `
             output.progress(`${length}${english(event.doing)}`)
           }
-          if (event.kind === 'step') steps?.show(event.step)
         },
-        onPause: steps && (() => steps.next()),
-        onOutput: (printed) => {
-          output.note(printed.trimEnd())
-        },
-        signal: steps?.signal,
-      })
+      }
+      const located = waits && !stepping ? await locateFailure(world, work) : undefined
+      const stop = waits ? (located?.place ?? 'each-process') : undefined
+      let result = located?.result
+      if (result === undefined || result.findings.length > 0) {
+        for (const first of result?.findings.slice(0, 1) ?? []) output.note(findingText(first))
+        steps = stepping || waits ? new Steps(world, engine.spec, live, stepping) : undefined
+        result = await world.runEngine({
+          ...work,
+          debugging: steps && { isUnlimited: true, stop },
+          onPause: steps?.next.bind(steps),
+          onOutput: (printed) => {
+            live.add(printed)
+          },
+          signal: steps?.signal,
+        })
+        live.flush()
+        if (waits && steps?.hasWaited === false) output.note(NOT_WAITED)
+        if (located !== undefined && result.findings.length === 0) {
+          await output.write(
+            'The defect showed in the first replay, but not in this one: it may depend on timing. Try again.\n',
+          )
+          return exitStatus.failed
+        }
+      }
       const { findings, checks, skipped } = result
       if (run.kind === 'repeat' && (skipped !== undefined || (checks === 0 && findings.length === 0))) {
         throw refused(
@@ -78,7 +114,7 @@ export const replayCommand: Command = engineCommand({
         await output.write(
           finding === undefined
             ? [...result.notes.map(english), rightText(result, text, run, { test, repeat })].join('\n')
-            : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat)}`,
+            : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat, isOwn && !waits)}`,
         )
       }
       return findings.length === 0 ? exitStatus.ok : exitStatus.failed
@@ -86,16 +122,20 @@ export const replayCommand: Command = engineCommand({
       if (steps?.signal.aborted === true) return exitStatus.ok
       throw thrown
     } finally {
+      live.flush()
       await steps?.close()
     }
   },
 })
 
-function stillThereText(run: EngineTask, repeat: string): string {
+const NOT_WAITED =
+  'The replay did not wait: the engine failed at another place, or while strace recorded it. Try again, or add --step.'
+
+function stillThereText(run: EngineTask, repeat: string, offersWait: boolean): string {
   if (run.kind === 'replay' && run.stepping) return ''
   const [doing, command] =
     run.kind === 'replay' ? ['See each step', `${repeat} --step`] : ['Repeat it after a change', repeat]
-  return `\nThe defect is still there. ${doing}:\n${command}\n`
+  return `\n${offersWait ? `${DEBUG_HINT}\n` : ''}The defect is still there. ${doing}:\n${command}\n`
 }
 
 function rightText(
@@ -116,17 +156,26 @@ function rightText(
   return comparison === undefined ? right : `${right}To compare the two engines again:\n${comparison}\n`
 }
 
-/** The user goes through the operations. */
+/** The user goes through the operations, or attaches a debugger. */
 class Steps {
   readonly #world: CommandWorld
   readonly #keys: AsyncIterator<string>
   readonly #quit = new AbortController()
+  readonly #engine: RawEngineSpec
+  readonly #live: LiveOutput
+  readonly #isStepping: boolean
   #isContinuing = false
+  #shownPid: number | undefined
+  #doing = 'its start'
+  #hasWaited = false
 
-  constructor(world: CommandWorld) {
+  constructor(world: CommandWorld, engine: RawEngineSpec, live: LiveOutput, stepping: boolean) {
     this.#world = world
+    this.#engine = engine
+    this.#live = live
+    this.#isStepping = stepping
     this.#keys = world.readKeys()[Symbol.asyncIterator]()
-    world.output.note('Enter: next operation, c: continue to the end, q: quit\n')
+    if (stepping) world.output.note('Enter: next operation, c: continue to the end, q: quit\n')
   }
 
   /** Aborts when the user quits. */
@@ -134,15 +183,59 @@ class Steps {
     return this.#quit.signal
   }
 
-  show(step: ReplayStep): void {
+  /** Whether the replay has waited for a debugger. */
+  get hasWaited(): boolean {
+    return this.#hasWaited
+  }
+
+  onEvent(event: ProcessEvent): void {
+    if (event.kind === 'step') this.#show(event.step)
+    if (event.kind === 'reached') this.#doing = event.place.doing
+    if (event.kind === 'process' && this.#isStepping) this.#showProcess(event.pid)
+    if (event.kind === 'waiting' && !this.#isContinuing) this.#showWait(event.pid, event.isTraced)
+  }
+
+  #showProcess(pid: number): void {
+    if (pid === this.#shownPid || typeof this.#engine === 'string') return
+    this.#shownPid = pid
+    this.#note([`The engine has pid ${String(pid)}. To debug it: ${attachCommands(this.#engine, pid).join(', or: ')}`])
+  }
+
+  #showWait(pid: number, isTraced: boolean): void {
+    const isNew = this.#hasWaited && pid !== this.#shownPid
+    this.#hasWaited = true
+    this.#shownPid = pid
+    const attach = isTraced
+      ? [
+          'strace traces it to make a system call fail, so no debugger can attach. Add --step to replay without that fault.',
+        ]
+      : [
+          'Attach a debugger in another terminal (with sudo, if it is not permitted):',
+          ...attachCommands(this.#engine, pid).map((command) => `  ${command}`),
+          'Set breakpoints, and let the debugger continue. There is no time limit.',
+        ]
+    this.#note([
+      isNew
+        ? `The engine has a new process, with pid ${String(pid)}, and waits before it opens its files.`
+        : `The engine has pid ${String(pid)}, and waits before: ${this.#doing}`,
+      ...attach,
+      'Enter: continue, c: continue and do not wait again, q: quit',
+    ])
+  }
+
+  #show(step: ReplayStep): void {
     const { operation, answer, expected, files } = step
-    const lines = [
-      operation,
-      ...(answer === '' ? [] : [`    ${answer}`]),
-      ...(expected === undefined ? [] : [`    WRONG, expected ${expected}`]),
+    this.#note([
+      ...(this.#live.isShowing(operation) ? [] : [operation]),
+      ...(answer === '' ? [] : [`    ${english(withoutLastMessages(answer))}`]),
+      ...(expected === undefined ? [] : [`    WRONG, expected ${english(expected)}`]),
       ...files.map((line) => `    ${line}`),
-    ]
-    this.#world.output.note(lines.map((line) => shortenedLine(line)).join('\n'))
+    ])
+  }
+
+  #note(lines: readonly string[]): void {
+    this.#live.flush()
+    if (lines.length > 0) this.#world.output.note(lines.map((line) => shortenedLine(line)).join('\n'))
   }
 
   async next(): Promise<void> {

@@ -17,6 +17,7 @@ import { programCommand, testAtEachChange } from '../own-code'
 import type { TestReport } from '../test-summary'
 import { summaryOption, writeTestReports } from '../test-summary'
 import { capabilitiesText } from './capabilities'
+import { DEBUG_HINT } from './debugger'
 import type { NamedEngine } from './engine-command'
 import { engineCommand, engineWords, namedEngine, setOption, timeLimit, timeOption } from './engine-command'
 import type { SavedFinding } from './findings'
@@ -115,6 +116,7 @@ class PrintedTests {
     this.#tests = new EngineTests(world, {
       ...options,
       engine: options.engine.spec,
+      keepsAllOutput: true,
       keep: (run, finding) => this.#save(run, finding),
       onEvent: (event) => this.#print(event),
     })
@@ -221,7 +223,8 @@ class PrintedTests {
         `engine shrink ${clearest.file} --engine ${this.#options.engine.words}`,
       )
       const isLong = (clearest.shortened?.left ?? 0) > MOST_EASY_OPERATIONS
-      return `${isLong ? `To omit more operations, without a time limit:\n${shrink}\n` : ''}${words}\n${clearest.repeat}\n`
+      const debug = typeof this.#options.engine.spec === 'string' ? '' : `${DEBUG_HINT}\n`
+      return `${isLong ? `To omit more operations, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
     }
     if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
     const { words } = this.#options.engine

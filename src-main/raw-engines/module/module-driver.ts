@@ -13,6 +13,7 @@ import type { RawWriteOperation } from '../raw-write-batch'
 import type { EngineReads } from './checked-reads'
 import { checkedReads } from './checked-reads'
 import type { EngineDirectory } from './engine-directory'
+import type { DebuggerStops } from './engine-watcher'
 import { PastStates } from './past-states'
 import { readRange } from './read-range'
 import type { EngineSnapshot, ScanRequest, StorageEngine } from './storage-engine'
@@ -34,6 +35,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   readonly #pastStates: PastStates
   readonly #supports: RawEngineSupport
   readonly #onAnswer: (() => void) | undefined
+  readonly #stops: DebuggerStops | undefined
   /** Snapshots, and writes that first read what they delete, need an engine without other writes. */
   readonly #writes = new SharedExclusiveLock()
 
@@ -44,6 +46,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     disk: Disk,
     supports: RawEngineSupport,
     onAnswer?: () => void,
+    stops?: DebuggerStops,
   ) {
     this.name = name
     this.#engine = engine
@@ -51,6 +54,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     this.#disk = disk
     this.#supports = supports
     this.#onAnswer = onAnswer
+    this.#stops = stops
     this.#reads = checkedReads(name, engine, supports.limits.maxKeyBytes)
     this.#pastStates = new PastStates(this.#reads)
     this.columnFamilies = place.columnFamilies
@@ -167,6 +171,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   }
 
   async #call<T>(doing: EngineAction, call: () => Promise<T>): Promise<T> {
+    if (this.#stops !== undefined) await this.#stops.beforeCall()
     try {
       return await call()
     } catch (thrown) {

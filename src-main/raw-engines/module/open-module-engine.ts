@@ -5,6 +5,7 @@ import { rawEngineLimits } from '../limits'
 import { fromEngineOpen } from '../native-errors'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
 import { EngineDirectory } from './engine-directory'
+import type { EngineWatcher } from './engine-watcher'
 import type { ModuleSnapshot } from './module-driver'
 import { ModuleDriver } from './module-driver'
 import type { EngineCapabilities, EngineModule, OptionalMethod, StorageEngine } from './storage-engine'
@@ -17,6 +18,7 @@ export interface OpenModuleEngineOptions extends RawEngineOptions {
   readonly observed?: Partial<EngineCapabilities> | undefined
   /** Called after each call that the engine has answered. */
   readonly onAnswer?: (() => void) | undefined
+  readonly watcher?: EngineWatcher | undefined
 }
 
 /** A raw engine on the engine of a user. */
@@ -51,7 +53,7 @@ export async function openModuleEngine(
   module: EngineModule,
   options: OpenModuleEngineOptions,
 ): Promise<ModuleRawEngine> {
-  const { disk, settings = {}, observed = {}, onAnswer } = options
+  const { disk, settings = {}, observed = {}, onAnswer, watcher } = options
   const { name } = module
   const place = await EngineDirectory.open(disk, options.directory, module, options.columnFamilies ?? [])
   const { directory, columnFamilies } = place
@@ -59,7 +61,7 @@ export async function openModuleEngine(
     const opened: unknown = await module.open({ directory, columnFamilies, disk, settings })
     const engine = await storageEngineFrom(opened, name, { disk, directory })
     const supports = supportOf({ ...observed, ...engine.capabilities }, observed.limits)
-    const driver = new ModuleDriver(name, engine, place, disk, supports, onAnswer)
+    const driver = new ModuleDriver(name, engine, place, disk, supports, onAnswer, watcher?.stops)
     return new ModuleRawEngine(driver, supports, engine)
   } catch (thrown) {
     await place.release()

@@ -4,8 +4,11 @@ import { RealClock } from '../../env'
 import { childEnvironment, closeSoonAfterExit } from '../../env/real'
 import { endWithParent } from '../../env/real/process-group'
 import { killWithDescendants } from '../../env/real/started-processes'
+import { atNextTurn } from '../../env/turns'
+import { outputExcerpt } from '../../shared/output-excerpt'
 import { SandboxError } from '../../shared/sandbox-error'
 import { beginningOf, textOfBytes } from '../../shared/visible-text'
+import type { EngineWatcher } from '../module/engine-watcher'
 import type { FrameReader } from './frames'
 import { FrameSplitter, FrameWriter } from './frames'
 import { text } from '../../shared/words/text'
@@ -27,7 +30,8 @@ const methods = {
 const OK = 0
 const DAMAGED_DATA = 2
 
-const KEPT_OUTPUT_CHARACTERS = 2_000
+/** A long backtrace follows the message of a panic. */
+const KEPT_OUTPUT_CHARACTERS = 1_000_000
 const EXIT_MS = 2_000
 
 interface Call {
@@ -42,13 +46,15 @@ export class EngineProcess {
   readonly #calls = new Map<number, Call>()
   readonly #answers = new FrameSplitter((id, status) => this.#calls.has(id) && status <= DAMAGED_DATA)
   readonly #ended: Promise<void>
+  readonly #watcher: EngineWatcher | undefined
   #lastId = 0
   /** Once the process has ended, all calls fail with this error. */
   #failure: Error | undefined
   #errorOutput = ''
 
   /** @param command the executable and its arguments; no shell interprets them */
-  constructor(name: string, command: readonly string[]) {
+  constructor(name: string, command: readonly string[], watcher?: EngineWatcher) {
+    this.#watcher = watcher
     this.#name = name
     const [executable = '', ...args] = command
     const child = spawn(executable, args, { env: childEnvironment(), stdio: 'pipe', windowsHide: true })
@@ -56,10 +62,15 @@ export class EngineProcess {
     endWithParent(child)
     closeSoonAfterExit(child)
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.#errorOutput = (this.#errorOutput + text).slice(-KEPT_OUTPUT_CHARACTERS)
+      if (this.#errorOutput.length > 2 * KEPT_OUTPUT_CHARACTERS)
+        this.#errorOutput = this.#errorOutput.slice(-KEPT_OUTPUT_CHARACTERS)
+      this.#errorOutput += text
+      watcher?.onOutput(text)
     })
     child.stdout.on('data', (chunk: Buffer) => {
-      this.#receive(chunk)
+      if (watcher === undefined) this.#receive(chunk)
+      // Output that was printed before an answer must arrive before the next operation begins.
+      else atNextTurn(() => this.#receive(chunk))
     })
     // Its end says why.
     child.stdin.on('error', () => undefined)
@@ -78,6 +89,11 @@ export class EngineProcess {
     })
   }
 
+  /** The id of the command's process. Undefined if it did not start. */
+  get pid(): number | undefined {
+    return this.#child.pid
+  }
+
   /** @throws SandboxError ENGINE_IO, ENGINE_NOT_AVAILABLE; the error that the engine answers */
   call(method: keyof typeof methods, fields = new FrameWriter()): Promise<FrameReader> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
@@ -93,7 +109,7 @@ export class EngineProcess {
   async end(): Promise<void> {
     this.#child.stdin.end()
     const timer = new RealClock().setTimer(EXIT_MS, () => {
-      this.kill()
+      if (this.#watcher?.stops?.isUnlimited !== true) this.kill()
     })
     await this.#ended
     timer.cancel()
@@ -142,7 +158,7 @@ export class EngineProcess {
   }
 
   #error(what: Text): SandboxError {
-    const output = this.#errorOutput.trim()
+    const output = outputExcerpt(this.#errorOutput)
     return new SandboxError('ENGINE_IO', output === '' ? what : text('engines.lastMessages', { what, output }))
   }
 

@@ -1,6 +1,7 @@
 import { noBytes } from '../../shared/bytes'
 import { nameOfCommand, withoutFolders } from '../../shared/command-name'
 import type { RenamedEngineModule } from '../module/engine-directory'
+import type { EngineWatcher } from '../module/engine-watcher'
 import type { EngineCapabilities, StorageEngine } from '../module/storage-engine'
 import { EngineProcess } from './engine-process'
 import type { FrameReader } from './frames'
@@ -11,21 +12,24 @@ const PROTOCOL_VERSION = 1
 const NOW = 0
 
 /** An executable that speaks the protocol of docs/engine-protocol.md. Each opening starts a process. */
-export function processEngineModule(command: readonly string[]): RenamedEngineModule {
+export function processEngineModule(command: readonly string[], watcher?: EngineWatcher): RenamedEngineModule {
   const name = nameOfCommand(command)
   return {
     name,
     // Version 1.0 could take any word for the name.
     formerNames: command.map(withoutFolders),
     async open({ directory, columnFamilies, settings }) {
-      const engine = new EngineProcess(name, command)
+      const engine = new EngineProcess(name, command, watcher)
       try {
+        await watcher?.stops?.beforeOpen(engine.pid)
         const fields = new FrameWriter().number(PROTOCOL_VERSION).text(directory).number(columnFamilies.length)
         for (const columnFamily of columnFamilies) fields.text(columnFamily)
         const pairs = Object.entries(settings)
         fields.number(pairs.length)
         for (const [setting, value] of pairs) fields.text(setting).text(value)
-        return engineOn(engine, textPairs(await engine.call('open', fields)))
+        const declared = textPairs(await engine.call('open', fields))
+        await watcher?.stops?.afterOpen()
+        return engineOn(engine, declared)
       } catch (thrown) {
         engine.kill()
         throw thrown

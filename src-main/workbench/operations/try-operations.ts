@@ -25,7 +25,7 @@ export async function tryOperations(
   { operations }: Pick<OperationList, 'operations'>,
   place: EnginePlace,
   clock: Clock | undefined,
-  doing: (operation: () => string) => void,
+  doing: (operation: () => TextValue) => void,
 ): Promise<Failure | undefined> {
   const model = new ModelEngine()
   const session = await EngineSession.start(place)
@@ -59,6 +59,7 @@ export async function tryOperations(
     }
     return undefined
   } finally {
+    doing(() => text('engines.itsClosing'))
     if (isStuck && place.kill !== undefined) place.kill()
     // This defect was found before.
     else await session.close({ flush: false }).catch(() => undefined)

@@ -1,10 +1,13 @@
 import type { Clock } from '../../env'
 import { SilenceWatchdog } from '../../env/silence'
 import { untilAborted } from '../../env/until-aborted'
+import { outputExcerpt } from '../../shared/output-excerpt'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { ErrorDetail } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
+import type { EngineOutput } from '../engine-output'
+import { OutputLog } from '../engine-output'
 import { withoutDirectory } from '../operations/engine-error'
 import type { CrashExcuse, Finding, ProcessEvent, RunResult, TestedEngineView } from '../run-events'
 
@@ -12,7 +15,6 @@ import type { CrashExcuse, Finding, ProcessEvent, RunResult, TestedEngineView } 
 const SILENT_MS = 10_000
 /** For the start of the process, before it loads the engine. It is long because the disk can be busy. */
 const START_MS = 60_000
-const KEPT_OUTPUT_CHARACTERS = 4_000
 
 /** Runs a job with the engine's code: a process, or a worker of a browser. */
 export interface JobProcess {
@@ -34,7 +36,11 @@ export interface AttemptOptions {
   /** The engine's process continues when it resolves. Default: at once. */
   readonly onPause?: (() => Promise<void>) | undefined
   /** Receives the output of the engine. */
-  readonly onOutput?: ((text: string) => void) | undefined
+  readonly onOutput?: ((output: EngineOutput) => void) | undefined
+  /** Whether findings have all output of the engine, which can be many megabytes. */
+  readonly keepsAllOutput?: boolean | undefined
+  /** Whether the engine may be silent for any time, because it can be at a breakpoint. */
+  readonly isUnlimited?: boolean | undefined
   readonly signal: AbortSignal
 }
 
@@ -47,20 +53,31 @@ export interface JobAttempt {
   /** If the process ended before its run did. Without a status, it was killed because it did not answer. */
   readonly end: { readonly status: string | undefined } | undefined
   readonly lastOperation: TextValue
-  /** The last of what it printed. */
+  /** The important lines of what it printed last. */
   readonly output: string
+  /** All of that, if `keepsAllOutput` is set. */
+  readonly allOutput: string | undefined
 }
 
 /** @throws SandboxError of an engine that does not load or open; CANCELLED */
 export async function attemptJob(
   start: (onOutput: (text: string) => void) => Promise<JobProcess>,
-  { clock, onEvent, onPause, onOutput, signal }: AttemptOptions,
+  { clock, onEvent, onPause, onOutput, keepsAllOutput = false, isUnlimited = false, signal }: AttemptOptions,
 ): Promise<JobAttempt> {
   if (signal.aborted) throw interrupted()
-  let output = ''
+  let log = new OutputLog()
+  let failedLog: OutputLog | undefined
+  const addOutput = (output: EngineOutput) => {
+    log.add(output)
+    onOutput?.(output)
+  }
+  const allOutputOf = (of: OutputLog) => (keepsAllOutput ? of.fileText || undefined : undefined)
+  const withOutput = (finding: Finding, of: OutputLog): Finding => {
+    const output = of.excerpts
+    return output.length === 0 ? finding : { ...finding, output, allOutput: allOutputOf(of) }
+  }
   const engine = await start((printed) => {
-    output = (output + printed).slice(-KEPT_OUTPUT_CHARACTERS)
-    onOutput?.(printed)
+    addOutput({ printed })
   })
   const stop = () => {
     engine.kill()
@@ -70,6 +87,7 @@ export async function attemptJob(
   const aborted = untilAborted(signal)
   let isSilent = false
   const silence = new SilenceWatchdog(clock, engine.waitedMs ?? (() => Promise.resolve(0)), () => {
+    if (isUnlimited) return
     isSilent = true
     stop()
   })
@@ -83,6 +101,11 @@ export async function attemptJob(
   let status: string
   try {
     for await (const event of engine.events) {
+      // An endless loop can print, too.
+      if (event.kind === 'printed') {
+        addOutput(event.output)
+        continue
+      }
       silence.end()
       last = event
       if (event.kind === 'paused') {
@@ -91,7 +114,12 @@ export async function attemptJob(
       }
       silence.begin(SILENT_MS)
       if (event.kind === 'opened') observed = event.engine
-      if (event.kind === 'finding') findings.push(event.finding)
+      if (event.kind === 'attempt') log = new OutputLog()
+      if (event.kind === 'attempt-failed') failedLog = log
+      if (event.kind === 'finding') {
+        findings.push(withOutput(event.finding, failedLog ?? log))
+        failedLog = undefined
+      }
       if (event.kind === 'note') notes.push(event.note)
       if (event.kind === 'progress') {
         lastOperation = event.doing
@@ -112,6 +140,7 @@ export async function attemptJob(
     const { code, text: said, message, details, advice } = SandboxError.deserialize(last.error)
     throw new SandboxError(code, said === undefined ? message : withoutDirectory(said), { details, advice })
   }
+  const output = outputExcerpt(log.printed)
   const isDone = last?.kind === 'ended' || last?.kind === 'skipped'
   const end = isDone ? undefined : { status: isSilent ? undefined : status }
   if (end !== undefined && excuse !== undefined) {
@@ -125,6 +154,7 @@ export async function attemptJob(
       end: undefined,
       lastOperation,
       output,
+      allOutput: undefined,
     }
   }
   return {
@@ -136,6 +166,7 @@ export async function attemptJob(
     end,
     lastOperation,
     output,
+    allOutput: allOutputOf(log),
   }
 }
 
@@ -168,12 +199,13 @@ export async function resultOf(
     // A crash may not happen again, and still counts. But an engine can seem silent because the disk is busy.
     if (repeated.end !== undefined || attempt.end.status === undefined) shown = repeated
   }
-  const { findings, checks, notes, skipped, end, lastOperation, output } = shown
+  const { findings, checks, notes, skipped, end, lastOperation, output, allOutput } = shown
   if (end === undefined) return { findings, checks, notes, skipped }
   const crash: Finding = {
     title: endText(end, lastOperation),
     details: output.trim() === '' ? [] : output.trim().split('\n'),
     crash: { end: end.status, doing: lastOperation },
+    allOutput,
   }
   return { findings: [...findings, crash], checks, notes, skipped }
 }

@@ -3,7 +3,7 @@ import type { RawEngineSpec, UserEngine } from '../../cluster/user-engine'
 import type { EngineModule } from '../../raw-engines/module/storage-engine'
 import { formatOperations, parseOperations } from '../../raw-engines/operations/operation-text'
 import { SandboxError } from '../../shared/sandbox-error'
-import { text } from '../../shared/words/text'
+import { english, text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 import { explainMissingMethods } from '../missing-methods'
 import { observeCapabilities, writeBeforeKill } from '../observe-capabilities'
@@ -14,6 +14,8 @@ import type { CrashExcuse, Finding, ProcessEvent } from '../run-events'
 import type { Runs, TestedEngine } from '../runs/run'
 import type { EngineJob } from './engine-job'
 import type { TaskContext } from '../task'
+import { JobStops } from './job-stops'
+import type { JobStopsParts } from './job-stops'
 import { prepareTask } from './prepare-task'
 
 const REPORT_EVERY_MS = 100
@@ -35,6 +37,10 @@ export interface JobSurroundings {
   recordEngine(job: EngineJob): Promise<void>
   post(event: ProcessEvent): void
   readonly usage?: TaskContext['usage']
+  /** Undefined in a browser, where no debugger can attach. */
+  readonly findProcess?: JobStopsParts['findProcess']
+  /** Lets the listener receive what a module prints with `console`. */
+  captureConsole?(listener: (printed: string) => void): void
   /** Resolves when the host ends a pause. */
   untilProceed(): Promise<unknown>
 }
@@ -51,6 +57,28 @@ export async function doJob(job: EngineJob, surroundings: JobSurroundings): Prom
 async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void> {
   const { env, stopwatch, runs, openRawEngine, loadUserEngine, recordEngine, post, usage, untilProceed } = surroundings
   const { clock, disk } = env
+  const pause = async () => {
+    post({ kind: 'paused' })
+    await untilProceed()
+  }
+  const { findProcess } = surroundings
+  const stops = job.debugging && findProcess && new JobStops(job.debugging, { clock, findProcess, post, pause })
+  let current: () => TextValue = () => text('engines.itsStart')
+  /** The index of the current operation in its attempt. */
+  let at = -1
+  const currentWords = () => {
+    const now = current()
+    return typeof now === 'string' ? now.slice(0, 200) : now
+  }
+  const onOutput = (printed: string) => {
+    post({ kind: 'printed', output: { printed, during: currentWords(), at } })
+  }
+  surroundings.captureConsole?.(onOutput)
+  const beginAttempt = () => {
+    current = () => text('engines.itsStart')
+    at = -1
+    post({ kind: 'attempt' })
+  }
   let directories = 0
   const directory = async () => {
     directories += 1
@@ -65,6 +93,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     ({ disk: place = disk, columnFamilies = [], ...options }) =>
       openRawEngine(spec, {
         ...{ disk: place, columnFamilies, observed: job.observed?.observed, ...options },
+        watcher: { onOutput, stops },
         // A rule of `conformance` can need thousands of calls.
         onAnswer: () => {
           reportProgress(false)
@@ -72,26 +101,29 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
       })
   const load = async (spec: RawEngineSpec): Promise<TestedEngine> => {
     const open = openOf(spec)
-    if (spec === job.engine && job.observed !== undefined) return { ...job.observed, open }
+    const known = spec === job.engine && job.observed !== undefined ? { ...job.observed, open } : undefined
+    // A first opening shows to `stops` which program the command starts.
+    if (known !== undefined && stops === undefined) return known
     const place = await directory()
     await disk.makeDirectory(`${place}/data`)
-    return observeEngine(open, place)
+    const observed = await observeEngine(open, place)
+    return known ?? observed
   }
   let reportedMs = -Infinity
   let length = { done: 0, total: undefined as number | undefined }
-  let current: () => TextValue = () => text('engines.itsStart')
   let excuse: CrashExcuse | undefined
   const reportProgress = (isAlways: boolean) => {
     const nowMs = stopwatch.monotonicMs()
     if (!isAlways && nowMs - reportedMs < REPORT_EVERY_MS) return
     reportedMs = nowMs
-    const now = current()
-    post({ kind: 'progress', ...length, doing: typeof now === 'string' ? now.slice(0, 200) : now, excuse })
+    post({ kind: 'progress', ...length, doing: currentWords(), excuse })
   }
   const doing = (operation: () => TextValue, itsExcuse?: CrashExcuse) => {
     // The host must never excuse the wrong operation.
     const isAlways = job.everyOperation || excuse !== undefined || itsExcuse !== undefined
     current = operation
+    at += 1
+    stops?.reach(english(currentWords()))
     excuse = itsExcuse
     reportProgress(isAlways)
   }
@@ -132,10 +164,12 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     post({ kind: 'finding', finding: explainMissingMethods(finding, engine) })
   }
   const noted = new Set<string>()
+  beginAttempt()
+  stops?.begin()
   const outcome = await task({
     engine,
     isExecutable: typeof job.engine === 'object' && 'command' in job.engine,
-    env,
+    env: stops === undefined ? env : { ...env, clock: stops.clock },
     fileSystem: job.fileSystem ?? 'ext4',
     stopwatch,
     seeds,
@@ -143,8 +177,13 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     limitMs: job.timeMs,
     keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeMs += ms) },
     directory,
-    record: (list, place) => recordEngine({ ...job, directory: place, recorded: formatOperations(list) }),
+    record: (list, place) =>
+      recordEngine({ ...job, directory: place, debugging: undefined, recorded: formatOperations(list) }),
     doing,
+    beginAttempt,
+    keepAttempt: () => {
+      post({ kind: 'attempt-failed' })
+    },
     progress: (done, total) => {
       length = { done, total }
     },
@@ -155,10 +194,8 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     },
     post,
     usage,
-    pause: async () => {
-      post({ kind: 'paused' })
-      await untilProceed()
-    },
+    pause,
+    isDebugged: stops !== undefined,
   }).catch((thrown: unknown) => {
     if (!SandboxError.is(thrown) || !thrown.code.startsWith('ENGINE_')) throw thrown
     // The engine loads: the other runs can explain more.

@@ -1,7 +1,7 @@
 import type { RawEngineSpec } from '../../cluster/user-engine'
 import type { FileSystem } from '../../shared/file-systems'
 import type { BenchWorkload } from '../bench/workload'
-import type { RunName, TestedEngineView } from '../run-events'
+import type { RunName, RunPlace, TestedEngineView } from '../run-events'
 
 /** Work with an engine, in a process of its own: the engine may crash, block or use up the memory. */
 export interface EngineJob {
@@ -21,8 +21,18 @@ export interface EngineJob {
   readonly keepGoing?: KeepGoing | undefined
   /** Reports every operation before it begins, to find the one that crashes. */
   readonly everyOperation: boolean
+  /** Set if the user debugs the engine. */
+  readonly debugging?: Debugging | undefined
   /** Only runs these operations, for a recording. As text. */
   readonly recorded?: string | undefined
+}
+
+/** Lets a job report its operations and the processes of the engine, for a debugger. */
+export interface Debugging {
+  /** Whether the engine may take any time, because it can be at a breakpoint. */
+  readonly isUnlimited: boolean
+  /** Where the job pauses: before an operation and in each process that it starts, or in all new processes. Default: nowhere. */
+  readonly stop?: RunPlace | 'each-process' | undefined
 }
 
 /** Lets a run continue after a defect, and report each different one. */

@@ -1,8 +1,10 @@
+import { Console } from 'node:console'
 import { createInterface } from 'node:readline'
+import { Writable } from 'node:stream'
 import { isMainThread } from 'node:worker_threads'
 import { loadUserEngine } from '../../cluster/load-user-engine'
 import { openRawEngine } from '../../cluster/open-raw-engine'
-import { ProcessClock, processUsage, realEnv, WorkClock, writeLineTo } from '../../env/real'
+import { inputReaderOf, ProcessClock, processUsage, realEnv, WorkClock, writeLineTo } from '../../env/real'
 import { endWithHost, killProcessGroup, lookForHost } from '../../env/real/process-group'
 import { runs } from '../runs/all-runs'
 import { doJob } from './do-job'
@@ -27,7 +29,21 @@ async function main(): Promise<void> {
       writeLineTo(EVENT_HANDLE, JSON.stringify(event))
     },
     untilProceed: () => input.next(),
+    findProcess: async (command) =>
+      command === undefined ? { pid: process.pid, name: undefined, isTraced: false } : inputReaderOf(command),
+    captureConsole,
   })
+}
+
+/** The host could not tell which operation has printed a line that arrives through standard output. */
+function captureConsole(listener: (printed: string) => void): void {
+  const stream = new Writable({
+    write(chunk: Buffer, _encoding, done) {
+      listener(chunk.toString())
+      done()
+    },
+  })
+  globalThis.console = new Console(stream)
 }
 
 /**

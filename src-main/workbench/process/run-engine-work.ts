@@ -8,8 +8,8 @@ import * as engineProcess from './run-engine'
 
 export interface EngineWork
   extends
-    Pick<EngineJob, 'engine' | 'run' | 'seed' | 'timeMs' | 'observed' | 'keepGoing'>,
-    Pick<AttemptOptions, 'onEvent' | 'onPause' | 'onOutput'> {
+    Pick<EngineJob, 'engine' | 'run' | 'seed' | 'timeMs' | 'observed' | 'keepGoing' | 'debugging'>,
+    Pick<AttemptOptions, 'onEvent' | 'onPause' | 'onOutput' | 'keepsAllOutput'> {
   /** Ends only this work. */
   readonly signal?: AbortSignal | undefined
 }
@@ -41,9 +41,9 @@ export const engineRunner = (program: string, interrupt: AbortSignal): EngineRun
         signal: stop,
       }),
     ),
-  runEngine: ({ engine, run, seed, timeMs, observed, keepGoing, signal, ...listeners }) =>
+  runEngine: ({ engine, run, seed, timeMs, observed, keepGoing, debugging, signal, ...listeners }) =>
     withDirectory([interrupt, signal], (directory, stop) => {
-      const job = { engine, run, seed, timeMs, observed, keepGoing, directory }
+      const job = { engine, run, seed, timeMs, observed, keepGoing, debugging, directory }
       return engineProcess.runEngine({ ...listeners, program, clock: hostEnv().clock, job, signal: stop })
     }),
 })

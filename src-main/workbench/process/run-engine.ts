@@ -66,7 +66,9 @@ export async function runEngine(options: RunEngineOptions): Promise<RunResult> {
   const isConfined = isAlone && job.observed !== undefined && job.observed.unconfined === undefined
   // Node would not let it start strace.
   const isRecorded = task.kind === 'repeat' && task.run === 'power-loss' && job.observed?.usesDisk === false
-  let nodeOptions = isConfined && !isRecorded && 'options' in confinement ? confinement.options : []
+  // Nor would it start its inspector.
+  const isAwaited = job.debugging?.stop !== undefined
+  let nodeOptions = isConfined && !isRecorded && !isAwaited && 'options' in confinement ? confinement.options : []
   // With pauses, it is not repeated.
   const isStepping = options.onPause !== undefined
   let attempt = await runOnce({ ...options, nodeOptions }, isStepping)
@@ -84,7 +86,10 @@ const runOnce = (
   { program, job, nodeOptions, ...options }: RunEngineOptions & { readonly nodeOptions: readonly string[] },
   everyOperation: boolean,
 ): Promise<JobAttempt> =>
-  attemptJob((onOutput) => start([...nodeOptions, program], { ...job, everyOperation }, onOutput), options)
+  attemptJob((onOutput) => start([...nodeOptions, program], { ...job, everyOperation }, onOutput), {
+    ...options,
+    isUnlimited: job.debugging?.isUnlimited,
+  })
 
 async function start(
   programArguments: readonly string[],

@@ -4,6 +4,7 @@ import { EngineSession } from '../operations/engine-session'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import { formatOperation } from '../../raw-engines/operations/operation-text'
 import type { RunContext, TestedEngine } from '../runs/run'
+import { text } from '../../shared/words/text'
 import type { TextValue } from '../../shared/words/text'
 
 /** In the directory of a recording. */
@@ -29,7 +30,7 @@ export async function runRecorded(
   { open, disk, doing }: RecordedRunOptions,
 ): Promise<void> {
   const marks = await disk.open(`${directory}/${recordedFiles.marks}`, { mode: 'open-or-create' })
-  const mark = (text: string) => marks.write(0, new TextEncoder().encode(text))
+  const mark = (json: string) => marks.write(0, new TextEncoder().encode(json))
   try {
     const session = await EngineSession.start({
       open: () => open({ directory: `${directory}/${recordedFiles.engine}`, columnFamilies }),
@@ -40,6 +41,7 @@ export async function runRecorded(
       await session.run(operation)
       await mark(DONE)
     }
+    doing(() => text('engines.itsClosing'))
     await session.close()
   } catch (thrown) {
     await mark(JSON.stringify(reasonOf(thrown)))

@@ -25,7 +25,7 @@ const MOST_COMPARED = 1_000
  */
 export const replay =
   ({ columnFamilies, operations, expected }: OperationList, stepping: boolean): Task =>
-  async ({ engine, isExecutable, env, directory, doing, progress, report, post, pause }) => {
+  async ({ engine, isExecutable, env, directory, doing, progress, report, post, pause, isDebugged }) => {
     const place = await directory()
     const session = await EngineSession.start({ open: () => engine.open({ directory: place, columnFamilies }) })
     const model = new ModelEngine()
@@ -75,12 +75,14 @@ export const replay =
           answer: answer === '' ? (note ?? '') : answer,
           expected: expectedText,
           files: await files.next(),
-          rows: operations.length > MOST_COMPARED ? undefined : await compare(),
+          // More reads would reach the user's breakpoints.
+          rows: isDebugged || operations.length > MOST_COMPARED ? undefined : await compare(),
         }
         post({ kind: 'step', step: { ...step, contents: files.contents } })
         await pause()
       } else if (hasFailed && !stepping) break
     }
+    doing(() => text('engines.itsClosing'))
     await session.close({ flush: false }).catch(() => undefined)
     return { checks: operations.length, notes: [...notes.values()] }
   }

@@ -22,6 +22,7 @@ export const conformance: WorkbenchRun = async ({
   keepGoing,
   directory,
   doing,
+  beginAttempt,
   progress,
   report,
 }) => {
@@ -45,6 +46,7 @@ export const conformance: WorkbenchRun = async ({
       return { checks: index, notes: [text('engines.rulesLeft', { count: tests.length - index, all: tests.length })] }
     }
     progress(index, tests.length)
+    beginAttempt?.()
     doing(() => title)
     try {
       await run()

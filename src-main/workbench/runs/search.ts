@@ -44,9 +44,11 @@ export async function search(
   if (context.keepGoing !== undefined && given === undefined) return searchAll(context, context.keepGoing, run)
   for (const seed of seeds()) {
     const list = given ?? run.draw(new SeededRandom(seed), seed)
+    context.beginAttempt?.()
     const { checks: tried, failure } = await run.attempt(list, seed)
     checks += tried
     if (failure === undefined) continue
+    context.keepAttempt?.()
     if (context.isThorough === true) await shrinkThoroughly(context, run, list, failure, seed)
     else if (given === undefined || isShortening) report(await shrunk(context, run, list, failure, seed))
     else report(findingOf(given, failure, seed))
@@ -69,6 +71,7 @@ async function searchAll(
   let checks = 0
   const attempt = async (list: OperationList, seed: number) => {
     if (list.operations.length === 0 || run.refuses?.(list) !== undefined) return undefined
+    context.beginAttempt?.()
     const tried = await run.attempt(list, seed)
     checks += tried.checks
     return tried.failure
@@ -81,6 +84,7 @@ async function searchAll(
       const signature = { symptom, needs: kindsOfOperations(list) }
       let known = found.find((each) => explainsFailure(each, signature))
       if (known === undefined) {
+        context.keepAttempt?.()
         const startedMs = clock.monotonicMs()
         const same: RandomRun['attempt'] = async (candidate) => {
           const other = await attempt(candidate, seed)
@@ -91,7 +95,9 @@ async function searchAll(
         for (const kind of signature.needs.toReversed()) {
           const fewer = withoutKind(least.list, kind)
           const still = (await same(fewer, seed)).failure
-          if (still !== undefined) least = { list: fewer, failure: still }
+          if (still === undefined) continue
+          context.keepAttempt?.()
+          least = { list: fewer, failure: still }
         }
         context.report(await shrunk(context, { ...run, attempt: same }, least.list, least.failure, seed))
         known = { symptom, needs: kindsOfOperations(least.list) }
@@ -111,7 +117,7 @@ const withoutKind = (list: OperationList, kind: string): OperationList => ({
 })
 
 async function shrunk(
-  { engine, env, operations: given, keepGoing }: RunContext,
+  { engine, env, operations: given, keepGoing, beginAttempt, keepAttempt }: RunContext,
   { name, refuses, attempt, isChance = false }: RandomRun,
   list: OperationList,
   first: Failure,
@@ -125,7 +131,9 @@ async function shrunk(
     { ...list, operations: list.operations.slice(0, (failure.at ?? all) + 1) },
     async (candidate) => {
       if (refuses?.(candidate) !== undefined) return false
+      beginAttempt?.()
       const smaller = await attempt(candidate, seed)
+      if (smaller.failure !== undefined) keepAttempt?.()
       failure = smaller.failure ?? failure
       return smaller.failure !== undefined
     },

@@ -11,11 +11,13 @@ import { entryText, parseBytesLiteral } from './operation-text'
 import { useCaseWords } from './use-case-words'
 
 /** The operations of a defect, with the rows of the engine beside those of a correct one. */
-const { name, steps, chosen } = defineProps<{
+const { name, steps, chosen, printed } = defineProps<{
   /** The name of the engine. */
   name: string
   steps: readonly CaseStep[]
   chosen: number
+  /** The engine's output, by the position of the step. */
+  printed: ReadonlyMap<number, string>
 }>()
 const emit = defineEmits<{ choose: [step: number] }>()
 
@@ -127,11 +129,13 @@ const columns = computed(() => [t('workbench.contains', { name }), t('workbench.
             <X class="rigid" :size="13" :stroke-width="2.6" aria-hidden="true" />{{ row.difference }}
           </span>
         </button>
+        <pre v-if="printed.has(at)" class="printed" tabindex="0">{{ printed.get(at) }}</pre>
       </li>
     </ol>
   </div>
 </template>
 
+<style scoped src="./output.css"></style>
 <style scoped>
 .case {
   margin-top: 14px;
@@ -160,6 +164,12 @@ button:hover,
 button.first {
   background: var(--color-surface);
   box-shadow: var(--shadow-card);
+}
+
+.printed {
+  margin: 4px 12px 8px 42px;
+  padding-inline-start: 10px;
+  border-inline-start: 2px solid var(--color-term-1);
 }
 
 .content {

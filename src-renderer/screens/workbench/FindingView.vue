@@ -3,6 +3,7 @@ import { ChevronLeft, ChevronRight, Copy } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TextValue } from '../../../src-main/shared/words/text'
+import { placeOutput, withoutLastMessages, withOutputOnce } from '../../../src-main/workbench/engine-output'
 import type { Finding, RunName } from '../../../src-main/workbench/run-events'
 import ActionButton from '../../ui/ActionButton.vue'
 import CopyButton from '../../ui/CopyButton.vue'
@@ -12,13 +13,15 @@ import type { CaseStep } from './case-steps'
 import { isRowDifferent } from './case-steps'
 import CaseSteps from './CaseSteps.vue'
 import CrashCard from './CrashCard.vue'
-import { entryText, readAnswer } from './operation-text'
+import { entryText, operationLines, readAnswer } from './operation-text'
 import { useCaseWords } from './use-case-words'
 import { useEngineWords } from './use-engine-words'
 
-const { name, run, finding, isOutdated, at, count, steps, step } = defineProps<{
+const { name, engineWord, run, finding, isOutdated, at, count, steps, step } = defineProps<{
   /** The name of the engine. */
   name: string
+  /** The engine as the command line names it. Undefined if no debugger can attach to it. */
+  engineWord: string | undefined
   run: RunName
   finding: Finding
   /** Whether the finding is about the code before the last change. */
@@ -39,7 +42,9 @@ const BEFORE_DIFFERENCE = 24
 
 const isRule = computed(() => run === 'conformance' && finding.crash === undefined)
 const rule = computed(() => engineWords(finding.rule ?? finding.title))
-const title = computed(() => (isRule.value ? t('workbench.bug.rule', { name }) : headline(name, finding, steps)))
+const title = computed(() =>
+  isRule.value ? t('workbench.bug.rule', { name }) : headline(name, withOutputOnce(finding), steps),
+)
 const about = computed(() => {
   if (isOutdated) return t('workbench.outdated')
   const runName = t(`workbench.run.${run}.name`)
@@ -59,7 +64,8 @@ const answers = computed(() => {
   // The steps show it.
   if (expected === undefined || (replayed?.rows?.isReadable === true && replayed.rows.shown.some(isRowDifferent)))
     return undefined
-  const actual = (replayed === undefined ? finding.actual : replayed.answer) ?? ''
+  const returned = (replayed === undefined ? finding.actual : replayed.answer) ?? ''
+  const actual = finding.output === undefined ? returned : withoutLastMessages(returned)
   const keys = parts.flatMap((part) => (part.kind === 'get' ? part.keys : []))
   const entryWords = (answer: string) => {
     const entries = steps.length === 0 ? undefined : readAnswer(answer || 'nothing', keys)
@@ -87,6 +93,8 @@ const answers = computed(() => {
 })
 
 const details = computed(() => (finding.details ?? []).map(engineWords).join('\n'))
+
+const output = computed(() => placeOutput(operationLines(finding.operations ?? ''), finding.output))
 
 /** Whether an answer is long, as an error message is. */
 const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answers.value?.actual.length ?? 0) > 60)
@@ -121,7 +129,14 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
 
     <CrashCard v-if="finding.crash" v-bind="finding.crash" :output="details" />
 
-    <CaseSteps v-if="steps.length > 0" :name :steps :chosen="step" @choose="emit('step', $event)" />
+    <CaseSteps
+      v-if="steps.length > 0"
+      :name
+      :steps
+      :chosen="step"
+      :printed="output.beside"
+      @choose="emit('step', $event)"
+    />
 
     <div v-if="answers" class="answers stack gap-3">
       <div class="canvas shrinkable">
@@ -134,6 +149,14 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
       </div>
     </div>
     <pre v-if="!finding.crash && details" class="details canvas" tabindex="0">{{ details }}</pre>
+    <section v-for="({ during, printed }, index) in output.others" :key="index" class="details canvas">
+      <h3 class="small quiet breaks">
+        {{
+          during === undefined ? t('workbench.printed') : t('workbench.printedDuring', { doing: engineWords(during) })
+        }}
+      </h3>
+      <pre tabindex="0">{{ printed }}</pre>
+    </section>
 
     <div class="actions row gap-2 wrap">
       <ActionButton v-if="steps.length > 0" primary large @click="emit('next')">
@@ -150,6 +173,12 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
         <Copy :size="15" aria-hidden="true" />
       </CopyButton>
     </div>
+    <p v-if="engineWord && finding.operations" class="debug small quiet">
+      {{ t('workbench.debugHint') }}
+      <code class="mono breaks copyable">{{
+        `dingo-sandbox engine replay case.ops --engine ${engineWord} --wait`
+      }}</code>
+    </p>
   </article>
 </template>
 
@@ -210,6 +239,14 @@ h3 {
 
 .actions {
   margin-top: 20px;
+}
+
+.debug {
+  margin-top: 14px;
+}
+
+.debug code {
+  display: block;
 }
 
 kbd {

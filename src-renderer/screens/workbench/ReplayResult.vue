@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { EngineReplay } from '../../../src-main/session/workbench/operations-file'
+import { placeOutput, withOutputOnce } from '../../../src-main/workbench/engine-output'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import { useEngineName } from './engine-name'
 import { useEngineWords } from './use-engine-words'
@@ -34,7 +35,7 @@ const details = computed(() => {
   if (error !== undefined) return engineWords(error.text ?? error.message)
   if (result?.skipped !== undefined) return engineWords(result.skipped)
   if (finding.value === undefined) return result?.notes.map((note) => engineWords(note)).join('\n')
-  const { title, expected, actual } = finding.value
+  const { title, expected, actual, crash, details: lines = [], output = [] } = withOutputOnce(finding.value)
   return [
     engineWords(title),
     ...(expected === undefined
@@ -43,6 +44,11 @@ const details = computed(() => {
     ...(actual === undefined
       ? []
       : [t('engines.about', { what: t('workbench.calls.returned'), detail: engineWords(actual) })]),
+    ...(crash === undefined ? [] : lines.map(engineWords)),
+    ...placeOutput([], output).others.flatMap(({ during, printed }) => [
+      during === undefined ? t('workbench.printed') : t('workbench.printedDuring', { doing: engineWords(during) }),
+      printed,
+    ]),
   ].join('\n')
 })
 </script>

@@ -7,6 +7,7 @@ import { onWebsite } from '../../services/commands/platform'
 import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import { runAction } from '../../services/commands/run-command'
+import { quoted } from '../../../src-main/shared/shell-words'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import type { NumberedCall } from '../../services/engine-calls-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
@@ -62,6 +63,10 @@ const withheld = computed(() => workbench.withheld)
 const engine = computed(() => withheld.value ?? view.value?.engine)
 const title = computed(() => engineName(engine.value?.title ?? ''))
 const name = computed(() => view.value?.observed?.name ?? title.value)
+const engineWord = computed(() => {
+  const { location, isModule = false } = view.value?.engine ?? {}
+  return onWebsite() || location === undefined ? undefined : quoted(isModule ? location : `exec:${location}`)
+})
 const runs = computed(() => view.value?.runs ?? [])
 const hasBugs = computed(() => runs.value.some(({ result }) => (result?.findings.length ?? 0) > 0))
 const isShowingSpeed = computed(() => route.query['view'] === 'speed' && view.value?.speed !== undefined)
@@ -268,6 +273,7 @@ provideCommands(
           <FindingView
             v-else-if="run && finding"
             :name
+            :engine-word
             :run="run.run"
             :finding
             :is-outdated="run.isOutdated"

@@ -21,6 +21,14 @@ function receive(frame) {
     const { pid } = spawn(process.execPath, ['-e', 'setTimeout(() => undefined, 60_000)'], { stdio: 'inherit' })
     writeSync(2, String(pid))
     process.exit(3)
+  } else if (behaviour === 'panics') {
+    if (method === 2) {
+      const calls = Array.from({ length: 500 }, (_none, depth) => `main.call${depth}()\n`)
+      writeSync(2, `panic: no such page in ${process.pid}\n${calls.join('')}`)
+      process.exit(2)
+    }
+    if (method === 3) writeSync(2, 'writing\n')
+    answer(frame, number(0))
   } else if (behaviour === 'loops') {
     // In one step, because the test watches the file.
     writeFileSync(`${process.argv[3]}.new`, String(process.pid))

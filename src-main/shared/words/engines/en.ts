@@ -89,6 +89,7 @@ export const en = {
   silent: 'did not answer for 10 s',
   ended: 'ended its process ({end})',
   itsStart: 'its start',
+  itsClosing: 'its closing',
   interrupted: 'The work with the engine was interrupted.',
 
   // The last operation of a test.

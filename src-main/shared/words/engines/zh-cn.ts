@@ -83,6 +83,7 @@ export const zhCN: Texts<typeof en> = {
   silent: '超过 10 秒没有响应',
   ended: '结束了进程（{end}）',
   itsStart: '启动',
+  itsClosing: '关闭',
   interrupted: '对引擎的操作已中断。',
 
   openAndWrite: '打开并写入一个 key',

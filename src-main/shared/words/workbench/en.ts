@@ -92,6 +92,10 @@ export const en = {
   crashedWith: 'Signal or status',
   crashedDuring: 'During',
   lastOutput: 'Last output',
+  printed: 'The engine printed:',
+  printedDuring: 'The engine printed during: {doing}',
+  debugHint:
+    'To see all output, or to attach gdb or dlv before the failing operation, copy the operations into case.ops and run:',
   noOutput: 'It printed nothing.',
 
   bug: {

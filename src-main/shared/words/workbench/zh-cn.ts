@@ -91,6 +91,9 @@ export const zhCN: Texts<typeof en> = {
   crashedWith: '信号或状态',
   crashedDuring: '正在执行',
   lastOutput: '最后的输出',
+  printed: '引擎的输出：',
+  printedDuring: '引擎在此期间的输出：{doing}',
+  debugHint: '要查看全部输出，或在出错的操作之前连接 gdb 或 dlv，请把操作复制到 case.ops，然后运行：',
   noOutput: '没有任何输出。',
 
   bug: {

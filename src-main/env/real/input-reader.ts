@@ -1,0 +1,33 @@
+import { readdir, readFile, readlink } from 'node:fs/promises'
+import { descendantsOf } from './started-processes'
+
+/** The process that does the work of a command. */
+export interface InputReader {
+  readonly pid: number
+  /** The name of its program. Undefined if the process has ended, or the system has no /proc. */
+  readonly name: string | undefined
+  /** Whether strace or a debugger is attached to it. Linux allows only one of them. */
+  readonly isTraced: boolean
+}
+
+/**
+ * Finds the process behind a shell, `go run` or `cargo run`: the last descendant that has inherited the standard input of a
+ * command. Returns the command's own process if there is none, or if the system has no /proc.
+ */
+export async function inputReaderOf(command: number): Promise<InputReader> {
+  // Each of these processes can end at any time.
+  const input = await readlink(`/proc/${String(command)}/fd/0`).catch(() => '')
+  let pid = command
+  if (/^(?:socket|pipe):/.test(input)) {
+    for (const each of await descendantsOf(command)) if (await hasOpen(each, input)) pid = each
+  }
+  const status = await readFile(`/proc/${String(pid)}/status`, 'latin1').catch(() => '')
+  return { pid, name: /^Name:\s*(.*)$/m.exec(status)?.[1], isTraced: /^TracerPid:\s*[1-9]/m.test(status) }
+}
+
+async function hasOpen(pid: number, file: string): Promise<boolean> {
+  const folder = `/proc/${String(pid)}/fd`
+  const handles = await readdir(folder).catch(() => [])
+  const files = await Promise.all(handles.map((handle) => readlink(`${folder}/${handle}`).catch(() => '')))
+  return files.includes(file)
+}

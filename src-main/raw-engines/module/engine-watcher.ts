@@ -1,0 +1,19 @@
+/** Follows the engine of a user during a test. */
+export interface EngineWatcher {
+  /** Receives what an executable prints to standard error. */
+  onOutput(printed: string): void
+  /** Undefined unless the user debugs the engine. */
+  readonly stops: DebuggerStops | undefined
+}
+
+/** Pauses the calls of an engine, so that the user can attach a debugger. */
+export interface DebuggerStops {
+  /** Whether the engine may take any time, because it can be at a breakpoint. */
+  readonly isUnlimited: boolean
+  /** Resolves when the engine may be opened. @param pid of an executable's command, which has just started */
+  beforeOpen(pid?: number): Promise<void>
+  /** Call it when an executable has answered `open`. */
+  afterOpen(): Promise<void>
+  /** Resolves when the engine may get its next call. */
+  beforeCall(): Promise<void>
+}

@@ -1,0 +1,38 @@
+/** The first line that Go, Rust, Python, C, C++, Java or a sanitizer prints when a program fails. */
+const CAUSE =
+  /^(?:panic: |fatal error: |SIG[A-Z]+: |unexpected fault address|thread '.*(?:panicked at|overflowed its stack)|Traceback \(most|Fatal Python error|terminate called|Exception in thread)|Assertion .* failed|ERROR: \w+Sanitizer/
+/** Of Node, or of Rust's `main`. A program can also log this and continue, so a panic counts more. */
+const ERROR = /^\w*Error\b.*: /
+
+const LINES_BEFORE_CAUSE = 2
+const LINES_FROM_CAUSE = 24
+const FIRST_LINES = 4
+/** Python prints the message after the calls. */
+const LAST_LINES = 6
+const LONGEST_LINE = 300
+
+/**
+ * Shortens the output of a program to at most 34 lines of 300 characters. It keeps the message of a panic with the first calls
+ * of its backtrace, or else the first lines, and always the last lines. `[… 12 lines]` replaces the others.
+ */
+export function outputExcerpt(output: string): string {
+  const lines = output
+    .replace(/^[\r\n]+/, '')
+    .trimEnd()
+    .split(/\r?\n/)
+    .map((line) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line))
+  const panic = lines.findIndex((line) => CAUSE.test(line))
+  const cause = panic >= 0 ? panic : lines.findLastIndex((line) => ERROR.test(line))
+  const start = Math.max(0, cause - LINES_BEFORE_CAUSE)
+  const end = cause < 0 ? FIRST_LINES : cause + LINES_FROM_CAUSE
+  const lastStart = Math.max(end, lines.length - LAST_LINES)
+  return [
+    ...omitted(lines.slice(0, start)),
+    ...lines.slice(start, end),
+    ...omitted(lines.slice(end, lastStart)),
+    ...lines.slice(lastStart),
+  ].join('\n')
+}
+
+const omitted = (lines: readonly string[]): readonly string[] =>
+  lines.length <= 1 ? lines : [`[… ${String(lines.length)} lines]`]
