@@ -50,6 +50,10 @@ export async function serveEngine(port: MessagePort, addressOf: (code: string) =
           ? openMemoryEngine(engine, options)
           : openModuleEngine(await loadUserEngine(engine), { ...options, settings: engine.settings }),
       recordEngine: () => Promise.reject(new SandboxError('INTERNAL', 'not here')),
+      traceEngine: () => {
+        throw new SandboxError('INTERNAL', 'not here')
+      },
+      answerTracedRequests: () => Promise.reject(new SandboxError('INTERNAL', 'not here')),
       post: (event) => post({ kind: 'event', event }),
       untilProceed: () => new Promise<void>((resolve) => (proceed = resolve)),
     }

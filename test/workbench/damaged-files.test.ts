@@ -9,10 +9,10 @@ import { runOn, testedModule } from './support/run-on'
 const path = join(import.meta.dirname, '../../resources/engines/my-engine.mjs')
 
 /** Uses the files of this machine, as executables do. */
-async function runOnExecutable(file: string, run: 'corruption' | 'disk-faults') {
+async function runOnExecutable(file: string) {
   const engine = await testedModule(await loadEngineModule(file))
   // Few attempts to shorten the operations, because each syncs many files.
-  return runOn({ ...engine, usesDisk: false }, run, [1], { isExecutable: true, tickMs: 5_000 })
+  return runOn({ ...engine, usesDisk: false }, 'corruption', [1], { isExecutable: true, tickMs: 5_000 })
 }
 
 it('finds an executable that does not notice damage of its files', async () => {
@@ -20,14 +20,9 @@ it('finds an executable that does not notice damage of its files', async () => {
   try {
     const file = join(folder, 'unchecked.mjs')
     await writeFile(file, (await readFile(path, 'utf8')).replace(/\n.* throw new Error\(`The file .*/, ''))
-    const { findings } = await runOnExecutable(file, 'corruption')
+    const { findings } = await runOnExecutable(file)
     expect(findings.map(({ title }) => english(title))).toEqual([expect.stringContaining('after a bit was flipped')])
   } finally {
     await rm(folder, { recursive: true })
   }
-})
-
-it('says why it cannot test an executable with a failing disk', async () => {
-  const { skipped } = await runOnExecutable(path, 'disk-faults')
-  expect(english(skipped ?? '')).toBe('the program cannot let the disk operations of an executable fail')
 })

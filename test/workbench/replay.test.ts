@@ -24,6 +24,9 @@ async function replayed(module: EngineModule, operations: readonly string[]) {
     stopwatch: env.clock,
     note: nothing,
     record: () => Promise.reject(new Error()),
+    trace: () => {
+      throw new Error()
+    },
     directory: () => Promise.resolve('/engine'),
     post: (event) => events.push(event),
     pause: () => Promise.resolve(),

@@ -12,14 +12,18 @@ const PROTOCOL_VERSION = 1
 const NOW = 0
 
 /** An executable that speaks the protocol of docs/engine-protocol.md. Each opening starts a process. */
-export function processEngineModule(command: readonly string[], watcher?: EngineWatcher): RenamedEngineModule {
+export function processEngineModule(
+  command: readonly string[],
+  watcher?: EngineWatcher,
+  start = (name: string) => new EngineProcess(name, command, watcher),
+): RenamedEngineModule {
   const name = nameOfCommand(command)
   return {
     name,
     // Version 1.0 could take any word for the name.
     formerNames: command.map(withoutFolders),
     async open({ directory, columnFamilies, settings }) {
-      const engine = new EngineProcess(name, command, watcher)
+      const engine = start(name)
       try {
         await watcher?.stops?.beforeOpen(engine.pid)
         const fields = new FrameWriter().number(PROTOCOL_VERSION).text(directory).number(columnFamilies.length)

@@ -9,8 +9,10 @@ import { explainMissingMethods } from '../missing-methods'
 import { observeCapabilities, writeBeforeKill } from '../observe-capabilities'
 import type { OpenObserved } from '../observe-engine'
 import { observeEngine } from '../observe-engine'
+import type { EnginePlace } from '../operations/engine-place'
 import { runRecorded } from '../recording/recorded-run'
 import type { CrashExcuse, Finding, ProcessEvent } from '../run-events'
+import type { TracedEngine } from '../recording/traced-engine'
 import type { Runs, TestedEngine } from '../runs/run'
 import type { EngineJob } from './engine-job'
 import type { TaskContext } from '../task'
@@ -35,6 +37,10 @@ export interface JobSurroundings {
   loadUserEngine(engine: UserEngine): Promise<EngineModule>
   /** Does the job in a process that strace observes. */
   recordEngine(job: EngineJob): Promise<void>
+  /** Starts a process for a job with `traced`, under strace with these options. */
+  traceEngine(job: EngineJob, options: readonly string[]): TracedEngine
+  /** Does the job in that process. */
+  answerTracedRequests(place: EnginePlace): Promise<void>
   post(event: ProcessEvent): void
   readonly usage?: TaskContext['usage']
   /** Undefined in a browser, where no debugger can attach. */
@@ -132,6 +138,12 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     await runRecorded(parseOperations(job.recorded), job.directory, { open: openOf(job.engine), disk, doing })
     return
   }
+  if (job.traced !== undefined) {
+    const { columnFamilies } = job.traced
+    const open = () => openOf(job.engine)({ directory: job.directory, columnFamilies })
+    await surroundings.answerTracedRequests({ open })
+    return
+  }
   if (job.run === 'write-and-die' || job.run === 'observe') {
     const observation = {
       ...{ engine: job.engine, env, open: openOf(job.engine), loadUserEngine, directory: job.directory },
@@ -179,6 +191,8 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     directory,
     record: (list, place) =>
       recordEngine({ ...job, directory: place, debugging: undefined, recorded: formatOperations(list) }),
+    trace: (place, columnFamilies, options) =>
+      surroundings.traceEngine({ ...job, directory: place, debugging: undefined, traced: { columnFamilies } }, options),
     doing,
     beginAttempt,
     keepAttempt: () => {

@@ -25,6 +25,8 @@ export interface EngineJob {
   readonly debugging?: Debugging | undefined
   /** Only runs these operations, for a recording. As text. */
   readonly recorded?: string | undefined
+  /** Only opens the engine in `directory` with these column families, and answers the process that has started this one. */
+  readonly traced?: { readonly columnFamilies: readonly string[] } | undefined
 }
 
 /** Lets a job report its operations and the processes of the engine, for a debugger. */

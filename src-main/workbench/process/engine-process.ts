@@ -6,12 +6,15 @@ import { loadUserEngine } from '../../cluster/load-user-engine'
 import { openRawEngine } from '../../cluster/open-raw-engine'
 import { inputReaderOf, ProcessClock, processUsage, realEnv, WorkClock, writeLineTo } from '../../env/real'
 import { endWithHost, killProcessGroup, lookForHost } from '../../env/real/process-group'
+import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
 import { doJob } from './do-job'
-import type { ProcessJob } from './engine-job'
+import type { EngineJob, ProcessJob } from './engine-job'
 import { EVENT_HANDLE } from './engine-job'
 import { ignoreSyncs } from './ignore-syncs'
 import { recordEngine } from './record-engine'
+import { TracedExecutable } from './traced-executable'
+import { answerTracedRequests, TracedProcess } from './traced-process'
 
 // Runs the user's code. The first line of its input is the job, the others end pauses.
 
@@ -19,14 +22,17 @@ async function main(): Promise<void> {
   const input = createInterface({ input: process.stdin })[Symbol.asyncIterator]()
   const job = JSON.parse((await input.next()).value ?? '') as ProcessJob
   await ignoreSyncs(__filename)
-  // A recorded process ends with the group of the one that records it.
-  if (job.recorded === undefined) endWithHost(__filename, job.hostProcessId)
+  // A recorded process ends with the group of the one that records it, and a traced one with its parent.
+  if (job.recorded === undefined && job.traced === undefined) endWithHost(__filename, job.hostProcessId)
   await doJob(job, {
     ...{ env: { ...realEnv(), clock: new WorkClock() }, runs, openRawEngine, loadUserEngine, recordEngine },
+    traceEngine,
+    answerTracedRequests,
     stopwatch: new ProcessClock(),
     usage: processUsage,
     post: (event) => {
-      writeLineTo(EVENT_HANDLE, JSON.stringify(event))
+      // The parent of a traced process reports for it.
+      if (job.traced === undefined) writeLineTo(EVENT_HANDLE, JSON.stringify(event))
     },
     untilProceed: () => input.next(),
     findProcess: async (command) =>
@@ -44,6 +50,19 @@ function captureConsole(listener: (printed: string) => void): void {
     },
   })
   globalThis.console = new Console(stream)
+}
+
+function traceEngine(job: EngineJob, options: readonly string[]): TracedEngine {
+  const { engine, directory, traced, observed } = job
+  if (typeof engine === 'string' || 'module' in engine) return new TracedProcess(job, options)
+  const opening = {
+    disk: realEnv().disk,
+    directory,
+    columnFamilies: traced?.columnFamilies ?? [],
+    settings: engine.settings,
+    observed: observed?.observed,
+  }
+  return new TracedExecutable(engine.command, opening, options)
 }
 
 /**

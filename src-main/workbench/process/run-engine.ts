@@ -65,7 +65,10 @@ export async function runEngine(options: RunEngineOptions): Promise<RunResult> {
   const isAlone = task.kind === 'repeat' || task.kind === 'replay'
   const isConfined = isAlone && job.observed !== undefined && job.observed.unconfined === undefined
   // Node would not let it start strace.
-  const isRecorded = task.kind === 'repeat' && task.run === 'power-loss' && job.observed?.usesDisk === false
+  const isRecorded =
+    task.kind === 'repeat' &&
+    (task.run === 'power-loss' || task.run === 'disk-faults') &&
+    job.observed?.usesDisk === false
   // Nor would it start its inspector.
   const isAwaited = job.debugging?.stop !== undefined
   let nodeOptions = isConfined && !isRecorded && !isAwaited && 'options' in confinement ? confinement.options : []

@@ -1,7 +1,7 @@
 import { parentPath } from '../../env/disk-path'
 import type { SimulatedDisk } from '../../env/simulated'
 import { SandboxError } from '../../shared/sandbox-error'
-import { bytesIn, descriptorIn, numbersIn, pathsIn } from './system-calls'
+import { bytesIn, descriptorIn, mappedFileIn, numbersIn, pathsIn } from './system-calls'
 import type { SystemCall } from './system-calls'
 
 /** An open file. */
@@ -147,9 +147,8 @@ export class FileReplay {
         return
       }
       case 'mmap': {
-        const mapped = /, (\d+<[^,]*), \w+$/.exec(args)?.[1]
-        const file = mapped === undefined ? undefined : this.#pathOnDisk(descriptorIn(mapped)?.path ?? '')
-        if (file !== undefined && /PROT_WRITE.*MAP_SHARED/.test(args)) this.mapped.add(file)
+        const file = this.#pathOnDisk(mappedFileIn(args) ?? '')
+        if (file !== undefined) this.mapped.add(file)
       }
     }
   }

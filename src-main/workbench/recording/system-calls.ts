@@ -71,6 +71,12 @@ export function descriptorIn(args: string): { readonly number: number; readonly 
   return path === undefined ? undefined : { number: Number(number), path: textOf(path) }
 }
 
+/** Returns the path of the file that a call of `mmap` lets the process write through memory, if there is one. */
+export function mappedFileIn(args: string): string | undefined {
+  const descriptor = /PROT_WRITE.*MAP_SHARED.*, (\d+<[^,]*), \w+$/.exec(args)?.[1]
+  return descriptor === undefined ? undefined : descriptorIn(descriptor)?.path
+}
+
 /** The paths among the arguments. Some calls name a directory before each. */
 export function pathsIn(args: string): readonly string[] {
   const matches = args.matchAll(/(?:(?:AT_FDCWD|\d+)<([^>]*)>, )?"([^"]*)"/g)

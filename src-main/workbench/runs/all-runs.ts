@@ -1,3 +1,4 @@
+import { injectedFaults } from './injected-faults'
 import { recordedPowerLoss } from './recorded-power-loss'
 import { resourcesRun } from './resources'
 import type { Runs } from './run'
@@ -9,6 +10,10 @@ export const runs: Runs = {
   'power-loss': (context) => {
     const { usesDisk, supports } = context.engine
     return (!usesDisk && supports.persistent ? recordedPowerLoss : simulatedRuns['power-loss'])(context)
+  },
+  'disk-faults': (context) => {
+    const { usesDisk, supports } = context.engine
+    return (!usesDisk && supports.persistent ? injectedFaults : simulatedRuns['disk-faults'])(context)
   },
   resources: resourcesRun(thisMachine),
 }

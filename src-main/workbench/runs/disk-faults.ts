@@ -1,4 +1,5 @@
 import { leastLimits } from '../../raw-engines/limits'
+import type { Random } from '../../env'
 import { SeededRandom } from '../../env/seeded-random'
 import { SimulatedDisk } from '../../env/simulated'
 import type { DiskEvent, DiskFaultRule } from '../../env/simulated'
@@ -15,7 +16,7 @@ import { WriteHistory } from '../operations/write-history'
 import type { Failure } from '../run-events'
 import { unlessEmpty } from './power-loss-moment'
 import { reasonToSkip } from './run'
-import type { WorkbenchRun, RunContext } from './run'
+import type { WorkbenchRun, RunContext, TestedEngine } from './run'
 import type { CaseAttempt } from './search'
 import { search } from './search'
 import { english, text } from '../../shared/words/text'
@@ -23,8 +24,8 @@ import { english, text } from '../../shared/words/text'
 const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
 const mix = { write: 10, get: 1, scan: 1, flush: 2, sync: 1, compact: 1, reopen: 1 }
 const OPERATIONS = 10
-/** Each one doubles the number of possible states. */
-const MOST_FAILED_WRITES = 4
+/** A test ends after so many failed writes, because each one doubles the number of possible states. */
+export const MOST_FAILED_WRITES = 4
 /** During the operations; there is one more after them. */
 const MOST_POWER_LOSSES = 2
 
@@ -47,16 +48,19 @@ const faults: readonly Fault[] = [
   { operations: ['write', 'create'], fault: { kind: 'fail', code: 'DISK_FULL', extent: 'part' } },
 ]
 
+/** Draws a short list of operations, many of which need the disk. */
+export function drawForFaults(random: Random, engine: TestedEngine): OperationList {
+  const least = leastLimits(limits, engine.supports.limits)
+  return drawOperations(random, { count: OPERATIONS, limits: least, mix, syncProbability: 0.5 })
+}
+
 /** Lets the first disk operation fail, then the second, … until none is left. */
 export const diskFaults: WorkbenchRun = async (context) => {
-  const reason = context.isExecutable ? text('engines.noDiskFaults') : reasonToSkip(context.engine)
+  const reason = reasonToSkip(context.engine)
   if (reason !== undefined) return { skipped: reason }
   return search(context, {
     name: 'disk-faults',
-    draw: (random) => {
-      const least = leastLimits(limits, context.engine.supports.limits)
-      return drawOperations(random, { count: OPERATIONS, limits: least, mix, syncProbability: 0.5 })
-    },
+    draw: (random) => drawForFaults(random, context.engine),
     attempt: async (list, seed): Promise<CaseAttempt> => {
       let checks = 0
       for (const fault of faults) {
@@ -262,7 +266,8 @@ class FaultTest {
   }
 }
 
-const lastWrite: EngineOperation = {
+/** Shows whether the engine works again when the disk does. */
+export const lastWrite: Extract<EngineOperation, { readonly kind: 'write' }> = {
   kind: 'write',
   changes: [{ kind: 'put', columnFamily: 'default', key: Uint8Array.of(0x61), value: Uint8Array.of(0x61) }],
   sync: true,

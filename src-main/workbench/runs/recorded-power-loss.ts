@@ -3,6 +3,7 @@ import { SeededRandom } from '../../env/seeded-random'
 import type { CrashOptions } from '../../env/simulated'
 import type { Content } from '../operations/content'
 import { readContent } from '../operations/content'
+import { shuffled } from '../operations/shuffled'
 import type { WriteHistory } from '../operations/write-history'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import { differentFiles, readTree, treeKey, writeTree } from '../recording/file-tree'
@@ -317,14 +318,4 @@ interface Recovered {
   readonly tree: FileTree
   readonly loss: Loss
   readonly content: Content
-}
-
-/** Returns the items in random order (Fisher–Yates shuffle). */
-function shuffled<Item>(items: readonly Item[], random: Random): readonly Item[] {
-  const list = [...items]
-  for (let last = list.length - 1; last > 0; last -= 1) {
-    const other = random.integer(0, last)
-    ;[list[last], list[other]] = [list[other] as Item, list[last] as Item]
-  }
-  return list
 }

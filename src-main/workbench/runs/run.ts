@@ -2,6 +2,7 @@ import type { Clock, Disk, Env } from '../../env'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import type { FileSystem } from '../../shared/file-systems'
+import type { TracedEngine } from '../recording/traced-engine'
 import type { KeepGoing } from '../process/engine-job'
 import type { CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
 import { text } from '../../shared/words/text'
@@ -52,6 +53,12 @@ export interface RunContext {
    * @param directory on the machine's disk. Empty, or with files for the engine.
    */
   record(list: OperationList, directory: string): Promise<void>
+  /**
+   * Starts another process for the engine, under strace with these options. Kill it at the end.
+   *
+   * @param directory of the engine, on the machine's disk
+   */
+  trace(directory: string, columnFamilies: readonly string[], options: readonly string[]): TracedEngine
   /**
    * Call it before each operation of the engine. If the engine then crashes or never answers, the user learns what it was
    * doing.

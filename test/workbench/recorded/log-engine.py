@@ -14,6 +14,7 @@ defects = [
     "the directory is not synced",
     "the rename comes before the sync",
     "recovery removes the old files first",
+    "a failed sync of the log is ignored",
 ]
 assert defect in ["", *defects], defect
 # The last batch of a normal close.
@@ -92,7 +93,11 @@ class Engine:
         self.log.flush()
         self.apply(batch)
         if sync and defect != "the log is not synced":
-            os.fsync(self.log.fileno())
+            try:
+                os.fsync(self.log.fileno())
+            except OSError:
+                if defect != "a failed sync of the log is ignored":
+                    raise
 
     def pairs_of(self, prefix):
         return sorted(pair for pair in self.pairs.items() if pair[0].startswith(prefix))

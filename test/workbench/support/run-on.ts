@@ -104,6 +104,9 @@ export async function runOn(
       operations,
       rule,
       record: () => Promise.reject(new Error('These engines are tested on simulated disks.')),
+      trace: () => {
+        throw new Error('These engines are tested on simulated disks.')
+      },
       directory: () => mkdtemp(`${directory}/`),
       doing: () => undefined,
       progress: () => undefined,

@@ -163,6 +163,28 @@ export const en = {
   diskErrorAndPowerLoss: 'After a disk error and a power loss: {reason}',
   alsoPowerLoss: '{what}, after a disk error and a power loss',
   failedDiskOperation: 'This disk operation had failed: {operation}',
+  failedCall: 'The system call {call} on {file} had failed with EIO, during: {doing}',
+  failedCalls: 'The disk was full: the system call {call} on {file} had failed with ENOSPC, first during: {doing}',
+  sameFault: 'To cause this fault without this program: {command}',
+  lostUnsynced:
+    'Then the power was lost, and with it what was not synced in {file}. If that sync succeeds, the data is right.',
+  afterLastWrite: 'The next opening was right. This was found when the engine opened once more, after: {operation}',
+  itsClosing: 'its closing',
+  openAfterFault: 'open after a disk error.',
+  tracedEnded: 'The engine ended its process ({end}).',
+  triedFaults:
+    'Tried {count} of {all} faults of system calls. Not tested: failed reads, and writes that succeed in part.',
+  mappedFaults:
+    'Not tested: the engine writes {files} through mmap. There, a full or failing disk causes SIGBUS or a failed msync, which this test cannot cause.',
+  faultWithoutPowerLoss:
+    'Not tested: a power loss after some of the failed syncs, because strace does not show all that the engine writes to their files.',
+  waitsAfterFault:
+    'After some faults, the engine did not answer within a second and was killed. It may have been waiting for the disk.',
+  notCreatedAfterFault:
+    'If the disk fails during its very first opening, the engine may not open that directory again. It holds no data yet.',
+  noFailedCall:
+    'strace could make no system call on the files of the engine fail. Writes through mmap or io_uring, and files whose names differ in each run, cannot be tested',
+  notForFaults: 'this test cannot run snapshots, put-many or delete-many',
 
   // When the power was lost.
   powerLost: 'The power was lost {when}',
@@ -236,7 +258,6 @@ export const en = {
   mapped: 'Less reliable: the engine changes {files} through shared memory (mmap), which the recording does not show.',
   notPersistent: 'the engine does not keep its data',
   notReopened: 'It cannot read its own files when it opens again, so it is unknown what they keep: {reason}',
-  noDiskFaults: 'the program cannot let the disk operations of an executable fail',
   noDisk: 'the engine does not access its files through "disk"',
   onlyLinux: 'the engine does not access its files through "disk", and only Linux can record what it does',
   needsStrace:

@@ -1,0 +1,44 @@
+import { openModuleEngine } from '../../raw-engines/module/open-module-engine'
+import type { OpenModuleEngineOptions } from '../../raw-engines/module/open-module-engine'
+import { EngineProcess } from '../../raw-engines/process/engine-process'
+import { processEngineModule } from '../../raw-engines/process/process-engine-module'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { SandboxError } from '../../shared/sandbox-error'
+import type { Outcome } from '../operations/outcome'
+import { TracedSession } from '../recording/traced-engine'
+import type { TracedEngine, TracedRequest } from '../recording/traced-engine'
+
+/** Runs only the executable under strace. That starts several times as fast as another process of this program. */
+export class TracedExecutable implements TracedEngine {
+  readonly #session: TracedSession
+  #process: EngineProcess | undefined
+  #engine: RawEngine | undefined
+  #asked: Promise<Outcome> | undefined
+
+  /** @param options of strace */
+  constructor(command: readonly string[], opening: OpenModuleEngineOptions, options: readonly string[]) {
+    const module = processEngineModule(command, undefined, (name) => {
+      // With -D, the child is the engine itself, and not strace.
+      this.#process = new EngineProcess(name, ['strace', '-D', ...options, '--', ...command])
+      return this.#process
+    })
+    this.#session = new TracedSession({ open: async () => (this.#engine = await openModuleEngine(module, opening)) })
+  }
+
+  ask(request: TracedRequest): Promise<Outcome> {
+    this.#asked = this.#session.ask(request)
+    return this.#asked
+  }
+
+  async kill(): Promise<void> {
+    await this.#process?.crash().catch(ignoreEnd)
+    await this.#asked
+    // It unlocks the directory.
+    await this.#engine?.close({ flush: false }).catch(ignoreEnd)
+  }
+}
+
+/** Calls fail once the process has ended, which is what the caller wants. */
+function ignoreEnd(thrown: unknown): void {
+  if (!SandboxError.is(thrown) || !/^(?:ENGINE|DISK)_/.test(thrown.code)) throw thrown
+}

@@ -1,0 +1,144 @@
+import type { Random } from '../../env'
+import { shuffled } from '../operations/shuffled'
+import { descriptorIn, pathsIn, straceOptions } from './system-calls'
+
+/** A system call that changes or syncs a file, whether it has succeeded or not. */
+export interface FileCall {
+  readonly thread: string
+  readonly name: string
+  /** Absolute. A rename has two. */
+  readonly paths: readonly string[]
+  /** False for an opening that cannot create its file. */
+  readonly changesDisk: boolean
+  /** True if strace has made it fail. */
+  isInjected: boolean
+}
+
+/** A system call that strace is to make fail. */
+export interface CallFault {
+  readonly name: string
+  /** The absolute path of the file. */
+  readonly path: string
+  /** Strace sees and counts only the calls on these paths. So no call on a pipe can fail. */
+  readonly paths: readonly string[]
+  /** With `ENOSPC`, the later calls fail, too. */
+  readonly error: 'EIO' | 'ENOSPC'
+  /** Among the calls of this name on `paths`, from 1. */
+  readonly position: number
+  /** The same among those of its thread, which is how strace counts. */
+  readonly positionInThread: number
+  /** True if the call happens while the engine opens. */
+  readonly isInOpening: boolean
+}
+
+const writes = ['write', 'writev', 'pwrite64', 'pwritev', 'pwritev2', 'fallocate']
+const syncs = ['fsync', 'fdatasync']
+const openings = ['open', 'openat']
+const renames = ['rename', 'renameat', 'renameat2']
+
+const BEGUN = /^(\d+) +(\w+)\((.*)/
+const INJECTED = /= -1 \w+ \([^)]*\) \(INJECTED\)/g
+
+/** Options of strace that show all calls, but not the bytes that they write. */
+export const optionsWithoutFault: readonly string[] = [...straceOptions, '-s', '0']
+
+/** Says whether the fault is that of a sync, which only a power loss can reveal. */
+export const isSyncFault = ({ name }: CallFault): boolean => syncs.includes(name)
+
+/** Returns the value of strace's option `-e` that causes the fault. */
+export const injectionOf = ({ name, error, positionInThread }: CallFault): string =>
+  `inject=${name}:error=${error}:when=${String(positionInThread)}${error === 'ENOSPC' ? '+' : ''}`
+
+/** Returns all options of strace for a fault. After a failed sync, the trace must suffice to repeat the changes of the file. */
+export const optionsWithFault = (fault: CallFault): readonly string[] => [
+  ...(isSyncFault(fault) ? straceOptions : [...optionsWithoutFault, '-e', `trace=${fault.name}`]),
+  ...fault.paths.flatMap((path) => ['-P', path]),
+  '-e',
+  injectionOf(fault),
+]
+
+/** Returns the trace as it would be if the injected syncs had succeeded. */
+export const withoutInjections = (trace: string): string => trace.replace(INJECTED, '= 0')
+
+/** Lists the calls of a trace in the order in which they began. */
+export function fileCallsIn(trace: string): readonly FileCall[] {
+  const calls: FileCall[] = []
+  const lastOfThread = new Map<string, FileCall>()
+  for (const line of trace.split('\n')) {
+    const [, thread = '', name = '', args = ''] = BEGUN.exec(line) ?? []
+    const paths = pathsOfCall(name, args)
+    if (paths.length > 0) {
+      const changesDisk = !openings.includes(name) || args.includes('O_CREAT')
+      const call = { thread, name, paths, changesDisk, isInjected: false }
+      calls.push(call)
+      lastOfThread.set(thread, call)
+    }
+    // The result has a line of its own if another thread has made a call meanwhile.
+    const failed = line.endsWith('(INJECTED)') ? lastOfThread.get(line.slice(0, line.indexOf(' '))) : undefined
+    if (failed !== undefined) failed.isInjected = true
+  }
+  return calls
+}
+
+function pathsOfCall(name: string, args: string): readonly string[] {
+  if (openings.includes(name) || renames.includes(name)) return pathsIn(args)
+  const isOfDescriptor = writes.includes(name) || syncs.includes(name) || name === 'ftruncate'
+  const path = isOfDescriptor ? descriptorIn(args)?.path : undefined
+  return path === undefined ? [] : [path]
+}
+
+/**
+ * Lists the faults that the calls of a run without faults allow.
+ *
+ * @param callsOfOpening how many of the calls happened before the engine was open
+ * @param isOfEngine says whether calls on a file may fail
+ */
+export function faultsOfCalls(
+  calls: readonly FileCall[],
+  callsOfOpening: number,
+  isOfEngine: (path: string) => boolean,
+): readonly CallFault[] {
+  return calls.flatMap(({ thread, name, paths: [path], changesDisk }, index) => {
+    if (path === undefined || !changesDisk || !isOfEngine(path)) return []
+    const paths = syncs.includes(name) ? namesOfFile(path, calls) : [path]
+    const counted = calls
+      .slice(0, index + 1)
+      .filter((call) => call.name === name && call.paths.some((each) => paths.includes(each)))
+    const fault: CallFault = {
+      name,
+      path,
+      paths,
+      error: 'EIO',
+      position: counted.length,
+      positionInThread: counted.filter((call) => call.thread === thread).length,
+      isInOpening: index < callsOfOpening,
+    }
+    return writes.includes(name) ? [fault, { ...fault, error: 'ENOSPC' }] : [fault]
+  })
+}
+
+/** Also those before and after it is renamed. */
+function namesOfFile(path: string, calls: readonly FileCall[]): readonly string[] {
+  const names = new Set([path])
+  for (const name of names) {
+    for (const call of calls) if (call.paths.includes(name)) for (const other of call.paths) names.add(other)
+  }
+  return [...names]
+}
+
+/** Sorts faults so that the first few already differ in their call, their error and their kind of file. */
+export function mostDifferentFirst<Item extends { readonly fault: CallFault }>(
+  items: readonly Item[],
+  random: Random,
+): readonly Item[] {
+  const counts = new Map<string, number>()
+  const ranked = shuffled(items, random).map((item) => {
+    const { name, error, path, isInOpening } = item.fault
+    const kind = [name, error, path.replace(/\d+/g, ''), isInOpening].join(' ')
+    const count = (counts.get(kind) ?? 0) + 1
+    counts.set(kind, count)
+    // An opening has many kinds of calls, but users wait for the other operations.
+    return { item, rank: isInOpening ? 3 * count : count }
+  })
+  return ranked.sort((left, right) => left.rank - right.rank).map(({ item }) => item)
+}
