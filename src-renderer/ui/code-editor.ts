@@ -63,6 +63,9 @@ export function createCodeEditor(frame: HTMLElement, options: CodeEditorOptions)
       linter((editor) => syntaxError(editor, syntaxMessage)),
       ...[look, syntaxHighlighting(colors), keymap.of([...defaultKeymap, ...historyKeymap, indentWithTab])],
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
+      // A browser moves the cursor to the top when the editor gets the focus. CodeMirror undoes that only if it learns of it
+      // within 200 ms, which a busy page does not.
+      EditorView.domEventObservers({ focus: (_event, editor) => editor.focus() }),
       EditorView.updateListener.of(({ docChanged, view }) => {
         if (docChanged) onChange(view)
       }),

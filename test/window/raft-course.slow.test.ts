@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { brokenRules } from './support/page-checks'
-import { goToAddress } from './support/page-scripts.js'
+import { focusOnBusyPage, goToAddress } from './support/page-scripts.js'
 import { temporaryDirectory } from './support/temporary-directory'
 import { asWebsite, electron, inChromium } from './support/window-hosts'
 
@@ -13,7 +13,7 @@ const headline = (page: Page, name: string) => page.getByRole('heading', { name 
 
 /** Replaces the part of the step, where the cursor is at first. */
 async function write(page: Page, code: string): Promise<void> {
-  await page.getByRole('textbox', { name: 'Code of my-raft.mjs' }).focus()
+  await page.getByRole('textbox', { name: 'Code of my-raft.mjs' }).evaluate(focusOnBusyPage)
   await page.keyboard.press('ControlOrMeta+A')
   await page.keyboard.insertText(code)
 }

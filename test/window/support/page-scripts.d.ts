@@ -40,6 +40,7 @@ export function postToWorker(request: {
 export function damageKeptData(): Promise<void>
 export function dropFile(file: { readonly name: string; readonly base64: string }): void
 export function goToAddress(address: string): void
+export function focusOnBusyPage(element: unknown): void
 export function pretendLanguage(language: string): void
 export interface LiveFrame {
   /** Of the mark that is chosen. */

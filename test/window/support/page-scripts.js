@@ -271,3 +271,10 @@ export function followLive() {
 export function takeLiveFrames() {
   return window.liveFrames.splice(0, window.liveFrames.length)
 }
+
+/** Moves the focus as a slow machine does: the page handles the events that follow only 300 ms later. */
+export function focusOnBusyPage(element) {
+  element.focus()
+  const untilMs = Date.now() + 300
+  while (Date.now() < untilMs);
+}
