@@ -43,6 +43,8 @@ export interface CommandWorld extends EngineRunner {
   replaceFile(path: string, bytes: Uint8Array): Promise<void>
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */
   createFile(path: string, bytes: Uint8Array): Promise<void>
+  /** Replaces a folder and all that it contains. @param tree by relative path; undefined for a folder */
+  replaceFolder(path: string, tree: ReadonlyMap<string, Uint8Array | undefined>): Promise<void>
   /** The names in a folder. None if there is no such folder. */
   listFolder(path: string): Promise<readonly string[]>
   /** The content of a file as it is read, or of standard input for `-`. @throws SandboxError DISK_*, CANCELLED */

@@ -2,9 +2,9 @@ import { setMaxListeners } from 'node:events'
 import { createReadStream } from 'node:fs'
 import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { connectToCluster } from '../client/connect'
-import { joinDiskPath } from '../cluster/disk-path'
+import { joinDiskPath, toDiskPath } from '../cluster/disk-path'
 import { hostEnv, userDataPath } from '../cluster/host-env'
 import { escapeOutput, watchCode } from '../env/real'
 import { startNodeThread } from '../lab/start-node-thread'
@@ -51,6 +51,8 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     appendFile: (path, bytes) => withReadableError(`write ${path}`, appendToFile(path, bytes)),
     replaceFile: (path, bytes) => replaceFile(hostEnv().disk, path, bytes),
     createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
+    replaceFolder: async (path, tree) =>
+      (await import('../workbench/recording/file-tree')).writeTree(hostEnv().disk, toDiskPath(resolve(path)), tree),
     listFolder: (path) => readdir(path).catch(() => []),
     readParts: (path) => readParts(path, signal),
     isRegularFile,

@@ -169,6 +169,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       path: joinDiskPath(userData, 'engine-results.json'),
     }),
     readExample: () => resources.disk.readFile(resources.exampleEngine),
+    remainsPath: joinDiskPath(userData, 'last-power-loss'),
     exampleCopy: joinDiskPath(userData, 'engines', 'my-engine.mjs'),
     watchCode: machine.watchCode,
   })

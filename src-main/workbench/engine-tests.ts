@@ -165,7 +165,8 @@ export class EngineTests<Kept extends Finding> {
     // An engine that crashes or hangs may never have come to the last defect.
     if (finding?.crash !== undefined && last.crash === undefined)
       return { ...result, findings: [await this.#options.keep(run, finding)] }
-    if (finding !== undefined) return { ...result, findings: [{ ...last, ...finding, operations: last.operations }] }
+    if (finding !== undefined)
+      return { ...result, findings: [{ ...last, ...finding, operations: last.operations, remains: last.remains }] }
     await this.#options.onEvent({ kind: 'fixed', finding: last })
     return undefined
   }

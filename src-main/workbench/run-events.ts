@@ -1,6 +1,7 @@
 import type { EngineCapabilities, OptionalMethod } from '../raw-engines/module/storage-engine'
 import type { EngineOperation } from '../raw-engines/operations/operation'
 import type { RawEngineSupport } from '../raw-engines/raw-engine'
+import type { PowerLossRemains } from './power-loss-remains'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
 import type { Text, TextValue } from '../shared/words/text'
@@ -49,6 +50,8 @@ export interface Finding {
   readonly output?: readonly EngineOutput[] | undefined
   /** All of that output, for a file. It is only there if the work has `keepsAllOutput`. */
   readonly allOutput?: string | undefined
+  /** What the engine found in its directory, if the defect needs a power loss. */
+  readonly remains?: PowerLossRemains | undefined
   /** An earlier run that has probably found the same defect, with a simpler example. */
   readonly sameAs?: RunName | undefined
 }
@@ -71,6 +74,8 @@ export interface CrashExcuse {
 export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' | 'details'> {
   /** Index of the last operation that matters. Default: all do. */
   readonly at?: number
+  /** Packs what a power loss has left. Only the failure that is reported is worth that work. */
+  readonly packRemains?: (() => Promise<PowerLossRemains>) | undefined
   /** The operation with the wrong answer, if it need not be the last one. */
   readonly wrong?:
     | {
@@ -227,6 +232,7 @@ export function findingInEnglish(finding: Finding) {
     expected: expected === undefined ? undefined : english(expected),
     actual: actual === undefined ? undefined : english(actual),
     details: details?.map(english),
+    remains: finding.remains && { ...finding.remains, contents: undefined },
     crash: crash && { ...crash, doing: english(crash.doing) },
     output: output?.map(({ during, printed }) => ({
       during: during === undefined ? undefined : english(during),

@@ -152,6 +152,10 @@ export class CommandLine {
       access: this.access,
       savedConnections: () => Promise.resolve(this.savedConnections),
       openStepping: this.openStepping,
+      replaceFolder: (path, tree) => {
+        for (const [name, bytes] of tree) if (bytes !== undefined) this.files.set(`${path}/${name}`, bytes)
+        return Promise.resolve()
+      },
       createFile: (path, bytes) => {
         if (this.files.has(path)) return Promise.reject(new SandboxError('DISK_ALREADY_EXISTS', `${path} exists.`))
         this.files.set(path, bytes)

@@ -79,6 +79,7 @@ async function openWorkbench(isInTab = false) {
     ...{ own: await openOwnEngines(), builtIn: ['level'], isInTab },
     history: await openHistory(),
     readExample: () => disk.readFile('/example.mjs'),
+    remainsPath: '/home/me/last-power-loss',
     exampleCopy: '/home/me/engines/my-engine.mjs',
     watchCode: (_files, onChange) => {
       changeCode = onChange

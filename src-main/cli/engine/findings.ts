@@ -4,18 +4,21 @@ import { OPERATIONS_ADDRESS, packLinked } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
 import { placeOutput, withOutputOnce } from '../../workbench/engine-output'
 import { findingFile } from '../../workbench/finding-file'
+import type { PowerLossRemains } from '../../workbench/power-loss-remains'
+import { callLines, remainsFolder, remainsNames } from '../../workbench/power-loss-remains'
 import type { Finding, RunResult } from '../../workbench/run-events'
 import { findingInEnglish } from '../../workbench/run-events'
 import type { CommandWorld } from '../command'
 import { linkToPage } from '../link-to-page'
 import { shortenedLine } from '../own-code'
 import { outputHeading, outputLines } from './printed-output'
-import { english } from '../../shared/words/text'
+import { english, text } from '../../shared/words/text'
 
 /** Findings are saved to this folder in the working directory. */
 export const ENGINE_FAILURES = 'engine-failures'
 /** An engine without a working `get` fails in every test. */
 const MOST_SHOWN = 3
+const MOST_CALLS = 8
 /** Limits in characters. Terminals would wrap longer texts over many lines. */
 const LONGEST_ANSWER = 120
 const LONGEST_COMMENT = 500
@@ -36,7 +39,7 @@ export interface SavedFinding extends Finding {
  * @param sharedRepeat is written into the file, if the command does not name that. It has no settings: others read the file
  */
 export async function saveFinding(
-  { createFile, replaceFile }: Pick<CommandWorld, 'createFile' | 'replaceFile'>,
+  { createFile, replaceFile, replaceFolder }: Pick<CommandWorld, 'createFile' | 'replaceFile' | 'replaceFolder'>,
   run: string,
   finding: Finding,
   repeat: (file: string) => string,
@@ -45,18 +48,22 @@ export async function saveFinding(
   const { title, expected, actual, details = [] } = findingInEnglish(finding)
   const lines = [title, ...(expected === undefined ? [] : comparison(expected, actual)), ...details]
   const comments = lines.flatMap((line) => line.split('\n')).map((line) => shortenedLine(line, LONGEST_COMMENT))
-  const text = findingFile(run, finding, comments)
-  const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(text)).toString(16).padStart(8, '0')}.ops`
+  const content = findingFile(run, finding, comments)
+  const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(content)).toString(16).padStart(8, '0')}.ops`
   const command = repeat(file)
   const note = sharedRepeat === undefined ? '' : `# Repeat it: ${sharedRepeat}\n`
   try {
-    await createFile(file, Buffer.from(text + note))
+    await createFile(file, Buffer.from(content + note))
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
   }
   const outputFile = finding.allOutput === undefined ? undefined : file.replace(/\.ops$/, '.log')
   if (outputFile !== undefined) await replaceFile(outputFile, Buffer.from(finding.allOutput ?? ''))
-  return { ...finding, allOutput: undefined, file, outputFile, repeat: command }
+  const saved = { ...finding, allOutput: undefined, file, outputFile, repeat: command }
+  if (finding.remains === undefined) return saved
+  const savedIn = file.replace(/\.ops$/, '')
+  await replaceFolder(savedIn, await remainsFolder(finding.remains))
+  return { ...saved, remains: { ...finding.remains, contents: undefined, savedIn } }
 }
 
 /**
@@ -118,11 +125,25 @@ export function findingText({ file, outputFile, ...finding }: Finding & Partial<
     ...(expected === undefined ? [] : comparison(expected, actual)),
     ...details,
     ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),
+    ...(finding.remains === undefined ? [] : remainsLines(finding.remains)),
     ...(file === undefined ? [] : [`saved as ${file}`]),
     ...(outputFile === undefined ? [] : [`all that the engine printed: ${outputFile}`]),
   ]
   const printed = lines.flatMap((line) => line.split('\n')).map((line) => `  ${shortenedLine(line)}`.trimEnd())
   return `\n${printed.join('\n')}\n`
+}
+
+/** The last calls are those nearest to the power loss. */
+function remainsLines({ calls, savedIn }: PowerLossRemains): readonly string[] {
+  const lines: string[] = []
+  if (calls.length > 0) lines.push(english(text('engines.unsyncedCalls')))
+  if (calls.length > MOST_CALLS) lines.push(`  … ${counted(calls.length - MOST_CALLS, 'earlier call')}`)
+  for (const line of callLines(calls.slice(-MOST_CALLS))) lines.push(`  ${line}`)
+  if (savedIn !== undefined) {
+    lines.push(`The files that the engine then found are in ${savedIn}/${remainsNames.directory}/`)
+    if (calls.length > MOST_CALLS) lines.push(`All calls are in ${savedIn}/${remainsNames.calls}`)
+  }
+  return lines
 }
 
 /** Long answers begin where they differ. Errors can have several lines. */

@@ -1,14 +1,16 @@
-import type { ErrorCode } from '../../shared/error-codes'
 import type { FileSystem } from '../../shared/file-systems'
 import type { SandboxError } from '../../shared/sandbox-error'
 import type { DiskCapacity, DiskLock } from '../disk'
 import type { DiskOperation } from '../disk-error'
 import { diskError } from '../disk-error'
 import type { Random } from '../random'
+import type { ChangeFate } from './change-fates'
+import { watchFates } from './change-fates'
 import type { CrashOptions } from './crash-options'
 import { crashPolicy } from './crash-options'
 import type { DelayDistribution } from './delay-distribution'
 import { checkDelayDistribution, drawDelayMs } from './delay-distribution'
+import type { DiskEvent, Mutation } from './disk-event'
 import { DiskFaults } from './disk-faults'
 import type { SimulatedClock } from './simulated-clock'
 import type { NameChange, StoredDirectory } from './stored-directory'
@@ -24,12 +26,6 @@ export interface DiskLatency {
   readonly sync?: DelayDistribution
   /** Open, create, rename, remove, list, status, lock. */
   readonly name?: DelayDistribution
-}
-
-export interface DiskEvent {
-  readonly operation: DiskOperation
-  readonly path: string
-  readonly error?: ErrorCode
 }
 
 /** Where to crash a run. */
@@ -104,7 +100,7 @@ export class DiskDevice {
   readonly faults: DiskFaults
   crashPoint: CrashPoint | undefined
   trace: ((event: DiskEvent) => void) | undefined
-  beforeMutation: ((event: DiskEvent) => void) | undefined
+  beforeMutation: ((event: Mutation) => void) | undefined
   /** Whether operations of an ended process never settle. */
   isSilentAfterEnd = false
   fileSystem: FileSystem = 'strict'
@@ -118,6 +114,8 @@ export class DiskDevice {
   #operationCount = 0
   #mutationCount = 0
   #crashCount = 0
+  /** The last one that has arrived. */
+  #mutation: Mutation | undefined
 
   constructor(
     random: Random,
@@ -193,6 +191,11 @@ export class DiskDevice {
     this.#countUsedBytes()
   }
 
+  /** @returns a function that tells after the next crash what became of each unsynced change */
+  watchFates(): () => readonly ChangeFate[] {
+    return watchFates(this.tree, this.#dirtyFiles)
+  }
+
   replace(): void {
     this.crash({ writes: 'none', names: 'none' })
     this.tree = new StoredTree()
@@ -204,10 +207,11 @@ export class DiskDevice {
    *
    * @returns its number among the mutations, or 0
    */
-  operationArrives(operation: DiskOperation, path: string): number {
+  operationArrives(operation: DiskOperation, path: string, otherPath?: string): number {
     this.#operationCount++
     if (!MUTATIONS.has(operation)) return 0
-    this.beforeMutation?.({ operation, path })
+    this.#mutation = { operation, path, otherPath, number: this.#mutationCount + 1 }
+    this.beforeMutation?.(this.#mutation)
     const number = ++this.#mutationCount
     const point = this.crashPoint
     if (point?.mutation !== number) return number
@@ -237,17 +241,17 @@ export class DiskDevice {
 
   changeNames(changes: readonly NameChange[]): number {
     this.#keeper?.onNames(changes)
-    return this.tree.journal.record(changes)
+    return this.tree.journal.record(changes, this.#mutation)
   }
 
   writeFile(file: StoredFile, position: number, bytes: Uint8Array): number {
     this.#keeper?.onWrite(file, position, bytes)
-    return this.#changeFile(file, () => file.write(position, bytes, this.tree.journal.lastSequence))
+    return this.#changeFile(file, () => file.write(position, bytes, this.tree.journal.lastSequence, this.#mutation))
   }
 
   truncateFile(file: StoredFile, size: number): number {
     this.#keeper?.onTruncate(file, size)
-    return this.#changeFile(file, () => file.truncate(size, this.tree.journal.lastSequence))
+    return this.#changeFile(file, () => file.truncate(size, this.tree.journal.lastSequence, this.#mutation))
   }
 
   syncNames(directory: StoredDirectory, through: number, extent: FailureExtent): void {

@@ -240,7 +240,7 @@ export class DiskMount implements Disk {
     const { device } = this
     if (this.#ended) return Promise.reject(endedError(steps.operation, steps.path))
     if (device.clock.isOutOfBand && !MUTATIONS.has(steps.operation)) return readOutOfBand(steps)
-    const number = device.operationArrives(steps.operation, steps.path)
+    const number = device.operationArrives(steps.operation, steps.path, steps.otherPath)
     if (this.#ended) return Promise.reject(endedError(steps.operation, steps.path))
 
     const fault = device.faults.strike(steps.operation, steps.path, steps.otherPath)

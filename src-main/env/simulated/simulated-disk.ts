@@ -5,9 +5,11 @@ import { diskError } from '../disk-error'
 import { normalizePath } from '../disk-path'
 import { ForwardingDisk } from '../forwarding-disk'
 import type { Random } from '../random'
+import type { ChangeFate } from './change-fates'
 import type { CrashOptions } from './crash-options'
-import type { CrashPoint, DiskEvent, DiskKeeper, DiskLatency } from './disk-device'
+import type { CrashPoint, DiskKeeper, DiskLatency } from './disk-device'
 import { DiskDevice } from './disk-device'
+import type { DiskEvent, Mutation } from './disk-event'
 import type { DiskFaults } from './disk-faults'
 import { DiskMount } from './disk-mount'
 import { SimulatedClock } from './simulated-clock'
@@ -27,7 +29,7 @@ export interface SimulatedDiskOptions {
   readonly capacityBytes?: number
   readonly trace?: (event: DiskEvent) => void
   /** Called before each operation that can change what a crash leaves. May {@link SimulatedDisk.fork} the disk. */
-  readonly beforeMutation?: (event: DiskEvent) => void
+  readonly beforeMutation?: (event: Mutation) => void
   /**
    * Operations of a process that has ended never settle, so that its code stops where it is. Default: they fail with
    * DISK_CLOSED.
@@ -119,6 +121,13 @@ export class SimulatedDisk extends ForwardingDisk {
   crash(options: CrashOptions = {}): void {
     this.#device.crash(options)
     this.#mount = this.#newMount(this.#clock)
+  }
+
+  /** Calls {@link crash}. @returns what became of each change that was not synced, in their order */
+  crashAndExplain(options: CrashOptions = {}): readonly ChangeFate[] {
+    const fates = this.#device.watchFates()
+    this.crash(options)
+    return fates()
   }
 
   /** Like {@link crash}, but nothing survives. Faults and counters remain. */

@@ -2,6 +2,7 @@ import type { FileSystem } from '../../shared/file-systems'
 import type { Random } from '../random'
 import type { CrashPolicy } from './crash-options'
 import { drawSurvival, drawSurvivors } from './crash-options'
+import type { Mutation } from './disk-event'
 import type { FailureExtent, StoredFile } from './stored-file'
 
 export type StoredNode = StoredFile | StoredDirectory
@@ -26,6 +27,8 @@ interface NameOperation {
   readonly changes: readonly NameChange[]
   /** Must be synced before the operation is durable. */
   readonly unsyncedDirectories: Set<StoredDirectory>
+  readonly cause: Mutation | undefined
+  isDurable: boolean
 }
 
 /**
@@ -42,17 +45,24 @@ export class NameJournal {
     return this.#resolvedThrough
   }
 
+  /** The operations that a crash could lose, in their order. Each tells afterwards whether it has survived. */
+  get unsynced(): ReadonlyArray<Pick<NameOperation, 'cause' | 'isDurable'>> {
+    return this.#unsynced
+  }
+
   /** The last operation that has begun. */
   get lastSequence(): number {
     return this.#lastSequence
   }
 
-  record(changes: readonly NameChange[]): number {
+  record(changes: readonly NameChange[], cause?: Mutation): number {
     for (const { directory, name, node } of changes) setEntry(directory.entries, name, node)
     this.#unsynced.push({
       sequence: ++this.#lastSequence,
       changes,
       unsyncedDirectories: new Set(changes.map((change) => change.directory)),
+      cause,
+      isDurable: false,
     })
     return this.#lastSequence
   }
@@ -83,8 +93,10 @@ export class NameJournal {
   /** @param copyOf returns the copy of a file or directory */
   copy(copyOf: <Node extends StoredNode>(node: Node) => Node): NameJournal {
     const copy = new NameJournal()
-    copy.#unsynced = this.#unsynced.map(({ sequence, changes, unsyncedDirectories }) => ({
+    copy.#unsynced = this.#unsynced.map(({ sequence, changes, unsyncedDirectories, cause }) => ({
       sequence,
+      cause,
+      isDurable: false,
       changes: changes.map(({ directory, name, node }) => {
         return { directory: copyOf(directory), name, node: node && copyOf(node) }
       }),
@@ -130,6 +142,7 @@ export class NameJournal {
     if (durable.size === 0) return
     this.#unsynced = this.#unsynced.filter((operation) => {
       if (!durable.has(operation)) return true
+      operation.isDurable = true
       for (const { directory, name, node } of operation.changes) setEntry(directory.durableEntries, name, node)
       return false
     })

@@ -2,14 +2,17 @@ import type { Random } from '../random'
 import { ByteStore } from './byte-store'
 import type { CrashPolicy, DrawnSurvival } from './crash-options'
 import { drawSurvival, drawSurvivors, SECTOR_BYTES } from './crash-options'
+import type { Mutation } from './disk-event'
 
-type UnsyncedChange = (
+/** A write or truncation that no sync has covered yet. */
+export type UnsyncedChange = (
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly size: number }
 ) & {
   readonly sequence: number
   /** The last operation on names before this change. */
   readonly afterName: number
+  readonly cause: Mutation | undefined
 }
 
 /** How much of a failed operation took effect. */
@@ -48,6 +51,11 @@ export class StoredFile {
     return copy
   }
 
+  /** The changes that a crash could lose, in their order. */
+  get unsynced(): readonly UnsyncedChange[] {
+    return this.#unsynced
+  }
+
   /** Whether a crash could change the content. */
   get isDirty(): boolean {
     return this.#unsynced.length > 0 || this.#gaveUpChanges
@@ -59,22 +67,22 @@ export class StoredFile {
   }
 
   /** Keeps the array, so it must be a copy. @param afterName the last operation on names so far */
-  write(position: number, bytes: Uint8Array, afterName = 0): number {
+  write(position: number, bytes: Uint8Array, afterName = 0, cause?: Mutation): number {
     if (position + bytes.length > this.#writtenEnd) {
       this.#writtenEnd = position + bytes.length
       this.needsJournal = true
     }
     this.visible.write(position, bytes)
-    this.#unsynced.push({ kind: 'write', sequence: ++this.#lastSequence, afterName, position, bytes })
+    this.#unsynced.push({ kind: 'write', sequence: ++this.#lastSequence, afterName, cause, position, bytes })
     return this.#lastSequence
   }
 
   /** @param afterName the last operation on names so far */
-  truncate(size: number, afterName = 0): number {
+  truncate(size: number, afterName = 0, cause?: Mutation): number {
     this.#writtenEnd = Math.min(this.#writtenEnd, size)
     this.needsJournal = true
     this.visible.truncate(size)
-    this.#unsynced.push({ kind: 'truncate', sequence: ++this.#lastSequence, afterName, size })
+    this.#unsynced.push({ kind: 'truncate', sequence: ++this.#lastSequence, afterName, cause, size })
     return this.#lastSequence
   }
 

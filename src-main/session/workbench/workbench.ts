@@ -10,6 +10,8 @@ import { quotedLine } from '../../shared/shell-words'
 import { benchedWith } from '../../workbench/bench/bench-engines'
 import type { TestEvent } from '../../workbench/engine-tests'
 import { atEachChange, EngineTests } from '../../workbench/engine-tests'
+import { remainsFolder } from '../../workbench/power-loss-remains'
+import { writeTree } from '../../workbench/recording/file-tree'
 import type { EngineRunner } from '../../workbench/process/run-engine-work'
 import type { Finding, ReplayStep, RunName, RunResult } from '../../workbench/run-events'
 import { neededByCluster, runNames } from '../../workbench/run-events'
@@ -30,6 +32,8 @@ export interface WorkbenchParts extends ExampleCopyParts {
   readonly builtIn: readonly RawEngineName[]
   readonly own: OwnEngines
   readonly history: EngineHistory
+  /** Where the files of the last power loss that showed a defect are kept. */
+  readonly remainsPath: string
   /** Calls back when one of the files or other code in their folders has changed. @returns stops watching */
   watchCode(files: readonly string[], onChange: () => void): () => void
 }
@@ -250,7 +254,7 @@ export class Workbench {
     const tests = new EngineTests<Finding>(this.#parts.runner, {
       engine,
       runs: runNames,
-      keep: (_run, finding) => finding,
+      keep: (_run, finding) => this.#withSavedRemains(finding),
       onEvent: (event) => {
         if (event.kind === 'ended') left.delete(event.run)
         if (!stop.signal.aborted) this.#onEvent(event)
@@ -297,6 +301,17 @@ export class Workbench {
         again(next)
       },
     }
+  }
+
+  /** Pages get the list of the files, but not their contents. @throws SandboxError DISK_* */
+  async #withSavedRemains(finding: Finding): Promise<Finding> {
+    if (finding.remains === undefined) return finding
+    const { disk, remainsPath, isInTab } = this.#parts
+    const remains = { ...finding.remains, contents: undefined }
+    // Nobody could open a folder of a browser tab.
+    if (isInTab) return { ...finding, remains }
+    await writeTree(disk, remainsPath, await remainsFolder(finding.remains))
+    return { ...finding, remains: { ...remains, savedIn: remainsPath } }
   }
 
   #onEvent(event: TestEvent<Finding>): void {

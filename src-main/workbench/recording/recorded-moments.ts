@@ -1,6 +1,6 @@
 import type { Random } from '../../env'
 import { SimulatedDisk } from '../../env/simulated'
-import type { DiskEvent } from '../../env/simulated'
+import type { DiskEvent, Mutation } from '../../env/simulated'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import type { FileSystem } from '../../shared/file-systems'
 import { WriteHistory } from '../operations/write-history'
@@ -40,6 +40,8 @@ export interface RecordedMoments {
   readonly disk: SimulatedDisk
   /** Files written through shared memory, which the trace does not show. */
   readonly mapped: readonly string[]
+  /** The system call that made each change of the disk, by the number of the change. */
+  readonly callNames: ReadonlyMap<number, string>
   /** Why the engine could not run the operations. */
   readonly failure: { readonly reason: TextValue; readonly at: number } | undefined
 }
@@ -75,7 +77,10 @@ export async function recordedMoments(
   // The first opening is not judged: an engine that holds no data yet can be created again.
   let isOpen = false
   let [at, resolved, durable] = [-1, history.length, recovered?.durable ?? 0]
-  const keep = (next?: DiskEvent) => {
+  const callNames = new Map<number, string>()
+  let callName = ''
+  const keep = (next?: Mutation) => {
+    if (next !== undefined) callNames.set(next.number, callName)
     if (!isOpen) return
     all += 1
     if (next !== undefined && !turningPoints.has(next.operation)) return
@@ -102,6 +107,7 @@ export async function recordedMoments(
     doing()
     const isMark = call.name === 'pwrite64' && pathOnDisk(descriptorIn(call.args)?.path ?? '') === MARKS
     if (!isMark) {
+      callName = call.name
       await replay.repeat(call)
       continue
     }
@@ -122,5 +128,5 @@ export async function recordedMoments(
     // What follows is the normal close.
     isOpen = next !== undefined
   }
-  return { moments, all, history, disk, mapped: [...replay.mapped], failure }
+  return { moments, all, history, disk, mapped: [...replay.mapped], callNames, failure }
 }

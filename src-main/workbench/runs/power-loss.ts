@@ -4,11 +4,13 @@ import type { CrashOptions, DiskEvent } from '../../env/simulated'
 import type { Content } from '../operations/content'
 import { contentKey, readContent } from '../operations/content'
 import { reasonOf } from '../operations/engine-error'
-import { answerOf, placeOn } from '../operations/engine-place'
+import { answerOf, placeOn, SIMULATED_DIRECTORY } from '../operations/engine-place'
 import { EngineSession } from '../operations/engine-session'
 import type { EngineOperation, OperationList } from '../../raw-engines/operations/operation'
 import { formatOperation } from '../../raw-engines/operations/operation-text'
 import { WriteHistory } from '../operations/write-history'
+import { packRemains } from '../power-loss-remains'
+import { readTree } from '../recording/file-tree'
 import type { Failure } from '../run-events'
 import {
   cannotAfterPowerLoss,
@@ -55,6 +57,14 @@ interface Remains {
 
 const makesDurable = (operation: EngineOperation): boolean =>
   operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)
+
+/** Crashes the disk. @returns packs its files as they are now, whatever the engine does with them later */
+function losePower(disk: SimulatedDisk, loss?: CrashOptions): Failure['packRemains'] {
+  const fates = disk.crashAndExplain(loss)
+  // The copy is only read, so it must not take numbers from the test's seed.
+  const left = disk.fork({ random: new SeededRandom(0) })
+  return async () => packRemains(SIMULATED_DIRECTORY, await readTree(left, SIMULATED_DIRECTORY), fates)
+}
 
 class PowerLossTest {
   readonly #context: RunContext
@@ -129,12 +139,13 @@ class PowerLossTest {
   async #lose(moment: PowerLossMoment, loss: CrashOptions): Promise<Failure | undefined> {
     const { at, begun, resolved, durable } = moment
     const disk = this.#fork(moment.disk)
-    disk.crash(loss)
+    const remainsOfLoss = losePower(disk, loss)
     const isProcessEnd = loss === processEnd
     const least = isProcessEnd && this.#context.engine.supports.survivesProcessDeath ? resolved : durable
     const history = this.#history.first(begun)
     const explain = (failure: Failure): Failure => {
-      return { ...failure, at, details: [...describeMoment(moment, isProcessEnd), ...(failure.details ?? [])] }
+      const details = [...describeMoment(moment, isProcessEnd), ...(failure.details ?? [])]
+      return { ...failure, at, details, packRemains: failure.packRemains ?? remainsOfLoss }
     }
     const key = contentKey(new Map([...disk.durableFiles()].map(([path, value]) => [path, [{ key: value, value }]])))
     let remains = this.#remains.get(key)
@@ -160,13 +171,13 @@ class PowerLossTest {
     })
     await Promise.race([this.#read(recovering), crashed])
     recovering.crashAt(undefined)
-    recovering.crash()
+    const remainsOfLoss = losePower(recovering)
     const content = await this.#read(recovering)
     const failure =
       'title' in content
         ? unlessEmpty(this.#context, history.hadData(least), content)
         : wrongContent(history, least, content)
-    return failure && { ...failure, details: [text('engines.recoveryInterrupted')] }
+    return failure && { ...failure, details: [text('engines.recoveryInterrupted')], packRemains: remainsOfLoss }
   }
 
   /** Later writes must not depend on data that the recovery ignored. */
@@ -180,10 +191,10 @@ class PowerLossTest {
       await this.#answer(session.run(operation))
       if (makesDurable(operation)) least = history.length
     }
-    disk.crash()
+    const remainsOfLoss = losePower(disk)
     const content = await this.#read(disk)
     const failure = 'title' in content ? content : wrongContent(history, least, content)
-    return failure && { ...failure, details: laterLines(operations) }
+    return failure && { ...failure, details: laterLines(operations), packRemains: remainsOfLoss }
   }
 
   async #read(disk: SimulatedDisk): Promise<Content | Failure> {

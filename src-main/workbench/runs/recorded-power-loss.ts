@@ -1,11 +1,12 @@
 import type { Random } from '../../env'
 import { SeededRandom } from '../../env/seeded-random'
-import type { CrashOptions } from '../../env/simulated'
+import type { ChangeFate, CrashOptions } from '../../env/simulated'
 import type { Content } from '../operations/content'
 import { readContent } from '../operations/content'
 import { shuffled } from '../operations/shuffled'
 import type { WriteHistory } from '../operations/write-history'
 import type { OperationList } from '../../raw-engines/operations/operation'
+import { packRemains } from '../power-loss-remains'
 import { differentFiles, readTree, treeKey, writeTree } from '../recording/file-tree'
 import type { FileTree } from '../recording/file-tree'
 import { recordedMoments, REPLAYED_DIRECTORY } from '../recording/recorded-moments'
@@ -120,7 +121,7 @@ class RecordedPowerLossTest {
         return first
       }
       const again = new SeededRandom(`${String(seed)} again`)
-      const second = await this.#loseAgain(first.recovered, recorded.history, list, place, again)
+      const second = await this.#loseAgain(first.recovered, recorded, list, place, again)
       return { checks: first.checks + second.checks, failure: second.failure }
     } finally {
       await env.disk.remove(place)
@@ -161,7 +162,7 @@ class RecordedPowerLossTest {
 
   /** @returns also what the engine could open */
   async #tryLosses(
-    { moments, all, history }: RecordedMoments,
+    { moments, all, history, callNames }: RecordedMoments,
     list: OperationList,
     directory: string,
     random: Random,
@@ -181,7 +182,8 @@ class RecordedPowerLossTest {
         const failure = this.#judge(loss, content, history)
         if (failure === undefined) continue
         const details = [...describe(loss), ...this.#mappedNote()]
-        return { checks, failure: { ...failure, at: loss.moment.at, details }, openings, recovered }
+        const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
+        return { checks, failure: { ...failure, at: loss.moment.at, details, packRemains: pack }, openings, recovered }
       }
       if ('title' in content || losses[0] === undefined) continue
       recovered.push({ tree, loss: losses[0], content })
@@ -192,7 +194,7 @@ class RecordedPowerLossTest {
   /** During the recovery, and after later writes, which must not depend on data that the recovery ignored. */
   async #loseAgain(
     recovered: readonly Recovered[],
-    history: WriteHistory,
+    { history, callNames }: RecordedMoments,
     { columnFamilies }: OperationList,
     place: string,
     random: Random,
@@ -215,10 +217,11 @@ class RecordedPowerLossTest {
       const recorded = await this.#record(later, place, random, files)
       const engine = `${place}/${recordedFiles.engine}`
       const describe = (second: Loss) => [...describeLoss(loss), ...describeSecondLoss(second, later)]
+      const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
       const attempt =
         recorded.failure === undefined
           ? await this.#tryLosses(recorded, later, engine, random, FEWER_OPENINGS, describe)
-          : { checks: 1, failure: { title: recorded.failure.reason, details: describeLoss(loss) } }
+          : { checks: 1, failure: { title: recorded.failure.reason, details: describeLoss(loss), packRemains: pack } }
       checks += attempt.checks
       if (attempt.failure !== undefined) return { checks, failure: { ...attempt.failure, at: loss.moment.at } }
     }
@@ -233,13 +236,13 @@ class RecordedPowerLossTest {
         this.#context.doing(() => text('engines.simulateLosses'))
         for (const kind of some) {
           const disk = moment.disk.fork({ random })
-          disk.crash(kind)
+          const fates = disk.crashAndExplain(kind)
           const tree = await readTree(disk, REPLAYED_DIRECTORY)
           const key = treeKey(tree)
           if (remains === torn && plain.has(key)) continue
           const known = remains.get(key)
-          if (known === undefined) remains.set(key, { tree, losses: [{ moment, kind }] })
-          else known.losses.push({ moment, kind })
+          if (known === undefined) remains.set(key, { tree, losses: [{ moment, kind, fates }] })
+          else known.losses.push({ moment, kind, fates })
         }
       }
     }
@@ -298,6 +301,7 @@ class RecordedPowerLossTest {
 interface Loss {
   readonly moment: PowerLossMoment
   readonly kind: CrashOptions
+  readonly fates: readonly ChangeFate[]
 }
 
 const describeLoss = ({ moment, kind }: Loss): readonly Text[] => describeMoment(moment, kind === processEnd)

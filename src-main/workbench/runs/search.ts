@@ -51,7 +51,7 @@ export async function search(
     context.keepAttempt?.()
     if (context.isThorough === true) await shrinkThoroughly(context, run, list, failure, seed)
     else if (given === undefined || isShortening) report(await shrunk(context, run, list, failure, seed))
-    else report(findingOf(given, failure, seed))
+    else report(await findingOf(given, failure, seed))
     break
   }
   return { checks }
@@ -142,7 +142,7 @@ async function shrunk(
   const left = short.operations.length
   const words = `${String(left)} of ${counted(all, 'operation')} left after ${counted(attempts, 'attempt')}`
   return {
-    ...findingOf(short, failure, seed, [foundBy(name, seed), `${engine.name}: ${words}`]),
+    ...(await findingOf(short, failure, seed, [foundBy(name, seed), `${engine.name}: ${words}`])),
     shortened: { left, all, isUnfinished: !hasTime() || (isChance && given === undefined) },
   }
 }
@@ -159,13 +159,13 @@ async function shrinkThoroughly(
   const symptom = symptomOfFailure(first)
   let best = list
   let failure = first
-  const report = (isUnfinished: boolean) => {
+  const report = async (isUnfinished: boolean) => {
     const left = best.operations.length
     const comments = [
       foundBy(run.name, seed),
       `${context.engine.name}: ${String(left)} of ${counted(all, 'operation')} left`,
     ]
-    context.report({ ...findingOf(best, failure, seed, comments), shortened: { left, all, isUnfinished } })
+    context.report({ ...(await findingOf(best, failure, seed, comments)), shortened: { left, all, isUnfinished } })
   }
   const fails = async (candidate: OperationList) => {
     if (run.refuses?.(candidate) !== undefined) return false
@@ -174,10 +174,10 @@ async function shrinkThoroughly(
     if (found === undefined || symptomOfFailure(found) !== symptom) return false
     best = candidate
     failure = found
-    report(true)
+    await report(true)
     return true
   }
-  report(true)
+  await report(true)
   if (first.at !== undefined && first.at + 1 < all)
     await fails({ ...list, operations: list.operations.slice(0, first.at + 1) })
   // Simpler operations can make others unnecessary.
@@ -185,12 +185,18 @@ async function shrinkThoroughly(
     before = best.operations.length
     await shrinkOperations(best, fails, () => true)
   }
-  report(false)
+  await report(false)
 }
 
-function findingOf(list: OperationList, failure: Failure, seed: number, comments?: readonly string[]): Finding {
+async function findingOf(
+  list: OperationList,
+  failure: Failure,
+  seed: number,
+  comments?: readonly string[],
+): Promise<Finding> {
   const { title, expected, actual, details } = failure
-  return { title, seed, expected, actual, details, operations: textOf(list, failure, comments) }
+  const remains = await failure.packRemains?.()
+  return { title, seed, expected, actual, details, remains, operations: textOf(list, failure, comments) }
 }
 
 const textOf = (list: OperationList, { wrong }: Failure, comments?: readonly string[]): string =>

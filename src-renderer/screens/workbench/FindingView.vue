@@ -14,6 +14,7 @@ import { isRowDifferent } from './case-steps'
 import CaseSteps from './CaseSteps.vue'
 import CrashCard from './CrashCard.vue'
 import { entryText, operationLines, readAnswer } from './operation-text'
+import PowerLossRemains from './PowerLossRemains.vue'
 import { useCaseWords } from './use-case-words'
 import { useEngineWords } from './use-engine-words'
 
@@ -157,6 +158,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
       </h3>
       <pre tabindex="0">{{ printed }}</pre>
     </section>
+    <PowerLossRemains v-if="finding.remains" :remains="finding.remains" />
 
     <div class="actions row gap-2 wrap">
       <ActionButton v-if="steps.length > 0" primary large @click="emit('next')">

@@ -55,6 +55,13 @@ describe('power losses of an engine that accesses its files directly', () => {
     expect(findings[0]?.details?.map(english).join('\n')).toMatch(/The power was lost .*\nNot yet synced: \/engine\//)
   })
 
+  it('name the system calls that were lost, and keep the files that the engine then found', async () => {
+    const [finding] = (await lose(moduleAt('log-engine.mjs', 'the log is not synced'))).findings
+    const lost = finding?.remains?.calls.filter(({ fate }) => fate === 'lost').map(({ call }) => call)
+    expect(lost).toContainEqual(expect.stringMatching(/^write\("log[^"]*", length=\d+, offset=0\)$/))
+    expect(finding?.remains?.files).toContainEqual({ path: expect.stringMatching(/^log/) as string, bytes: 0 })
+  })
+
   it('show a defect of a recovery that another power loss interrupts', async () => {
     const { findings } = await lose(moduleAt('log-engine.mjs', 'recovery removes the old files first'))
     expect(findings).toHaveLength(1)

@@ -190,6 +190,8 @@ export const en = {
   powerLost: 'The power was lost {when}',
   killed: 'The engine was stopped {when}',
   nothingLost: 'Its files kept all that it had written, as after a kill or the mildest power loss.',
+  unsyncedCalls: 'System calls that no sync had covered, and what became of each:',
+  fate: { kept: 'kept', lost: 'lost', torn: 'torn', fileLost: 'file lost' },
   after: 'after {moment}',
   beforeOperation: 'during {moment}, before: {operation}',
   operation: 'operation {number}',

@@ -160,6 +160,12 @@ export const en = {
     unconfined: 'This engine can access all your files.',
   },
 
+  remains: {
+    files: 'The files that the engine then found:',
+    noFiles: 'The engine then found no files.',
+    savedIn: 'The files and calls are saved in {folder}.',
+    copy: 'Copy the path',
+  },
   files: {
     after: 'After step {step}',
     none: 'No file changed',

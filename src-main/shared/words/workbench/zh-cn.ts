@@ -158,6 +158,12 @@ export const zhCN: Texts<typeof en> = {
     unconfined: '此引擎可以访问你的所有文件。',
   },
 
+  remains: {
+    files: '引擎随后看到的文件：',
+    noFiles: '引擎随后没有看到任何文件。',
+    savedIn: '这些文件和调用保存在 {folder}。',
+    copy: '复制路径',
+  },
   files: {
     after: '第 {step} 步之后',
     none: '没有文件变化',
