@@ -1,43 +1,100 @@
-// A storage engine to start from, in Go without packages, for Linux and macOS. Change it, then build and test it:
+// A storage engine to start from, for Linux and macOS. protocol.go describes its six functions.
 //
-//	go build my-engine.go && dingo-sandbox engine test --exec ./my-engine
+//	go build -o my-engine my-engine.go protocol.go && dingo-sandbox engine test --exec ./my-engine
 //
-// All pairs are in memory, sorted. Each batch is appended to a log, which the next start reads. The program calls the
-// engine through standard input and output, as docs/engine-protocol.md describes.
+// All pairs are in memory, sorted. Each batch is appended to a log, which the next start reads.
+// To test another engine, let the six functions call it, delete the rest, and declare only what that engine promises.
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
-	"io"
 	"os"
 	"slices"
-	"strings"
 	"syscall"
 )
 
-const pageBytes, logBytes = 1 << 20, 16 << 20
+func main() { Serve(open) }
+
+type engine struct {
+	keys   []string
+	values map[string][]byte
+
+	directory                 string
+	log                       *os.File
+	size, longest, spareBytes int
+}
+
+func open(options Options) (Engine, Capabilities, error) {
+	e := &engine{values: map[string][]byte{}, directory: options.Directory, spareBytes: options.Number("logBytes", 16<<20)}
+	lock, err := syscall.Open(e.directory+"/lock", syscall.O_CREAT|syscall.O_RDWR, 0o600)
+	must(err)
+	// After a crash of the program, the engine's last process may still be writing: wait for its end.
+	must(syscall.Flock(lock, syscall.LOCK_EX))
+	if err := e.readLog(); err != nil {
+		return nil, nil, err
+	}
+	e.replaceLog()
+	return e, Capabilities{
+		"persistent":           "yes",
+		"survivesProcessDeath": "yes",
+		"syncWrites":           "yes",
+		"locksDirectory":       "yes",
+		"verifiesReads":        "yes",
+	}, nil
+}
+
+func (e *engine) Get(family string, key []byte) ([]byte, bool, error) {
+	value, found := e.values[string(Prefixed(family, key))]
+	return value, found, nil
+}
+
+func (e *engine) Scan(keys Range, visit func(key, value []byte) bool) error {
+	start, end := PrefixedRange(keys.Family, keys.Start, keys.End)
+	first, _ := slices.BinarySearch(e.keys, string(start))
+	last, _ := slices.BinarySearch(e.keys, string(end))
+	for step := 0; step < last-first; step++ {
+		key := e.keys[first+step]
+		if keys.Reverse {
+			key = e.keys[last-1-step]
+		}
+		if !visit(Unprefixed([]byte(key)), e.values[key]) {
+			break
+		}
+	}
+	return nil
+}
+
+func (e *engine) Write(operations []Operation, sync bool) error {
+	var batch []byte
+	for _, operation := range operations {
+		batch = appendChange(batch, operation.Kind, Prefixed(operation.Family, operation.Key), operation.Value)
+	}
+	if len(batch) > 0 {
+		e.appendRecord(batch)
+		e.apply(batch)
+	}
+	if e.size > e.longest {
+		e.replaceLog()
+	} else if sync {
+		return e.Flush()
+	}
+	return nil
+}
+
+func (e *engine) Flush() error {
+	must(e.log.Sync())
+	e.appendRecord(nil) // An empty record says: all before it is durable.
+	return nil
+}
+
+func (e *engine) Close() error { return e.Flush() }
+
+// The rest is the log.
 
 var little = binary.LittleEndian
-
-// Fields are those of a request that were not read yet.
-type Fields struct{ rest []byte }
-
-func (f *Fields) take(length int) (taken []byte) {
-	taken, f.rest = f.rest[:length], f.rest[length:]
-	return taken
-}
-func (f *Fields) byte() byte    { return f.take(1)[0] }
-func (f *Fields) number() int   { return int(little.Uint32(f.take(4))) }
-func (f *Fields) bytes() []byte { return f.take(f.number()) }
-func (f *Fields) text() string  { return string(f.bytes()) }
-
-func withLength[Data string | []byte](to []byte, data Data) []byte {
-	return append(little.AppendUint32(to, uint32(len(data))), data...)
-}
 
 func must(err error) {
 	if err != nil {
@@ -45,205 +102,96 @@ func must(err error) {
 	}
 }
 
-// Engine has keys of the form: column family, zero byte, the caller's key.
-type Engine struct {
-	path          string
-	log           *os.File
-	size, longest int
-	keys          []string
-	values        map[string][]byte
+func appendChange(batch []byte, kind Kind, key, value []byte) []byte {
+	return withLength(withLength(append(batch, byte(kind)), key), value)
 }
 
-func open(directory string) (*Engine, error) {
-	lock, err := os.Create(directory + "/lock")
-	must(err)
-	// After a crash of the program, the engine's last process may still be writing: wait for its end.
-	must(syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
-	e := &Engine{path: directory + "/log", values: map[string][]byte{}}
-	if err := e.recover(); err != nil {
-		return nil, err
+func withLength(to, data []byte) []byte {
+	return append(little.AppendUint32(to, uint32(len(data))), data...)
+}
+
+// cut reverses withLength. It returns nothing if bytes are missing.
+func cut(from []byte) (data, rest []byte) {
+	if len(from) < 4 || int(little.Uint32(from)) > len(from)-4 {
+		return nil, nil
 	}
-	e.startLog()
-	return e, nil
+	end := 4 + little.Uint32(from)
+	return from[4:end], from[end:]
 }
 
-// A record of the log is: checksum, length, batch. The checksum covers the position, too.
+func (e *engine) apply(batch []byte) {
+	for len(batch) > 0 {
+		key, rest := cut(batch[1:])
+		value, rest := cut(rest)
+		at, exists := slices.BinarySearch(e.keys, string(key))
+		if Kind(batch[0]) == Put {
+			e.values[string(key)] = value
+			if !exists {
+				e.keys = slices.Insert(e.keys, at, string(key))
+			}
+		} else if exists {
+			delete(e.values, string(key))
+			e.keys = slices.Delete(e.keys, at, at+1)
+		}
+		batch = rest
+	}
+}
+
+// A record is: checksum, length, batch. The checksum covers the position, too.
 func record(at int, batch []byte) []byte {
 	sum := crc32.Update(crc32.ChecksumIEEE(little.AppendUint64(nil, uint64(at))), crc32.IEEETable, batch)
 	return withLength(little.AppendUint32(nil, sum), batch)
 }
 
-func (e *Engine) append(batch []byte) {
+func (e *engine) appendRecord(batch []byte) {
 	written, err := e.log.Write(record(e.size, batch))
 	must(err)
 	e.size += written
 }
 
-func (e *Engine) sync() {
-	must(e.log.Sync())
-	e.append(nil) // An empty record says: all before it is durable.
-}
-
-func (e *Engine) recover() error {
-	log, err := os.ReadFile(e.path)
+func (e *engine) readLog() error {
+	log, err := os.ReadFile(e.directory + "/log")
 	if os.IsNotExist(err) {
 		return nil
 	}
 	must(err)
-	batchAt := func(at int) ([]byte, bool) {
-		if at+8 > len(log) || int(little.Uint32(log[at+4:])) > len(log)-at-8 {
-			return nil, false
-		}
-		batch := log[at+8:][:little.Uint32(log[at+4:])]
-		return batch, bytes.HasPrefix(log[at:], record(at, batch))
-	}
 	at := 0
-	for batch, valid := batchAt(at); valid; batch, valid = batchAt(at) {
-		if len(batch) > 0 {
-			e.apply(&Fields{batch})
+	for at+8 <= len(log) {
+		batch, _ := cut(log[at+4:])
+		if !bytes.HasPrefix(log[at:], record(at, batch)) {
+			break
 		}
+		e.apply(batch)
 		at += 8 + len(batch)
 	}
 	// A crash can damage the end of the log, but nothing that was durable.
 	for later := at + 1; later+8 <= len(log); later++ {
-		if little.Uint32(log[later+4:]) != 0 {
-			continue
-		}
-		if _, valid := batchAt(later); valid {
-			return fmt.Errorf("%s is damaged at byte %d", e.path, at)
+		if little.Uint32(log[later+4:]) == 0 && bytes.HasPrefix(log[later:], record(later, nil)) {
+			return Damaged(fmt.Errorf("%s/log is damaged at byte %d", e.directory, at))
 		}
 	}
 	return nil
 }
 
-// Replaces the log by a single batch that puts all pairs.
-func (e *Engine) startLog() {
-	batch := little.AppendUint32(nil, uint32(len(e.keys)))
+// replaceLog starts a new log with a single batch that puts all pairs.
+func (e *engine) replaceLog() {
+	var batch []byte
 	for _, key := range e.keys {
-		family, own, _ := strings.Cut(key, "\x00")
-		batch = withLength(withLength(withLength(append(batch, 1), family), own), e.values[key])
+		batch = appendChange(batch, Put, []byte(key), e.values[key])
 	}
+	log, err := os.Create(e.directory + "/log.new")
+	must(err)
 	if e.log != nil {
 		e.log.Close()
 	}
-	var err error
-	e.log, err = os.Create(e.path + ".new")
-	must(err)
+	e.log = log
 	e.size = 0
-	e.append(batch)
-	e.sync()
-	must(os.Rename(e.path+".new", e.path))
-	directory, err := os.Open(e.path[:strings.LastIndex(e.path, "/")])
+	e.appendRecord(batch)
+	must(e.Flush())
+	must(os.Rename(e.directory+"/log.new", e.directory+"/log"))
+	directory, err := os.Open(e.directory)
 	must(err)
+	defer directory.Close()
 	must(directory.Sync())
-	directory.Close()
-	e.longest = logBytes + 2*e.size
-}
-
-func (e *Engine) apply(batch *Fields) {
-	for left := batch.number(); left > 0; left-- {
-		isPut := batch.byte() == 1
-		key := batch.text() + "\x00" + batch.text()
-		at, exists := slices.BinarySearch(e.keys, key)
-		if isPut {
-			e.values[key] = batch.bytes()
-			if !exists {
-				e.keys = slices.Insert(e.keys, at, key)
-			}
-		} else if exists {
-			delete(e.values, key)
-			e.keys = slices.Delete(e.keys, at, at+1)
-		}
-	}
-}
-
-func (e *Engine) get(request *Fields) (answer []byte) {
-	request.number() // No snapshots.
-	family := request.text() + "\x00"
-	for left := request.number(); left > 0; left-- {
-		if value, exists := e.values[family+request.text()]; exists {
-			answer = withLength(append(answer, 1), value)
-		} else {
-			answer = append(answer, 0)
-		}
-	}
-	return answer
-}
-
-func (e *Engine) write(request *Fields) {
-	sync := request.byte() == 1
-	e.append(request.rest)
-	e.apply(request)
-	if sync {
-		e.sync()
-	}
-	if e.size > e.longest {
-		e.startLog()
-	}
-}
-
-func (e *Engine) scan(request *Fields) []byte {
-	request.number()
-	family, start, end := request.text(), request.text(), request.text()
-	reverse, keysOnly, limit := request.byte() == 1, request.byte() == 1, request.number()
-	first, _ := slices.BinarySearch(e.keys, family+"\x00"+start)
-	last, _ := slices.BinarySearch(e.keys, family+"\x01")
-	if end != "" {
-		last, _ = slices.BinarySearch(e.keys, family+"\x00"+end)
-	}
-	count, entries := 0, []byte{}
-	for ; first < last && count < limit && len(entries) < pageBytes; count++ {
-		key := e.keys[first]
-		if reverse {
-			last--
-			key = e.keys[last]
-		} else {
-			first++
-		}
-		value := e.values[key]
-		if keysOnly {
-			value = nil
-		}
-		entries = withLength(withLength(entries, key[len(family)+1:]), value)
-	}
-	return append(little.AppendUint32(nil, uint32(count)), entries...)
-}
-
-func main() {
-	requests, length := bufio.NewReaderSize(os.Stdin, 1<<16), make([]byte, 4)
-	var e *Engine
-	for {
-		if _, err := io.ReadFull(requests, length); err != nil {
-			return // The program has ended.
-		}
-		frame := make([]byte, little.Uint32(length))
-		_, err := io.ReadFull(requests, frame)
-		must(err)
-		request, status, answer := &Fields{frame[5:]}, byte(0), []byte{}
-		switch frame[4] {
-		case 1:
-			request.number() // The version of the protocol.
-			if e, err = open(request.text()); err != nil {
-				status, answer = 2, withLength(nil, err.Error())
-				break
-			}
-			declared := []string{"persistent", "survivesProcessDeath", "syncWrites", "locksDirectory"}
-			answer = little.AppendUint32(nil, uint32(len(declared)))
-			for _, name := range declared {
-				answer = withLength(withLength(answer, name), "yes")
-			}
-		case 2:
-			answer = e.get(request)
-		case 3:
-			e.write(request)
-		case 4:
-			answer = e.scan(request)
-		case 7, 8:
-			e.sync()
-		default: // Properties: none.
-			answer = make([]byte, 4)
-		}
-		_, err = os.Stdout.Write(withLength(nil, append(append(frame[:4:4], status), answer...)))
-		must(err)
-	}
+	e.longest = e.spareBytes + 2*e.size
 }

@@ -90,12 +90,12 @@ def serve(open_engine):
             traceback.print_exc()
             answer = b"\1" + _text(f"{type(error).__name__}: {error}")
         try:
+            sys.stderr.flush()  # Text without a line end must appear with its call.
             _answers.write(_field(frame[:4] + answer))
             _answers.flush()
         except OSError:
             break  # The program has ended.
     # Without close, the program has crashed. Running destructors would be a clean shutdown.
-    sys.stderr.flush()
     os._exit(0)
 
 

@@ -146,6 +146,8 @@ pub fn serve<E: Engine>(open: impl Fn(Options) -> Result<(E, Capabilities)>) -> 
             Ok(fields) => (0, fields),
             Err(error) => (if error.is::<Damaged>() { 2 } else { 1 }, field(describe(&*error).as_bytes())),
         };
+        // Text without a line end must appear with its call. If it cannot be printed, the answer is still right.
+        let _ = io::stdout().flush();
         if answers.write_all(&field(&[&frame[..4], &[status], &fields].concat())).is_err() {
             break;
         }

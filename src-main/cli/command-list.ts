@@ -275,8 +275,8 @@ export const commands: readonly ListedCommand[] = [
   },
   {
     path: ['engine', 'new'],
-    words: 'FILE',
-    summary: 'write a small storage engine to start from',
+    words: '[FILE]',
+    summary: 'write a small storage engine to start from, or an adapter for a known one',
     load: async () => (await import('./engine/new-command')).newCommand,
   },
   {

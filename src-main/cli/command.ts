@@ -68,8 +68,10 @@ export interface CommandWorld extends EngineRunner {
   savedConnections(): Promise<readonly KnownConnection[]>
   /** Takes control of tracing. @throws SandboxError TRACING_BUSY, RPC_UNAVAILABLE, RPC_UNAUTHENTICATED */
   openStepping(options: RemoteSteppingOptions): Promise<RemoteStepping>
-  /** The engine that `engine new` copies. @param ending of its file, such as `.mjs` */
-  readExampleEngine(ending: string): Promise<Uint8Array>
+  /** Reads a file that `engine new` copies. @param file such as `my-engine.mjs` or `for/redb/main.rs` */
+  readExampleEngine(file: string): Promise<Uint8Array>
+  /** Lists the files of an adapter that `engine new` copies. @param folder such as `for/redb` */
+  listExampleEngine(folder: string): Promise<readonly string[]>
   /** A template or adapter that `raft new` copies. @param file such as `my-raft.mjs` */
   readExampleRaft(file: string): Promise<Uint8Array>
   /** @throws SandboxError as `RunRaftJob` does */

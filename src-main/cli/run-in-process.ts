@@ -71,7 +71,8 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     },
     observeEngine: async (work) => (await engines(signal)).observeEngine(work),
     runEngine: async (work) => (await engines(signal)).runEngine(work),
-    readExampleEngine: (ending) => readFile(join(__dirname, '..', '..', 'resources', 'engines', `my-engine${ending}`)),
+    readExampleEngine: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'engines', file)),
+    listExampleEngine: (folder) => readdir(join(PROGRAM_FOLDER, 'resources', 'engines', folder)),
     readExampleRaft: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'raft', file)),
     runRaftJob: async (source, job, listeners) =>
       (await import('../own-raft/process/run-raft-job')).raftJobRunner(source, RAFT_PROCESS)(job, listeners),

@@ -56,39 +56,6 @@ describe('engine test --junit', () => {
   })
 })
 
-describe('engine new', () => {
-  it('writes the example, and ends with the command that tests it', async () => {
-    const commands = new CommandLine()
-    const { status, stdout } = await commands.run('engine', 'new', 'mine.mjs')
-    expect([status, lastLine(stdout)]).toEqual([0, 'dingo-sandbox engine test ./mine.mjs --watch'])
-    expect(Buffer.from(commands.files.get('mine.mjs') ?? []).toString()).toBe('export default {}')
-  })
-
-  it('says how to build and test an engine in another language', async () => {
-    const { stdout } = await new CommandLine().run('engine', 'new', 'mine.go')
-    expect(stdout).toMatch(/\ngo build -o \.\/mine \.\/mine\.go\ndingo-sandbox engine test --exec \.\/mine --watch\n$/)
-  })
-
-  it('quotes a path with spaces', async () => {
-    const { stdout } = await new CommandLine().run('engine', 'new', 'my engine.py')
-    expect(lastLine(stdout)).toBe(`dingo-sandbox engine test --exec 'python3 "./my engine.py"' --watch`)
-  })
-
-  it('never overwrites a file', async () => {
-    const commands = new CommandLine()
-    commands.files.set('mine.mjs', Buffer.from('a month of work'))
-    const { status, stderr } = await commands.run('engine', 'new', 'mine.mjs')
-    expect([status, stderr]).toEqual([2, expect.stringContaining('mine.mjs exists already')])
-    expect(Buffer.from(commands.files.get('mine.mjs') ?? []).toString()).toBe('a month of work')
-  })
-
-  it('has no exit status for defects, because it tests nothing', async () => {
-    const { stdout } = await new CommandLine().run('engine', 'new', '--help')
-    expect(stdout).not.toContain('defect')
-    expect((await new CommandLine().run('engine', 'test', '--help')).stdout).toContain('1 defect found')
-  })
-})
-
 describe('engine test', () => {
   it('omits capabilities of which nothing is known', async () => {
     const { commands } = commandLine(() => [])

@@ -1,4 +1,6 @@
 import { setMaxListeners } from 'node:events'
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import type { ClusterClientOptions } from '../../src-main/client/cluster-client'
 import { SeededRandom, RealClock } from '../../src-main/env'
@@ -23,6 +25,8 @@ await Promise.all([
   import('../../src-main/client/stopwatch'),
   import('../../src-main/cli/time-lines'),
 ])
+
+const EXAMPLE_ENGINES = join(import.meta.dirname, '..', '..', 'resources', 'engines')
 
 /** The result of a command. */
 export interface Outcome {
@@ -163,7 +167,8 @@ export class CommandLine {
       },
       observeEngine: (work) => this.observeEngine(work),
       runEngine: (work) => this.runEngine(work),
-      readExampleEngine: () => Promise.resolve(new TextEncoder().encode('export default {}')),
+      readExampleEngine: (file) => readFile(join(EXAMPLE_ENGINES, file)),
+      listExampleEngine: (folder) => readdir(join(EXAMPLE_ENGINES, folder)),
       readExampleRaft: (file) =>
         Promise.resolve(new TextEncoder().encode(this.exampleRaft ?? `a Raft in ${file.replace('my-raft', '')}`)),
       runRaftJob: (source, job, listeners) => this.runRaftJob(source, job, listeners),

@@ -1,50 +1,23 @@
-import { extname } from 'node:path'
-import { quoted } from '../../shared/shell-words'
 import type { Command } from '../command'
 import { exitStatus } from '../command'
-import { refused } from '../options'
-import { createExample, programCommand } from '../own-code'
-
-/** By file extension. The paths are already quoted for a shell. */
-const languages: Readonly<
-  Record<
-    string,
-    {
-      readonly build?: (file: string, program: string) => string
-      readonly engine: (file: string, program: string) => string
-    }
-  >
-> = {
-  '.mjs': { engine: (file) => file },
-  '.py': { engine: (file) => `--exec ${quoted(`python3 ${file}`)}` },
-  '.go': {
-    build: (file, program) => `go build -o ${program} ${file}`,
-    engine: (_, program) => `--exec ${quoted(program)}`,
-  },
-  '.cpp': {
-    build: (file, program) => `c++ -std=c++17 -O2 ${file} -o ${program}`,
-    engine: (_, program) => `--exec ${quoted(program)}`,
-  },
-}
+import { adapterNames, writeAdapter } from './write-adapter'
+import { exampleEndings, writeExample } from './write-example'
 
 export const newCommand: Command = {
-  details: `FILE ends with ${Object.keys(languages).join(', ')}. An existing file is never changed.`,
-  options: [],
+  details: `FILE ends with ${exampleEndings.join(', ')}. Except for .mjs, the engine protocol is written beside it. An existing file is never changed.`,
+  options: [
+    {
+      name: 'for',
+      placeholder: 'NAME',
+      choices: adapterNames,
+      help: `write the adapter for ${adapterNames.join(', ')}; FILE is then a folder (default: NAME-engine, or for mini-lsm the course in this folder)`,
+    },
+  ],
   async run(options, world) {
-    const [file = ''] = options.expectWords('FILE')
-    const ending = extname(file)
-    const language = languages[ending]
-    if (language === undefined) throw refused(`"${file}" must end with ${Object.keys(languages).join(', ')}`)
-    const name = await createExample(world, file, await world.readExampleEngine(ending))
-    const [path, program] = [quoted(name), quoted(name.slice(0, -ending.length))]
-    const { build, engine } = language
-    await world.output.write(
-      [
-        `${file} is a complete storage engine. Change it, and test it whenever you ${build === undefined ? 'save' : 'build'} it:`,
-        ...(build === undefined ? [] : [build(path, program)]),
-        `${programCommand(world, `engine test ${engine(path, program)} --watch`)}\n`,
-      ].join('\n'),
-    )
+    const adapter = options.text('for')
+    const [path] = adapter !== undefined && options.words.length === 0 ? [] : options.expectWords('FILE')
+    const lines = await (adapter === undefined ? writeExample(world, path ?? '') : writeAdapter(world, adapter, path))
+    await world.output.write(`${lines.join('\n')}\n`)
     return exitStatus.ok
   },
 }

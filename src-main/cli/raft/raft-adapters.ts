@@ -3,7 +3,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { quoted } from '../../shared/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
-import { programCommand } from '../own-code'
+import { EXECUTABLE_ENDING, programCommand } from '../own-code'
 
 /** A test file, because only those can use `testing/synctest`. */
 export const MIT_ADAPTER_FILE = 'dingo_test.go'
@@ -11,7 +11,6 @@ export const MIT_ADAPTER_FILE = 'dingo_test.go'
 export const mitBuildCommand = 'go test -c -vet=off -tags dingo -ldflags=-checklinkname=0 -o'
 /** The lab is in `src/raft1` since 2025. */
 const MIT_FOLDERS = ['.', 'raft1', 'raft', 'src/raft1', 'src/raft']
-const EXECUTABLE_ENDING = process.platform === 'win32' ? '.exe' : ''
 
 /**
  * Puts the adapter beside a solution of MIT 6.5840.
