@@ -15,6 +15,8 @@ export type UnsyncedChange = (
   readonly cause: Mutation | undefined
 }
 
+type UnsyncedWrite = Extract<UnsyncedChange, { kind: 'write' }>
+
 /** How much of a failed operation took effect. */
 export type FailureExtent = 'none' | 'part' | 'all'
 
@@ -102,11 +104,17 @@ export class StoredFile {
       this.needsJournal = false
       return
     }
+    const cache = this.#oldestCache()
     let covered = 0
     for (const change of this.#unsynced) {
       if (change.sequence > through) break
       covered++
-      if (extent === 'all' || (extent === 'part' && random.chance(0.5))) applyWhole(change, this.durable)
+      if (extent === 'all') applyWhole(change, this.durable)
+      if (extent !== 'part') continue
+      applyWhole(change, cache)
+      if (!random.chance(0.5)) continue
+      if (change.kind === 'truncate') applyWhole(change, this.durable)
+      else this.#storeSectors(cache, change.position, change.position + change.bytes.length)
     }
     if (covered > 0 && extent !== 'all') this.#gaveUpChanges = true
     if (covered === this.#unsynced.length) this.#unsynced = []
@@ -139,15 +147,17 @@ export class StoredFile {
     this.#unsynced = kept
   }
 
-  /** Decides which unsynced changes survive. */
+  /** Decides which unsynced changes survive. Each sector is left as it was at one moment. */
   crash(policy: CrashPolicy, random: Random): void {
     const survival = drawSurvival(policy.writes, random)
     const survivors = drawSurvivors(survival, this.#unsynced.length, random)
+    const cache = this.#oldestCache()
     this.#unsynced.forEach((change, index) => {
+      applyWhole(change, cache)
       const survives = survivors[index] === true
       if (change.kind === 'truncate') {
         if (survives) applyWhole(change, this.durable)
-      } else if (survives) this.#applySurvivor(change.position, change.bytes, survival, policy, random)
+      } else if (survives) this.#applySurvivor(change, cache, survival, policy, random)
       else if (survival === 'subset' && random.chance(0.25)) this.#extendTo(change.position + change.bytes.length)
     })
     this.#unsynced = []
@@ -157,15 +167,15 @@ export class StoredFile {
   }
 
   #applySurvivor(
-    position: number,
-    bytes: Uint8Array,
+    { position, bytes }: UnsyncedWrite,
+    cache: ByteStore,
     survival: DrawnSurvival,
     policy: CrashPolicy,
     random: Random,
   ): void {
     const torn = survival !== 'all' && random.chance(policy.tearProbability)
-    if (torn) this.#applyTorn(position, bytes, random)
-    else this.durable.write(position, bytes)
+    if (torn) this.#applyTorn(cache, position, position + bytes.length, random)
+    else this.#storeSectors(cache, position, position + bytes.length)
     if (policy.corruptProbability > 0 && random.chance(policy.corruptProbability)) {
       const end = Math.min(position + bytes.length, this.durable.size)
       if (end > position) this.durable.flipBit(random.integer(position, end - 1), random.integer(0, 7))
@@ -173,20 +183,34 @@ export class StoredFile {
   }
 
   /** Keeps some of the written sectors. Lost ones read as zeros if the file grew. */
-  #applyTorn(position: number, bytes: Uint8Array, random: Random): void {
-    const end = position + bytes.length
+  #applyTorn(cache: ByteStore, position: number, end: number, random: Random): void {
     const firstPartOnly = random.chance(0.5)
     let cut = false
     for (let start = position; start < end;) {
       const sectorEnd = Math.min(end, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES)
       const kept = random.chance(0.5)
       if (!kept) cut = true
-      if (kept && !(firstPartOnly && cut)) {
-        this.durable.write(start, bytes.subarray(start - position, sectorEnd - position))
-      }
+      if (kept && !(firstPartOnly && cut)) this.#storeSectors(cache, start, sectorEnd)
       start = sectorEnd
     }
     if (random.chance(0.5)) this.#extendTo(end)
+  }
+
+  /** A device only writes whole sectors, so a change takes along all earlier ones in its sectors. */
+  #storeSectors(cache: ByteStore, start: number, end: number): void {
+    const first = Math.floor(start / SECTOR_BYTES) * SECTOR_BYTES
+    const last = Math.min(Math.ceil(end / SECTOR_BYTES) * SECTOR_BYTES, Math.max(end, this.durable.size))
+    // After a truncation, the cache is shorter, and the rest of its last sector is zero.
+    const sectors = new Uint8Array(last - first)
+    sectors.set(cache.read(first, sectors.length))
+    this.durable.write(first, sectors)
+  }
+
+  /** The content before the unsynced changes. With each of them applied in turn, it is what the system's cache held then. */
+  #oldestCache(): ByteStore {
+    const cache = new ByteStore()
+    cache.copyFrom(this.durable)
+    return cache
   }
 
   /** The length became durable, the bytes did not. */

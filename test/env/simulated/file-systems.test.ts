@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { SeededRandom } from '../../../src-main/env'
 import { SimulatedDisk } from '../../../src-main/env/simulated'
 import type { FileSystem } from '../../../src-main/shared/file-systems'
+import { fileSystems } from '../../../src-main/shared/file-systems'
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -78,5 +79,54 @@ describe('a power loss on ext4', () => {
       await second.truncate(1)
     })
     expect(remains).toEqual(['/a= /b=two', '/a= /b=two /c=', '/a=one /b=two /c=', '/b=t /d=', '/b=two /d='])
+  })
+})
+
+describe.each(fileSystems)('a sector after a power loss on %s', (fileSystem) => {
+  it('has the earlier appends if it has a later one', async () => {
+    const remains = await remainsOf(fileSystem, async (disk) => {
+      const file = await create(disk, '/a', '')
+      await disk.syncDirectory('/')
+      for (const [position, letter] of ['a', 'b', 'c'].entries()) await file.write(position, bytesOf(letter))
+    })
+    const contents = new Set(remains.map((each) => each.replace(/\0+$/, '')))
+    expect([...contents]).toEqual(['/a=', '/a=a', '/a=ab', '/a=abc'])
+  })
+
+  it('has the earlier overwrites if it has a later one, whatever the other sectors have', async () => {
+    const remains = await remainsOf(fileSystem, async (disk) => {
+      const file = await create(disk, '/a', '-'.repeat(1024))
+      await disk.syncDirectory('/')
+      await file.write(511, bytesOf('ab'))
+      await file.write(513, bytesOf('c'))
+    })
+    const borders = remains.map((each) => each.slice('/a='.length).slice(511, 514))
+    expect(borders).toEqual(['---', '-b-', '-bc', 'a--', 'ab-', 'abc'])
+  })
+
+  it('has nothing from before a truncation if it has a later write', async () => {
+    const remains = await remainsOf(fileSystem, async (disk) => {
+      const file = await create(disk, '/a', 'old')
+      await disk.syncDirectory('/')
+      await file.truncate(0)
+      await file.write(0, bytesOf('N'))
+    })
+    expect(remains).toContain('/a=N')
+    expect(remains).not.toContain('/a=Nld')
+  })
+
+  it('has the earlier writes if a failed sync has stored a later one', async () => {
+    const contents = new Set<string>()
+    for (let seed = 1; seed <= 30; seed += 1) {
+      const disk = new SimulatedDisk({ random: new SeededRandom(seed), fileSystem })
+      const file = await create(disk, '/a', '--')
+      await disk.syncDirectory('/')
+      await file.write(0, bytesOf('a'))
+      await file.write(1, bytesOf('b'))
+      disk.faults.add({ operations: ['sync'], fault: { kind: 'fail', extent: 'part' } })
+      await expect(file.sync()).rejects.toMatchObject({ code: 'DISK_IO' })
+      contents.add(new TextDecoder().decode(disk.durableFiles().get('/a')))
+    }
+    expect([...contents].sort()).toEqual(['--', 'a-', 'ab'])
   })
 })
