@@ -39,9 +39,9 @@ export function workerEngineRunner({ clock, disk, frame, interrupt }: EngineRunn
   return {
     observeEngine: async ({ engine, ...options }) =>
       observedBy(await attempt({ engine, run: 'observe' }, options, true)) as TestedEngineView,
-    async runEngine({ engine, run, seed, timeMs, observed, ...options }) {
+    async runEngine({ engine, run, seed, timeMs, observed, fileSystem, ...options }) {
       const startedMs = clock.monotonicMs()
-      const job = { engine, run, seed, timeMs, observed }
+      const job = { engine, run, seed, timeMs, observed, fileSystem }
       const isStepping = options.onPause !== undefined
       const first = await attempt(job, options, isStepping)
       const result = await resultOf(first, isStepping ? undefined : () => attempt(job, options, true))

@@ -1,6 +1,7 @@
 import type { RawEngineSpec } from '../cluster/user-engine'
 import { untilAborted } from '../env/until-aborted'
 import { explainsFailure } from '../shared/defect-signature'
+import type { FileSystem } from '../shared/file-systems'
 import { clearestFindings, sizeOf } from './clearest-findings'
 import { keysOfGroups, repeatTask } from './finding-file'
 import { signatureOfFinding } from './finding-signature'
@@ -36,6 +37,8 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly seed?: number | undefined
   /** For each run. Default: 10 s for random operations (15 s for `volume`), and no limit for the rules of `conformance`. */
   readonly timeMs?: number | undefined
+  /** Decides what a power loss can take. Default: `ext4`. */
+  readonly fileSystem?: FileSystem | undefined
   /** Whether each run continues after a defect, and reports all different ones. */
   readonly keepsGoing?: boolean | undefined
   /** Whether findings have all output of the engine, to save it. */
@@ -210,26 +213,31 @@ export class EngineTests<Kept extends Finding> {
     return undefined
   }
 
-  #work(
+  async #work(
     name: RunName,
     run: EngineWork['run'],
     signal: AbortSignal | undefined,
     seed = this.#options.seed,
     keepGoing?: EngineWork['keepGoing'],
   ): Promise<RunResult> {
-    const { engine, timeMs, keepsAllOutput } = this.#options
+    const { engine, timeMs, keepsAllOutput, fileSystem } = this.#options
     const onEvent = this.#progressOf(name)
-    return this.#runner.runEngine({
+    const observed = this.#observed
+    const result = await this.#runner.runEngine({
       engine,
       run,
       seed,
       timeMs,
-      observed: this.#observed,
-      keepGoing,
       keepsAllOutput,
+      fileSystem,
+      observed,
+      keepGoing,
       onEvent,
       signal,
     })
+    // A crash has no operations that could remember it.
+    if (fileSystem !== 'strict') return result
+    return { ...result, findings: result.findings.map((finding) => ({ ...finding, fileSystem })) }
   }
 
   #progressOf(run: RunName | 'capabilities') {

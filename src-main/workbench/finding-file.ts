@@ -1,4 +1,5 @@
 import { FIRST_LINE } from '../raw-engines/operations/operation-text'
+import type { FileSystem } from '../shared/file-systems'
 import type { EngineTask } from './process/engine-job'
 import type { Finding, RunName } from './run-events'
 import { runNames } from './run-events'
@@ -23,6 +24,13 @@ export function readFoundBy(text: string): FoundBy | undefined {
   return run && { run, seed: seed === undefined ? undefined : Number(seed), rule }
 }
 
+/** The line of a saved finding that was found on the strict file system. */
+export const STRICT_COMMENT = '# file system: strict'
+
+/** The file system on which a finding is repeated; undefined for the default. @param text a file for `engine replay` */
+export const fileSystemOf = (text: string): FileSystem | undefined =>
+  text.split(/\r?\n/).includes(STRICT_COMMENT) ? 'strict' : undefined
+
 /** Without them, a whole run or a rule is repeated. @param text a file for `engine replay` */
 export const hasOperations = (text: string): boolean => /^(?!column-families\b)[a-z]/m.test(text)
 
@@ -46,7 +54,8 @@ export const repeatTask = (run: RunName, rule: string | undefined, operations: s
 export function fileTask(text: string): { readonly run: EngineTask; readonly seed: number | undefined } {
   const found = readFoundBy(text)
   if (found === undefined) return { run: { kind: 'replay', operations: text, stepping: false }, seed: undefined }
-  return { run: repeatTask(found.run, found.rule, hasOperations(text) ? text : undefined), seed: found.seed }
+  const run = repeatTask(found.run, found.rule, hasOperations(text) ? text : undefined)
+  return { run: run.kind === 'repeat' ? { ...run, fileSystem: fileSystemOf(text) } : run, seed: found.seed }
 }
 
 const NO_LIST = '# No list of operations: "engine replay" repeats the test that found the defect.'
@@ -57,5 +66,6 @@ export function findingFile(run: string, finding: Finding, comments: readonly st
     operations = `${FIRST_LINE}\n# ${foundBy(run, finding.seed, conformanceRuleOf(run, finding))}\n${NO_LIST}\n`,
   } = finding
   const [first, ...others] = operations.split('\n')
-  return [first, ...comments.map((line) => `# ${line}`), ...others].join('\n')
+  const strict = finding.fileSystem === 'strict' && fileSystemOf(operations) === undefined ? [STRICT_COMMENT] : []
+  return [first, ...comments.map((line) => `# ${line}`), ...strict, ...others].join('\n')
 }

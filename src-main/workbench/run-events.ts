@@ -2,6 +2,7 @@ import type { EngineCapabilities, OptionalMethod } from '../raw-engines/module/s
 import type { EngineOperation } from '../raw-engines/operations/operation'
 import type { RawEngineSupport } from '../raw-engines/raw-engine'
 import type { PowerLossRemains } from './power-loss-remains'
+import type { FileSystem } from '../shared/file-systems'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
 import type { Text, TextValue } from '../shared/words/text'
@@ -44,6 +45,8 @@ export interface Finding {
   readonly actual?: TextValue | undefined
   /** More lines, such as a stack or the files that were not synced. */
   readonly details?: readonly TextValue[] | undefined
+  /** The paths whose creation, rename or removal a power loss has undone. Undefined without a power loss. */
+  readonly lostNames?: readonly string[] | undefined
   /** If the engine ended its process, or did not answer. `details` then has its last output. */
   readonly crash?: EngineCrash | undefined
   /** The important lines that the engine printed in the attempt that failed. */
@@ -52,6 +55,8 @@ export interface Finding {
   readonly allOutput?: string | undefined
   /** What the engine found in its directory, if the defect needs a power loss. */
   readonly remains?: PowerLossRemains | undefined
+  /** That of the test, if the user has chosen one. */
+  readonly fileSystem?: FileSystem | undefined
   /** An earlier run that has probably found the same defect, with a simpler example. */
   readonly sameAs?: RunName | undefined
 }
@@ -71,7 +76,7 @@ export interface CrashExcuse {
 }
 
 /** A defect that some operations show. */
-export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' | 'details'> {
+export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' | 'details' | 'lostNames'> {
   /** Index of the last operation that matters. Default: all do. */
   readonly at?: number
   /** Packs what a power loss has left. Only the failure that is reported is worth that work. */

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
+import type { FileSystem } from '../../src-main/shared/file-systems'
 import type { ShownStep, SpeedChoice, WorkbenchView } from '../../src-main/session/workbench/workbench-view'
 import type { RunName } from '../../src-main/workbench/run-events'
 import { mayDiscardAll } from '../ui/unsaved-input'
@@ -88,6 +89,7 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     changeExample,
     runFile: (engineId: string) => client.workbench.runFile.mutate({ engineId }),
     stopFile: () => client.workbench.stopFile.mutate(),
+    chooseFileSystem: (fileSystem: FileSystem) => client.workbench.chooseFileSystem.mutate({ fileSystem }),
     testAgain: () => client.workbench.testAgain.mutate(),
     compareSpeed: (choice: SpeedChoice) => client.workbench.compareSpeed.mutate(choice),
     /** @returns false if the user wants to keep what would be lost */

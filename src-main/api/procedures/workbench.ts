@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { fileSystems } from '../../shared/file-systems'
 import { isWorkspaceName } from '../../shared/workspace-name'
 import { procedure, router } from '../trpc'
 import { id } from './inputs'
@@ -25,6 +26,10 @@ export const workbenchRouter = router({
   get: procedure.query(({ ctx }) => ctx.workbench.view),
   /** Tests the engine now, and whenever its code changes. */
   choose: procedure.input(engine).mutation(({ ctx, input }) => ctx.workbench.choose(input.engineId)),
+  /** Tests the engine again, with the power losses of this file system. */
+  chooseFileSystem: procedure
+    .input(z.strictObject({ fileSystem: z.enum(fileSystems) }))
+    .mutation(({ ctx, input }) => ctx.workbench.chooseFileSystem(input.fileSystem)),
   /** The program shows a file dialog, and tests the chosen engine. Nothing happens if the user cancels. */
   chooseFile: procedure.mutation(async ({ ctx }) => {
     const chosen = await chooseCodeFile(ctx, 'engine')

@@ -2,7 +2,7 @@ import type { RawEngineSpec } from '../../cluster/user-engine'
 import { counted } from '../../shared/counted'
 import { exactTextOfFile } from '../../shared/file-kind'
 import { withoutLastMessages } from '../../workbench/engine-output'
-import { fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
+import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
 import type { EngineTask } from '../../workbench/process/engine-job'
 import type { EngineWork } from '../../workbench/process/run-engine-work'
 import type { ProcessEvent, ReplayStep, RunResult } from '../../workbench/run-events'
@@ -109,7 +109,8 @@ export const replayCommand: Command = engineCommand({
       if (json) await output.write(jsonLine(resultInEnglish(result)))
       else {
         const [finding] = findings
-        const test = programCommand(world, `engine test ${engine.words}`)
+        const strict = fileSystemOf(text) === 'strict' ? ' --file-system strict' : ''
+        const test = programCommand(world, `engine test ${engine.words}${strict}`)
         const repeat = programCommand(world, `engine replay ${quoted(file)} --engine ${engine.words}`)
         await output.write(
           finding === undefined

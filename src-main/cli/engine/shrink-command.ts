@@ -3,7 +3,7 @@ import { counted } from '../../shared/counted'
 import { exactTextOfFile } from '../../shared/file-kind'
 import { SandboxError } from '../../shared/sandbox-error'
 import { english } from '../../shared/words/text'
-import { fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
+import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
 import { scansOfEverything } from '../../workbench/operations/outcome'
 import type { Finding, RunName, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
@@ -72,6 +72,7 @@ async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, te
       engine: engine.spec,
       run: { kind: 'repeat', run, rule: undefined, operations, isShortening: true, isThorough: true },
       seed: repeated.seed ?? 1,
+      fileSystem: fileSystemOf(text),
       observed: await world.observeEngine({ engine: engine.spec, onEvent: () => undefined }),
       onEvent: (event) => {
         if (event.kind !== 'finding' || event.finding.shortened === undefined) return

@@ -1,5 +1,7 @@
 import { codeFilesOf } from '../../cluster/user-engine'
 import { counted } from '../../shared/counted'
+import type { FileSystem } from '../../shared/file-systems'
+import { fileSystems } from '../../shared/file-systems'
 import { effortToRead } from '../../workbench/clearest-findings'
 import { EngineTests } from '../../workbench/engine-tests'
 import type { TestEvent, TestResult } from '../../workbench/engine-tests'
@@ -50,6 +52,12 @@ export const testCommand: Command = engineCommand({
     { name: 'only', placeholder: 'RUN,...', choices: runNames, help: `only some of: ${runNames.join(', ')}` },
     { name: 'seed', placeholder: 'N', help: 'only the random operations with this number' },
     timeOption,
+    {
+      name: 'file-system',
+      placeholder: 'KIND',
+      choices: fileSystems,
+      help: 'ext4 (default), or strict: a power loss can take every name whose directory was not synced',
+    },
     setOption,
     { name: 'json', help: 'print a line of JSON for each run' },
     junitOption,
@@ -69,13 +77,16 @@ export const testCommand: Command = engineCommand({
     if (seed !== undefined && timeMs !== undefined) {
       throw refused('--time has no effect on a single seed', 'Omit --time or --seed')
     }
-    const selection = only === undefined ? '' : ` --only ${only.join(',')}`
+    const fileSystem = options.choice('file-system', fileSystems)
+    const selection =
+      (only === undefined ? '' : ` --only ${only.join(',')}`) + (fileSystem === 'strict' ? ' --file-system strict' : '')
     const tests = new PrintedTests(world, {
       keepsGoing: keepsGoing(options),
       baseline: await readBaseline(world, options, 'engine', engine.words + selection),
       engine,
       runs: runNames.filter((run) => only?.includes(run) !== false),
       ...{ seed, timeMs },
+      fileSystem,
       json: options.flag('json'),
     })
     const { words, sharedWords } = engine
@@ -98,6 +109,7 @@ interface TestOptions {
   readonly runs: readonly RunName[]
   readonly seed: number | undefined
   readonly timeMs: number | undefined
+  readonly fileSystem: FileSystem | undefined
   readonly json: boolean
   readonly keepsGoing: boolean
   readonly baseline: Baseline | undefined

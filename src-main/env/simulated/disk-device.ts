@@ -104,6 +104,8 @@ export class DiskDevice {
   /** Whether operations of an ended process never settle. */
   isSilentAfterEnd = false
   fileSystem: FileSystem = 'strict'
+  /** The paths whose creation, rename or removal the last crash has undone. */
+  lostNames: readonly string[] = []
   readonly #capacityBytes: number
   readonly #latency: DiskLatency
   readonly #keeper: DiskKeeper | undefined
@@ -179,7 +181,10 @@ export class DiskDevice {
     this.#crashCount++
     for (const mount of [...this.#mounts]) this.endMount(mount)
     const policy = crashPolicy(options)
+    const unsynced = this.tree.unsyncedFiles().filter(({ isNameUnsynced }) => isNameUnsynced)
+    const before = new Map(unsynced.map(({ path }) => [path, this.tree.find(path)]))
     const firstLostName = this.tree.journal.crash(policy, this.fileSystem, this.random)
+    this.lostNames = [...before].filter(([path, node]) => this.tree.find(path) !== node).map(([path]) => path)
     for (const file of this.#dirtyFiles) {
       if (this.fileSystem === 'ext4') {
         file.commitTruncations(firstLostName - 1)

@@ -78,6 +78,11 @@ export class SimulatedDisk extends ForwardingDisk {
     return this.#device.fileSystem
   }
 
+  /** The paths whose creation, rename or removal the last crash has undone. */
+  get lostNames(): readonly string[] {
+    return this.#device.lostNames
+  }
+
   get operationCount(): number {
     return this.#device.operationCount
   }

@@ -1,3 +1,4 @@
+import type { FileSystem } from '../../shared/file-systems'
 import type { SerializedSandboxError } from '../../shared/sandbox-error'
 import type { SourceExcerpt } from '../../shared/source-excerpt'
 import type { SpeedFigure } from '../../workbench/bench/figures'
@@ -62,6 +63,8 @@ export interface SpeedView {
 export interface WorkbenchView {
   readonly engines: readonly EngineChoice[]
   readonly engine: EngineChoice | undefined
+  /** Decides what a power loss can take in the tests. */
+  readonly fileSystem: FileSystem
   /** The last look at its capabilities. */
   readonly observed: TestedEngineView | undefined
   readonly needed: TestedEngineView['declared']

@@ -3,6 +3,7 @@ import type { RawEngineName } from '../../cluster/raw-engine-registry'
 import type { RawEngineSpec, UserEngine } from '../../cluster/user-engine'
 import { codeFilesOf, isSameRawEngine, rawEngineTitle } from '../../cluster/user-engine'
 import { Emitter } from '../../shared/emitter'
+import type { FileSystem } from '../../shared/file-systems'
 import { SerialQueue } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import { english, text } from '../../shared/words/text'
@@ -54,6 +55,7 @@ export class Workbench {
   /** Of {@link replayFile}, by whether it reports each step. */
   readonly #replays = new Map<boolean, AbortController>()
   #isClosed = false
+  #fileSystem: FileSystem = 'ext4'
   #speedChoice: SpeedChoice = { dataBytes: 1e7, clients: 1 }
   #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'speed'> = untested
 
@@ -66,7 +68,8 @@ export class Workbench {
     const engines = this.#choices()
     const engine = engines.find(({ engineId }) => engineId === this.#engineId)
     const before = engine?.location === undefined ? undefined : this.#parts.history.before(engine.location)
-    return { engines, engine, needed: neededByCluster, before, file: this.#file?.view, ...this.#state }
+    const fileSystem = this.#fileSystem
+    return { engines, engine, fileSystem, needed: neededByCluster, before, file: this.#file?.view, ...this.#state }
   }
 
   /** Tests another engine. @throws SandboxError INVALID_ARGUMENT, DISK_*, CANCELLED once the workbench is closed */
@@ -80,6 +83,13 @@ export class Workbench {
       this.#state = untested
       this.#start(engine)
     })
+  }
+
+  /** Tests the chosen engine from the beginning, and later ones, on this file system. @throws SandboxError as {@link choose} */
+  async chooseFileSystem(fileSystem: FileSystem): Promise<void> {
+    this.#fileSystem = fileSystem
+    if (this.#engineId === undefined) this.#change({})
+    else await this.choose(this.#engineId)
   }
 
   /** Asks the user first, if it is new. @param engine never from a page */
@@ -254,6 +264,7 @@ export class Workbench {
     const tests = new EngineTests<Finding>(this.#parts.runner, {
       engine,
       runs: runNames,
+      fileSystem: this.#fileSystem,
       keep: (_run, finding) => this.#withSavedRemains(finding),
       onEvent: (event) => {
         if (event.kind === 'ended') left.delete(event.run)
@@ -335,9 +346,10 @@ export class Workbench {
       case 'ended':
       case 'shortened': {
         const { location } = this.view.engine ?? {}
+        // Bugs that only the strict file system shows would look fixed on ext4.
+        const isCompared = location !== undefined && this.#fileSystem === 'ext4'
         // Without it, only the comparison with the next time is missing.
-        if (location !== undefined)
-          this.#parts.history.add(location, event.run, event.result.findings).catch(() => undefined)
+        if (isCompared) this.#parts.history.add(location, event.run, event.result.findings).catch(() => undefined)
         this.#changeRun(event.run, { state: 'ended', progress: undefined, result: event.result, isOutdated: false })
       }
     }

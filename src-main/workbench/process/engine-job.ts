@@ -63,6 +63,8 @@ export type EngineTask =
       readonly run: RunName
       readonly operations: string | undefined
       readonly rule: string | undefined
+      /** That of a saved finding. Default: that of the job. */
+      readonly fileSystem?: FileSystem | undefined
       /** Looks for fewer operations with the same failure. */
       readonly isShortening?: boolean
       /** Shortens without a time limit, and reports each shorter list. */

@@ -5,6 +5,7 @@ import { replay } from '../replay/replay'
 import type { RunName } from '../run-events'
 import { compareWith, upgradeFrom } from '../runs/compare'
 import type { Runs, TestedEngine } from '../runs/run'
+import { explainingStrict } from '../runs/strict-findings'
 import type { Task } from '../task'
 import type { EngineTask } from './engine-job'
 
@@ -17,7 +18,7 @@ export async function prepareTask(
   runs: Runs,
   load: (engine: RawEngineSpec) => Promise<TestedEngine>,
 ): Promise<Task | undefined> {
-  if (typeof task === 'string') return runs[task]
+  if (typeof task === 'string') return task in runs ? explainingStrict(runs[task]) : undefined
   switch (task.kind) {
     case 'compare':
       return compareWith(await load(task.other))
@@ -28,7 +29,16 @@ export async function prepareTask(
     case 'repeat': {
       const operations = task.operations === undefined ? undefined : parseOperations(task.operations)
       const { rule, isShortening, isThorough } = task
-      return (context) => runs[task.run]({ ...context, operations, rule, isShortening, isThorough })
+      const run = explainingStrict(runs[task.run])
+      return (context) =>
+        run({
+          ...context,
+          operations,
+          rule,
+          isShortening,
+          isThorough,
+          fileSystem: task.fileSystem ?? context.fileSystem,
+        })
     }
     case 'bench':
       return bench(task.workloads)

@@ -8,7 +8,7 @@ import * as engineProcess from './run-engine'
 
 export interface EngineWork
   extends
-    Pick<EngineJob, 'engine' | 'run' | 'seed' | 'timeMs' | 'observed' | 'keepGoing' | 'debugging'>,
+    Pick<EngineJob, 'engine' | 'run' | 'seed' | 'timeMs' | 'observed' | 'keepGoing' | 'debugging' | 'fileSystem'>,
     Pick<AttemptOptions, 'onEvent' | 'onPause' | 'onOutput' | 'keepsAllOutput'> {
   /** Ends only this work. */
   readonly signal?: AbortSignal | undefined
@@ -41,9 +41,9 @@ export const engineRunner = (program: string, interrupt: AbortSignal): EngineRun
         signal: stop,
       }),
     ),
-  runEngine: ({ engine, run, seed, timeMs, observed, keepGoing, debugging, signal, ...listeners }) =>
+  runEngine: ({ engine, run, seed, timeMs, observed, keepGoing, debugging, fileSystem, signal, ...listeners }) =>
     withDirectory([interrupt, signal], (directory, stop) => {
-      const job = { engine, run, seed, timeMs, observed, keepGoing, debugging, directory }
+      const job = { engine, run, seed, timeMs, observed, keepGoing, debugging, fileSystem, directory }
       return engineProcess.runEngine({ ...listeners, program, clock: hostEnv().clock, job, signal: stop })
     }),
 })

@@ -203,11 +203,14 @@ class ParallelTest {
       try {
         const session = await EngineSession.start(place)
         const failure = findLostWrite(this.#calls, at, await readContent(session.engine))
-        if (failure !== undefined) return failure
+        if (failure !== undefined) return { ...failure, lostNames: disk.lostNames }
         await session.close({ flush: false })
       } catch (thrown) {
         const title = text('engines.parallelPowerLoss', { reason: reasonOf(thrown) })
-        const failure = unlessEmpty(this.#context, hadDurableData(this.#calls, at), { title })
+        const failure = unlessEmpty(this.#context, hadDurableData(this.#calls, at), {
+          title,
+          lostNames: disk.lostNames,
+        })
         if (failure !== undefined) return failure
       }
     }

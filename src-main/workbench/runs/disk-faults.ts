@@ -217,6 +217,7 @@ class FaultTest {
     this.#powerLosses += 1
     const disk = this.#disk.fork({ random: this.#random, silentAfterEnd: true })
     disk.crash({ writes: 'none', names: 'none' })
+    const { lostNames } = disk
     let content: Content
     try {
       const { engine } = await this.#answer(EngineSession.start(this.#placeOn(disk)))
@@ -224,13 +225,13 @@ class FaultTest {
       await this.#answer(engine.close({ flush: false }))
     } catch (thrown) {
       const title = text('engines.diskErrorAndPowerLoss', { reason: reasonOf(thrown) })
-      const failure = unlessEmpty(this.#context, this.#history.hadData(this.#durable), { title })
+      const failure = unlessEmpty(this.#context, this.#history.hadData(this.#durable), { title, lostNames })
       if (failure === undefined) return
       throw new Wrong(failure)
     }
     if (this.#history.writesIn(content, this.#durable) !== undefined) return
     const { title, ...difference } = this.#history.explain(content, this.#durable)
-    throw new Wrong({ title: text('engines.alsoPowerLoss', { what: title }), ...difference })
+    throw new Wrong({ title: text('engines.alsoPowerLoss', { what: title }), ...difference, lostNames })
   }
 
   /** A disk error can prevent the first attempt, but not the one of the next process. */

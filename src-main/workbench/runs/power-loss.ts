@@ -145,7 +145,8 @@ class PowerLossTest {
     const history = this.#history.first(begun)
     const explain = (failure: Failure): Failure => {
       const details = [...describeMoment(moment, isProcessEnd), ...(failure.details ?? [])]
-      return { ...failure, at, details, packRemains: failure.packRemains ?? remainsOfLoss }
+      const lostNames = [...disk.lostNames, ...(failure.lostNames ?? [])]
+      return { ...failure, at, details, lostNames, packRemains: failure.packRemains ?? remainsOfLoss }
     }
     const key = contentKey(new Map([...disk.durableFiles()].map(([path, value]) => [path, [{ key: value, value }]])))
     let remains = this.#remains.get(key)
@@ -171,13 +172,17 @@ class PowerLossTest {
     })
     await Promise.race([this.#read(recovering), crashed])
     recovering.crashAt(undefined)
+    const lostEarlier = recovering.lostNames
     const remainsOfLoss = losePower(recovering)
+    const lostNames = [...lostEarlier, ...recovering.lostNames]
     const content = await this.#read(recovering)
     const failure =
       'title' in content
         ? unlessEmpty(this.#context, history.hadData(least), content)
         : wrongContent(history, least, content)
-    return failure && { ...failure, details: [text('engines.recoveryInterrupted')], packRemains: remainsOfLoss }
+    return (
+      failure && { ...failure, details: [text('engines.recoveryInterrupted')], lostNames, packRemains: remainsOfLoss }
+    )
   }
 
   /** Later writes must not depend on data that the recovery ignored. */
@@ -194,7 +199,9 @@ class PowerLossTest {
     const remainsOfLoss = losePower(disk)
     const content = await this.#read(disk)
     const failure = 'title' in content ? content : wrongContent(history, least, content)
-    return failure && { ...failure, details: laterLines(operations), packRemains: remainsOfLoss }
+    return (
+      failure && { ...failure, details: laterLines(operations), lostNames: disk.lostNames, packRemains: remainsOfLoss }
+    )
   }
 
   async #read(disk: SimulatedDisk): Promise<Content | Failure> {

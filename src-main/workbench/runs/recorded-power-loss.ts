@@ -183,7 +183,12 @@ class RecordedPowerLossTest {
         if (failure === undefined) continue
         const details = [...describe(loss), ...this.#mappedNote()]
         const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
-        return { checks, failure: { ...failure, at: loss.moment.at, details, packRemains: pack }, openings, recovered }
+        return {
+          checks,
+          failure: { ...failure, at: loss.moment.at, details, lostNames: loss.lostNames, packRemains: pack },
+          openings,
+          recovered,
+        }
       }
       if ('title' in content || losses[0] === undefined) continue
       recovered.push({ tree, loss: losses[0], content })
@@ -218,12 +223,14 @@ class RecordedPowerLossTest {
       const engine = `${place}/${recordedFiles.engine}`
       const describe = (second: Loss) => [...describeLoss(loss), ...describeSecondLoss(second, later)]
       const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
-      const attempt =
+      const attempt: CaseAttempt =
         recorded.failure === undefined
           ? await this.#tryLosses(recorded, later, engine, random, FEWER_OPENINGS, describe)
           : { checks: 1, failure: { title: recorded.failure.reason, details: describeLoss(loss), packRemains: pack } }
       checks += attempt.checks
-      if (attempt.failure !== undefined) return { checks, failure: { ...attempt.failure, at: loss.moment.at } }
+      if (attempt.failure === undefined) continue
+      const lostNames = [...loss.lostNames, ...(attempt.failure.lostNames ?? [])]
+      return { checks, failure: { ...attempt.failure, at: loss.moment.at, lostNames } }
     }
     return { checks, failure: undefined }
   }
@@ -241,8 +248,9 @@ class RecordedPowerLossTest {
           const key = treeKey(tree)
           if (remains === torn && plain.has(key)) continue
           const known = remains.get(key)
-          if (known === undefined) remains.set(key, { tree, losses: [{ moment, kind, fates }] })
-          else known.losses.push({ moment, kind, fates })
+          const loss = { moment, kind, fates, lostNames: disk.lostNames }
+          if (known === undefined) remains.set(key, { tree, losses: [loss] })
+          else known.losses.push(loss)
         }
       }
     }
@@ -302,6 +310,7 @@ interface Loss {
   readonly moment: PowerLossMoment
   readonly kind: CrashOptions
   readonly fates: readonly ChangeFate[]
+  readonly lostNames: readonly string[]
 }
 
 const describeLoss = ({ moment, kind }: Loss): readonly Text[] => describeMoment(moment, kind === processEnd)

@@ -194,9 +194,9 @@ async function findingOf(
   seed: number,
   comments?: readonly string[],
 ): Promise<Finding> {
-  const { title, expected, actual, details } = failure
+  const { title, expected, actual, details, lostNames } = failure
   const remains = await failure.packRemains?.()
-  return { title, seed, expected, actual, details, remains, operations: textOf(list, failure, comments) }
+  return { title, seed, expected, actual, details, lostNames, remains, operations: textOf(list, failure, comments) }
 }
 
 const textOf = (list: OperationList, { wrong }: Failure, comments?: readonly string[]): string =>

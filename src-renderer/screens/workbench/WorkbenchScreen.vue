@@ -7,6 +7,7 @@ import { onWebsite } from '../../services/commands/platform'
 import { nextStepCommand } from '../../services/commands/command'
 import { provideCommands } from '../../services/commands/command-registry'
 import { runAction } from '../../services/commands/run-command'
+import type { FileSystem } from '../../../src-main/shared/file-systems'
 import { quoted } from '../../../src-main/shared/shell-words'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import type { NumberedCall } from '../../services/engine-calls-store'
@@ -31,6 +32,7 @@ import { useEngineName } from './engine-name'
 import EngineCode from './EngineCode.vue'
 import EnginePromises from './EnginePromises.vue'
 import FilesAside from './FilesAside.vue'
+import FileSystemChoice from './FileSystemChoice.vue'
 import FindingView from './FindingView.vue'
 import OperationsView from './OperationsView.vue'
 import RunList from './RunList.vue'
@@ -119,6 +121,8 @@ const testWithheld = () => runAction(t('screen.workbench'), workbench.testWithhe
 const chooseFile = () => runAction(t('workbench.chooseFile'), workbench.chooseFile)
 const openCode = (line: number) =>
   runAction(t('workbench.code.open'), async () => (onWebsite() ? editor.value?.show(line) : workbench.openCode(line)))
+const chooseFileSystem = (fileSystem: FileSystem) =>
+  runAction(t('workbench.fileSystem.title'), () => workbench.chooseFileSystem(fileSystem))
 const testAgain = () => runAction(t('workbench.testAgain'), workbench.testAgain)
 
 /** @param choice default: that of the last time */
@@ -297,6 +301,13 @@ provideCommands(
             </ActionButton>
             <ActionButton v-if="run.result" large @click="testAgain">{{ t('workbench.testAgain') }}</ActionButton>
           </RunOutcome>
+          <FileSystemChoice
+            v-if="
+              !withheld && !view.error && (isShowingAll || run?.run === 'power-loss' || view.fileSystem === 'strict')
+            "
+            :chosen="view.fileSystem"
+            @choose="chooseFileSystem"
+          />
           <EnginePromises v-if="view.observed && !withheld" :engine="view.observed" :needed="view.needed" />
         </template>
       </div>

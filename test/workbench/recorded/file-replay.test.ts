@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import { SeededRandom } from '../../../src-main/env/seeded-random'
 import { SimulatedDisk } from '../../../src-main/env/simulated'
+import type { FileSystem } from '../../../src-main/shared/file-systems'
 import { FileReplay } from '../../../src-main/workbench/recording/file-replay'
 import { straceHexOf, parseTrace } from '../../../src-main/workbench/recording/system-calls'
 import { traceOf } from './readable-trace'
 
 /** Repeats the calls in /db. */
-async function replay(trace: string) {
-  const disk = new SimulatedDisk({ random: new SeededRandom(1) })
+async function replay(trace: string, fileSystem: FileSystem = 'strict') {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1), fileSystem })
   await disk.makeDirectory('/db')
   await disk.syncDirectory('/')
   const files = new FileReplay(disk, (path) => (/^\/db(\/|$)/.test(path) ? path : undefined))
@@ -27,6 +28,14 @@ describe('the replay of recorded file operations', () => {
     const synced = `${written}1 fdatasync(3</db/a>) = 0\n`
     expect((await replay(synced)).durable).toEqual({})
     expect((await replay(`${synced}1 fsync(4</db>) = 0`)).durable).toEqual({ '/db/a': 'one' })
+  })
+
+  it('on ext4, makes the rename of a file durable with its fsync, but not with its fdatasync', async () => {
+    const renamed = `${create('a')} 1 write(3</db/a>, "one", 3) = 3
+      1 fdatasync(3</db/a>) = 0
+      1 rename("/db/a", "/db/b") = 0\n`
+    expect((await replay(`${renamed}1 fdatasync(3</db/b>) = 0`, 'ext4')).durable).toEqual({ '/db/a': 'one' })
+    expect((await replay(`${renamed}1 fsync(3</db/b>) = 0`, 'ext4')).durable).toEqual({ '/db/b': 'one' })
   })
 
   it('follows the position of a file through reads, seeks, copied descriptors and renames', async () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { RawEngineSpec } from '../../../src-main/cluster/user-engine'
+import type { FileSystem } from '../../../src-main/shared/file-systems'
 import type { EngineRunner } from '../../../src-main/workbench/process/run-engine-work'
 import { straceProblem } from '../../../src-main/workbench/recording/strace-problem'
 import type { RunResult } from '../../../src-main/workbench/run-events'
@@ -28,10 +29,11 @@ const moduleAt = (name: string, defect = ''): RawEngineSpec => ({
   settings: { python, ...(defect !== '' && { defect }) },
 })
 
-const lose = (engine: RawEngineSpec): Promise<RunResult> =>
+const lose = (engine: RawEngineSpec, fileSystem?: FileSystem): Promise<RunResult> =>
   processes.runEngine({
     engine,
     run: { kind: 'repeat', run: 'power-loss', operations, rule: undefined },
+    fileSystem,
     seed: 1,
     timeMs: 0,
     onEvent: () => undefined,
@@ -46,7 +48,6 @@ describe('power losses of an engine that accesses its files directly', () => {
 
   it.each([
     ['log-engine.mjs', 'the log is not synced'],
-    ['log-engine.mjs', 'the directory is not synced'],
     ['log-engine.mjs', 'the rename comes before the sync'],
     ['level-binding.mjs', 'sync is ignored'],
   ])('show a defect of %s: %s', async (engine, defect) => {
@@ -60,6 +61,16 @@ describe('power losses of an engine that accesses its files directly', () => {
     const lost = finding?.remains?.calls.filter(({ fate }) => fate === 'lost').map(({ call }) => call)
     expect(lost).toContainEqual(expect.stringMatching(/^write\("log[^"]*", length=\d+, offset=0\)$/))
     expect(finding?.remains?.files).toContainEqual({ path: expect.stringMatching(/^log/) as string, bytes: 0 })
+  })
+
+  it('blame a directory that is not synced only on the strict file system, and name the missing fsync', async () => {
+    const engine = moduleAt('log-engine.mjs', 'the directory is not synced')
+    expect((await lose(engine)).findings).toEqual([])
+    const { findings } = await lose(engine, 'strict')
+    expect(findings).toHaveLength(1)
+    expect(findings[0]?.details?.map(english).join('\n')).toMatch(
+      /Not yet synced: \/engine\/.*\nThis needs --file-system strict.*\nMissing: fsync of the directory \/engine\/data,/,
+    )
   })
 
   it('show a defect of a recovery that another power loss interrupts', async () => {

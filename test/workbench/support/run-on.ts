@@ -14,6 +14,7 @@ import type { Finding, RunName } from '../../../src-main/workbench/run-events'
 import { observeEngine } from '../../../src-main/workbench/observe-engine'
 import { runs } from '../../../src-main/workbench/runs/all-runs'
 import { resourcesRun } from '../../../src-main/workbench/runs/resources'
+import { explainingStrict } from '../../../src-main/workbench/runs/strict-findings'
 import type { TestedEngine } from '../../../src-main/workbench/runs/run'
 
 const machineDisk = new RealDisk()
@@ -90,7 +91,7 @@ export async function runOn(
   try {
     const clock = new CountingClock(tickMs)
     const run = name === 'resources' && !measuresMemory ? resourcesRun(undefined) : runs[name]
-    const outcome = await run({
+    const outcome = await explainingStrict(run)({
       engine,
       isExecutable,
       fileSystem,

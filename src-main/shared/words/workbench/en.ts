@@ -60,6 +60,17 @@ export const en = {
   running: 'Testing {name} …',
   notLoaded: '{name} cannot be tested',
   correct: 'Correct the code. The tests then start again.',
+  fileSystem: {
+    title: 'File system',
+    ext4: {
+      name: 'ext4',
+      text: 'As on most Linux machines, a new file that was synced keeps its name after a power loss.',
+    },
+    strict: {
+      name: 'Strict',
+      text: 'As POSIX allows, a power loss can take every name whose directory was not synced.',
+    },
+  },
   testAgain: 'Run again',
 
   seed: '{run}, seed {seed}',

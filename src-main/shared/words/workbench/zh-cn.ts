@@ -59,6 +59,11 @@ export const zhCN: Texts<typeof en> = {
   running: '正在测试 {name}……',
   notLoaded: '无法测试 {name}',
   correct: '请修改代码，测试会自动重新开始。',
+  fileSystem: {
+    title: '文件系统',
+    ext4: { name: 'ext4', text: '与大多数 Linux 机器一样，新文件同步之后，断电不会丢失它的名称。' },
+    strict: { name: '严格', text: '按 POSIX 的规定，只要目录没有同步，断电就可能丢失其中的名称。' },
+  },
   testAgain: '重新运行',
 
   seed: '{run}，种子 {seed}',

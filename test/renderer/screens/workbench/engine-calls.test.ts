@@ -30,6 +30,7 @@ const workbench: WorkbenchView = {
     before: undefined,
     error: undefined,
     speed: undefined,
+    fileSystem: 'ext4',
     file: undefined,
   },
   runs: [{ run: 'conformance', state: 'waiting', progress: undefined, result: undefined, isOutdated: false }],

@@ -31,6 +31,7 @@ const own = {
   isModule: true,
 } as const
 const empty: WorkbenchView = {
+  fileSystem: 'ext4',
   engines: [own, { engineId: 'level', title: 'level', kind: 'built-in', location: undefined, isModule: false }],
   ...{
     engine: undefined,
@@ -82,7 +83,7 @@ beforeEach(() => {
   ]
   api.answers.set('workbench.get', () => view)
   api.answers.set('workbench.replay', () => steps)
-  for (const name of ['choose', 'testAgain', 'startCluster', 'compareSpeed'])
+  for (const name of ['choose', 'chooseFileSystem', 'testAgain', 'startCluster', 'compareSpeed'])
     api.answers.set(`workbench.${name}`, () => undefined)
 })
 
@@ -110,6 +111,14 @@ describe('workbench screen', () => {
     expect(screen.text()).not.toContain('Choose a file')
     await press(screen, 'Try LevelDB')
     expect(called('workbench.choose')).toEqual([{ engineId: 'level' }])
+  })
+
+  it('offers the strict file system once all tests have passed', async () => {
+    const screen = await open(withFindings())
+    expect(screen.text()).toContain('a new file that was synced keeps its name')
+    await screen.get('input[value=strict]').setValue()
+    await flushPromises()
+    expect(called('workbench.chooseFileSystem')).toEqual([{ fileSystem: 'strict' }])
   })
 
   it('says in one sentence what is wrong, and shows the contents after each step', async () => {
