@@ -1,7 +1,7 @@
 import { FIRST_LINE } from '../raw-engines/operations/operation-text'
 import type { FileSystem } from '../shared/file-systems'
 import type { EngineTask } from './process/engine-job'
-import type { Finding, RunName } from './run-events'
+import type { ChosenSettings, Finding, RunName } from './run-events'
 import { runNames } from './run-events'
 import { english } from '../shared/words/text'
 
@@ -31,6 +31,20 @@ export const STRICT_COMMENT = '# file system: strict'
 export const fileSystemOf = (text: string): FileSystem | undefined =>
   text.split(/\r?\n/).includes(STRICT_COMMENT) ? 'strict' : undefined
 
+/** Such as `blockBytes=64 compaction=tiered`. Special characters are encoded as in a URL. */
+export const settingsText = (settings: ChosenSettings): string =>
+  String(new URLSearchParams(settings)).replaceAll('&', ' ')
+
+/** Adds the comment that {@link readSettings} understands. @param text a file for `engine replay` */
+export const withSettingsLine = (text: string, settings: ChosenSettings): string =>
+  text.replace('\n', `\n# varied settings: ${settingsText(settings)}\n`)
+
+/** Returns the varied settings with which a finding was found, if any. @param text a file for `engine replay` */
+export function readSettings(text: string): ChosenSettings | undefined {
+  const pairs = /^# varied settings: (.*)$/m.exec(text)?.[1]
+  return pairs === undefined ? undefined : Object.fromEntries(new URLSearchParams(pairs.replaceAll(' ', '&')))
+}
+
 /** Without them, a whole run or a rule is repeated. @param text a file for `engine replay` */
 export const hasOperations = (text: string): boolean => /^(?!column-families\b)[a-z]/m.test(text)
 
@@ -55,16 +69,17 @@ export function fileTask(text: string): { readonly run: EngineTask; readonly see
   const found = readFoundBy(text)
   if (found === undefined) return { run: { kind: 'replay', operations: text, stepping: false }, seed: undefined }
   const run = repeatTask(found.run, found.rule, hasOperations(text) ? text : undefined)
-  return { run: run.kind === 'repeat' ? { ...run, fileSystem: fileSystemOf(text) } : run, seed: found.seed }
+  const saved = { fileSystem: fileSystemOf(text), settings: readSettings(text) }
+  return { run: run.kind === 'repeat' ? { ...run, ...saved } : run, seed: found.seed }
 }
 
 const NO_LIST = '# No list of operations: "engine replay" repeats the test that found the defect.'
 
 /** A finding as a file for `engine replay`. @param comments lines, without `#` */
 export function findingFile(run: string, finding: Finding, comments: readonly string[]): string {
-  const {
-    operations = `${FIRST_LINE}\n# ${foundBy(run, finding.seed, conformanceRuleOf(run, finding))}\n${NO_LIST}\n`,
-  } = finding
+  const { settings } = finding
+  const noList = `${FIRST_LINE}\n# ${foundBy(run, finding.seed, conformanceRuleOf(run, finding))}\n${NO_LIST}\n`
+  const operations = finding.operations ?? (settings === undefined ? noList : withSettingsLine(noList, settings))
   const [first, ...others] = operations.split('\n')
   const strict = finding.fileSystem === 'strict' && fileSystemOf(operations) === undefined ? [STRICT_COMMENT] : []
   return [first, ...comments.map((line) => `# ${line}`), ...strict, ...others].join('\n')

@@ -21,6 +21,9 @@ export const runNames = [
 ] as const
 export type RunName = (typeof runNames)[number]
 
+/** One choice for each setting that the engine lets the tests vary. */
+export type ChosenSettings = Readonly<Record<string, string>>
+
 /** A defect of the engine. */
 export interface Finding {
   /** One sentence. */
@@ -29,6 +32,8 @@ export interface Finding {
   readonly rule?: string | undefined
   /** The seed with which the run can be repeated. */
   readonly seed?: number | undefined
+  /** The varied settings with which it was found. Never those of the user, which can be passwords. */
+  readonly settings?: ChosenSettings | undefined
   /** The operations that show it, in the format of docs/engine-operations.md. */
   readonly operations?: string | undefined
   /** How many of the random operations are left, because the others do not matter. */
@@ -111,6 +116,7 @@ export type ProcessEvent =
       readonly done: number
       readonly total?: number | undefined
       readonly doing: TextValue
+      readonly settings?: ChosenSettings | undefined
       readonly excuse?: CrashExcuse | undefined
     }
   | { readonly kind: 'finding'; readonly finding: Finding }

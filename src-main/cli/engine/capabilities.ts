@@ -12,7 +12,7 @@ export function capabilitiesText({ name, declared, observed, notReopened, unconf
     title,
     ...sources.map((source) => valueOf(source) ?? ''),
   ]
-  const flag = (title: string, capability: Exclude<keyof Capabilities, 'limits'>) =>
+  const flag = (title: string, capability: Exclude<keyof Capabilities, 'limits' | 'vary'>) =>
     row(title, (source) => {
       const value = source[capability]
       return value === undefined ? undefined : value ? 'yes' : 'no'
@@ -31,8 +31,10 @@ export function capabilitiesText({ name, declared, observed, notReopened, unconf
       row('bytes of a value', ({ limits }) => limits?.maxValueBytes?.toLocaleString('en')),
     ].filter(([, ...cells]) => cells.some((cell) => cell !== '')),
   )
+  const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)
   return [
     table,
+    ...(varied.length === 0 ? [] : ['The tests vary these settings, unless --set fixes them:', ...varied]),
     ...(notReopened === undefined ? [] : [english(notReopened)]),
     ...(unconfined === undefined ? [] : [`Its process can access all your files: ${english(unconfined)}`]),
   ].join('\n')

@@ -3,7 +3,7 @@ import { counted } from '../../shared/counted'
 import { OPERATIONS_ADDRESS, packLinked } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
 import { placeOutput, withOutputOnce } from '../../workbench/engine-output'
-import { findingFile } from '../../workbench/finding-file'
+import { findingFile, settingsText } from '../../workbench/finding-file'
 import type { PowerLossRemains } from '../../workbench/power-loss-remains'
 import { callLines, remainsFolder, remainsNames } from '../../workbench/power-loss-remains'
 import type { Finding, RunResult } from '../../workbench/run-events'
@@ -123,6 +123,7 @@ export function findingText({ file, outputFile, ...finding }: Finding & Partial<
     title,
     ...(steps.length === 0 ? [] : ['', ...stepLines, '']),
     ...(expected === undefined ? [] : comparison(expected, actual)),
+    ...(finding.settings === undefined ? [] : [`with the settings ${settingsText(finding.settings)}`]),
     ...details,
     ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),
     ...(finding.remains === undefined ? [] : remainsLines(finding.remains)),

@@ -3,7 +3,14 @@ import { counted } from '../../shared/counted'
 import { exactTextOfFile } from '../../shared/file-kind'
 import { SandboxError } from '../../shared/sandbox-error'
 import { english } from '../../shared/words/text'
-import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
+import {
+  fileSystemOf,
+  fileTask,
+  hasOperations,
+  readFoundBy,
+  readSettings,
+  withSettingsLine,
+} from '../../workbench/finding-file'
 import { scansOfEverything } from '../../workbench/operations/outcome'
 import type { Finding, RunName, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
@@ -92,5 +99,10 @@ async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, te
 /** `engine replay` also reads everything at the end. */
 function withFinalScans(text: string): string {
   const { columnFamilies, operations } = parseOperations(text)
-  return formatOperations({ columnFamilies, operations: [...operations, ...scansOfEverything(columnFamilies)] })
+  const scanned = formatOperations({
+    columnFamilies,
+    operations: [...operations, ...scansOfEverything(columnFamilies)],
+  })
+  const settings = readSettings(text)
+  return settings === undefined ? scanned : withSettingsLine(scanned, settings)
 }

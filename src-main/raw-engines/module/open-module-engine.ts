@@ -1,4 +1,6 @@
 import type { Disk } from '../../env'
+import { SandboxError } from '../../shared/sandbox-error'
+import { text } from '../../shared/words/text'
 import { ManagedRawEngine } from '../core/managed-raw-engine'
 import type { RawEngineLimits } from '../limits'
 import { rawEngineLimits } from '../limits'
@@ -60,12 +62,22 @@ export async function openModuleEngine(
   try {
     const opened: unknown = await module.open({ directory, columnFamilies, disk, settings })
     const engine = await storageEngineFrom(opened, name, { disk, directory })
+    await checkChoices(engine)
     const supports = supportOf({ ...observed, ...engine.capabilities }, observed.limits)
     const driver = new ModuleDriver(name, engine, place, disk, supports, onAnswer, watcher?.stops)
     return new ModuleRawEngine(driver, supports, engine)
   } catch (thrown) {
     await place.release()
     throw fromEngineOpen(name, thrown, directory)
+  }
+}
+
+/** Closes an engine whose settings to vary are not lists of choices, and throws. */
+async function checkChoices(engine: StorageEngine): Promise<void> {
+  for (const [name, choices] of Object.entries(engine.capabilities?.vary ?? {})) {
+    if (Array.isArray(choices) && choices.length > 0) continue
+    await engine.close()
+    throw new SandboxError('ENGINE_OPEN_FAILED', text('engines.noChoices', { name }))
   }
 }
 

@@ -97,6 +97,11 @@ export interface EngineCapabilities {
   /** A damaged log causes an error, instead of being dropped from there on. Only its last write may count as interrupted. */
   readonly reportsDamagedLog: boolean
   readonly limits: Partial<RawEngineLimits>
+  /**
+   * Settings that `engine test` varies, each with its choices, such as `{ blockBytes: [64, 4096] }`. `open` gets one choice of
+   * each in `settings`, as text. Put the smallest first: seed 1 takes it.
+   */
+  readonly vary: Readonly<Record<string, ReadonlyArray<string | number | boolean>>>
 }
 
 /** Operations that an engine can leave to the program. */

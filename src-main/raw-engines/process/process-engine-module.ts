@@ -10,6 +10,8 @@ import { writeOperation } from './operation-fields'
 
 const PROTOCOL_VERSION = 1
 const NOW = 0
+/** Begins the name of a capability that lists the choices of a setting. */
+const VARY = 'vary.'
 
 /** An executable that speaks the protocol of docs/engine-protocol.md. Each opening starts a process. */
 export function processEngineModule(
@@ -125,5 +127,12 @@ function capabilitiesFrom(declared: ReadonlyMap<string, string>): Partial<Engine
         return text === undefined ? [] : [[name, valueOf(text)]]
       }),
     ) as Partial<Record<Name, Value>>
-  return { ...given(flags, (text) => text === 'yes'), limits: given(limits, Number) }
+  const varied = [...declared]
+    .filter(([name]) => name.startsWith(VARY))
+    .map(([name, choices]) => [name.slice(VARY.length), choices.split(',').map((choice) => choice.trim())] as const)
+  return {
+    ...given(flags, (text) => text === 'yes'),
+    limits: given(limits, Number),
+    ...(varied.length > 0 && { vary: Object.fromEntries(varied) }),
+  }
 }

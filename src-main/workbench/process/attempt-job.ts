@@ -9,7 +9,7 @@ import type { Text, TextValue } from '../../shared/words/text'
 import type { EngineOutput } from '../engine-output'
 import { OutputLog } from '../engine-output'
 import { withoutDirectory } from '../operations/engine-error'
-import type { CrashExcuse, Finding, ProcessEvent, RunResult, TestedEngineView } from '../run-events'
+import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent, RunResult, TestedEngineView } from '../run-events'
 
 /** An engine that does not answer for so long is stuck. Without the time in which it waited for a processor. */
 const SILENT_MS = 10_000
@@ -53,6 +53,8 @@ export interface JobAttempt {
   /** If the process ended before its run did. Without a status, it was killed because it did not answer. */
   readonly end: { readonly status: string | undefined } | undefined
   readonly lastOperation: TextValue
+  /** The varied settings of its last operation. */
+  readonly settings?: ChosenSettings | undefined
   /** The important lines of what it printed last. */
   readonly output: string
   /** All of that, if `keepsAllOutput` is set. */
@@ -95,6 +97,7 @@ export async function attemptJob(
   const findings: Finding[] = []
   const notes: TextValue[] = []
   let excuse: CrashExcuse | undefined
+  let settings: ChosenSettings | undefined
   let observed: TestedEngineView | undefined
   let last: ProcessEvent | undefined
   let lastOperation: TextValue = text('engines.itsStart')
@@ -124,6 +127,8 @@ export async function attemptJob(
       if (event.kind === 'progress') {
         lastOperation = event.doing
         excuse = event.excuse
+        // The process of a recording does not name them.
+        settings = event.settings ?? settings
       }
       onEvent(event)
     }
@@ -165,6 +170,7 @@ export async function attemptJob(
     skipped: last?.kind === 'skipped' ? last.reason : undefined,
     end,
     lastOperation,
+    settings,
     output,
     allOutput: allOutputOf(log),
   }
@@ -206,6 +212,7 @@ export async function resultOf(
     details: output.trim() === '' ? [] : output.trim().split('\n'),
     crash: { end: end.status, doing: lastOperation },
     allOutput,
+    settings: shown.settings,
   }
   return { findings: [...findings, crash], checks, notes, skipped }
 }

@@ -16,6 +16,7 @@ import type { TracedEngine } from '../recording/traced-engine'
 import type { Runs, TestedEngine } from '../runs/run'
 import type { EngineJob } from './engine-job'
 import type { TaskContext } from '../task'
+import { VariedSettings } from '../varied-settings'
 import { JobStops } from './job-stops'
 import type { JobStopsParts } from './job-stops'
 import { prepareTask } from './prepare-task'
@@ -94,10 +95,12 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     await disk.makeDirectory(pathOf(directories))
     return pathOf(directories)
   }
+  // Only an open engine says what can be varied.
+  let varied = new VariedSettings(job)
   const openOf =
     (spec: RawEngineSpec): OpenObserved =>
     ({ disk: place = disk, columnFamilies = [], ...options }) =>
-      openRawEngine(spec, {
+      openRawEngine(spec === job.engine ? varied.engine : spec, {
         ...{ disk: place, columnFamilies, observed: job.observed?.observed, ...options },
         watcher: { onOutput, stops },
         // A rule of `conformance` can need thousands of calls.
@@ -122,7 +125,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     const nowMs = stopwatch.monotonicMs()
     if (!isAlways && nowMs - reportedMs < REPORT_EVERY_MS) return
     reportedMs = nowMs
-    post({ kind: 'progress', ...length, doing: currentWords(), excuse })
+    post({ kind: 'progress', ...length, doing: currentWords(), excuse, settings: varied.chosen })
   }
   const doing = (operation: () => TextValue, itsExcuse?: CrashExcuse) => {
     // The host must never excuse the wrong operation.
@@ -160,6 +163,8 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     return
   }
   const engine = await load(job.engine)
+  varied = new VariedSettings(job, engine.declared.vary)
+  if (varied.chosen !== undefined) reportProgress(true)
   const task = await prepareTask(job.run, runs, load)
   if (task === undefined) {
     post({ kind: 'skipped', reason: text('engines.noRun') })
@@ -170,11 +175,26 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   const remainingMs = () => (job.seed === undefined ? startedMs + timeMs - clock.monotonicMs() : Infinity)
   const seeds = function* () {
     if (job.seed !== undefined) yield job.seed
-    else for (let seed = 1; remainingMs() > 0; seed += 1) yield seed
+    else {
+      for (let seed = 1; remainingMs() > 0; seed += 1) {
+        varied.choose(seed)
+        // The host names the settings if the engine crashes.
+        if (varied.chosen !== undefined) reportProgress(true)
+        yield seed
+      }
+    }
   }
   const report = (finding: Finding) => {
-    post({ kind: 'finding', finding: explainMissingMethods(finding, engine) })
+    post({ kind: 'finding', finding: varied.addTo(explainMissingMethods(finding, engine)) })
   }
+  for (const note of varied.notes) post({ kind: 'note', note })
+  /** For another process, which must open the engine with the same settings. */
+  const jobIn = (place: string): EngineJob => ({
+    ...job,
+    engine: varied.engine,
+    directory: place,
+    debugging: undefined,
+  })
   const noted = new Set<string>()
   beginAttempt()
   stops?.begin()
@@ -189,10 +209,9 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     limitMs: job.timeMs,
     keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeMs += ms) },
     directory,
-    record: (list, place) =>
-      recordEngine({ ...job, directory: place, debugging: undefined, recorded: formatOperations(list) }),
+    record: (list, place) => recordEngine({ ...jobIn(place), recorded: formatOperations(list) }),
     trace: (place, columnFamilies, options) =>
-      surroundings.traceEngine({ ...job, directory: place, debugging: undefined, traced: { columnFamilies } }, options),
+      surroundings.traceEngine({ ...jobIn(place), traced: { columnFamilies } }, options),
     doing,
     beginAttempt,
     keepAttempt: () => {

@@ -1,7 +1,7 @@
 import type { RawEngineSpec } from '../../cluster/user-engine'
 import type { FileSystem } from '../../shared/file-systems'
 import type { BenchWorkload } from '../bench/workload'
-import type { RunName, RunPlace, TestedEngineView } from '../run-events'
+import type { ChosenSettings, RunName, RunPlace, TestedEngineView } from '../run-events'
 
 /** Work with an engine, in a process of its own: the engine may crash, block or use up the memory. */
 export interface EngineJob {
@@ -65,6 +65,8 @@ export type EngineTask =
       readonly rule: string | undefined
       /** That of a saved finding. Default: that of the job. */
       readonly fileSystem?: FileSystem | undefined
+      /** Of a finding without operations. The text of operations names its own. */
+      readonly settings?: ChosenSettings | undefined
       /** Looks for fewer operations with the same failure. */
       readonly isShortening?: boolean
       /** Shortens without a time limit, and reports each shorter list. */

@@ -72,6 +72,9 @@ const rows = computed(() => {
         </tr>
       </tbody>
     </table>
+    <p v-for="(choices, name) in engine.declared.vary" :key="name" class="breaks">
+      {{ t('workbench.promises.varied', { name, choices: choices.join(', ') }) }}
+    </p>
     <p v-if="engine.notReopened">{{ engineWords(engine.notReopened) }}</p>
     <p v-if="engine.unconfined" class="breaks" :title="engineWords(engine.unconfined)">
       {{ t('workbench.promises.unconfined') }}

@@ -93,6 +93,11 @@ const answers = computed(() => {
   return { expected: shortened(right), actual: shortened(given) }
 })
 
+const settings = computed(() =>
+  Object.entries(finding.settings ?? {})
+    .map((setting) => setting.join('='))
+    .join(' '),
+)
 const details = computed(() => (finding.details ?? []).map(engineWords).join('\n'))
 
 const output = computed(() => placeOutput(operationLines(finding.operations ?? ''), finding.output))
@@ -124,6 +129,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
     <h2 class="headline breaks">{{ title }}</h2>
     <p v-if="isRule" class="quiet rule">{{ rule }}</p>
     <p v-if="enough" class="quiet">{{ enough }}</p>
+    <p v-if="settings" class="quiet breaks copyable">{{ t('workbench.withSettings', { settings }) }}</p>
     <p v-if="finding.sameAs" class="quiet">
       {{ t('workbench.sameAs', { run: t(`workbench.run.${finding.sameAs}.name`) }) }}
     </p>

@@ -23,6 +23,7 @@ function answer(frame) {
       entries = new Map(existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [])
       return pairs([
         ['survivesProcessDeath', 'yes'],
+        ['vary.blockBytes', '64, 4096'],
         ['ofALaterVersion', 'yes'],
         ['compact', defect === 'cannot compact' ? 'no' : 'yes'],
       ])

@@ -20,7 +20,7 @@ import type { TestedEngine } from '../../../src-main/workbench/runs/run'
 const machineDisk = new RealDisk()
 
 /** Its time passes with each look at it, so that a busy machine has time for as many attempts as any other. */
-class CountingClock extends RealClock {
+export class CountingClock extends RealClock {
   readonly #tickMs: number
   #nowMs = 0
 

@@ -238,6 +238,9 @@ export const en = {
   similar: '1 other rule failed in a similar way: | {count} other rules failed in a similar way:',
   andMore: '… and {count} more',
   missingMethod: 'Your engine has no method "{method}": the program {instead}.',
+  noChoices: 'The engine declares no choices for "{name}" in "vary". Give it a list, such as [64, 4096].',
+  settingsIgnored:
+    'The engine does not declare these settings of the file in "vary", so it did not get them: {names}. Use --set.',
   compactMissing: 'Nothing was compacted: the engine has no method "compact".',
   compactNotDeclared: 'Nothing was compacted: the engine does not declare the capability "compact".',
   notKilled: 'The engine was closed without a flush instead of being killed: a replay can kill only executables.',

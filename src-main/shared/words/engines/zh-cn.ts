@@ -222,6 +222,8 @@ export const zhCN: Texts<typeof en> = {
   similar: '另有 {count} 条规则以类似方式出错：',
   andMore: '… 另有 {count} 条',
   missingMethod: '你的引擎没有方法 {method}：程序{instead}。',
+  noChoices: '引擎没有在 vary 中为“{name}”声明可选值。请给出一个列表，例如 [64, 4096]。',
+  settingsIgnored: '引擎没有在 vary 中声明文件里的这些设置，因此没有收到它们：{names}。请使用 --set。',
   compactMissing: '没有执行压实：引擎没有方法 compact。',
   compactNotDeclared: '没有执行压实：引擎没有声明能力 compact。',
   notKilled: '引擎没有被杀死，而是未经刷盘就关闭了：重放只能杀死可执行程序。',

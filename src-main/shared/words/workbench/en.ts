@@ -151,6 +151,7 @@ export const en = {
     limit: 'at most {count}',
   },
 
+  withSettings: 'Found with the settings {settings}',
   promises: {
     title: 'Promises of this engine',
     promise: 'Promise',
@@ -168,6 +169,7 @@ export const en = {
     maxValueBytes: 'Longest value',
     yes: 'yes',
     no: 'no',
+    varied: 'The tests vary the setting {name}: {choices}',
     unconfined: 'This engine can access all your files.',
   },
 

@@ -143,6 +143,7 @@ export const zhCN: Texts<typeof en> = {
     limit: '最多 {count} 行',
   },
 
+  withSettings: '发现时的设置：{settings}',
   promises: {
     title: '此引擎的承诺',
     promise: '承诺',
@@ -160,6 +161,7 @@ export const zhCN: Texts<typeof en> = {
     maxValueBytes: '最长的值',
     yes: '是',
     no: '否',
+    varied: '测试会变换设置 {name}：{choices}',
     unconfined: '此引擎可以访问你的所有文件。',
   },
 

@@ -105,6 +105,11 @@ const press = async (screen: Screen, name: string) => {
 const called = (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input)
 
 describe('workbench screen', () => {
+  it('names the varied settings with which a bug was found', async () => {
+    const screen = await open(withFindings({ ...lostRow, settings: { blockBytes: '64', compaction: 'tiered' } }))
+    expect(screen.text()).toContain('Found with the settings blockBytes=64 compaction=tiered')
+  })
+
   it('offers an example and LevelDB, and in a browser no file of this machine', async () => {
     const screen = await open(empty)
     expect(screen.text()).toContain('--test-engine')

@@ -43,3 +43,14 @@ it('asks an executable to compact only if it declares that it can', async () => 
   expect(await keepsKey(engineWith('compaction loses data'), 'compact')).toBe(false)
   expect(await keepsKey(engineWith('cannot compact'), 'compact')).toBe(true)
 })
+
+it('reads the choices of the settings that an executable lets the tests vary', async () => {
+  const directory = await temporaryDirectory()
+  try {
+    const engine = await openModuleEngine(processEngineModule(engineWith('')), { directory, disk: new RealDisk() })
+    await engine.close()
+    expect(engine.declared.vary).toEqual({ blockBytes: ['64', '4096'] })
+  } finally {
+    await rm(directory, { recursive: true })
+  }
+})
