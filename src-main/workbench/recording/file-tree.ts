@@ -27,7 +27,9 @@ export async function writeTree(disk: Disk, directory: string, tree: FileTree): 
     if (bytes === undefined) await disk.makeDirectory(joinPath(directory, path))
     else {
       const file = await disk.open(joinPath(directory, path), { mode: 'create' })
-      await file.write(0, bytes)
+      const used = withoutEmptyEnd(bytes)
+      await file.write(0, used)
+      if (used.length < bytes.length) await file.truncate(bytes.length)
       await file.close()
     }
   }
@@ -45,4 +47,19 @@ export function differentFiles(left: FileTree, right: FileTree): readonly string
 
 /** The same for equal trees. */
 export const treeKey = (tree: FileTree): string =>
-  [...tree].map(([path, bytes]) => `${path} ${bytes && `${String(bytes.length)} ${String(crc32c(bytes))}`}`).join('\n')
+  [...tree].map(([path, bytes]) => `${path} ${bytes && `${String(bytes.length)} ${String(crc32c(withoutEmptyEnd(bytes)))}`}`).join('\n')
+
+const emptyBlock = new Uint8Array(64 * 1024)
+
+/**
+ * Omits the zeros at the end of a file if there are at least 64 KiB of them. Engines allocate logs in advance, such as fjall's
+ * 64 MiB, and a run would spend its time on these zeros.
+ */
+export function withoutEmptyEnd(bytes: Uint8Array): Uint8Array {
+  let end = bytes.length
+  while (end >= emptyBlock.length && Buffer.compare(bytes.subarray(end - emptyBlock.length, end), emptyBlock) === 0) {
+    end -= emptyBlock.length
+  }
+  if (end === bytes.length) return bytes
+  return bytes.subarray(0, bytes.subarray(0, end).findLastIndex((byte) => byte !== 0) + 1)
+}

@@ -12,6 +12,7 @@ import type { Answer, OperationList } from '../../raw-engines/operations/operati
 import { formatAnswer, bytesLiteral, formatOperation } from '../../raw-engines/operations/operation-text'
 import { isSameAnswer } from '../operations/same-answer'
 import { WriteHistory } from '../operations/write-history'
+import { withoutEmptyEnd } from '../recording/file-tree'
 import type { Failure } from '../run-events'
 import { answersOf, MachineFiles, SimulatedFiles } from './engine-files'
 import { FlipJudge } from './flip-judge'
@@ -229,9 +230,11 @@ async function flipDuringUse(
   return undefined
 }
 
-/** Evenly distributed over all bytes of the engine's files. */
+/** Evenly distributed over the used bytes of the engine's files. */
 function placesIn(disk: SimulatedDisk, random: SeededRandom, count: number): DamagedPlace[] {
-  const files = [...disk.visibleFiles()].filter(([path]) => isEngineFile(path))
+  const files = [...disk.visibleFiles()]
+    .filter(([path]) => isEngineFile(path))
+    .map(([path, content]) => [path, withoutEmptyEnd(content)] as const)
   const bytes = files.reduce((sum, [, { length }]) => sum + length, 0)
   const step = Math.max(1, bytes / count)
   const places = []
