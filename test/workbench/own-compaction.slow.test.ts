@@ -13,7 +13,7 @@ const RECORD_BYTES = 20
  *
  * @param garbageIn bytes that a change of a value with this length wastes
  */
-const logWithout = (garbageIn: (bytes: number) => number): EngineModule => ({
+const logWithout = (garbageIn: (bytes: number) => number, mostGarbage = 256 * 1024): EngineModule => ({
   name: 'log',
   async open({ directory, columnFamilies, disk }) {
     const data = new Map(columnFamilies.map((name) => [name, new SortedTree()]))
@@ -37,7 +37,7 @@ const logWithout = (garbageIn: (bytes: number) => number): EngineModule => ({
         }
         // Nothing reads the files, so they need only their size.
         await file.truncate(end)
-        if (garbage < 256 * 1024) return
+        if (garbage < mostGarbage) return
         const old = file
         file = await create()
         ;[end, garbage] = [0, 0]
@@ -61,5 +61,27 @@ it.each([
 ])('judges an engine without `compact` that %s', async (_, garbageIn, expected) => {
   const engine = await testedModule(logWithout(garbageIn))
   const { findings } = await runOn(engine, 'resources', [1], { measuresMemory: false })
+  expect(findings.map(({ title }) => english(title))).toEqual(expected.map((part) => expect.stringContaining(part)))
+})
+
+it.each([
+  ['accepts an executable whose compaction leaves a log of limited size', 20 * 1024 * 1024, []],
+  ['finds a log that grows despite compactions', Infinity, ['Compaction does not free the space']],
+])('%s', async (_, logBytes, expected) => {
+  const log = logWithout((bytes) => (bytes > 0 ? bytes : RECORD_BYTES), logBytes)
+  const compacting: EngineModule = {
+    name: 'keeps its log',
+    async open(options) {
+      const engine = (await log.open(options)) as StorageEngine
+      const table = await options.disk.open(`${options.directory}/table`, { mode: 'create' })
+      const close = async () => {
+        await table.close()
+        await engine.close()
+      }
+      return { ...engine, compact: () => table.write(0, Uint8Array.of(1)), close }
+    },
+  }
+  const engine = await testedModule(compacting)
+  const { findings } = await runOn(engine, 'resources', [1], { measuresMemory: false, isExecutable: true })
   expect(findings.map(({ title }) => english(title))).toEqual(expected.map((part) => expect.stringContaining(part)))
 })

@@ -47,7 +47,9 @@ export function differentFiles(left: FileTree, right: FileTree): readonly string
 
 /** The same for equal trees. */
 export const treeKey = (tree: FileTree): string =>
-  [...tree].map(([path, bytes]) => `${path} ${bytes && `${String(bytes.length)} ${String(crc32c(withoutEmptyEnd(bytes)))}`}`).join('\n')
+  [...tree]
+    .map(([path, bytes]) => `${path} ${bytes && `${String(bytes.length)} ${String(crc32c(withoutEmptyEnd(bytes)))}`}`)
+    .join('\n')
 
 const emptyBlock = new Uint8Array(64 * 1024)
 

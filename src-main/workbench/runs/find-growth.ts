@@ -17,6 +17,8 @@ const MOST_MS = 2_000
 const LEAST_ROUNDS = 30
 /** Then, values are longer, to reach a limit of the engine soon. */
 const MORE_ROUNDS = 100
+/** For these rounds, if each has a compaction. */
+const MORE_MS = 5_000
 const LATER_VALUE_BYTES = 20_000
 /** An engine that frees its space from time to time has done so at least this often in each third. */
 const LEAST_DROPS = 2
@@ -53,7 +55,7 @@ export async function compacts(meter: Meter, engine: RawEngine): Promise<boolean
 export async function findGrowth(
   meter: Meter,
   session: EngineSession,
-  { env: { clock }, engine, doing }: RunContext,
+  { env: { clock }, engine, isExecutable, doing }: RunContext,
   use: Round,
   name: Text,
   figures: readonly Figure[] = ['openFiles', 'files', 'usedBytes'],
@@ -77,11 +79,14 @@ export async function findGrowth(
     const [before, after] = [values.slice(rounds / 3, (2 * rounds) / 3), values.slice((2 * rounds) / 3)]
     const [least, now] = [minOf(before), minOf(after)]
     if (now - least < limits[figure]) continue
-    if (!isCompacted && Math.min(dropsIn(before), dropsIn(after)) < LEAST_DROPS) {
+    // The compaction of fjall leaves its log, which it replaces only at 64 MiB.
+    const mayBeLog = isExecutable && figure === 'usedBytes'
+    if ((!isCompacted || mayBeLog) && Math.min(dropsIn(before), dropsIn(after)) < LEAST_DROPS) {
       // It may free its space later.
       if (figure !== 'usedBytes') continue
       let more = 0
-      const hasMore = () => hasTime() && more < MORE_ROUNDS
+      const endMs = isCompacted ? untilMs + MORE_MS : untilMs
+      const hasMore = () => clock.monotonicMs() < endMs && more < MORE_ROUNDS
       const useMore = () => use(session, rounds + (more += 1), LATER_VALUE_BYTES)
       if ((await mostUntilFreed(meter, MOST_UNFREED_BYTES, hasMore, useMore)) !== undefined) continue
     }

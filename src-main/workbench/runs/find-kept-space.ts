@@ -35,8 +35,16 @@ export async function findKeptSpace(
   })
   await overwriteUntil(WRITTEN_BYTES)
   if (await compacts(meter, engine)) {
-    const { usedBytes } = await meter.usage()
-    return usedBytes < MOST_KEPT_BYTES ? undefined : kept(text('engines.keptByCompaction'), usedBytes)
+    // Logs can remain, up to a limit: Pebble reuses them, and fjall has one of 64 MiB. So only steady growth is a defect.
+    let before = { written: 0, usedBytes: 0 }
+    for (;;) {
+      const { usedBytes } = await meter.usage()
+      if (usedBytes - before.usedBytes < (written - before.written) / 2) return undefined
+      if (written >= MOST_UNFREED_BYTES) return kept(text('engines.keptByCompaction'), usedBytes)
+      before = { written, usedBytes }
+      await overwriteUntil(2 * written)
+      await compacts(meter, engine)
+    }
   }
   // It must free the space by itself, at the latest when most of it is wasted. Executables are watched for longer.
   const untilMs = usesDisk ? Infinity : clock.monotonicMs() + MOST_MS
