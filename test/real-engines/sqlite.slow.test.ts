@@ -1,0 +1,18 @@
+import { rm } from 'node:fs/promises'
+import { expect, it } from 'vitest'
+import { buildWhenStale } from '../../src-main/launcher/build.mjs'
+import { temporaryDirectory } from '../raw-engines/support/fixtures'
+import { requireCapability } from '../support/capabilities'
+import { testRealEngine } from './real-engine'
+
+it('finds no defect in SQLite', { timeout: 300_000 }, async (context) => {
+  await requireCapability(context, 'python')
+  await buildWhenStale({ anyBuildWillDo: true })
+  const root = await temporaryDirectory()
+  context.onTestFinished(() => rm(root, { recursive: true }))
+  // The other runs take too long for CI: "npm run test:real-engines" has them.
+  const runs = 'differential,conformance,power-loss,disk-faults,corruption'
+  const { status, output } = await testRealEngine('sqlite', root, ['--only', runs, '--time', '1'])
+  expect(output).toContain('No defect was found')
+  expect(status).toBe(0)
+})
