@@ -108,7 +108,7 @@ export interface RunPlace {
 export type ProcessEvent =
   /** Sent again when more is known. */
   | { readonly kind: 'opened'; readonly engine: TestedEngineView }
-  /** The engine does not load or open. */
+  /** The engine does not load or open, or breaks the protocol. Later events do not count. */
   | { readonly kind: 'refused'; readonly error: SerializedSandboxError }
   /** Sent at least every 100 ms while the engine answers. */
   | {

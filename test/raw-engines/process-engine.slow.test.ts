@@ -51,7 +51,7 @@ it('notices the end of an engine while a process that it has started keeps its o
 it('shows what an engine printed to standard output by mistake', () =>
   odd('prints', async (engine) => {
     await expect(engine.get(bytes('a'))).rejects.toThrow(
-      /^The engine odd-engine\.mjs printed this to standard output: Reading a key\\n.*\nOnly answers belong there: print/,
+      /^The engine odd-engine\.mjs printed this to standard output: Reading a key\\n\nStandard output belongs to the protocol: print/,
     )
   }))
 

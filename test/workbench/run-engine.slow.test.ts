@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -47,6 +47,30 @@ describe('the processes of a storage engine', () => {
   })
   beforeEach(() => {
     ended = []
+  })
+
+  it.each([
+    ['a line before an answer', '3', 'Writing a batch\n', 'Writing a batch\\n'],
+    ['one character before an answer', '3', '.', '.'],
+    ['a short text after its last answer', '-8', 'bye', 'bye'],
+  ])('stop the test if an executable prints %s to standard output', async (_, method, printed, shown) => {
+    const script = join(import.meta.dirname, '../raw-engines/support/odd-engine.mjs')
+    const engine = { command: [process.execPath, script, 'prints in a run', method, printed] }
+    await expect(
+      processes.runEngine({ engine, run: 'differential', seed: 1, onEvent: () => undefined }),
+    ).rejects.toThrow(`to standard output: ${shown}\nStandard output belongs to the protocol`)
+  })
+
+  it.each([
+    [false, { findings: [], notes: [{ id: 'engines.excusedCrash' }] }],
+    [true, { findings: [{ crash: {} }], notes: [] }],
+  ])('may crash after a flipped bit unless the engine declares verifiesReads: %s', async (verifiesReads, result) => {
+    const example = await readFile(resolve('resources/engines/my-engine.mjs'), 'utf8')
+    const module = join(folder, `exits-${String(verifiesReads)}.mjs`)
+    const code = example.replace(/throw new Error\(`The file .*/, 'process.exit(7)')
+    await writeFile(module, code.replace('verifiesReads: true', `verifiesReads: ${String(verifiesReads)}`))
+    const work = { engine: { module }, run: 'corruption', seed: 1, onEvent: () => undefined } as const
+    expect(await processes.runEngine(work)).toMatchObject(result)
   })
   afterAll(async () => {
     server.close()

@@ -138,12 +138,7 @@ export class EngineProcess {
     if (this.#failure !== undefined) return
     const frames = this.#answers.push(chunk)
     if (frames === undefined) {
-      const { rest } = this.#answers
-      // An answer may follow the text.
-      const end = rest.indexOf(0)
-      const printed = textOfBytes(beginningOf(end > 0 ? rest.subarray(0, end) : rest, 200))
-      this.#fail(this.#error(text('engines.printed', { name: this.#name, printed })))
-      this.kill()
+      this.#refuseStrayOutput()
       return
     }
     for (const frame of frames) {
@@ -155,6 +150,16 @@ export class EngineProcess {
         call?.reject(Object.assign(new Error(frame.text()), code))
       }
     }
+    // A text can be shorter than a header, and no answer may follow it.
+    if (this.#calls.size === 0 && this.#answers.hasRest) this.#refuseStrayOutput()
+  }
+
+  #refuseStrayOutput(): void {
+    const printed = textOfBytes(beginningOf(this.#answers.strayBytes(), 200))
+    const error = this.#error(text('engines.printed', { name: this.#name, printed }))
+    this.#watcher?.onBrokenProtocol(error)
+    this.#fail(error)
+    this.kill()
   }
 
   #error(what: Text): SandboxError {

@@ -112,19 +112,28 @@ export class FrameSplitter {
     this.#isHeaderValid = isHeaderValid
   }
 
-  /** What has arrived of the current frame. */
-  get rest(): Buffer {
-    return Buffer.concat(this.#chunks)
+  /** Whether any bytes have arrived that are not part of a complete frame. */
+  get hasRest(): boolean {
+    return this.#bytes > 0
   }
 
-  /** @returns the complete frames; undefined if the stream contains something else, which {@link rest} then begins with */
+  /** Returns the bytes that are no frame, without the frame that may follow them. */
+  strayBytes(): Buffer {
+    const rest = Buffer.concat(this.#chunks)
+    for (let at = 1; at + HEADER_BYTES <= rest.length; at += 1) {
+      if (this.#isHeaderValid(rest.readUInt32LE(at + 4), rest.readUInt8(at + 8))) return rest.subarray(0, at)
+    }
+    return rest
+  }
+
+  /** @returns the complete frames; undefined if the stream contains something else, which {@link strayBytes} then returns */
   push(chunk: Buffer): readonly FrameReader[] | undefined {
     this.#chunks.push(chunk)
     this.#bytes += chunk.length
     const frames: FrameReader[] = []
     while (this.#bytes >= (this.#frameBytes ?? HEADER_BYTES)) {
       const [first = chunk] = this.#chunks
-      const joined = this.#chunks.length === 1 ? first : this.rest
+      const joined = this.#chunks.length === 1 ? first : Buffer.concat(this.#chunks)
       this.#chunks = [joined]
       if (this.#frameBytes === undefined) {
         this.#frameBytes = 4 + joined.readUInt32LE(0)

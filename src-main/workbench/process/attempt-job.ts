@@ -111,6 +111,7 @@ export async function attemptJob(
       }
       silence.end()
       last = event
+      if (event.kind === 'refused') break
       if (event.kind === 'paused') {
         await Promise.race([onPause?.(), aborted])
         engine.proceed()

@@ -86,6 +86,10 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     at = -1
     post({ kind: 'attempt' })
   }
+  // A run would take the error for a wrong answer, or for noticed damage. The host ends the job.
+  const onBrokenProtocol = (error: SandboxError) => {
+    post({ kind: 'refused', error: error.serialize() })
+  }
   let directories = 0
   const directory = async () => {
     directories += 1
@@ -102,7 +106,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     ({ disk: place = disk, columnFamilies = [], ...options }) =>
       openRawEngine(spec === job.engine ? varied.engine : spec, {
         ...{ disk: place, columnFamilies, observed: job.observed?.observed, ...options },
-        watcher: { onOutput, stops },
+        watcher: { onOutput, onBrokenProtocol, stops },
         // A rule of `conformance` can need thousands of calls.
         onAnswer: () => {
           reportProgress(false)

@@ -10,10 +10,19 @@ const answer = (frame, ...fields) => {
   process.stdout.write(withLength(Buffer.concat([frame.subarray(0, 4), Buffer.of(0), ...fields])))
 }
 
+/** Prints the text `argv[4]` before its answer to the method `argv[3]`, or after it if that is negative. */
+function answerAsEmpty(frame, method) {
+  const [, , , when, printed] = process.argv
+  if (method === Number(when)) process.stdout.write(printed)
+  answer(frame, Buffer.alloc(frame.length))
+  if (method === -Number(when)) process.stdout.write(printed)
+}
+
 const waiting = []
 function receive(frame) {
   const method = frame[4]
-  if (method === 1 || method >= 7) answer(frame, number(0))
+  if (behaviour === 'prints in a run') answerAsEmpty(frame, method)
+  else if (method === 1 || method >= 7) answer(frame, number(0))
   else if (behaviour === 'dies') {
     writeSync(2, 'out of luck\n')
     process.exit(3)

@@ -28,7 +28,7 @@ export const en = {
   exitStatus: 'exit status {status}',
   lastMessages: '{what}\nIts last messages:\n{output}',
   printed:
-    'The engine {name} printed this to standard output: {printed}\nOnly answers belong there: print messages to standard error.',
+    'The engine {name} printed this to standard output: {printed}\nStandard output belongs to the protocol: print messages to standard error.',
   missingFields: 'Fields are missing in an answer of the engine. Correct it.',
 
   // Errors of its methods.

@@ -26,7 +26,7 @@ export const zhCN: Texts<typeof en> = {
   endedWith: '引擎 {name} 已结束，{end}',
   exitStatus: '退出状态 {status}',
   lastMessages: '{what}\n它最后的输出：\n{output}',
-  printed: '引擎 {name} 在标准输出中打印了：{printed}\n标准输出只能用于应答，其他信息请打印到标准错误。',
+  printed: '引擎 {name} 在标准输出中打印了：{printed}\n标准输出专用于协议，其他信息请打印到标准错误。',
   missingFields: '引擎的应答中缺少字段。请修正引擎的代码。',
 
   failed: '{path} 中的 {name} 未能{doing}：{reason}',
