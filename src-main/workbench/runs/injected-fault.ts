@@ -26,6 +26,7 @@ import { recordedFiles } from '../recording/recorded-run'
 import { withoutUnsyncedBytes } from '../recording/unsynced-loss'
 import type { Failure } from '../run-events'
 import { lastWrite, MOST_FAILED_WRITES } from './disk-faults'
+import { unlessEmpty } from './power-loss-moment'
 import type { RunContext } from './run'
 
 /** After a fault. An engine may wait for free space, or try again for ever. */
@@ -63,7 +64,6 @@ export class InjectedFaultTest {
   readonly #written: WriteHistory
   /** Number of writes acknowledged as durable. */
   #durable: number
-  #isOpen = false
   #isKilled = false
   /** What the engine was doing when the call failed. */
   #failedDuring: TextValue | undefined
@@ -114,7 +114,6 @@ export class InjectedFaultTest {
   async #runAll(engine: TracedEngine): Promise<Failure | undefined> {
     const opened = await this.#ask(engine, { kind: 'open' })
     if ('error' in opened) return this.#isHit ? undefined : { title: opened.error }
-    this.#isOpen = true
     this.traceOfOpening = this.trace
     for (const operation of this.#life.list.operations.slice(this.at)) {
       if (operation.kind === 'reopen' || operation.kind === 'kill') break
@@ -196,7 +195,8 @@ export class InjectedFaultTest {
     const first = await this.#open(lastWrite)
     if ('error' in first) {
       if (!this.#isHit) return { title: first.error }
-      return this.#notOpened(text('engines.diskErrorOpening', { reason: first.error }))
+      const title = text('engines.diskErrorOpening', { reason: first.error })
+      return unlessEmpty(this.#context, this.history.hadData(least), { title })
     }
     const writes = this.history.writesIn(first.content, least)
     if (writes === undefined) return this.#wrongContent(this.history, first.content, least)
@@ -207,13 +207,6 @@ export class InjectedFaultTest {
     if (later.writesIn(second.content, later.length) !== undefined) return undefined
     const details = [text('engines.afterLastWrite', { operation: formatOperation(lastWrite) })]
     return { ...this.#wrongContent(later, second.content, later.length), details }
-  }
-
-  /** An engine that has never been open holds no data, and can be created again. */
-  #notOpened(title: TextValue): Failure | undefined {
-    if (this.#isOpen || this.#life.files.size > 0) return { title }
-    this.#context.note(text('engines.notCreatedAfterFault'))
-    return undefined
   }
 
   #wrongContent(history: WriteHistory, content: Content, least: number): Failure {
@@ -255,7 +248,8 @@ export class InjectedFaultTest {
     await writeTree(this.#context.env.disk, this.#directory, files)
     const opened = await this.#open()
     if ('error' in opened) {
-      return this.#notOpened(text('engines.diskErrorAndPowerLoss', { reason: opened.error }))
+      const title = text('engines.diskErrorAndPowerLoss', { reason: opened.error })
+      return unlessEmpty(this.#context, this.#written.hadData(this.#durable), { title })
     }
     if (this.#written.writesIn(opened.content, this.#durable) !== undefined) return undefined
     const failure = this.#written.explain(opened.content, this.#durable)

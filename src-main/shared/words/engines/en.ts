@@ -180,8 +180,6 @@ export const en = {
     'Not tested: a power loss after some of the failed syncs, because strace does not show all that the engine writes to their files.',
   waitsAfterFault:
     'After some faults, the engine did not answer within a second and was killed. It may have been waiting for the disk.',
-  notCreatedAfterFault:
-    'If the disk fails during its very first opening, the engine may not open that directory again. It holds no data yet.',
   noFailedCall:
     'strace could make no system call on the files of the engine fail. Writes through mmap or io_uring, and files whose names differ in each run, cannot be tested',
   notForFaults: 'this test cannot run snapshots, put-many or delete-many',

@@ -168,7 +168,6 @@ export const zhCN: Texts<typeof en> = {
     '未测试：引擎通过 mmap 写入 {files}。此时磁盘已满或出错会导致 SIGBUS 或 msync 失败，而本测试无法制造这些故障。',
   faultWithoutPowerLoss: '未测试：部分同步失败之后的断电，因为 strace 没有显示引擎写入这些文件的全部内容。',
   waitsAfterFault: '某些故障之后，引擎在一秒内没有响应，因而被终止。它可能是在等待磁盘恢复。',
-  notCreatedAfterFault: '如果磁盘在引擎首次打开期间出错，引擎可能无法再打开该目录。此时其中还没有数据。',
   noFailedCall:
     'strace 未能让针对引擎文件的任何系统调用失败。通过 mmap 或 io_uring 的写入，以及每次运行名称都不同的文件，无法测试。',
   notForFaults: '该测试无法执行快照、put-many 或 delete-many。',
