@@ -159,5 +159,6 @@ int main() {
       {"syncWrites", "yes"},
       {"locksDirectory", "yes"},
       {"verifiesReads", "yes"},
+      {"reportsDamagedLog", "yes"},
   });
 }

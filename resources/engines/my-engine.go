@@ -43,6 +43,7 @@ func open(options Options) (Engine, Capabilities, error) {
 		"syncWrites":           "yes",
 		"locksDirectory":       "yes",
 		"verifiesReads":        "yes",
+		"reportsDamagedLog":    "yes",
 	}, nil
 }
 

@@ -23,6 +23,7 @@ class Engine:
         "syncWrites": "yes",
         "locksDirectory": "yes" if os.name == "posix" else "no",
         "verifiesReads": "yes",
+        "reportsDamagedLog": "yes",
     }
 
     def __init__(self, options):

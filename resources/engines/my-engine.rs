@@ -40,6 +40,7 @@ fn open(options: Options) -> Result<(MyEngine, Capabilities)> {
         ("syncWrites", "yes"),
         ("locksDirectory", "yes"),
         ("verifiesReads", "yes"),
+        ("reportsDamagedLog", "yes"),
     ];
     Ok((MyEngine { pairs, log, directory, spare_bytes, _lock: lock }, capabilities))
 }
