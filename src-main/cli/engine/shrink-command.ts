@@ -80,6 +80,7 @@ async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, te
       run: { kind: 'repeat', run, rule: undefined, operations, isShortening: true, isThorough: true },
       seed: repeated.seed ?? 1,
       fileSystem: fileSystemOf(text),
+      keepsAllOutput: true,
       observed: await world.observeEngine({ engine: engine.spec, onEvent: () => undefined }),
       onEvent: (event) => {
         if (event.kind !== 'finding' || event.finding.shortened === undefined) return
@@ -89,7 +90,9 @@ async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, te
         world.output.progress(`${counted(event.finding.shortened.left, 'operation')} left`)
       },
     })
-    return { shortest, result }
+    // Only the findings of the result have the engine's output.
+    const withOutput = result.findings.findLast(({ operations: found }) => found === shortest?.operations)
+    return { shortest: shortest && (withOutput ?? shortest), result }
   } catch (thrown) {
     if (shortest === undefined || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
     return { shortest, result: undefined }

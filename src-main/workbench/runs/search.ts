@@ -159,7 +159,8 @@ async function shrinkThoroughly(
   const symptom = symptomOfFailure(first)
   let best = list
   let failure = first
-  const report = async (isUnfinished: boolean) => {
+  let isUnfinished = true
+  const report = async () => {
     const left = best.operations.length
     const comments = [
       foundBy(run.name, seed),
@@ -169,15 +170,17 @@ async function shrinkThoroughly(
   }
   const fails = async (candidate: OperationList) => {
     if (run.refuses?.(candidate) !== undefined) return false
+    context.beginAttempt?.()
     const found = (await run.attempt(candidate, seed)).failure
     // The user wants a short example of this defect, not of another one.
     if (found === undefined || symptomOfFailure(found) !== symptom) return false
     best = candidate
     failure = found
-    await report(true)
+    context.keepAttempt?.()
+    await report()
     return true
   }
-  await report(true)
+  await report()
   if (first.at !== undefined && first.at + 1 < all)
     await fails({ ...list, operations: list.operations.slice(0, first.at + 1) })
   // Simpler operations can make others unnecessary.
@@ -185,7 +188,9 @@ async function shrinkThoroughly(
     before = best.operations.length
     await shrinkOperations(best, fails, () => true)
   }
-  await report(false)
+  isUnfinished = false
+  // The last report needs the engine's output of a failing attempt.
+  if (!(await fails(best))) await report()
 }
 
 async function findingOf(
