@@ -169,7 +169,6 @@ export const en = {
   lostUnsynced:
     'Then the power was lost, and with it what was not synced in {file}. If that sync succeeds, the data is right.',
   afterLastWrite: 'The next opening was right. This was found when the engine opened once more, after: {operation}',
-  itsClosing: 'its closing',
   openAfterFault: 'open after a disk error.',
   tracedEnded: 'The engine ended its process ({end}).',
   triedFaults:

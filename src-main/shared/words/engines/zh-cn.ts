@@ -160,7 +160,6 @@ export const zhCN: Texts<typeof en> = {
   sameFault: '不借助本程序制造同样的故障：{command}',
   lostUnsynced: '随后断电，{file} 中未同步的内容丢失。如果那次同步成功，数据就是正确的。',
   afterLastWrite: '下一次打开时数据正确。执行以下操作并再次打开后才发现问题：{operation}',
-  itsClosing: '关闭',
   openAfterFault: '磁盘出错后打开。',
   tracedEnded: '引擎结束了进程（{end}）。',
   triedFaults: '已尝试 {all} 种系统调用故障中的 {count} 种。未测试：读取失败，以及只成功了一部分的写入。',
