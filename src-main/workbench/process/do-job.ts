@@ -39,7 +39,7 @@ export interface JobSurroundings {
   /** Does the job in a process that strace observes. */
   recordEngine(job: EngineJob): Promise<void>
   /** Starts a process for a job with `traced`, under strace with these options. */
-  traceEngine(job: EngineJob, options: readonly string[]): TracedEngine
+  traceEngine(job: EngineJob, options: readonly string[], onOutput: (printed: string) => void): TracedEngine
   /** Does the job in that process. */
   answerTracedRequests(place: EnginePlace): Promise<void>
   post(event: ProcessEvent): void
@@ -47,7 +47,7 @@ export interface JobSurroundings {
   /** Undefined in a browser, where no debugger can attach. */
   readonly findProcess?: JobStopsParts['findProcess']
   /** Lets the listener receive what a module prints with `console`. */
-  captureConsole?(listener: (printed: string) => void): void
+  readonly captureConsole?: ((listener: (printed: string) => void) => void) | undefined
   /** Resolves when the host ends a pause. */
   untilProceed(): Promise<unknown>
 }
@@ -214,8 +214,11 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeMs += ms) },
     directory,
     record: (list, place) => recordEngine({ ...jobIn(place), recorded: formatOperations(list) }),
-    trace: (place, columnFamilies, options) =>
-      surroundings.traceEngine({ ...jobIn(place), traced: { columnFamilies } }, options),
+    trace: (place, columnFamilies, options, onPrinted) =>
+      surroundings.traceEngine({ ...jobIn(place), traced: { columnFamilies } }, options, onPrinted),
+    reportOutput: (output) => {
+      post({ kind: 'printed', output })
+    },
     doing,
     beginAttempt,
     keepAttempt: () => {

@@ -37,7 +37,7 @@ async function main(): Promise<void> {
     untilProceed: () => input.next(),
     findProcess: async (command) =>
       command === undefined ? { pid: process.pid, name: undefined, isTraced: false } : inputReaderOf(command),
-    captureConsole,
+    captureConsole: job.traced === undefined ? captureConsole : undefined,
   })
 }
 
@@ -52,9 +52,9 @@ function captureConsole(listener: (printed: string) => void): void {
   globalThis.console = new Console(stream)
 }
 
-function traceEngine(job: EngineJob, options: readonly string[]): TracedEngine {
+function traceEngine(job: EngineJob, options: readonly string[], onOutput: (printed: string) => void): TracedEngine {
   const { engine, directory, traced, observed } = job
-  if (typeof engine === 'string' || 'module' in engine) return new TracedProcess(job, options)
+  if (typeof engine === 'string' || 'module' in engine) return new TracedProcess(job, options, onOutput)
   const opening = {
     disk: realEnv().disk,
     directory,
@@ -62,7 +62,7 @@ function traceEngine(job: EngineJob, options: readonly string[]): TracedEngine {
     settings: engine.settings,
     observed: observed?.observed,
   }
-  return new TracedExecutable(engine.command, opening, options)
+  return new TracedExecutable(engine.command, opening, options, onOutput)
 }
 
 /**

@@ -16,10 +16,17 @@ export class TracedExecutable implements TracedEngine {
   #asked: Promise<Outcome> | undefined
 
   /** @param options of strace */
-  constructor(command: readonly string[], opening: OpenModuleEngineOptions, options: readonly string[]) {
-    const module = processEngineModule(command, undefined, (name) => {
+  constructor(
+    command: readonly string[],
+    opening: OpenModuleEngineOptions,
+    options: readonly string[],
+    onOutput: (printed: string) => void,
+  ) {
+    // No debugger can attach to a process that strace traces.
+    const watcher = { onOutput, stops: undefined }
+    const module = processEngineModule(command, watcher, (name) => {
       // With -D, the child is the engine itself, and not strace.
-      this.#process = new EngineProcess(name, ['strace', '-D', ...options, '--', ...command])
+      this.#process = new EngineProcess(name, ['strace', '-D', ...options, '--', ...command], watcher)
       return this.#process
     })
     this.#session = new TracedSession({ open: async () => (this.#engine = await openModuleEngine(module, opening)) })

@@ -16,19 +16,19 @@ export class TracedProcess implements TracedEngine {
   readonly #ended: Promise<Outcome>
 
   /** @param options of strace */
-  constructor(job: EngineJob, options: readonly string[]) {
+  constructor(job: EngineJob, options: readonly string[], onOutput: (printed: string) => void) {
     // With -DD, strace leaves the process group, and ends only when all processes of the engine have ended.
     const command = ['-DD', ...options, process.execPath, ...process.execArgv, process.argv[1] ?? '']
     const child = spawn('strace', command, {
       // Strace does not see what libuv does with io_uring, and counts the calls of each thread separately.
       env: { ...process.env, UV_USE_IO_URING: '0', UV_THREADPOOL_SIZE: '1' },
-      stdio: ['pipe', 'ignore', 'pipe', 'ipc'],
+      stdio: ['pipe', 'pipe', 'pipe', 'ipc'],
       serialization: 'advanced',
       detached: true,
     })
     this.#child = child
     endWithParent(child)
-    child.stderr?.on('data', (printed: Buffer) => process.stderr.write(printed))
+    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', onOutput)
     // Its end says more.
     child.stdin?.on('error', () => undefined)
     child.stdin?.write(`${JSON.stringify(job)}\n`)

@@ -2,6 +2,7 @@ import type { EngineOperation, OperationList } from '../../raw-engines/operation
 import { formatAnswer, formatOperation } from '../../raw-engines/operations/operation-text'
 import { text } from '../../shared/words/text'
 import type { TextValue } from '../../shared/words/text'
+import type { EngineOutput } from '../engine-output'
 import { readContent } from '../operations/content'
 import type { Content } from '../operations/content'
 import { scansOfAll } from '../operations/draw-operations'
@@ -65,7 +66,8 @@ export class InjectedFaultTest {
   /** Number of writes acknowledged as durable. */
   #durable: number
   #isKilled = false
-  /** What the engine was doing when the call failed. */
+  #doing: TextValue = text('engines.itsStart')
+  /** The operation during which the call failed. */
   #failedDuring: TextValue | undefined
   /** The index of the current operation. */
   at: number
@@ -94,21 +96,28 @@ export class InjectedFaultTest {
   async run(): Promise<Failure | undefined> {
     const { disk } = this.#context.env
     const fault = this.#fault
+    this.#context.beginAttempt?.()
     await writeTree(disk, this.#directory, this.#life.files)
     await disk.replaceFile(this.#traceFile, new Uint8Array())
     const options = [...(fault === undefined ? optionsWithoutFault : optionsWithFault(fault)), '-o', this.#traceFile]
-    const engine = this.#context.trace(this.#directory, this.#life.list.columnFamilies, options)
+    const outputs: EngineOutput[] = []
+    const engine = this.#context.trace(this.#directory, this.#life.list.columnFamilies, options, (printed) => {
+      outputs.push({ printed, during: this.#doing, at: this.at })
+    })
     let failure: Failure | undefined
     try {
       failure = await this.#runAll(engine)
     } finally {
       await engine.kill()
     }
-    await this.#readTrace(text('engines.itsClosing'))
+    await this.#readTrace()
     this.files = await readTree(disk, this.#directory)
     // The test without a fault has checked the same files.
     if (fault === undefined || this.#isHit) failure ??= (await this.#checkFiles()) ?? (await this.#checkPowerLoss())
-    return failure && { ...failure, at: this.at, details: [...this.#describeFault(), ...(failure.details ?? [])] }
+    if (failure === undefined) return undefined
+    // Correct engines also complain about faults, which would hide the output that matters.
+    for (const output of outputs) this.#context.reportOutput?.(output)
+    return { ...failure, at: this.at, details: [...this.#describeFault(), ...(failure.details ?? [])] }
   }
 
   async #runAll(engine: TracedEngine): Promise<Failure | undefined> {
@@ -168,6 +177,7 @@ export class InjectedFaultTest {
 
   async #ask(engine: TracedEngine, request: TracedRequest): Promise<Outcome> {
     const doing = describeRequest(request)
+    this.#doing = doing
     this.#context.doing(() => doing)
     const asked = engine.ask(request)
     // The host ends an engine that is stuck without a fault.
@@ -175,7 +185,7 @@ export class InjectedFaultTest {
       const outcome = await answerOf(this.#context.env.clock, asked, PATIENCE_MS).catch((thrown: unknown) => {
         if (!(thrown instanceof NoAnswerError)) throw thrown
       })
-      await this.#readTrace(doing)
+      await this.#readTrace()
       if (outcome !== undefined) return outcome
       if (!this.#isHit) continue
       this.#context.note(text('engines.waitsAfterFault'))
@@ -184,9 +194,9 @@ export class InjectedFaultTest {
     }
   }
 
-  async #readTrace(doing: TextValue): Promise<void> {
+  async #readTrace(): Promise<void> {
     this.trace = new TextDecoder().decode(await this.#context.env.disk.readFile(this.#traceFile))
-    if (this.trace.includes('(INJECTED)')) this.#failedDuring ??= doing
+    if (this.trace.includes('(INJECTED)')) this.#failedDuring ??= this.#doing
   }
 
   /** The engine must open with the right data, and then keep a new write. */
@@ -239,7 +249,7 @@ export class InjectedFaultTest {
     }
     if (differentFiles(files, filesWithoutFault).length === 0) return undefined
     const failure = await this.#judgePowerLoss(files)
-    // What is lost although the sync succeeds belongs to the run `power-loss`.
+    // Data that is lost although the sync succeeds belongs to the run `power-loss`.
     if (failure === undefined || (await this.#judgePowerLoss(filesWithoutFault)) !== undefined) return undefined
     return { ...failure, details: [text('engines.lostUnsynced', { file: nameOf(fault.path) ?? fault.path })] }
   }

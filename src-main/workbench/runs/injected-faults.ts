@@ -77,6 +77,9 @@ class FaultSearch {
     const similar = this.#found?.seed === seed ? this.#found.fault : undefined
     const rounds = this.#context.operations !== undefined && similar === undefined ? MOST_ROUNDS : 1
     const done = new Set<string>()
+    const missed = new Set<string>()
+    // Their names differ in each run.
+    const unseenFiles = new Set<string>()
     for (let round = 1; round <= rounds; round += 1) {
       const planned = await this.#plan(list, place)
       if ('title' in planned) {
@@ -89,7 +92,8 @@ class FaultSearch {
       )
       for (const next of mostDifferentFirst(wanted, new SeededRandom(seed))) {
         if (similar === undefined && this.#isEnough(done.size)) break
-        if (done.has(keyOf(next))) continue
+        if (done.has(keyOf(next)) || unseenFiles.has(next.fault.path)) continue
+        if (round > 1 && !missed.has(keyOf(next))) continue
         const test = new InjectedFaultTest(this.#context, next.life, next.fault)
         const failure = await test.run()
         const position = test.failedPosition()
@@ -97,12 +101,15 @@ class FaultSearch {
           done.add(keyOf(next, position))
           if (similar === undefined) this.#tried += 1
         }
+        const isSeen = fileCallsIn(test.trace).some(({ paths }) => paths.includes(next.fault.path))
+        if (!isSeen && position === undefined) unseenFiles.add(next.fault.path)
+        else if (position !== next.fault.position) missed.add(keyOf(next))
         if (failure === undefined) continue
         this.#found = { seed, fault: next.fault }
         this.#hasFailed = true
         return { checks: done.size, failure }
       }
-      if (planned.every((each) => done.has(keyOf(each)))) break
+      if ([...missed].every((key) => done.has(key))) break
     }
     return { checks: done.size, failure: undefined }
   }

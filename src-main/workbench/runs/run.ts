@@ -2,6 +2,7 @@ import type { Clock, Disk, Env } from '../../env'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { OperationList } from '../../raw-engines/operations/operation'
 import type { FileSystem } from '../../shared/file-systems'
+import type { EngineOutput } from '../engine-output'
 import type { TracedEngine } from '../recording/traced-engine'
 import type { KeepGoing } from '../process/engine-job'
 import type { CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
@@ -58,7 +59,14 @@ export interface RunContext {
    *
    * @param directory of the engine, on the machine's disk
    */
-  trace(directory: string, columnFamilies: readonly string[], options: readonly string[]): TracedEngine
+  trace(
+    directory: string,
+    columnFamilies: readonly string[],
+    options: readonly string[],
+    onOutput: (printed: string) => void,
+  ): TracedEngine
+  /** Passes on output of such a process, for the next finding. */
+  reportOutput?(output: EngineOutput): void
   /**
    * Call it before each operation of the engine. If the engine then crashes or never answers, the user learns what it was
    * doing.

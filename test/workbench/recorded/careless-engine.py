@@ -29,7 +29,8 @@ class Engine:
     def call(self, function, *arguments):
         try:
             self.writer.submit(function, self.log, *arguments).result()
-        except OSError:
+        except OSError as error:
+            print(function.__name__, error.strerror, flush=True)
             if self.defect != f"ignores {function.__name__}":
                 os._exit(1)
 

@@ -52,6 +52,9 @@ describe('disk faults of an engine that accesses its files directly', () => {
       { title: 'The engine has lost data that was durable, after a disk error and a power loss' },
     ])
     expect(findings[0]?.details?.[0]).toMatch(/call fsync on data\/log had failed with EIO/)
+    expect(findings[0]?.output).toEqual([
+      { during: "put default 'k' '1'; sync", printed: expect.stringMatching(/^fsync [^\n]+\n?$/) },
+    ])
   })
 
   it('show no defect of an engine that ends at the first error, and say that mmap is not tested', async () => {
