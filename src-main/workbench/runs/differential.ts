@@ -28,8 +28,9 @@ export const differential: WorkbenchRun = async (context) => {
 /** Seeds 2, 5, 8, … draw cycles. */
 function draw(random: Random, seed: number, { supports, usesDisk }: TestedEngine): OperationList {
   if (supports.persistent && seed % 3 === 2) return drawCycles(random, Math.floor(seed / 3), supports.limits)
-  // Every engine is killed, because the caller adds the syncs that it needs.
-  return drawAllKinds(random, { ...supports, survivesProcessDeath: true, usesDisk })
+  // The caller adds the syncs that an engine needs before a kill. On a simulated disk, `power-loss` already kills it everywhere.
+  const survivesProcessDeath = supports.survivesProcessDeath || !usesDisk
+  return drawAllKinds(random, { ...supports, survivesProcessDeath, usesDisk })
 }
 
 /** Simulated where the engine allows it, which is faster. */
