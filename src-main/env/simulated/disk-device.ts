@@ -190,7 +190,7 @@ export class DiskDevice {
         file.commitTruncations(firstLostName - 1)
         file.dropLengthsAfter(firstLostName)
       }
-      file.crash(policy, this.random)
+      file.crash(policy, this.fileSystem, this.random)
     }
     this.#dirtyFiles.clear()
     this.#countUsedBytes()
@@ -262,12 +262,14 @@ export class DiskDevice {
   syncNames(directory: StoredDirectory, through: number, extent: FailureExtent): void {
     this.#keeper?.save()
     if (this.fileSystem === 'strict') this.tree.journal.synced(directory, through, extent, this.random)
-    else if (extent === 'all') this.#commitJournal()
+    else if (extent === 'all') this.#commitJournal(Infinity)
   }
 
   syncFile(file: StoredFile, through: number, extent: FailureExtent): void {
     this.#keeper?.save()
-    if (this.fileSystem === 'ext4' && extent === 'all' && file.needsJournal) this.#commitJournal()
+    const { journalThrough } = file
+    if (this.fileSystem === 'ext4' && extent === 'all' && journalThrough !== undefined)
+      this.#commitJournal(journalThrough)
     file.synced(through, extent, this.random)
     if (!file.isDirty) this.#dirtyFiles.delete(file)
   }
@@ -310,10 +312,10 @@ export class DiskDevice {
     }
   }
 
-  /** ext4 commits all changes of names and all truncations together, whichever file or directory is synced. */
-  #commitJournal(): void {
-    this.tree.journal.commit()
-    for (const file of this.#dirtyFiles) file.commitTruncations(Infinity)
+  /** ext4 commits changes of names and truncations together and in their order, whichever file or directory is synced. */
+  #commitJournal(throughName: number): void {
+    this.tree.journal.commit(throughName)
+    for (const file of this.#dirtyFiles) file.commitTruncations(throughName + 1)
   }
 
   #countUsedBytes(): void {

@@ -65,6 +65,7 @@ export class DiskMount implements Disk {
           if (options.mode === 'open' || slot === undefined) throw diskError('DISK_NOT_FOUND', 'open', normal)
           const file = new StoredFile()
           sequence = this.device.changeNames([{ ...slot, node: file }])
+          file.journalThrough = sequence
           return file
         },
         finish: () => {

@@ -85,9 +85,9 @@ export class NameJournal {
     this.#keep((operation) => operation.unsyncedDirectories.size === 0)
   }
 
-  /** Makes all operations durable, in every directory. */
-  commit(): void {
-    this.#keep(() => true)
+  /** Makes all operations up to this one durable, in every directory. */
+  commit(through: number): void {
+    this.#keep(({ sequence }) => sequence <= through)
   }
 
   /** @param copyOf returns the copy of a file or directory */

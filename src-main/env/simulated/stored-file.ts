@@ -1,3 +1,4 @@
+import type { FileSystem } from '../../shared/file-systems'
 import type { Random } from '../random'
 import { ByteStore } from './byte-store'
 import type { CrashPolicy, DrawnSurvival } from './crash-options'
@@ -17,6 +18,9 @@ export type UnsyncedChange = (
 
 type UnsyncedWrite = Extract<UnsyncedChange, { kind: 'write' }>
 
+/** The unit in which a system caches files. */
+const PAGE_BYTES = 4096
+
 /** How much of a failed operation took effect. */
 export type FailureExtent = 'none' | 'part' | 'all'
 
@@ -32,8 +36,11 @@ export class StoredFile {
   #gaveUpChanges = false
   /** Later bytes have no blocks yet, even if the file is longer. */
   #writtenEnd = 0
-  /** The file is new, or has another length or more blocks than at its last sync. ext4 then syncs it through its journal. */
-  needsJournal = true
+  /**
+   * The last operation on names when the file was created, or last got another length or more blocks. To sync it, ext4 must
+   * commit its journal that far. Undefined if a sync has done so.
+   */
+  journalThrough: number | undefined
   /** An unlinked file uses space until its last handle is closed. */
   openHandles = 0
   unlinked = false
@@ -49,7 +56,7 @@ export class StoredFile {
     copy.#resolvedThrough = this.#resolvedThrough
     copy.#gaveUpChanges = this.#gaveUpChanges
     copy.#writtenEnd = this.#writtenEnd
-    copy.needsJournal = this.needsJournal
+    copy.journalThrough = this.journalThrough
     return copy
   }
 
@@ -72,7 +79,7 @@ export class StoredFile {
   write(position: number, bytes: Uint8Array, afterName = 0, cause?: Mutation): number {
     if (position + bytes.length > this.#writtenEnd) {
       this.#writtenEnd = position + bytes.length
-      this.needsJournal = true
+      this.journalThrough = afterName
     }
     this.visible.write(position, bytes)
     this.#unsynced.push({ kind: 'write', sequence: ++this.#lastSequence, afterName, cause, position, bytes })
@@ -82,7 +89,7 @@ export class StoredFile {
   /** @param afterName the last operation on names so far */
   truncate(size: number, afterName = 0, cause?: Mutation): number {
     this.#writtenEnd = Math.min(this.#writtenEnd, size)
-    this.needsJournal = true
+    this.journalThrough = afterName
     this.visible.truncate(size)
     this.#unsynced.push({ kind: 'truncate', sequence: ++this.#lastSequence, afterName, cause, size })
     return this.#lastSequence
@@ -101,7 +108,7 @@ export class StoredFile {
     if (extent === 'all' && !this.#gaveUpChanges && this.#unsynced.every(({ sequence }) => sequence <= through)) {
       this.#unsynced = []
       this.durable.copyFrom(this.visible)
-      this.needsJournal = false
+      this.journalThrough = undefined
       return
     }
     const cache = this.#oldestCache()
@@ -148,7 +155,7 @@ export class StoredFile {
   }
 
   /** Decides which unsynced changes survive. Each sector is left as it was at one moment. */
-  crash(policy: CrashPolicy, random: Random): void {
+  crash(policy: CrashPolicy, fileSystem: FileSystem, random: Random): void {
     const survival = drawSurvival(policy.writes, random)
     const survivors = drawSurvivors(survival, this.#unsynced.length, random)
     const cache = this.#oldestCache()
@@ -157,8 +164,9 @@ export class StoredFile {
       const survives = survivors[index] === true
       if (change.kind === 'truncate') {
         if (survives) applyWhole(change, this.durable)
+        else if (fileSystem === 'ext4' && survival === 'subset') this.#eraseWithoutLength(cache, random)
       } else if (survives) this.#applySurvivor(change, cache, survival, policy, random)
-      else if (survival === 'subset' && random.chance(0.25)) this.#extendTo(change.position + change.bytes.length)
+      else if (survival === 'subset') this.#extendWithoutBytes(change, random)
     })
     this.#unsynced = []
     this.#gaveUpChanges = false
@@ -211,6 +219,21 @@ export class StoredFile {
     const cache = new ByteStore()
     cache.copyFrom(this.durable)
     return cache
+  }
+
+  /** A truncation erases the rest of the last page, which ext4 can write before it commits the new length. */
+  #eraseWithoutLength(cache: ByteStore, random: Random): void {
+    const end = Math.min(Math.ceil(cache.size / PAGE_BYTES) * PAGE_BYTES, this.durable.size)
+    if (end > cache.size && random.chance(0.25)) this.#storeSectors(cache, cache.size, end)
+  }
+
+  /** A lost write can still extend the file: to its end, or to the border of a page on the way, as ext4 does at once. */
+  #extendWithoutBytes({ position, bytes }: UnsyncedWrite, random: Random): void {
+    const drawn = random.fraction()
+    if (drawn >= 0.25) return
+    const end = position + bytes.length
+    const border = (Math.floor(position / PAGE_BYTES) + 1) * PAGE_BYTES
+    this.#extendTo(drawn < 0.1 ? Math.min(border, end) : end)
   }
 
   /** The length became durable, the bytes did not. */

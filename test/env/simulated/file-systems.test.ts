@@ -59,6 +59,29 @@ describe('a power loss on ext4', () => {
     expect(remains).toEqual(['/a=one /log=2', '/b=one /log=2'])
   })
 
+  it('can lose a name that came after the last change of a synced file', async () => {
+    const remains = await remainsOf('ext4', async (disk) => {
+      const file = await create(disk, '/a', 'one')
+      await file.truncate(2)
+      await disk.open('/b', { mode: 'create' })
+      await file.sync()
+    })
+    expect(remains).toEqual(['/a=on', '/a=on /b='])
+  })
+
+  it('can leave zeros up to the border of a page that an append has crossed', async () => {
+    const remains = await remainsOf('ext4', async (disk) => {
+      const file = await create(disk, '/a', '-'.repeat(4000))
+      await file.write(4000, bytesOf('+'.repeat(300)))
+    })
+    expect(remains).toContain(`/a=${'-'.repeat(4000)}${'\0'.repeat(96)}`)
+  })
+
+  it('can leave zeros in place of what a lost truncation has cut off', async () => {
+    const remains = await remainsOf('ext4', async (disk) => (await create(disk, '/a', 'one')).truncate(1))
+    expect(remains).toEqual(['/a=o', '/a=o\0\0', '/a=one'])
+  })
+
   it('keeps all names after the sync of any directory, but no bytes', async () => {
     const remains = await remainsOf('ext4', async (disk) => {
       await disk.makeDirectory('/db')
@@ -78,7 +101,9 @@ describe('a power loss on ext4', () => {
       await disk.rename('/a', '/d')
       await second.truncate(1)
     })
-    expect(remains).toEqual(['/a= /b=two', '/a= /b=two /c=', '/a=one /b=two /c=', '/b=t /d=', '/b=two /d='])
+    expect(remains).toEqual(
+      ['/a= /b=two', '/a= /b=two /c=', '/a=one /b=two /c=', '/b=t\0\0 /d=', '/b=t /d=', '/b=two /d='].sort(),
+    )
   })
 })
 

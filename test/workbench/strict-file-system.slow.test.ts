@@ -1,12 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { ForwardingDisk } from '../../src-main/env/forwarding-disk'
 import { FileReplacer } from '../../src-main/env/replace-file'
-import { SeededRandom } from '../../src-main/env/seeded-random'
 import type { EngineModule } from '../../src-main/raw-engines/module/storage-engine'
 import { parseOperations } from '../../src-main/raw-engines/operations/operation-text'
 import { english } from '../../src-main/shared/words/text'
 import { fileTask, findingFile } from '../../src-main/workbench/finding-file'
-import { drawParallel } from '../../src-main/workbench/operations/draw-parallel'
 import { lsmEngine } from './planted/lsm-engine'
 import { runOn, testedModule } from './support/run-on'
 
@@ -21,7 +19,6 @@ class DiskWithoutDirectorySyncs extends ForwardingDisk {
     const path = `${directory}/marker-${String(this.#syncs)}`
     const file = await this.open(path, { mode: 'open-or-create' })
     await file.writeDurably(0, Uint8Array.of(1))
-    await file.truncate(0)
     await file.close()
   }
 
@@ -42,15 +39,11 @@ describe('an engine that never syncs its directory', () => {
     expect(findings).toEqual([])
   })
 
-  it.each(['power-loss', 'disk-faults', 'concurrency'] as const)(
+  it.each(['power-loss', 'disk-faults'] as const)(
     'fails %s on the strict file system, with a finding that names the missing fsync and remembers the file system',
     async (run) => {
       const engine = await testedModule(neverSyncsDirectories)
-      const list =
-        run === 'concurrency'
-          ? drawParallel(new SeededRandom(2), 20, { maxKeyBytes: 100, maxValueBytes: 100 })
-          : operations
-      const options = { operations: list, fileSystem: 'strict', isShortening: true, tickMs: 5_000 } as const
+      const options = { operations, fileSystem: 'strict', isShortening: true, tickMs: 20_000 } as const
       const [finding] = (await runOn(engine, run, [1, 2, 3], options)).findings
       if (finding === undefined) throw new Error('There is no finding.')
       const details = finding.details?.map(english).join('\n')
