@@ -114,7 +114,7 @@ export class SimulatedStorage implements BrowserStorage {
   /** Ends the tab. Only flushed data is sure to survive. */
   losePower(): void {
     this.endTab()
-    for (const file of this.#files.values()) file.crash(crashPolicy({}), this.#random)
+    for (const file of this.#files.values()) file.crash(crashPolicy({}), 'strict', this.#random)
   }
 
   file(name: string): StoredFile {
