@@ -160,5 +160,6 @@ int main() {
       {"locksDirectory", "yes"},
       {"verifiesReads", "yes"},
       {"reportsDamagedLog", "yes"},
+      {"vary.logBytes", "4096,16777216"},  // The test tries each of these settings.
   });
 }

@@ -44,6 +44,7 @@ func open(options Options) (Engine, Capabilities, error) {
 		"locksDirectory":       "yes",
 		"verifiesReads":        "yes",
 		"reportsDamagedLog":    "yes",
+		"vary.logBytes":        "4096,16777216", // The test tries each of these settings.
 	}, nil
 }
 

@@ -24,6 +24,7 @@ class Engine:
         "locksDirectory": "yes" if os.name == "posix" else "no",
         "verifiesReads": "yes",
         "reportsDamagedLog": "yes",
+        "vary.logBytes": "4096,16777216",  # The test tries each of these settings.
     }
 
     def __init__(self, options):

@@ -41,6 +41,7 @@ fn open(options: Options) -> Result<(MyEngine, Capabilities)> {
         ("locksDirectory", "yes"),
         ("verifiesReads", "yes"),
         ("reportsDamagedLog", "yes"),
+        ("vary.logBytes", "4096,16777216"), // The test tries each of these settings.
     ];
     Ok((MyEngine { pairs, log, directory, spare_bytes, _lock: lock }, capabilities))
 }
