@@ -25,8 +25,9 @@ export async function main(args: readonly string[]): Promise<number> {
   const failed: string[] = []
   for (const name of names) {
     console.log(`--- ${name}`)
-    const { status, output } = await testRealEngine(name, resolve('out/real-engines'), testOptions)
-    console.log(output)
+    const status = await testRealEngine(name, resolve('out/real-engines'), testOptions, (part) =>
+      process.stdout.write(part),
+    )
     if (status !== 0) failed.push(name)
   }
   if (failed.length > 0) console.log(`Failed: ${failed.join(', ')}. Compare with docs/real-engines.md.`)

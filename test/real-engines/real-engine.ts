@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { quoted } from '../../src-main/shared/shell-words'
+
+type Print = (part: string) => void
 
 const program = [process.execPath, resolve('out/main/dingo-sandbox.cjs')].map(quoted).join(' ')
 
@@ -12,28 +13,31 @@ const program = [process.execPath, resolve('out/main/dingo-sandbox.cjs')].map(qu
  *
  * @param root receives the folder `NAME-engine`, with the saved findings
  * @param options of `engine test`
- * @returns the exit status, and what the test has printed
+ * @param print gets the output of the commands while they run
+ * @returns the exit status of the test, or of a build that has failed
  * @throws Error if the adapter cannot be written
  */
-export async function testRealEngine(name: string, root: string, options: readonly string[]): Promise<ShellResult> {
+export async function testRealEngine(
+  name: string,
+  root: string,
+  options: readonly string[],
+  print: Print,
+): Promise<number | null> {
   await rm(join(root, `${name}-engine`), { recursive: true, force: true })
   await mkdir(root, { recursive: true })
-  const created = await runInShell(`${program} engine new --for ${name}`, root)
-  if (created.status !== 0) throw new Error(`Cannot write the adapter for ${name}.`)
-  const lines = created.output.trimEnd().split('\n')
+  const advice: string[] = []
+  const status = await runInShell(`${program} engine new --for ${name}`, root, (part) => advice.push(part))
+  if (status !== 0) throw new Error(`Cannot write the adapter for ${name}.`)
+  const lines = advice.join('').trimEnd().split('\n')
   const commands = lines.slice(lines.findIndex((line) => line.startsWith('cd ')))
   // The printed name of the program depends on how it was started.
   const script = commands.map((line) => line.replace(/^.*(?= engine test )/, () => program)).join(' && ')
-  return runInShell([script, ...options.map(quoted)].join(' '), root)
+  return runInShell([script, ...options.map(quoted)].join(' '), root, print)
 }
 
-interface ShellResult {
-  readonly status: number | null
-  readonly output: string
-}
-
-async function runInShell(command: string, cwd: string): Promise<ShellResult> {
+async function runInShell(command: string, cwd: string, print: Print): Promise<number | null> {
   const child = spawn(command, { cwd, shell: true, stdio: ['ignore', 'pipe', 'inherit'] })
-  const [output] = await Promise.all([text(child.stdout), once(child, 'close')])
-  return { status: child.exitCode, output }
+  child.stdout.setEncoding('utf8').on('data', print)
+  await once(child, 'close')
+  return child.exitCode
 }

@@ -12,7 +12,8 @@ it('finds no defect in SQLite', { timeout: 300_000 }, async (context) => {
   context.onTestFinished(() => rm(root, { recursive: true }))
   // The other runs take too long for CI: "npm run test:real-engines" has them.
   const runs = 'differential,conformance,power-loss,disk-faults,corruption'
-  const { status, output } = await testRealEngine('sqlite', root, ['--only', runs, '--time', '1'])
-  expect(output).toContain('No defect was found')
+  const output: string[] = []
+  const status = await testRealEngine('sqlite', root, ['--only', runs, '--time', '1'], (part) => output.push(part))
+  expect(output.join('')).toContain('No defect was found')
   expect(status).toBe(0)
 })
