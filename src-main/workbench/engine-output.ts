@@ -82,9 +82,12 @@ export function placeOutput(lines: readonly string[], output: readonly EngineOut
   const beside = new Map<number, string>()
   const others: EngineOutput[] = []
   for (const part of output) {
-    const { at = -1, during, printed } = part
-    if (typeof during === 'string' && lines[at]?.startsWith(during) === true) beside.set(at, printed)
-    else others.push(part)
+    const { at, during, printed } = part
+    const equal = [...lines.keys()].filter((index) => typeof during === 'string' && lines[index]?.startsWith(during))
+    // Some runs also count other work, or repeat the operations.
+    const index = equal.length === 1 ? equal[0] : equal.find((each) => each === at)
+    if (index === undefined) others.push(part)
+    else beside.set(index, printed)
   }
   return { beside, others: others.slice(-MOST_OTHERS) }
 }

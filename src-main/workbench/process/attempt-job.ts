@@ -121,8 +121,10 @@ export async function attemptJob(
       if (event.kind === 'attempt') log = new OutputLog()
       if (event.kind === 'attempt-failed') failedLog = log
       if (event.kind === 'finding') {
-        findings.push(withOutput(event.finding, failedLog ?? log))
-        failedLog = undefined
+        const finding = withOutput(event.finding, failedLog ?? log)
+        findings.push(finding)
+        // A thorough search reports the same attempt again at its end.
+        failedLog = finding.shortened === undefined ? undefined : failedLog
       }
       if (event.kind === 'note') notes.push(event.note)
       if (event.kind === 'progress') {
@@ -131,7 +133,7 @@ export async function attemptJob(
         // The process of a recording does not name them.
         settings = event.settings ?? settings
       }
-      onEvent(event)
+      onEvent(event.kind === 'finding' ? { ...event, finding: findings.at(-1) ?? event.finding } : event)
     }
   } finally {
     silence.end()

@@ -210,6 +210,17 @@ describe('workbench screen', () => {
     expect(screen.get('aside article').attributes('title')).toBe('/home/me/mine.mjs:7')
   })
 
+  it('shows what the engine printed below its step', async () => {
+    const output = [
+      { during: 'reopen', at: 1, printed: 'skipping a record' },
+      { during: { id: 'engines.itsClosing', parameters: {} }, at: 2, printed: 'goodbye' },
+    ] as const
+    const screen = await open(withFindings({ ...lostRow, output }))
+    const printed = screen.findAll('.case li').map((step) => step.text().includes('skipping a record'))
+    expect(printed).toEqual([false, true, false])
+    expect(screen.text()).toMatch(/The engine printed during: its closing\s*goodbye/)
+  })
+
   it('shows the operation and the last output of a crash', async () => {
     const crash = { end: 'SIGSEGV', doing: "get default 'a'" }
     const screen = await open(withFindings({ title: 'The engine ended', details: ['panic: out of range'], crash }))
