@@ -79,7 +79,6 @@ async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, te
       engine: engine.spec,
       run: { kind: 'repeat', run, rule: undefined, operations, isShortening: true, isThorough: true },
       seed: repeated.seed ?? 1,
-      keepsAllOutput: true,
       fileSystem: fileSystemOf(text),
       keepsAllOutput: true,
       observed: await world.observeEngine({ engine: engine.spec, onEvent: () => undefined }),

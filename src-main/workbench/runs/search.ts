@@ -174,7 +174,6 @@ async function shrinkThoroughly(
     const found = (await run.attempt(candidate, seed)).failure
     // The user wants a short example of this defect, not of another one.
     if (found === undefined || symptomOfFailure(found) !== symptom) return false
-    context.keepAttempt?.()
     best = candidate
     failure = found
     context.keepAttempt?.()
