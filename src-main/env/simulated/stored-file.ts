@@ -1,3 +1,4 @@
+import { pushAll } from '../../shared/collections'
 import type { FileSystem } from '../../shared/file-systems'
 import type { Random } from '../random'
 import { ByteStore } from './byte-store'
@@ -149,7 +150,7 @@ export class StoredFile {
         size = change.kind === 'truncate' ? change.size : Math.max(size, change.position + change.bytes.length)
         kept.push(change)
       } else if (change.kind === 'truncate') break
-      else kept.push(...partBefore(size, change))
+      else pushAll(kept, partBefore(size, change))
     }
     this.#unsynced = kept
   }
