@@ -24,7 +24,7 @@ export async function findKeptSpace(
   const overwriteUntil = async (bytes: number) => {
     for (; written < bytes; written += keys * valueBytes) {
       doing(() => text('engines.overwriteSome', { count: keys }))
-      await engine.write(putsOf(keys, valueBytes, written))
+      await engine.write(putsOf(engine, keys, valueBytes, written))
     }
     await engine.flush()
   }
@@ -68,7 +68,7 @@ export async function findKeptRecords(
   const untilMs = usesDisk ? Infinity : clock.monotonicMs() + MOST_MS
   const hasTime = () => clock.monotonicMs() < untilMs
   const usual = await mostUntilFreed(meter, MOST_KEPT_BYTES, hasTime, async (round) => {
-    await engine.write(putsOf(8, 8 * 1024, round))
+    await engine.write(putsOf(engine, 8, 8 * 1024, round))
     await engine.flush()
   })
   if (usual === undefined || usual === 0) return undefined

@@ -4,6 +4,7 @@ import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { noBytes } from '../../shared/bytes'
 import { isEngineFile } from '../operations/engine-place'
 import type { EngineSession } from '../operations/engine-session'
+import { putInParts } from './overwrite-values'
 
 /** Changes the same keys again. Ends with a flush and a compaction, if the engine has one. */
 export type Round = (session: EngineSession, round: number, valueBytes?: number) => Promise<void>
@@ -17,7 +18,7 @@ const keyOf = (number: number): Uint8Array => Uint8Array.of(0x61, number >> 8, n
 
 function overwrite(engine: RawEngine, round: number, valueBytes = VALUE_BYTES): Promise<void> {
   const batch = new RawWriteBatch()
-  for (let key = 0; key < KEYS; key += 1) batch.put(keyOf(key), new Uint8Array(valueBytes).fill(round))
+  for (let key = 0; key < KEYS; key += 1) putInParts(engine, batch, keyOf(key), new Uint8Array(valueBytes).fill(round))
   return engine.write(batch)
 }
 
@@ -92,10 +93,10 @@ export const continueAfterErrors =
   }
 
 /** Puts the same keys each time. @param version gives other values */
-export function putsOf(keys: number, valueBytes: number, version: number): RawWriteBatch {
+export function putsOf(engine: RawEngine, keys: number, valueBytes: number, version: number): RawWriteBatch {
   const batch = new RawWriteBatch()
   for (let key = 0; key < keys; key += 1) {
-    batch.put(Uint8Array.of(0x61, key), new Uint8Array(valueBytes).fill(version + key))
+    putInParts(engine, batch, Uint8Array.of(0x61, key), new Uint8Array(valueBytes).fill(version + key))
   }
   return batch
 }

@@ -166,7 +166,7 @@ async function findLeaks(meter: Meter, session: EngineSession, { doing }: RunCon
   let first = { files: 0, openFiles: 0, operations: 0 }
   for (let round = 1; round <= ROUNDS; round += 1) {
     doing(() => text('engines.overwriteRound', { round }))
-    await session.engine.write(putsOf(50, 100, round))
+    await session.engine.write(putsOf(session.engine, 50, 100, round))
     await session.engine.get(Uint8Array.of(0x61, 0))
     await firstAfter(session.engine, Uint8Array.of(0x61))
     await session.engine.flush()
