@@ -3,7 +3,7 @@
 //   c++ -std=c++17 -g -O1 my-engine.cpp -o my-engine && dingo-sandbox engine test --exec ./my-engine
 //
 // All pairs are in a sorted map. Each batch is appended to a log, which the next start reads.
-// To test another engine, let the five functions call it, delete the rest, and declare only what that engine promises.
+// To test another engine, make the five functions call it, delete the rest, and declare only what that engine promises.
 #include "protocol.hpp"
 
 #include <sys/file.h>
@@ -48,7 +48,7 @@ class MyEngine : public Engine {
 
   void Flush() override {
     Must(fsync(log_) == 0, "sync the log");
-    Append("");  // An empty record says: all before it is durable.
+    Append("");  // An empty record marks everything before it as durable.
   }
 
  private:
@@ -160,6 +160,6 @@ int main() {
       {"locksDirectory", "yes"},
       {"verifiesReads", "yes"},
       {"reportsDamagedLog", "yes"},
-      {"vary.logBytes", "4096,16777216"},  // The test tries each of these settings.
+      {"vary.logBytes", "4096,16777216"},  // The tests try each of these values.
   });
 }

@@ -3,7 +3,7 @@
 //	go build -o my-engine my-engine.go protocol.go && dingo-sandbox engine test --exec ./my-engine
 //
 // All pairs are in memory, sorted. Each batch is appended to a log, which the next start reads.
-// To test another engine, let the six functions call it, delete the rest, and declare only what that engine promises.
+// To test another engine, make the six functions call it, delete the rest, and declare only what that engine promises.
 package main
 
 import (
@@ -44,7 +44,7 @@ func open(options Options) (Engine, Capabilities, error) {
 		"locksDirectory":       "yes",
 		"verifiesReads":        "yes",
 		"reportsDamagedLog":    "yes",
-		"vary.logBytes":        "4096,16777216", // The test tries each of these settings.
+		"vary.logBytes":        "4096,16777216", // The tests try each of these values.
 	}, nil
 }
 
@@ -88,7 +88,7 @@ func (e *engine) Write(operations []Operation, sync bool) error {
 
 func (e *engine) Flush() error {
 	must(e.log.Sync())
-	e.appendRecord(nil) // An empty record says: all before it is durable.
+	e.appendRecord(nil) // An empty record marks everything before it as durable.
 	return nil
 }
 

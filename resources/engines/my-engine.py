@@ -4,9 +4,9 @@
     dingo-sandbox engine test --exec "python3 my-engine.py"
 
 All pairs are in memory, sorted. Each batch is appended to a log, which the next start reads.
-To test another engine, let the six functions call it, delete Log, and declare only what that engine promises.
+To test another engine, make the six functions call it, delete Log, and declare only what that engine promises.
 """
-import protocol  # It must be first, because it protects standard output.
+import protocol  # Import it first, because it redirects standard output.
 
 import bisect
 import marshal
@@ -24,7 +24,7 @@ class Engine:
         "locksDirectory": "yes" if os.name == "posix" else "no",
         "verifiesReads": "yes",
         "reportsDamagedLog": "yes",
-        "vary.logBytes": "4096,16777216",  # The test tries each of these settings.
+        "vary.logBytes": "4096,16777216",  # The tests try each of these values.
     }
 
     def __init__(self, options):
@@ -97,7 +97,7 @@ class Log:
 
     def sync(self):
         os.fsync(self.file.fileno())
-        self.append(b"")  # An empty record says: all before it is durable.
+        self.append(b"")  # An empty record marks everything before it as durable.
 
     def read(self):
         try:

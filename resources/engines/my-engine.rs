@@ -3,7 +3,7 @@
 //!     rustc --edition 2021 -g -C opt-level=1 my-engine.rs && dingo-sandbox engine test --exec ./my-engine
 //!
 //! All pairs are in a sorted map. Each batch is appended to a log, which the next start reads.
-//! To test another engine, let the five functions call it, delete the rest, and declare only what that engine promises.
+//! To test another engine, make the five functions call it, delete the rest, and declare only what that engine promises.
 mod protocol;
 
 use protocol::{damaged, prefixed, unprefixed, Capabilities, Engine, Operation, Options, Range, Reader, Result, Visit};
@@ -41,7 +41,7 @@ fn open(options: Options) -> Result<(MyEngine, Capabilities)> {
         ("locksDirectory", "yes"),
         ("verifiesReads", "yes"),
         ("reportsDamagedLog", "yes"),
-        ("vary.logBytes", "4096,16777216"), // The test tries each of these settings.
+        ("vary.logBytes", "4096,16777216"), // The tests try each of these values.
     ];
     Ok((MyEngine { pairs, log, directory, spare_bytes, _lock: lock }, capabilities))
 }
@@ -124,7 +124,7 @@ impl Log {
 
     fn sync(&mut self) -> io::Result<()> {
         self.file.sync_all()?;
-        self.append(&[]) // An empty record says: all before it is durable.
+        self.append(&[]) // An empty record marks everything before it as durable.
     }
 }
 

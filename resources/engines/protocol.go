@@ -36,7 +36,7 @@ type Engine interface {
 	Write(operations []Operation, sync bool) error
 	// Flush makes all earlier writes survive a power loss.
 	Flush() error
-	// Close keeps all data. All snapshots are released before.
+	// Close keeps all data. All snapshots are released first.
 	Close() error
 }
 
@@ -46,7 +46,7 @@ type Snapshot interface {
 	Release() error
 }
 
-// Options are the arguments of opening.
+// Options are the arguments for opening an engine.
 type Options struct {
 	Directory string            // It exists and belongs to the engine.
 	Families  []string          // All column families that were ever used in this directory.

@@ -33,7 +33,7 @@ struct Damaged : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// The arguments of opening.
+// The arguments for opening an engine.
 struct Options {
   std::string directory;              // It exists and belongs to the engine.
   std::vector<std::string> families;  // All column families that were ever used in this directory.
@@ -77,7 +77,7 @@ struct Engine : Reader {
   virtual void Write(const std::vector<Operation>& operations, bool sync) = 0;
   // Makes all earlier writes survive a power loss.
   virtual void Flush() = 0;
-  // Keeps all data. All snapshots are destroyed before, and the engine afterwards.
+  // Keeps all data. All snapshots are destroyed first, and the engine afterwards.
   virtual void Close() { Flush(); }
   // Optional, with the capability "snapshots": returns a state that later writes do not change.
   virtual std::unique_ptr<Reader> Snapshot() { throw std::logic_error("the engine declares \"snapshots\", but has no Snapshot"); }

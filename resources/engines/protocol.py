@@ -10,7 +10,7 @@ Call serve(Engine) with a class like this one. It gets one call at a time. Keys 
         def scan(self, keys): ...               # Yields (key, value) for each pair of the Range, in its order.
         def write(self, operations, sync): ...  # Applies each Operation in order, or none. With sync, also flushes.
         def flush(self): ...                    # Makes all earlier writes survive a power loss.
-        def close(self): ...                    # Keeps all data. All snapshots are released before.
+        def close(self): ...                    # Keeps all data. All snapshots are released first.
 
 These methods are optional:
 
@@ -37,7 +37,7 @@ class Damaged(Exception):
 
 
 class Options(NamedTuple):
-    """The arguments of opening."""
+    """The arguments for opening an engine."""
 
     directory: str  # It exists and belongs to the engine.
     families: List[str]  # All column families that were ever used in this directory.
@@ -90,7 +90,7 @@ def serve(open_engine):
             traceback.print_exc()
             answer = b"\1" + _text(f"{type(error).__name__}: {error}")
         try:
-            sys.stderr.flush()  # Text without a line end must appear with its call.
+            sys.stderr.flush()  # Text without a newline must appear with its call.
             _answers.write(_field(frame[:4] + answer))
             _answers.flush()
         except OSError:

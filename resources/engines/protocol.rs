@@ -34,7 +34,7 @@ pub trait Engine: Reader + Sized {
     fn write(&mut self, operations: Vec<Operation>, sync: bool) -> Result<()>;
     /// Makes all earlier writes survive a power loss.
     fn flush(&mut self) -> Result<()>;
-    /// Keeps all data. All snapshots are dropped before. By default, the engine is flushed and dropped.
+    /// Keeps all data. All snapshots are dropped first. By default, the engine is flushed and dropped.
     fn close(mut self) -> Result<()> {
         self.flush()
     }
@@ -52,7 +52,7 @@ pub trait Engine: Reader + Sized {
     }
 }
 
-/// The arguments of opening.
+/// The arguments for opening an engine.
 pub struct Options {
     /// It exists and belongs to the engine.
     pub directory: PathBuf,
@@ -146,7 +146,7 @@ pub fn serve<E: Engine>(open: impl Fn(Options) -> Result<(E, Capabilities)>) -> 
             Ok(fields) => (0, fields),
             Err(error) => (if error.is::<Damaged>() { 2 } else { 1 }, field(describe(&*error).as_bytes())),
         };
-        // Text without a line end must appear with its call. If it cannot be printed, the answer is still right.
+        // Text without a newline must appear with its call. If it cannot be printed, the answer is still right.
         let _ = io::stdout().flush();
         if answers.write_all(&field(&[&frame[..4], &[status], &fields].concat())).is_err() {
             break;

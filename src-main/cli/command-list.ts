@@ -276,7 +276,7 @@ export const commands: readonly ListedCommand[] = [
   {
     path: ['engine', 'new'],
     words: '[FILE]',
-    summary: 'write a small storage engine to start from, or an adapter for a known one',
+    summary: 'write a small storage engine to start from, or an adapter for a well-known one',
     load: async () => (await import('./engine/new-command')).newCommand,
   },
   {
@@ -294,7 +294,7 @@ export const commands: readonly ListedCommand[] = [
   {
     path: ['engine', 'shrink'],
     words: 'FILE',
-    summary: 'omit the operations that a defect of a storage engine does not need',
+    summary: 'shorten the list of operations that shows a defect of a storage engine',
     load: async () => (await import('./engine/shrink-command')).shrinkCommand,
   },
   {

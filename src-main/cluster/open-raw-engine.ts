@@ -20,7 +20,7 @@ export interface OpenRawEngineOptions {
   readonly observed?: Partial<EngineCapabilities> | undefined
   /** Of a user's engine: called after each call that it has answered. */
   readonly onAnswer?: (() => void) | undefined
-  /** Follows a user's engine during a test. */
+  /** Observes a user's engine during a test. */
   readonly watcher?: EngineWatcher | undefined
 }
 

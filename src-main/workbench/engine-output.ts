@@ -14,7 +14,7 @@ export interface EngineOutput {
 /** An engine can print in an endless loop. */
 const MOST_CHARACTERS = 64 * 1024 * 1024
 const MOST_EXCERPTS = 40
-/** Of the output that belongs to no operation of a list, such as that of many recoveries. The failure is at the end. */
+/** Limits output that belongs to no listed operation, such as that of many recoveries. The last shows the failure. */
 const MOST_OTHERS = 2
 
 /** Whether two pieces of output belong to the same operation. */
@@ -35,7 +35,7 @@ export class OutputLog {
     if (this.#length > MOST_CHARACTERS) this.#dropOlderHalf()
   }
 
-  /** All of it, as the engine has printed it. */
+  /** The full output, as the engine printed it. */
   get printed(): string {
     return this.#parts.map(({ printed }) => printed).join('')
   }
@@ -48,7 +48,7 @@ export class OutputLog {
       .filter(({ printed }) => printed !== '')
   }
 
-  /** All of it for a file, with a line before the output of each operation. */
+  /** The full output for a file, with a line before the output of each operation. */
   get fileText(): string {
     const parts = this.#parts.map(({ during, printed }) => {
       const heading = during === undefined ? '' : `--- during: ${english(during)}\n`

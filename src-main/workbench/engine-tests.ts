@@ -99,7 +99,7 @@ export class EngineTests<Kept extends Finding> {
   /**
    * Looks for fewer operations with the same failures, while the user reads the results. Ends when it finds none.
    *
-   * @param isThorough whether it also continues if 10 seconds were too short to omit any, as `engine shrink` does
+   * @param isThorough whether to continue even after 10 seconds without progress, as `engine shrink` does
    * @returns the results in the order of the runs
    * @throws SandboxError CANCELLED
    */
@@ -235,7 +235,7 @@ export class EngineTests<Kept extends Finding> {
       onEvent,
       signal,
     })
-    // A crash has no operations that could remember it.
+    // A crash has no list of operations in which to record the file system.
     if (fileSystem !== 'strict') return result
     return { ...result, findings: result.findings.map((finding) => ({ ...finding, fileSystem })) }
   }

@@ -4,14 +4,14 @@ import { compress, expand } from '../shared/compression'
 import { english, text } from '../shared/words/text'
 import type { FileTree } from './recording/file-tree'
 
-/** A system call that no sync has covered when the power was lost. */
+/** A system call that was not yet synced when the power was lost. */
 export interface UnsyncedCall {
   /** Such as `pwrite64("000003.log", length=48, offset=0)`. */
   readonly call: string
   readonly fate: Fate
 }
 
-/** What a power loss has left in the directory of an engine, before the engine opened it again. */
+/** The state of an engine's directory after a power loss, before the engine opened it again. */
 export interface PowerLossRemains {
   /** In their order. */
   readonly calls: readonly UnsyncedCall[]
@@ -30,7 +30,7 @@ export const remainsNames = { directory: 'directory', calls: 'system-calls.txt' 
 const OWN_FOLDER = 'data/'
 
 /**
- * Prepares a crashed disk for the way to another process.
+ * Serializes a crashed disk for another process.
  *
  * @param tree the files below `root` after the power loss
  * @param callNames by the number of a change; without a name, that of the operation of `disk` is shown

@@ -56,11 +56,11 @@ export interface Finding {
   readonly crash?: EngineCrash | undefined
   /** The important lines that the engine printed in the attempt that failed. */
   readonly output?: readonly EngineOutput[] | undefined
-  /** All of that output, for a file. It is only there if the work has `keepsAllOutput`. */
+  /** The full output, for a file. It is set only if the work has `keepsAllOutput`. */
   readonly allOutput?: string | undefined
-  /** What the engine found in its directory, if the defect needs a power loss. */
+  /** The files that the engine found in its directory, if the defect needs a power loss. */
   readonly remains?: PowerLossRemains | undefined
-  /** That of the test, if the user has chosen one. */
+  /** The file system of the test, if the user has chosen one. */
   readonly fileSystem?: FileSystem | undefined
   /** An earlier run that has probably found the same defect, with a simpler example. */
   readonly sameAs?: RunName | undefined
@@ -96,7 +96,7 @@ export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' |
     | undefined
 }
 
-/** An operation of a run, which can have equal ones. */
+/** Identifies an operation in a run, which may contain equal operations. */
 export interface RunPlace {
   /** The operation in English. */
   readonly doing: string

@@ -12,7 +12,7 @@ export class VariedSettings {
   /** Says which settings of a file were not passed on. */
   readonly notes: readonly Text[]
   readonly #engine: RawEngineSpec
-  /** Those that each seed chooses again. */
+  /** The settings that each seed chooses again. */
   readonly #choices: ReadonlyArray<readonly [string, ReadonlyArray<string | number | boolean>]>
   #chosen: ChosenSettings
 
@@ -34,12 +34,12 @@ export class VariedSettings {
     this.choose(seed ?? 1)
   }
 
-  /** The present choices, or undefined if there are none. */
+  /** The current choices, or undefined if there are none. */
   get chosen(): ChosenSettings | undefined {
     return Object.keys(this.#chosen).length === 0 ? undefined : this.#chosen
   }
 
-  /** The engine with the present choices and the settings of the user. */
+  /** The engine with the current choices and the settings of the user. */
   get engine(): RawEngineSpec {
     const engine = this.#engine
     return typeof engine === 'string' ? engine : { ...engine, settings: { ...this.#chosen, ...engine.settings } }
@@ -53,7 +53,7 @@ export class VariedSettings {
     this.#chosen = Object.fromEntries(pairs) as ChosenSettings
   }
 
-  /** Adds the present choices to a finding, and to the text of its operations. */
+  /** Adds the current choices to a finding, and to the text of its operations. */
   addTo(finding: Finding): Finding {
     const settings = this.chosen
     if (settings === undefined) return finding

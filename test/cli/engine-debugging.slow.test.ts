@@ -29,7 +29,7 @@ describe('the standard error of an executable', () => {
     expect(stdout).toMatch(/\| panic: no such page in \d+\n +\| main\.call0\(\)\n/)
     expect(stdout).not.toContain('main.call250()')
     expect(stdout).toContain('add --wait')
-    const [, file = ''] = /all that the engine printed: (\S+)/.exec(stdout) ?? []
+    const [, file = ''] = /full output of the engine: (\S+)/.exec(stdout) ?? []
     expect(Buffer.from(commands.files.get(file) ?? []).toString()).toMatch(/panic: [^]*call250[^]*call499/)
   })
 

@@ -34,7 +34,7 @@ export function capabilitiesText({ name, declared, observed, notReopened, unconf
   const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)
   return [
     table,
-    ...(varied.length === 0 ? [] : ['The tests vary these settings, unless --set fixes them:', ...varied]),
+    ...(varied.length === 0 ? [] : ['The tests vary these settings, unless you pass them with --set:', ...varied]),
     ...(notReopened === undefined ? [] : [english(notReopened)]),
     ...(unconfined === undefined ? [] : [`Its process can access all your files: ${english(unconfined)}`]),
   ].join('\n')

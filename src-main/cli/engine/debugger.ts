@@ -25,7 +25,7 @@ export interface LocatedFailure {
  * @throws SandboxError of an engine that does not load; CANCELLED
  */
 export async function locateFailure(runner: EngineRunner, work: EngineWork): Promise<LocatedFailure> {
-  // Of parallel operations, an earlier one than the last can be wrong.
+  // Among parallel operations, the wrong one need not be the last.
   const takesFirst = typeof work.run === 'object' && work.run.kind === 'repeat' && work.run.run === 'concurrency'
   let current: RunPlace | undefined
   let failed: { readonly place: RunPlace | undefined } | undefined

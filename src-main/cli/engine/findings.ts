@@ -25,7 +25,7 @@ const LONGEST_COMMENT = 500
 
 export interface SavedFinding extends Finding {
   readonly file: string
-  /** The file with all that the engine has printed. Undefined if it printed nothing. */
+  /** The file with the full output of the engine. Undefined if it printed nothing. */
   readonly outputFile?: string | undefined
   /** The command that repeats the failure. */
   readonly repeat: string
@@ -128,7 +128,7 @@ export function findingText({ file, outputFile, ...finding }: Finding & Partial<
     ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),
     ...(finding.remains === undefined ? [] : remainsLines(finding.remains)),
     ...(file === undefined ? [] : [`saved as ${file}`]),
-    ...(outputFile === undefined ? [] : [`all that the engine printed: ${outputFile}`]),
+    ...(outputFile === undefined ? [] : [`full output of the engine: ${outputFile}`]),
   ]
   const printed = lines.flatMap((line) => line.split('\n')).map((line) => `  ${shortenedLine(line)}`.trimEnd())
   return `\n${printed.join('\n')}\n`
@@ -141,7 +141,7 @@ function remainsLines({ calls, savedIn }: PowerLossRemains): readonly string[] {
   if (calls.length > MOST_CALLS) lines.push(`  … ${counted(calls.length - MOST_CALLS, 'earlier call')}`)
   for (const line of callLines(calls.slice(-MOST_CALLS))) lines.push(`  ${line}`)
   if (savedIn !== undefined) {
-    lines.push(`The files that the engine then found are in ${savedIn}/${remainsNames.directory}/`)
+    lines.push(`The files left after the power loss are in ${savedIn}/${remainsNames.directory}/`)
     if (calls.length > MOST_CALLS) lines.push(`All calls are in ${savedIn}/${remainsNames.calls}`)
   }
   return lines

@@ -4,13 +4,13 @@ import { adapterNames, writeAdapter } from './write-adapter'
 import { exampleEndings, writeExample } from './write-example'
 
 export const newCommand: Command = {
-  details: `FILE ends with ${exampleEndings.join(', ')}. Except for .mjs, the engine protocol is written beside it. An existing file is never changed.`,
+  details: `FILE ends with ${exampleEndings.join(', ')}. For all but .mjs, a protocol file is written beside it. An existing file is never changed.`,
   options: [
     {
       name: 'for',
       placeholder: 'NAME',
       choices: adapterNames,
-      help: `write the adapter for ${adapterNames.join(', ')}; FILE is then a folder (default: NAME-engine, or for mini-lsm the course in this folder)`,
+      help: `write the adapter for ${adapterNames.join(', ')}; FILE is then a folder (default: NAME-engine; for mini-lsm, the current folder)`,
     },
   ],
   async run(options, world) {

@@ -95,7 +95,7 @@ export const replayCommand: Command = engineCommand({
         if (waits && steps?.hasWaited === false) output.note(NOT_WAITED)
         if (located !== undefined && result.findings.length === 0) {
           await output.write(
-            'The defect showed in the first replay, but not in this one: it may depend on timing. Try again.\n',
+            'The defect appeared in the first replay, but not in this one: it may depend on timing. Try again.\n',
           )
           return exitStatus.failed
         }
@@ -130,7 +130,7 @@ export const replayCommand: Command = engineCommand({
 })
 
 const NOT_WAITED =
-  'The replay did not wait: the engine failed at another place, or while strace recorded it. Try again, or add --step.'
+  'The replay did not wait: the engine failed elsewhere, or while it ran under strace. Try again, or add --step.'
 
 function stillThereText(run: EngineTask, repeat: string, offersWait: boolean): string {
   if (run.kind === 'replay' && run.stepping) return ''
@@ -157,7 +157,7 @@ function rightText(
   return comparison === undefined ? right : `${right}To compare the two engines again:\n${comparison}\n`
 }
 
-/** The user goes through the operations, or attaches a debugger. */
+/** Lets the user step through the operations, or attach a debugger. */
 class Steps {
   readonly #world: CommandWorld
   readonly #keys: AsyncIterator<string>
@@ -208,10 +208,10 @@ class Steps {
     this.#shownPid = pid
     const attach = isTraced
       ? [
-          'strace traces it to make a system call fail, so no debugger can attach. Add --step to replay without that fault.',
+          'It runs under strace, which makes a system call fail, so no debugger can attach. Add --step to replay without that fault.',
         ]
       : [
-          'Attach a debugger in another terminal (with sudo, if it is not permitted):',
+          'Attach a debugger in another terminal (with sudo if needed):',
           ...attachCommands(this.#engine, pid).map((command) => `  ${command}`),
           'Set breakpoints, and let the debugger continue. There is no time limit.',
         ]

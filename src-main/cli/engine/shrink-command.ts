@@ -37,7 +37,7 @@ export const shrinkCommand: Command = {
       refuseUnusedSettings(options, [engine.spec])
       const text = exactTextOfFile(await world.readFile(file))
       const all = parseOperations(text).operations.length
-      if (!hasOperations(text)) throw refused(`${file} has no operations to omit`, 'Repeat it with "engine replay"')
+      if (!hasOperations(text)) throw refused(`${file} has no operations to shorten`, 'Repeat it with "engine replay"')
       const run = readFoundBy(text)?.run ?? 'differential'
       const { shortest, result } = await shrink(world, engine, run, text)
       const { output } = world
@@ -45,11 +45,12 @@ export const shrinkCommand: Command = {
       if (result?.skipped !== undefined) throw refused(`${file} cannot be repeated: ${english(result.skipped)}`)
       const other = result?.findings.find(({ shortened }) => shortened === undefined)
       if (shortest === undefined) {
-        if (other === undefined) throw refused(`${file} shows no defect of this engine`, 'Perhaps it is fixed')
+        if (other === undefined)
+          throw refused(`${file} shows no defect of this engine`, 'The defect may already be fixed')
         throw refused(`${file} cannot be shortened: ${english(other.title)}`)
       }
       if (result === undefined) output.note('Interrupted. This is the shortest list so far.')
-      if (other !== undefined) output.note(`Another defect has ended the search early: ${english(other.title)}`)
+      if (other !== undefined) output.note(`Another defect ended the search early: ${english(other.title)}`)
       const saved = await saveFinding(world, run, shortest, (path) =>
         programCommand(world, `engine replay ${path} --engine ${engine.words}`),
       )

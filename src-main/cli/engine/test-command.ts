@@ -39,7 +39,7 @@ const summaries: Readonly<Record<RunName, string>> = {
   resources: 'leaks and slow reads',
 }
 
-/** For a finding with more, the last lines suggest `engine shrink`. */
+/** If a finding has more operations, the last lines suggest `engine shrink`. */
 const MOST_EASY_OPERATIONS = 10
 
 export const testCommand: Command = engineCommand({
@@ -56,7 +56,7 @@ export const testCommand: Command = engineCommand({
       name: 'file-system',
       placeholder: 'KIND',
       choices: fileSystems,
-      help: 'ext4 (default), or strict: a power loss can take every name whose directory was not synced',
+      help: 'ext4 (default), or strict, where a power loss can lose any file name whose directory was not synced',
     },
     setOption,
     { name: 'json', help: 'print a line of JSON for each run' },
@@ -236,7 +236,7 @@ class PrintedTests {
       )
       const isLong = (clearest.shortened?.left ?? 0) > MOST_EASY_OPERATIONS
       const debug = typeof this.#options.engine.spec === 'string' ? '' : `${DEBUG_HINT}\n`
-      return `${isLong ? `To omit more operations, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
+      return `${isLong ? `To shorten it further, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
     }
     if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
     const { words } = this.#options.engine

@@ -29,7 +29,7 @@ const inRust = (program: string, target = './target'): Adapter => ({
   start: [`${target}/debug/${program}${EXECUTABLE_ENDING}`],
 })
 
-/** By the name of their folder in `resources/engines/for`. */
+/** The adapters, by the name of their folder in `resources/engines/for`. */
 const adapters = new Map<string, Adapter>([
   ['pebble', inGo('pebble-engine')],
   ['bbolt', inGo('bbolt-engine')],
@@ -77,13 +77,13 @@ export async function writeAdapter(
   ]
 }
 
-/** @param given the folder of the course, or of the student's crate in it @returns the folder of the crate */
+/** Returns the folder of the student's crate. @param given that folder, or the course folder that contains it */
 async function findSolution(world: CommandWorld, given: string): Promise<string> {
   for (const crate of [join(given, 'mini-lsm-starter'), normalize(given)]) {
     if ((await world.listFolder(join(crate, 'src'))).includes('lsm_storage.rs')) return crate
   }
   throw refused(
     `The folder "${given}" contains no solution of mini-lsm`,
-    'Name the folder of the course, which contains mini-lsm-starter',
+    'Pass the course folder, which contains mini-lsm-starter',
   )
 }

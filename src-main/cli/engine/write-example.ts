@@ -16,7 +16,7 @@ interface Paths {
   readonly program: string
 }
 
-/** By file extension. The builds keep the lines for a debugger. */
+/** The languages, by file extension. The builds include debugging information. */
 const languages: Readonly<Record<string, { readonly protocol: string; commands(paths: Paths): Commands }>> = {
   '.rs': { protocol: 'protocol.rs', commands: rustCommands },
   '.go': {

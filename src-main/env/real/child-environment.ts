@@ -1,7 +1,7 @@
 const kept = [
   ...['PATH', 'HOME', 'USERPROFILE', 'APPDATA', 'LOCALAPPDATA', 'XDG_CONFIG_HOME', 'TMPDIR', 'TEMP', 'TMP'],
   ...['SystemRoot', 'LD_LIBRARY_PATH', 'LANG', 'LC_ALL', 'TZ'],
-  // These choose what a program prints when it fails.
+  // These control what a program prints when it fails.
   ...['RUST_BACKTRACE', 'RUST_LOG', 'GOTRACEBACK', 'PYTHONFAULTHANDLER', 'ASAN_OPTIONS', 'UBSAN_OPTIONS'],
 ]
 

@@ -7,7 +7,7 @@ import type { StoredTree } from './stored-tree'
 /** `torn`: only a part of a write has survived. `fileLost`: the file of the change no longer has a name. */
 export type Fate = 'kept' | 'lost' | 'torn' | 'fileLost'
 
-/** A change that was not synced, and what a crash has made of it. */
+/** A change that was not synced, and what happened to it in a crash. */
 export interface ChangeFate {
   readonly cause: Mutation
   /** The bytes that a write has changed. */

@@ -116,7 +116,7 @@ export class DiskDevice {
   #operationCount = 0
   #mutationCount = 0
   #crashCount = 0
-  /** The last one that has arrived. */
+  /** The most recent mutation. */
   #mutation: Mutation | undefined
 
   constructor(
@@ -196,7 +196,7 @@ export class DiskDevice {
     this.#countUsedBytes()
   }
 
-  /** @returns a function that tells after the next crash what became of each unsynced change */
+  /** Returns a function to call after the next crash, which lists what happened to each unsynced change. */
   watchFates(): () => readonly ChangeFate[] {
     return watchFates(this.tree, this.#dirtyFiles)
   }
@@ -312,7 +312,7 @@ export class DiskDevice {
     }
   }
 
-  /** ext4 commits changes of names and truncations together and in their order, whichever file or directory is synced. */
+  /** ext4 commits changes of names and truncations together and in order, when it syncs a file or directory. */
   #commitJournal(throughName: number): void {
     this.tree.journal.commit(throughName)
     for (const file of this.#dirtyFiles) file.commitTruncations(throughName + 1)

@@ -19,7 +19,7 @@ import type { UnsyncedFile } from './stored-tree'
 export interface SimulatedDiskOptions {
   /** Decides crashes, failures and latencies. */
   readonly random: Random
-  /** Default: `strict`, and for a fork that of its origin. */
+  /** Default: `strict`. A fork inherits the file system of its origin. */
   readonly fileSystem?: FileSystem
   /** The clock on which latencies pass. */
   readonly clock?: SimulatedClock
@@ -128,7 +128,7 @@ export class SimulatedDisk extends ForwardingDisk {
     this.#mount = this.#newMount(this.#clock)
   }
 
-  /** Calls {@link crash}. @returns what became of each change that was not synced, in their order */
+  /** Calls {@link crash}. @returns what happened to each unsynced change, in order */
   crashAndExplain(options: CrashOptions = {}): readonly ChangeFate[] {
     const fates = this.#device.watchFates()
     this.crash(options)

@@ -45,7 +45,7 @@ export class NameJournal {
     return this.#resolvedThrough
   }
 
-  /** The operations that a crash could lose, in their order. Each tells afterwards whether it has survived. */
+  /** The operations that a crash could lose, in their order. After the crash, `isDurable` says whether each one survived. */
   get unsynced(): ReadonlyArray<Pick<NameOperation, 'cause' | 'isDurable'>> {
     return this.#unsynced
   }

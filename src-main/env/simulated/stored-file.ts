@@ -129,7 +129,7 @@ export class StoredFile {
     else this.#unsynced.splice(0, covered)
   }
 
-  /** Makes the truncations durable that came before this operation on names. ext4 has both in one journal. */
+  /** Makes all truncations before this operation on names durable. ext4 has both in one journal. */
   commitTruncations(beforeName: number): void {
     let kept: UnsyncedChange[] = []
     for (const change of this.#unsynced) {
@@ -205,7 +205,7 @@ export class StoredFile {
     if (random.chance(0.5)) this.#extendTo(end)
   }
 
-  /** A device only writes whole sectors, so a change takes along all earlier ones in its sectors. */
+  /** A device only writes whole sectors, so if a change survives, so do all earlier ones in its sectors. */
   #storeSectors(cache: ByteStore, start: number, end: number): void {
     const first = Math.floor(start / SECTOR_BYTES) * SECTOR_BYTES
     const last = Math.min(Math.ceil(end / SECTOR_BYTES) * SECTOR_BYTES, Math.max(end, this.durable.size))
@@ -228,7 +228,7 @@ export class StoredFile {
     if (end > cache.size && random.chance(0.25)) this.#storeSectors(cache, cache.size, end)
   }
 
-  /** A lost write can still extend the file: to its end, or to the border of a page on the way, as ext4 does at once. */
+  /** A lost write can still extend the file: to its end, or to a page boundary within it, as on ext4. */
   #extendWithoutBytes({ position, bytes }: UnsyncedWrite, random: Random): void {
     const drawn = random.fraction()
     if (drawn >= 0.25) return

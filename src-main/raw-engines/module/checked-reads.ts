@@ -18,7 +18,7 @@ const shown = (key: Uint8Array): string => bytesLiteral(key.subarray(0, SHOWN_KE
  * outside of the range.
  *
  * @param name of the engine
- * @param maxKeyBytes the engine gets no longer bound, although the bound after its longest key is one byte longer
+ * @param maxKeyBytes the longest bound that the engine gets, although the bound after its longest key needs one more byte
  */
 export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: number): EngineReads {
   const wrongAnswer = (method: string, expected: Text, answer: unknown): SandboxError => {

@@ -1,10 +1,10 @@
 import type { SandboxError } from '../../shared/sandbox-error'
 
-/** Follows the engine of a user during a test. */
+/** Observes a user's engine during a test. */
 export interface EngineWatcher {
   /** Receives what an executable prints to standard error. */
   onOutput(printed: string): void
-  /** Called if an executable prints anything but answers to standard output. No answer of it can be trusted then. */
+  /** Called if an executable prints anything but answers to standard output. Its answers can then no longer be trusted. */
   onBrokenProtocol(error: SandboxError): void
   /** Undefined unless the user debugs the engine. */
   readonly stops: DebuggerStops | undefined

@@ -72,7 +72,7 @@ export async function openModuleEngine(
   }
 }
 
-/** Closes an engine whose settings to vary are not lists of choices, and throws. */
+/** Closes the engine and throws if a setting in `vary` is not a list of choices. */
 async function checkChoices(engine: StorageEngine): Promise<void> {
   for (const [name, choices] of Object.entries(engine.capabilities?.vary ?? {})) {
     if (Array.isArray(choices) && choices.length > 0) continue

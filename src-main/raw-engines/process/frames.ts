@@ -117,7 +117,7 @@ export class FrameSplitter {
     return this.#bytes > 0
   }
 
-  /** Returns the bytes that are no frame, without the frame that may follow them. */
+  /** Returns the bytes that do not form a frame, up to the next frame. */
   strayBytes(): Buffer {
     const rest = Buffer.concat(this.#chunks)
     for (let at = 1; at + HEADER_BYTES <= rest.length; at += 1) {

@@ -10,7 +10,7 @@ import { writeOperation } from './operation-fields'
 
 const PROTOCOL_VERSION = 1
 const NOW = 0
-/** Begins the name of a capability that lists the choices of a setting. */
+/** The prefix of a capability that lists the choices of a setting. */
 const VARY = 'vary.'
 
 /** An executable that speaks the protocol of docs/engine-protocol.md. Each opening starts a process. */

@@ -319,7 +319,7 @@ export class Workbench {
     if (finding.remains === undefined) return finding
     const { disk, remainsPath, isInTab } = this.#parts
     const remains = { ...finding.remains, contents: undefined }
-    // Nobody could open a folder of a browser tab.
+    // In a browser tab, the user could not open the folder.
     if (isInTab) return { ...finding, remains }
     await writeTree(disk, remainsPath, await remainsFolder(finding.remains))
     return { ...finding, remains: { ...remains, savedIn: remainsPath } }

@@ -27,7 +27,7 @@ const keys = [0x61, 0x62, 0x63, 0x64].map((byte) => Uint8Array.of(byte))
 const valueLengths = [0, 1, 1, 20, 20, 5_000]
 
 /**
- * Draws cycles of a small change, a compaction or an opening, and reads. The engine often becomes empty, which it never does
+ * Draws cycles that change a little, compact or reopen, and then read. The engine often becomes empty, which it never does
  * among random operations. An example is put, compact, reopen, delete, compact, reopen, get.
  *
  * @param turn counts these lists from 0. It selects the ending that most cycles of the list have.

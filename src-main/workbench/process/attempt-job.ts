@@ -57,7 +57,7 @@ export interface JobAttempt {
   readonly settings?: ChosenSettings | undefined
   /** The important lines of what it printed last. */
   readonly output: string
-  /** All of that, if `keepsAllOutput` is set. */
+  /** The full output, if `keepsAllOutput` is set. */
   readonly allOutput: string | undefined
 }
 
@@ -130,7 +130,7 @@ export async function attemptJob(
       if (event.kind === 'progress') {
         lastOperation = event.doing
         excuse = event.excuse
-        // The process of a recording does not name them.
+        // A recorded process does not report its settings.
         settings = event.settings ?? settings
       }
       onEvent(event.kind === 'finding' ? { ...event, finding: findings.at(-1) ?? event.finding } : event)

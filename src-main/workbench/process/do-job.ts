@@ -86,7 +86,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     at = -1
     post({ kind: 'attempt' })
   }
-  // A run would take the error for a wrong answer, or for noticed damage. The host ends the job.
+  // A run would mistake the error for a wrong answer, or for detected damage. The host ends the job.
   const onBrokenProtocol = (error: SandboxError) => {
     post({ kind: 'refused', error: error.serialize() })
   }
@@ -115,7 +115,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   const load = async (spec: RawEngineSpec): Promise<TestedEngine> => {
     const open = openOf(spec)
     const known = spec === job.engine && job.observed !== undefined ? { ...job.observed, open } : undefined
-    // A first opening shows to `stops` which program the command starts.
+    // `stops` needs a first opening to learn which program the command starts.
     if (known !== undefined && stops === undefined) return known
     const place = await directory()
     await disk.makeDirectory(`${place}/data`)

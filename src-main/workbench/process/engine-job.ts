@@ -63,9 +63,9 @@ export type EngineTask =
       readonly run: RunName
       readonly operations: string | undefined
       readonly rule: string | undefined
-      /** That of a saved finding. Default: that of the job. */
+      /** The file system of a saved finding. It defaults to that of the job. */
       readonly fileSystem?: FileSystem | undefined
-      /** Of a finding without operations. The text of operations names its own. */
+      /** The settings of a finding without operations. A list of operations contains its own. */
       readonly settings?: ChosenSettings | undefined
       /** Looks for fewer operations with the same failure. */
       readonly isShortening?: boolean

@@ -41,7 +41,7 @@ async function main(): Promise<void> {
   })
 }
 
-/** The host could not tell which operation has printed a line that arrives through standard output. */
+/** Through standard output, the host could not match a line to the operation that printed it. */
 function captureConsole(listener: (printed: string) => void): void {
   const stream = new Writable({
     write(chunk: Buffer, _encoding, done) {

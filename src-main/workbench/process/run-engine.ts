@@ -69,7 +69,7 @@ export async function runEngine(options: RunEngineOptions): Promise<RunResult> {
     task.kind === 'repeat' &&
     (task.run === 'power-loss' || task.run === 'disk-faults') &&
     job.observed?.usesDisk === false
-  // Nor would it start its inspector.
+  // A confined Node process would not start its inspector.
   const isAwaited = job.debugging?.stop !== undefined
   let nodeOptions = isConfined && !isRecorded && !isAwaited && 'options' in confinement ? confinement.options : []
   // With pauses, it is not repeated.

@@ -25,7 +25,7 @@ export class TracedExecutable implements TracedEngine {
     // No debugger can attach to a process that strace traces.
     const watcher = { onOutput, stops: undefined }
     const module = processEngineModule(command, watcher, (name) => {
-      // With -D, the child is the engine itself, and not strace.
+      // With -D, the child is the engine itself, not strace.
       this.#process = new EngineProcess(name, ['strace', '-D', ...options, '--', ...command], watcher)
       return this.#process
     })

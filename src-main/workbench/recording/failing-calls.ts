@@ -14,7 +14,7 @@ export interface FileCall {
   isInjected: boolean
 }
 
-/** A system call that strace is to make fail. */
+/** A system call that strace should make fail. */
 export interface CallFault {
   readonly name: string
   /** The absolute path of the file. */
@@ -23,9 +23,9 @@ export interface CallFault {
   readonly paths: readonly string[]
   /** With `ENOSPC`, the later calls fail, too. */
   readonly error: 'EIO' | 'ENOSPC'
-  /** Among the calls of this name on `paths`, from 1. */
+  /** Its position among the calls of this name on `paths`, from 1. */
   readonly position: number
-  /** The same among those of its thread, which is how strace counts. */
+  /** Its position among those calls in its own thread, which is how strace counts. */
   readonly positionInThread: number
   /** True if the call happens while the engine opens. */
   readonly isInOpening: boolean
@@ -117,7 +117,7 @@ export function faultsOfCalls(
   })
 }
 
-/** Also those before and after it is renamed. */
+/** Returns all names of a file, including those before and after renames. */
 function namesOfFile(path: string, calls: readonly FileCall[]): readonly string[] {
   const names = new Set([path])
   for (const name of names) {

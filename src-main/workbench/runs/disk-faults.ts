@@ -24,7 +24,7 @@ import { english, text } from '../../shared/words/text'
 const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
 const mix = { write: 10, get: 1, scan: 1, flush: 2, sync: 1, compact: 1, reopen: 1 }
 const OPERATIONS = 10
-/** A test ends after so many failed writes, because each one doubles the number of possible states. */
+/** A test ends after this many failed writes, because each one doubles the number of possible states. */
 export const MOST_FAILED_WRITES = 4
 /** During the operations; there is one more after them. */
 const MOST_POWER_LOSSES = 2

@@ -17,7 +17,7 @@ const MOST_MS = 2_000
 const LEAST_ROUNDS = 30
 /** Then, values are longer, to reach a limit of the engine soon. */
 const MORE_ROUNDS = 100
-/** For these rounds, if each has a compaction. */
+/** The time limit for these rounds, if each has a compaction. */
 const MORE_MS = 5_000
 const LATER_VALUE_BYTES = 20_000
 /** An engine that frees its space from time to time has done so at least this often in each third. */

@@ -30,7 +30,7 @@ import { lastWrite, MOST_FAILED_WRITES } from './disk-faults'
 import { unlessEmpty } from './power-loss-moment'
 import type { RunContext } from './run'
 
-/** After a fault. An engine may wait for free space, or try again for ever. */
+/** The time limit for an answer after a fault. An engine may wait for free space, or retry forever. */
 const PATIENCE_MS = 1_000
 
 /** One process of an engine: it opens the files that the one before has closed, and runs a part of the list. */
@@ -52,7 +52,7 @@ export function nameInPlace(place: string, path: string): string | undefined {
   return start === -1 ? undefined : path.slice(start + mention.length)
 }
 
-/** Runs one life of an engine under strace, with at most one fault, and then checks its files on a disk that works. */
+/** Runs one process of an engine under strace, with at most one fault, and then checks its files on a working disk. */
 export class InjectedFaultTest {
   readonly #context: RunContext
   readonly #life: EngineLife

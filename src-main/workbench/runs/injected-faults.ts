@@ -16,11 +16,11 @@ import type { RunContext, WorkbenchRun } from './run'
 import { search } from './search'
 import type { CaseAttempt } from './search'
 
-/** Of the first list, even if the time is up. */
+/** The first list gets this many faults, even if the time is up. */
 const LEAST_FAULTS = 12
-/** Of each random list, unless the user has chosen the seed: other lists make the engine do other things. */
+/** The limit for each random list, unless the user has chosen the seed: other lists make the engine do other things. */
 const MOST_FAULTS = 40
-/** To repeat a finding. Strace misses a call that the engine makes in another thread than before, as Go often does. */
+/** The attempts to repeat a finding. Strace misses a call that the engine makes in another thread than before, as Go often does. */
 const MOST_ROUNDS = 8
 /** The program keeps these files beside those of the engine. */
 const OWN_FILES = ['engine.json', LOCK_FILE_NAME]

@@ -58,7 +58,7 @@ interface Remains {
 const makesDurable = (operation: EngineOperation): boolean =>
   operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)
 
-/** Crashes the disk. @returns packs its files as they are now, whatever the engine does with them later */
+/** Crashes the disk. @returns a function that packs the files as they are now, even if the engine changes them later */
 function losePower(disk: SimulatedDisk, loss?: CrashOptions): Failure['packRemains'] {
   const fates = disk.crashAndExplain(loss)
   // The copy is only read, so it must not take numbers from the test's seed.

@@ -75,9 +75,9 @@ export interface RunContext {
    * @param excuse is the result of the run after such a crash, if the engine has not promised to survive the operation
    */
   doing(operation: () => TextValue, excuse?: CrashExcuse): void
-  /** Call it before each list of operations or rule, so that a finding gets only the engine's output of its own. */
+  /** Call it before each list of operations or rule, so that a finding gets only the output of its own attempt. */
   beginAttempt?(): void
-  /** Call it after an attempt that has failed, if others may follow before the report. */
+  /** Call it after a failed attempt, if other attempts may follow before the report. */
   keepAttempt?(): void
   /** Reports the progress of a run with a known length. */
   progress(done: number, total: number): void

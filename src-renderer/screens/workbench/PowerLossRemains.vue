@@ -6,7 +6,7 @@ import type { PowerLossRemains } from '../../../src-main/workbench/power-loss-re
 import CopyButton from '../../ui/CopyButton.vue'
 import { formatBytes } from '../../ui/format'
 
-/** What a power loss made of the engine's last system calls, and the files that it left. */
+/** Shows which of the engine's last system calls survived a power loss, and the files that were left. */
 const { remains } = defineProps<{ remains: PowerLossRemains }>()
 
 const { t, locale } = useI18n()

@@ -31,7 +31,7 @@ func open(options Options) (Engine, Capabilities, error) {
 		PageSize:       options.Number("pageBytes", 4096),
 		FreelistType:   bolt.FreelistType(options.Settings["freelist"]),
 		NoFreelistSync: options.Settings["saveFreelist"] == "no",
-		// A write that needs a larger mapping would wait for all snapshots, and so forever.
+		// A write that needs a larger mapping would wait for all snapshots to close, and so deadlock.
 		InitialMmapSize: 4 << 30,
 	})
 	if err != nil {

@@ -65,7 +65,7 @@ fn compaction(name: &str) -> Result<CompactionOptions> {
             min_merge_width: 2,
             max_merge_width: None,
         }),
-        _ => return Err(format!("the setting compaction is none, simple, leveled or tiered, not {name}").into()),
+        _ => return Err(format!("the setting compaction must be none, simple, leveled or tiered, not {name}").into()),
     })
 }
 

@@ -18,7 +18,7 @@ fn open(options: Options) -> Result<(Redb, Capabilities)> {
         transaction.open_table(table(family))?;
     }
     transaction.commit()?;
-    // redb compares its checksums when it repairs a file, not when it reads. So it does not declare verifiesReads.
+    // redb verifies its checksums when it repairs a file, not when it reads. So it does not declare verifiesReads.
     let capabilities = vec![
         ("persistent", "yes"),
         ("survivesProcessDeath", "no"),

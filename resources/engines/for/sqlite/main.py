@@ -13,7 +13,7 @@ def within(family, start, end):
 
 
 class Engine:
-    # Pages have no checksums, and a damaged end of the log is dropped: neither verifiesReads nor reportsDamagedLog.
+    # Pages have no checksums, and a damaged end of the log is dropped, so neither verifiesReads nor reportsDamagedLog applies.
     capabilities = {
         "persistent": "yes",
         "survivesProcessDeath": "yes",

@@ -167,27 +167,27 @@ export const en = {
   failedCalls: 'The disk was full: the system call {call} on {file} had failed with ENOSPC, first during: {doing}',
   sameFault: 'To cause this fault without this program: {command}',
   lostUnsynced:
-    'Then the power was lost, and with it what was not synced in {file}. If that sync succeeds, the data is right.',
-  afterLastWrite: 'The next opening was right. This was found when the engine opened once more, after: {operation}',
+    'Then the power was lost, and {file} lost its unsynced bytes. If that sync succeeds instead, the data is correct.',
+  afterLastWrite:
+    'The data was correct when the engine first reopened, but wrong when it reopened again after: {operation}',
   openAfterFault: 'open after a disk error.',
   tracedEnded: 'The engine ended its process ({end}).',
-  triedFaults:
-    'Tried {count} of {all} faults of system calls. Not tested: failed reads, and writes that succeed in part.',
+  triedFaults: 'Tried {count} of {all} system call faults. Not tested: failed reads and partial writes.',
   mappedFaults:
     'Not tested: the engine writes {files} through mmap. There, a full or failing disk causes SIGBUS or a failed msync, which this test cannot cause.',
   faultWithoutPowerLoss:
-    'Not tested: a power loss after some of the failed syncs, because strace does not show all that the engine writes to their files.',
+    'Not tested: a power loss after some of the failed syncs, because strace does not show everything that the engine writes to those files.',
   waitsAfterFault:
     'After some faults, the engine did not answer within a second and was killed. It may have been waiting for the disk.',
   noFailedCall:
-    'strace could make no system call on the files of the engine fail. Writes through mmap or io_uring, and files whose names differ in each run, cannot be tested',
+    'strace could not make any system call on the files of the engine fail. Writes through mmap or io_uring, and files whose names differ in each run, cannot be tested',
   notForFaults: 'this test cannot run snapshots, put-many or delete-many',
 
   // When the power was lost.
   powerLost: 'The power was lost {when}',
   killed: 'The engine was stopped {when}',
   nothingLost: 'Its files kept all that it had written, as after a kill or the mildest power loss.',
-  unsyncedCalls: 'System calls that no sync had covered, and what became of each:',
+  unsyncedCalls: 'Unsynced system calls, and what happened to each:',
   fate: { kept: 'kept', lost: 'lost', torn: 'torn', fileLost: 'file lost' },
   after: 'after {moment}',
   beforeOperation: 'during {moment}, before: {operation}',
@@ -237,13 +237,13 @@ export const en = {
   missingMethod: 'Your engine has no method "{method}": the program {instead}.',
   noChoices: 'The engine declares no choices for "{name}" in "vary". Give it a list, such as [64, 4096].',
   settingsIgnored:
-    'The engine does not declare these settings of the file in "vary", so it did not get them: {names}. Use --set.',
+    'These settings in the file were ignored, because the engine does not declare them in "vary": {names}. Pass them with --set.',
   compactMissing: 'Nothing was compacted: the engine has no method "compact".',
   compactNotDeclared: 'Nothing was compacted: the engine does not declare the capability "compact".',
   notKilled: 'The engine was closed without a flush instead of being killed: a replay can kill only executables.',
   unsyncedKill: 'The operations kill the engine after writes that it need not keep. Add "sync" before "kill".',
   survivalObserved:
-    'The engine kept a write when it was killed, so the test expects that of all writes. If it does not promise that, declare that "survivesProcessDeath" is not true.',
+    'The engine kept a write when it was killed, so the test expects that of all writes. If it does not promise that, declare "survivesProcessDeath" as false ("no" in an executable).',
   callsInstead: 'calls {call} instead',
   nothingInstead: 'does nothing instead',
   keepsValues: 'keeps the old values itself',
@@ -254,12 +254,12 @@ export const en = {
   upToKeys: 'Tried with up to {count} keys.',
   rulesLeft: '{count} of {all} rules were not tested, because the time was over.',
   tried: 'Tried {count} of {all} power losses.',
-  notPromised: 'This is no defect, because the engine does not declare "{capability}".',
+  notPromised: 'This is not a defect, because the engine does not declare "{capability}".',
   unverifiedNote: 'Note: with a damaged file, the engine can return wrong data or hang. {flipped}. {excuse}',
   droppedLogNote:
     'Note: with a damaged file, the engine can drop its last writes without an error. {flipped}. {excuse}',
   excusedCrash: 'Note: the test ended early. {crash}. {excuse}',
-  nothingDurable: 'Note: this is no defect, because no data was durable yet. {what}',
+  nothingDurable: 'Note: this is not a defect, because no data was durable yet. {what}',
   mayLoseSynced: 'A power loss can take flushed data and writes with "sync". The engine does not declare "syncWrites".',
   mapped: 'Less reliable: the engine changes {files} through shared memory (mmap), which the recording does not show.',
   notPersistent: 'the engine does not keep its data',

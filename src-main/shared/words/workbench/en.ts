@@ -68,7 +68,7 @@ export const en = {
     },
     strict: {
       name: 'Strict',
-      text: 'As POSIX allows, a power loss can take every name whose directory was not synced.',
+      text: 'Only what POSIX guarantees: a power loss can lose any file name whose directory was not synced.',
     },
   },
   testAgain: 'Run again',
@@ -174,8 +174,8 @@ export const en = {
   },
 
   remains: {
-    files: 'The files that the engine then found:',
-    noFiles: 'The engine then found no files.',
+    files: 'Files left after the power loss:',
+    noFiles: 'No files were left after the power loss.',
     savedIn: 'The files and calls are saved in {folder}.',
     copy: 'Copy the path',
   },

@@ -61,8 +61,8 @@ export const zhCN: Texts<typeof en> = {
   correct: '请修改代码，测试会自动重新开始。',
   fileSystem: {
     title: '文件系统',
-    ext4: { name: 'ext4', text: '与大多数 Linux 机器一样，新文件同步之后，断电不会丢失它的名称。' },
-    strict: { name: '严格', text: '按 POSIX 的规定，只要目录没有同步，断电就可能丢失其中的名称。' },
+    ext4: { name: 'ext4', text: '与大多数 Linux 机器一样，新文件同步之后，断电不会丢失其文件名。' },
+    strict: { name: '严格', text: '只提供 POSIX 的保证：目录未同步时，断电可能丢失其中的文件名。' },
   },
   testAgain: '重新运行',
 
@@ -97,7 +97,7 @@ export const zhCN: Texts<typeof en> = {
   crashedDuring: '正在执行',
   lastOutput: '最后的输出',
   printed: '引擎的输出：',
-  printedDuring: '引擎在此期间的输出：{doing}',
+  printedDuring: '引擎执行以下操作时的输出：{doing}',
   debugHint: '要查看全部输出，或在出错的操作之前连接 gdb 或 dlv，请把操作复制到 case.ops，然后运行：',
   noOutput: '没有任何输出。',
 
@@ -143,7 +143,7 @@ export const zhCN: Texts<typeof en> = {
     limit: '最多 {count} 行',
   },
 
-  withSettings: '发现时的设置：{settings}',
+  withSettings: '发现问题时的设置：{settings}',
   promises: {
     title: '此引擎的承诺',
     promise: '承诺',
@@ -161,13 +161,13 @@ export const zhCN: Texts<typeof en> = {
     maxValueBytes: '最长的值',
     yes: '是',
     no: '否',
-    varied: '测试会变换设置 {name}：{choices}',
+    varied: '测试会尝试设置 {name} 的不同取值：{choices}',
     unconfined: '此引擎可以访问你的所有文件。',
   },
 
   remains: {
-    files: '引擎随后看到的文件：',
-    noFiles: '引擎随后没有看到任何文件。',
+    files: '断电后留下的文件：',
+    noFiles: '断电后没有留下任何文件。',
     savedIn: '这些文件和调用保存在 {folder}。',
     copy: '复制路径',
   },
