@@ -63,7 +63,7 @@ export const en = {
   fileSystem: {
     title: 'File system',
     ext4: {
-      name: 'ext4',
+      name: 'ext4 (default)',
       text: 'As on most Linux machines, a new file that was synced keeps its name after a power loss.',
     },
     strict: {

@@ -61,7 +61,7 @@ export const zhCN: Texts<typeof en> = {
   correct: '请修改代码，测试会自动重新开始。',
   fileSystem: {
     title: '文件系统',
-    ext4: { name: 'ext4', text: '与大多数 Linux 机器一样，新文件同步之后，断电不会丢失其文件名。' },
+    ext4: { name: 'ext4（默认）', text: '与大多数 Linux 机器一样，新文件同步之后，断电不会丢失其文件名。' },
     strict: { name: '严格', text: '只提供 POSIX 的保证：目录未同步时，断电可能丢失其中的文件名。' },
   },
   testAgain: '重新运行',
