@@ -131,8 +131,8 @@ export type ProcessEvent =
   | { readonly kind: 'reached'; readonly place: RunPlace }
   /** For a debugger: the engine has opened in this process. */
   | { readonly kind: 'process'; readonly pid: number }
-  /** The next pause is for attaching a debugger, which is impossible if strace traces the process. */
-  | { readonly kind: 'waiting'; readonly pid: number; readonly isTraced: boolean }
+  /** The next pause is for attaching a debugger. */
+  | { readonly kind: 'waiting'; readonly pid: number }
   | { readonly kind: 'measured'; readonly measurement: Measurement }
   /** The process waits for a line on its standard input. */
   | { readonly kind: 'paused' }

@@ -5,6 +5,7 @@ import { withoutLastMessages } from '../../workbench/engine-output'
 import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
 import type { EngineTask } from '../../workbench/process/engine-job'
 import type { EngineWork } from '../../workbench/process/run-engine-work'
+import { failsUnderStrace } from '../../workbench/fails-under-strace'
 import type { ProcessEvent, ReplayStep, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
@@ -111,11 +112,12 @@ export const replayCommand: Command = engineCommand({
         const [finding] = findings
         const strict = fileSystemOf(text) === 'strict' ? ' --file-system strict' : ''
         const test = programCommand(world, `engine test ${engine.words}${strict}`)
+        const offersWait = isOwn && !waits && !failsUnderStrace(found?.run, work.observed)
         const repeat = programCommand(world, `engine replay ${quoted(file)} --engine ${engine.words}`)
         await output.write(
           finding === undefined
             ? [...result.notes.map(english), rightText(result, text, run, { test, repeat })].join('\n')
-            : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat, isOwn && !waits)}`,
+            : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat, offersWait)}`,
         )
       }
       return findings.length === 0 ? exitStatus.ok : exitStatus.failed
@@ -193,7 +195,7 @@ class Steps {
     if (event.kind === 'step') this.#show(event.step)
     if (event.kind === 'reached') this.#doing = event.place.doing
     if (event.kind === 'process' && this.#isStepping) this.#showProcess(event.pid)
-    if (event.kind === 'waiting' && !this.#isContinuing) this.#showWait(event.pid, event.isTraced)
+    if (event.kind === 'waiting' && !this.#isContinuing) this.#showWait(event.pid)
   }
 
   #showProcess(pid: number): void {
@@ -202,24 +204,17 @@ class Steps {
     this.#note([`The engine has pid ${String(pid)}. To debug it: ${attachCommands(this.#engine, pid).join(', or: ')}`])
   }
 
-  #showWait(pid: number, isTraced: boolean): void {
+  #showWait(pid: number): void {
     const isNew = this.#hasWaited && pid !== this.#shownPid
     this.#hasWaited = true
     this.#shownPid = pid
-    const attach = isTraced
-      ? [
-          'It runs under strace, which makes a system call fail, so no debugger can attach. Add --step to replay without that fault.',
-        ]
-      : [
-          'Attach a debugger in another terminal (with sudo if needed):',
-          ...attachCommands(this.#engine, pid).map((command) => `  ${command}`),
-          'Set breakpoints, and let the debugger continue. There is no time limit.',
-        ]
     this.#note([
       isNew
         ? `The engine has a new process, with pid ${String(pid)}, and waits before it opens its files.`
         : `The engine has pid ${String(pid)}, and waits before: ${this.#doing}`,
-      ...attach,
+      'Attach a debugger in another terminal (with sudo if needed):',
+      ...attachCommands(this.#engine, pid).map((command) => `  ${command}`),
+      'Set breakpoints, and let the debugger continue. There is no time limit.',
       'Enter: continue, c: continue and do not wait again, q: quit',
     ])
   }

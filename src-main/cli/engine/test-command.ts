@@ -5,7 +5,8 @@ import { fileSystems } from '../../shared/file-systems'
 import { effortToRead } from '../../workbench/clearest-findings'
 import { EngineTests } from '../../workbench/engine-tests'
 import type { TestEvent, TestResult } from '../../workbench/engine-tests'
-import type { Finding, RunName } from '../../workbench/run-events'
+import { failsUnderStrace } from '../../workbench/fails-under-strace'
+import type { Finding, RunName, TestedEngineView } from '../../workbench/run-events'
 import { runNames } from '../../workbench/run-events'
 import type { Baseline } from '../baseline'
 import { baselineLines, baselineOption, keepGoingOption, keepsGoing, knownOutcome, readBaseline } from '../baseline'
@@ -121,6 +122,7 @@ class PrintedTests {
   readonly #options: TestOptions
   readonly #tests: EngineTests<SavedFinding>
   readonly #compared = new Map<RunName, ComparedRun>()
+  #observed: TestedEngineView | undefined
 
   constructor(world: CommandWorld, options: TestOptions) {
     this.#world = world
@@ -191,6 +193,7 @@ class PrintedTests {
     const { json, baseline } = this.#options
     switch (event.kind) {
       case 'observed':
+        this.#observed = event.engine
         await output.write(json ? jsonLine({ engine: event.engine }) : `${capabilitiesText(event.engine)}\n\n`)
         return
       case 'begun':
@@ -222,7 +225,9 @@ class PrintedTests {
 
   #conclusion(results: ReadonlyMap<RunName, TestResult<SavedFinding>>): string {
     const own = [...results]
-      .flatMap(([run, { findings }]) => findings.map((finding) => ({ ...finding, effort: effortToRead(run, finding) })))
+      .flatMap(([run, { findings }]) =>
+        findings.map((finding) => ({ ...finding, run, effort: effortToRead(run, finding) })),
+      )
       .filter(({ sameAs }) => sameAs === undefined)
     const [clearest] = own.toSorted((left, right) => left.effort - right.effort)
     if (clearest !== undefined) {
@@ -235,7 +240,8 @@ class PrintedTests {
         `engine shrink ${clearest.file} --engine ${this.#options.engine.words}`,
       )
       const isLong = (clearest.shortened?.left ?? 0) > MOST_EASY_OPERATIONS
-      const debug = typeof this.#options.engine.spec === 'string' ? '' : `${DEBUG_HINT}\n`
+      const canWait = typeof this.#options.engine.spec !== 'string' && !failsUnderStrace(clearest.run, this.#observed)
+      const debug = canWait ? `${DEBUG_HINT}\n` : ''
       return `${isLong ? `To shorten it further, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
     }
     if (this.#options.baseline !== undefined) return 'No new defect was found.\n'

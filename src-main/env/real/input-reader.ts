@@ -6,8 +6,6 @@ export interface InputReader {
   readonly pid: number
   /** The name of its program. Undefined if the process has ended, or the system has no /proc. */
   readonly name: string | undefined
-  /** Whether strace or a debugger is attached to it. Linux allows only one of them. */
-  readonly isTraced: boolean
 }
 
 /**
@@ -22,7 +20,7 @@ export async function inputReaderOf(command: number): Promise<InputReader> {
     for (const each of await descendantsOf(command)) if (await hasOpen(each, input)) pid = each
   }
   const status = await readFile(`/proc/${String(pid)}/status`, 'latin1').catch(() => '')
-  return { pid, name: /^Name:\s*(.*)$/m.exec(status)?.[1], isTraced: /^TracerPid:\s*[1-9]/m.test(status) }
+  return { pid, name: /^Name:\s*(.*)$/m.exec(status)?.[1] }
 }
 
 async function hasOpen(pid: number, file: string): Promise<boolean> {

@@ -3,7 +3,7 @@ import type { SandboxError } from '../../shared/sandbox-error'
 /** Observes a user's engine during a test. */
 export interface EngineWatcher {
   /** Receives what an executable prints to standard error. */
-  onOutput(printed: string): void
+  readonly onOutput: (printed: string) => void
   /** Called if an executable prints anything but answers to standard output. Its answers can then no longer be trusted. */
   onBrokenProtocol(error: SandboxError): void
   /** Undefined unless the user debugs the engine. */

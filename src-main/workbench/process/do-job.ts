@@ -1,5 +1,6 @@
 import type { openRawEngine } from '../../cluster/open-raw-engine'
 import type { RawEngineSpec, UserEngine } from '../../cluster/user-engine'
+import type { EngineWatcher } from '../../raw-engines/module/engine-watcher'
 import type { EngineModule } from '../../raw-engines/module/storage-engine'
 import { formatOperations, parseOperations } from '../../raw-engines/operations/operation-text'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -39,7 +40,7 @@ export interface JobSurroundings {
   /** Does the job in a process that strace observes. */
   recordEngine(job: EngineJob): Promise<void>
   /** Starts a process for a job with `traced`, under strace with these options. */
-  traceEngine(job: EngineJob, options: readonly string[], onOutput: (printed: string) => void): TracedEngine
+  traceEngine(job: EngineJob, options: readonly string[], watcher: EngineWatcher): TracedEngine
   /** Does the job in that process. */
   answerTracedRequests(place: EnginePlace): Promise<void>
   post(event: ProcessEvent): void
@@ -215,7 +216,12 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     directory,
     record: (list, place) => recordEngine({ ...jobIn(place), recorded: formatOperations(list) }),
     trace: (place, columnFamilies, options, onPrinted) =>
-      surroundings.traceEngine({ ...jobIn(place), traced: { columnFamilies } }, options, onPrinted),
+      surroundings.traceEngine({ ...jobIn(place), traced: { columnFamilies } }, options, {
+        onOutput: onPrinted,
+        onBrokenProtocol,
+        // No debugger can attach to a process that strace traces.
+        stops: undefined,
+      }),
     reportOutput: (output) => {
       post({ kind: 'printed', output })
     },

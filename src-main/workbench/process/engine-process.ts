@@ -6,6 +6,7 @@ import { loadUserEngine } from '../../cluster/load-user-engine'
 import { openRawEngine } from '../../cluster/open-raw-engine'
 import { inputReaderOf, ProcessClock, processUsage, realEnv, WorkClock, writeLineTo } from '../../env/real'
 import { endWithHost, killProcessGroup, lookForHost } from '../../env/real/process-group'
+import type { EngineWatcher } from '../../raw-engines/module/engine-watcher'
 import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
 import { doJob } from './do-job'
@@ -36,7 +37,7 @@ async function main(): Promise<void> {
     },
     untilProceed: () => input.next(),
     findProcess: async (command) =>
-      command === undefined ? { pid: process.pid, name: undefined, isTraced: false } : inputReaderOf(command),
+      command === undefined ? { pid: process.pid, name: undefined } : inputReaderOf(command),
     captureConsole: job.traced === undefined ? captureConsole : undefined,
   })
 }
@@ -52,9 +53,9 @@ function captureConsole(listener: (printed: string) => void): void {
   globalThis.console = new Console(stream)
 }
 
-function traceEngine(job: EngineJob, options: readonly string[], onOutput: (printed: string) => void): TracedEngine {
+function traceEngine(job: EngineJob, options: readonly string[], watcher: EngineWatcher): TracedEngine {
   const { engine, directory, traced, observed } = job
-  if (typeof engine === 'string' || 'module' in engine) return new TracedProcess(job, options, onOutput)
+  if (typeof engine === 'string' || 'module' in engine) return new TracedProcess(job, options, watcher.onOutput)
   const opening = {
     disk: realEnv().disk,
     directory,
@@ -62,7 +63,7 @@ function traceEngine(job: EngineJob, options: readonly string[], onOutput: (prin
     settings: engine.settings,
     observed: observed?.observed,
   }
-  return new TracedExecutable(engine.command, opening, options, onOutput)
+  return new TracedExecutable(engine.command, opening, options, watcher)
 }
 
 /**

@@ -97,7 +97,7 @@ export class JobStops implements DebuggerStops {
       await clock.sleep(LOOK_EVERY_MS)
       found = await findProcess(this.#command)
     }
-    post({ kind: 'waiting', pid: found.pid, isTraced: found.isTraced })
+    post({ kind: 'waiting', pid: found.pid })
     await pause()
   }
 }

@@ -1,3 +1,4 @@
+import type { EngineWatcher } from '../../raw-engines/module/engine-watcher'
 import { openModuleEngine } from '../../raw-engines/module/open-module-engine'
 import type { OpenModuleEngineOptions } from '../../raw-engines/module/open-module-engine'
 import { EngineProcess } from '../../raw-engines/process/engine-process'
@@ -20,10 +21,8 @@ export class TracedExecutable implements TracedEngine {
     command: readonly string[],
     opening: OpenModuleEngineOptions,
     options: readonly string[],
-    onOutput: (printed: string) => void,
+    watcher: EngineWatcher,
   ) {
-    // No debugger can attach to a process that strace traces.
-    const watcher = { onOutput, stops: undefined }
     const module = processEngineModule(command, watcher, (name) => {
       // With -D, the child is the engine itself, not strace.
       this.#process = new EngineProcess(name, ['strace', '-D', ...options, '--', ...command], watcher)

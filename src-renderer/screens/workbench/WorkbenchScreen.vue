@@ -10,6 +10,7 @@ import { runAction } from '../../services/commands/run-command'
 import type { FileSystem } from '../../../src-main/shared/file-systems'
 import { quoted } from '../../../src-main/shared/shell-words'
 import type { TextValue } from '../../../src-main/shared/words/text'
+import { failsUnderStrace } from '../../../src-main/workbench/fails-under-strace'
 import type { NumberedCall } from '../../services/engine-calls-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import UnfinishedTest from '../../services/UnfinishedTest.vue'
@@ -277,7 +278,7 @@ provideCommands(
           <FindingView
             v-else-if="run && finding"
             :name
-            :engine-word
+            :engine-word="failsUnderStrace(run.run, view.observed) ? undefined : engineWord"
             :run="run.run"
             :finding
             :is-outdated="run.isOutdated"

@@ -31,6 +31,9 @@ class Engine:
             self.writer.submit(function, self.log, *arguments).result()
         except OSError as error:
             print(function.__name__, error.strerror, flush=True)
+            if self.defect == "complains among its answers":
+                os.write(protocol._answers.fileno(), b"the disk has failed\n")
+                raise
             if self.defect != f"ignores {function.__name__}":
                 os._exit(1)
 

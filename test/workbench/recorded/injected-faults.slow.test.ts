@@ -66,6 +66,12 @@ describe('disk faults of an engine that accesses its files directly', () => {
     ])
   })
 
+  it('end the test if the engine then prints to standard output', async () => {
+    await expect(withFaults(executable({ defect: 'complains among its answers' }))).rejects.toThrow(
+      /the disk has failed/,
+    )
+  })
+
   it('show an ignored error of a sync in a module, too', async () => {
     const settings = { python, defect: 'a failed sync of the log is ignored' }
     const { findings } = await withFaults({ module: join(import.meta.dirname, 'log-engine.mjs'), settings })
