@@ -43,7 +43,7 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly keepsGoing?: boolean | undefined
   /** Whether findings have all output of the engine, to save it. */
   readonly keepsAllOutput?: boolean | undefined
-  /** Called once for each defect, such as to save it. */
+  /** Called for each defect, such as to save it, and again when it has new output or remains. */
   keep(run: RunName, finding: Finding): Kept | Promise<Kept>
   onEvent(event: TestEvent<Kept>): void | Promise<void>
 }
@@ -77,17 +77,19 @@ export class EngineTests<Kept extends Finding> {
     const hasFailed = (run: RunName) => (this.#results.get(run)?.findings.length ?? 0) > 0
     // The last defects are repeated first, because that takes only milliseconds.
     let isObserved = false
-    if (this.#observed === undefined) {
-      await this.#observe(signal)
+    const observeOnce = async () => {
+      if (!isObserved) await this.#observe(signal)
       isObserved = true
     }
+    if (this.#observed === undefined) await observeOnce()
     for (const run of [...runs.filter(hasFailed), ...runs.filter((each) => !hasFailed(each))]) {
       await onEvent({ kind: 'begun', run })
+      // To take back a promise is one way to correct a defect of the other runs.
+      if (run !== 'differential') await observeOnce()
       let result = await this.#repeat(run, signal)
       if (result === undefined) {
         // The code may have changed what the engine can do.
-        if (!isObserved) await this.#observe(signal)
-        isObserved = true
+        await observeOnce()
         result = await this.#test(run, signal)
       }
       this.#results.set(run, result)
@@ -168,8 +170,13 @@ export class EngineTests<Kept extends Finding> {
     // An engine that crashes or hangs may never have come to the last defect.
     if (finding?.crash !== undefined && last.crash === undefined)
       return { ...result, findings: [await this.#options.keep(run, finding)] }
-    if (finding !== undefined)
-      return { ...result, findings: [{ ...last, ...finding, operations: last.operations, remains: last.remains }] }
+    if (finding !== undefined) {
+      const { output, remains } = finding
+      const again = { ...last, ...finding, operations: last.operations, output, remains }
+      // The saved output and files are those of the earlier code.
+      const isOutdated = [last, finding].some((each) => each.output !== undefined || each.remains !== undefined)
+      return { ...result, findings: [isOutdated ? await this.#options.keep(run, again) : again] }
+    }
     await this.#options.onEvent({ kind: 'fixed', finding: last })
     return undefined
   }

@@ -213,6 +213,67 @@ describe('engine test', () => {
     expect(stdout).toMatch(/^dingo-sandbox engine shrink engine-failures\S+ --engine \.\/mine\.mjs$/m)
   })
 
+  it.each([
+    ['power-loss', true],
+    ['disk-faults', false],
+  ])('after %s, suggests --wait only if strace lets a debugger attach', async (run, isSuggested) => {
+    const finding = { ...lostWrite, operations: lostWrite.operations?.replace('differential', run) }
+    const { commands } = commandLine(() => [finding])
+    commands.observed = { ...commands.observed, usesDisk: false }
+    const { stdout } = await commands.run('engine', 'test', '--exec', './mine', '--only', run)
+    const [, file = ''] = /engine replay (\S+\.ops) /.exec(lastLine(stdout)) ?? []
+    const replayed = await commands.run('engine', 'replay', file, '--engine', 'exec:./mine')
+    expect([stdout, replayed.stdout].map((each) => each.includes('--wait'))).toEqual([isSuggested, isSuggested])
+  })
+
+  describe('after a change of the code', () => {
+    /** @returns all output, after one test before the change and one after it */
+    async function watched(commands: CommandLine, run: string, change: () => void): Promise<string> {
+      let results = 0
+      const { runEngine } = commands
+      commands.runEngine = (work) => runEngine(work).finally(() => (results += 1))
+      let isIdle = false
+      commands.onWrite = () => {
+        isIdle = results > 0
+        return Promise.resolve()
+      }
+      const ended = commands.run('engine', 'test', './mine.mjs', '--only', run, '--watch', '--json')
+      await expect.poll(() => isIdle).toBe(true)
+      results = 0
+      isIdle = false
+      change()
+      commands.changeCode()
+      await expect.poll(() => isIdle).toBe(true)
+      commands.interrupt.abort()
+      return (await ended).stdout
+    }
+
+    it('no longer holds the engine to a promise that it has taken back', async () => {
+      const { commands } = commandLine(({ observed }) => (observed?.declared.verifiesReads === true ? [lostWrite] : []))
+      commands.observed = { ...commands.observed, declared: { verifiesReads: true } }
+      const stdout = await watched(commands, 'corruption', () => {
+        commands.observed = { ...commands.observed, declared: {} }
+      })
+      expect(JSON.parse(lastLine(stdout))).toMatchObject({ run: 'corruption', findings: [] })
+    })
+
+    it('saves the system calls and the output of the new code', async () => {
+      let call = 'write("old")'
+      const { commands } = commandLine(() => [
+        {
+          ...lostWrite,
+          remains: { calls: [{ call, fate: 'lost' }], files: [] },
+          output: [{ printed: call }],
+          allOutput: call,
+        },
+      ])
+      const stdout = await watched(commands, 'power-loss', () => (call = 'write("new")'))
+      expect(JSON.parse(lastLine(stdout))).toMatchObject({ findings: [{ remains: { calls: [{ call }] } }] })
+      const logs = [...commands.files].filter(([path]) => path.endsWith('.log'))
+      expect(logs.map(([, bytes]) => Buffer.from(bytes).toString())).toEqual([call])
+    })
+  })
+
   it('ends with status 3 if the engine does not load, and with 2 for wrong usage', async () => {
     const commands = new CommandLine()
     commands.runEngine = () => Promise.reject(new SandboxError('ENGINE_NOT_AVAILABLE', 'Cannot load the engine.'))
