@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { UserEngine } from '../../src-main/cluster/user-engine'
 import { rawEngineLimits } from '../../src-main/raw-engines/limits'
 import type { Disk } from '../../src-main/env'
@@ -38,6 +38,7 @@ let findings: readonly Finding[]
 let endOf: (work: EngineWork) => Promise<void>
 let changeCode: () => void
 let nowMs: number
+const opened: Workbench[] = []
 
 beforeEach(async () => {
   disk = simulatedEnv({ seed: 1 }).addNode('host').env.disk
@@ -50,6 +51,9 @@ beforeEach(async () => {
   endOf = () => Promise.resolve()
   nowMs = 1_000
 })
+
+// Otherwise, its remaining runs would be among the works of the next test.
+afterEach(() => Promise.all(opened.splice(0).map((workbench) => workbench.close())))
 
 const openOwnEngines = () =>
   OwnEngines.open({
@@ -65,7 +69,7 @@ const openHistory = () =>
   EngineHistory.open({ clock: { wallTimeMs: () => nowMs }, disk, path: '/home/me/engine-results.json' })
 
 async function openWorkbench(isInTab = false) {
-  return new Workbench({
+  const workbench = new Workbench({
     disk,
     runner: {
       observeEngine: () => Promise.resolve(observed),
@@ -86,6 +90,8 @@ async function openWorkbench(isInTab = false) {
       return () => undefined
     },
   })
+  opened.push(workbench)
+  return workbench
 }
 
 const states = ({ view }: Workbench) => new Set(view.runs.map(({ state }) => state))
@@ -257,6 +263,15 @@ describe('workbench', () => {
     expect(works).toMatchObject([
       { engine: 'level', run: { kind: 'repeat', run: 'power-loss', operations: file }, seed: 9, observed },
     ])
+  })
+
+  it('does not send the files of a power loss to the page when it runs a file', async () => {
+    findings = [{ ...lostRow, remains: { calls: [], files: [{ path: 'log', bytes: 3 }], contents: ['packed bytes'] } }]
+    const workbench = await openWorkbench()
+    workbench.openFile('lost.ops', lostRow.operations ?? '')
+    await workbench.runFile('level')
+    await expect.poll(() => workbench.view.file?.replay?.result?.findings).toHaveLength(1)
+    expect(JSON.stringify(workbench.view)).not.toContain('packed bytes')
   })
 
   it('ends the run of a file when it runs again, is stopped, or another file is opened', async () => {

@@ -76,7 +76,9 @@ export class OperationsFile {
       // The test depends on what the engine can do.
       const observed = task.run.kind === 'repeat' ? await runner.observeEngine({ engine, onEvent, signal }) : undefined
       const onPause = () => Promise.resolve()
-      end = { result: await runner.runEngine({ engine, ...task, observed, onEvent, onPause, signal }) }
+      const result = await runner.runEngine({ engine, ...task, observed, onEvent, onPause, signal })
+      // The page does not show the files after a power loss, which can have many megabytes.
+      end = { result: { ...result, findings: result.findings.map((finding) => ({ ...finding, remains: undefined })) } }
     } catch (thrown) {
       end = { error: SandboxError.from(thrown).serialize() }
     }
