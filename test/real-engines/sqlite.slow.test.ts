@@ -11,7 +11,7 @@ it('finds no defect in SQLite', { timeout: 300_000 }, async (context) => {
   const root = await temporaryDirectory()
   context.onTestFinished(() => rm(root, { recursive: true }))
   // The other runs take too long for CI: "npm run test:real-engines" has them.
-  const runs = 'differential,power-loss,corruption'
+  const runs = 'differential,corruption'
   const output: string[] = []
   const status = await testRealEngine('sqlite', root, ['--only', runs, '--time', '1'], (part) => output.push(part))
   expect(output.join('')).toContain('No defect was found')
