@@ -1,3 +1,5 @@
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
 import type { EngineWatcher } from '../../raw-engines/module/engine-watcher'
 import { openModuleEngine } from '../../raw-engines/module/open-module-engine'
 import type { OpenModuleEngineOptions } from '../../raw-engines/module/open-module-engine'
@@ -8,6 +10,9 @@ import { SandboxError } from '../../shared/sandbox-error'
 import type { Outcome } from '../operations/outcome'
 import { TracedSession } from '../recording/traced-engine'
 import type { TracedEngine, TracedRequest } from '../recording/traced-engine'
+
+/** A write beyond the limit of `limitFiles` then fails. Otherwise, a signal would end the process. */
+const withoutSizeSignal = ['sh', '-c', 'trap "" XFSZ; exec "$@"', 'sh']
 
 /** Runs only the executable under strace. That starts several times as fast as another process of this program. */
 export class TracedExecutable implements TracedEngine {
@@ -25,7 +30,8 @@ export class TracedExecutable implements TracedEngine {
   ) {
     const module = processEngineModule(command, watcher, (name) => {
       // With -D, the child is the engine itself, not strace.
-      this.#process = new EngineProcess(name, ['strace', '-D', ...options, '--', ...command], watcher)
+      const traced = [...withoutSizeSignal, 'strace', '-D', ...options, '--', ...command]
+      this.#process = new EngineProcess(name, traced, watcher)
       return this.#process
     })
     this.#session = new TracedSession({ open: async () => (this.#engine = await openModuleEngine(module, opening)) })
@@ -34,6 +40,12 @@ export class TracedExecutable implements TracedEngine {
   ask(request: TracedRequest): Promise<Outcome> {
     this.#asked = this.#session.ask(request)
     return this.#asked
+  }
+
+  async limitFiles(bytes: number | 'unlimited'): Promise<void> {
+    const limit = ['--pid', String(this.#process?.pid), `--fsize=${String(bytes)}:`]
+    // The engine may have ended, or the system has no prlimit. No call fails then, so the fault counts as not tried.
+    await promisify(execFile)('prlimit', limit).catch(() => undefined)
   }
 
   async kill(): Promise<void> {

@@ -10,7 +10,7 @@ export interface FileCall {
   readonly paths: readonly string[]
   /** False for an opening that cannot create its file. */
   readonly changesDisk: boolean
-  /** True if strace has made it fail. */
+  /** True if the test has made it fail. */
   isInjected: boolean
 }
 
@@ -21,9 +21,11 @@ export interface CallFault {
   readonly path: string
   /** Strace sees and counts only the calls on these paths. So no call on a pipe can fail. */
   readonly paths: readonly string[]
-  /** With `ENOSPC`, the later calls fail, too. */
-  readonly error: 'EIO' | 'ENOSPC'
-  /** Its position among the calls of this name on `paths`, from 1. */
+  /** With `ENOSPC`, the later calls fail, too. `EFBIG` follows a partial write, and comes from a limit instead of strace. */
+  readonly error: 'EIO' | 'ENOSPC' | 'EFBIG'
+  /** Only with `EFBIG`: how many bytes still fit into the file after the engine has opened. */
+  readonly freeBytes?: number
+  /** Its position among the calls of this name on `paths`, from 1. With `EFBIG`, it only tells the faults of a file apart. */
   readonly position: number
   /** Its position among those calls in its own thread, which is how strace counts. */
   readonly positionInThread: number
@@ -32,12 +34,19 @@ export interface CallFault {
 }
 
 const writes = ['write', 'writev', 'pwrite64', 'pwritev', 'pwritev2', 'fallocate']
+const appends = ['write', 'writev']
 const syncs = ['fsync', 'fdatasync']
 const openings = ['open', 'openat']
 const renames = ['rename', 'renameat', 'renameat2']
 
 const BEGUN = /^(\d+) +(\w+)\((.*)/
 const INJECTED = /= -1 \w+ \([^)]*\) \(INJECTED\)/g
+const FAILED = /(?:\(INJECTED\)|= -1 EFBIG \([^)]*\))$/m
+/** Of the bytes that a file gains without a fault: how many of them fit. */
+const freeShares = [0.1, 0.3, 0.5, 0.7]
+
+/** Says whether a trace, or a line of it, shows a call that the test has made fail. */
+export const showsFault = (trace: string): boolean => FAILED.test(trace)
 
 /** Options of strace that show all calls, but not the bytes that they write. */
 export const optionsWithoutFault: readonly string[] = [...straceOptions, '-s', '0']
@@ -50,12 +59,15 @@ export const injectionOf = ({ name, error, positionInThread }: CallFault): strin
   `inject=${name}:error=${error}:when=${String(positionInThread)}${error === 'ENOSPC' ? '+' : ''}`
 
 /** Returns all options of strace for a fault. After a failed sync, the trace must suffice to repeat the changes of the file. */
-export const optionsWithFault = (fault: CallFault): readonly string[] => [
-  ...(isSyncFault(fault) ? straceOptions : [...optionsWithoutFault, '-e', `trace=${fault.name}`]),
-  ...fault.paths.flatMap((path) => ['-P', path]),
-  '-e',
-  injectionOf(fault),
-]
+export const optionsWithFault = (fault: CallFault): readonly string[] =>
+  fault.error === 'EFBIG'
+    ? optionsWithoutFault
+    : [
+        ...(isSyncFault(fault) ? straceOptions : [...optionsWithoutFault, '-e', `trace=${fault.name}`]),
+        ...fault.paths.flatMap((path) => ['-P', path]),
+        '-e',
+        injectionOf(fault),
+      ]
 
 /** Returns the trace as it would be if the injected syncs had succeeded. */
 export const withoutInjections = (trace: string): string => trace.replace(INJECTED, '= 0')
@@ -74,7 +86,7 @@ export function fileCallsIn(trace: string): readonly FileCall[] {
       lastOfThread.set(thread, call)
     }
     // The result has a line of its own if another thread has made a call meanwhile.
-    const failed = line.endsWith('(INJECTED)') ? lastOfThread.get(line.slice(0, line.indexOf(' '))) : undefined
+    const failed = showsFault(line) ? lastOfThread.get(line.slice(0, line.indexOf(' '))) : undefined
     if (failed !== undefined) failed.isInjected = true
   }
   return calls
@@ -115,6 +127,23 @@ export function faultsOfCalls(
     }
     return writes.includes(name) ? [fault, { ...fault, error: 'ENOSPC' }] : [fault]
   })
+}
+
+/**
+ * Lists faults in which a write appends only its first bytes, as on a disk that becomes full. Strace cannot cause them.
+ *
+ * @param faults of the same run, from {@link faultsOfCalls}
+ * @param growthOf returns the bytes that a file has gained in that run
+ */
+export function partialWrites(faults: readonly CallFault[], growthOf: (path: string) => number): readonly CallFault[] {
+  const appending = faults.filter(({ name, isInOpening }) => appends.includes(name) && !isInOpening)
+  const oneOfEachFile = new Map(appending.map((fault) => [fault.path, fault]))
+  return [...oneOfEachFile.values()].flatMap((fault) =>
+    freeShares.flatMap((share, index): CallFault[] => {
+      const freeBytes = Math.floor(share * growthOf(fault.path))
+      return freeBytes > 0 ? [{ ...fault, error: 'EFBIG', freeBytes, position: index + 1 }] : []
+    }),
+  )
 }
 
 /** Returns all names of a file, including those before and after renames. */

@@ -18,6 +18,7 @@ import {
   isSyncFault,
   optionsWithFault,
   optionsWithoutFault,
+  showsFault,
   withoutInjections,
 } from '../recording/failing-calls'
 import type { CallFault } from '../recording/failing-calls'
@@ -66,6 +67,8 @@ export class InjectedFaultTest {
   /** Number of writes acknowledged as durable. */
   #durable: number
   #isKilled = false
+  /** The size at which a write stops, from the opening until that has happened. */
+  #fileLimit: number | undefined
   #doing: TextValue = text('engines.itsStart')
   /** The operation during which the call failed. */
   #failedDuring: TextValue | undefined
@@ -124,18 +127,35 @@ export class InjectedFaultTest {
     const opened = await this.#ask(engine, { kind: 'open' })
     if ('error' in opened) return this.#isHit ? undefined : { title: opened.error }
     this.traceOfOpening = this.trace
+    await this.#limitFiles(engine)
     for (const operation of this.#life.list.operations.slice(this.at)) {
       if (operation.kind === 'reopen' || operation.kind === 'kill') break
       const failure = await this.#run(engine, operation)
       if (failure !== undefined) return failure
       if (this.#isKilled || this.history.failures === MOST_FAILED_WRITES) return undefined
       if (this.#isTimeToKill(operation)) return undefined
+      await this.#freeSpaceAfterFault(engine)
       this.at += 1
     }
     const closed = await this.#ask(engine, { kind: 'close' })
     if ('error' in closed) return this.#isHit ? undefined : { title: closed.error }
     this.#durable = this.history.length
     return undefined
+  }
+
+  async #limitFiles(engine: TracedEngine): Promise<void> {
+    const fault = this.#fault
+    if (fault?.freeBytes === undefined) return
+    const status = await this.#context.env.disk.status(fault.path)
+    this.#fileLimit = (status?.size ?? 0) + fault.freeBytes
+    await engine.limitFiles?.(this.#fileLimit)
+  }
+
+  /** Later writes succeed again. They must not be lost behind the part that was written. */
+  async #freeSpaceAfterFault(engine: TracedEngine): Promise<void> {
+    if (this.#fileLimit === undefined || !this.#isHit) return
+    this.#fileLimit = undefined
+    await engine.limitFiles?.('unlimited')
   }
 
   /** A later sync or the closing could hide that a promise was not true. After other faults, they are tested, too. */
@@ -196,7 +216,7 @@ export class InjectedFaultTest {
 
   async #readTrace(): Promise<void> {
     this.trace = new TextDecoder().decode(await this.#context.env.disk.readFile(this.#traceFile))
-    if (this.trace.includes('(INJECTED)')) this.#failedDuring ??= this.#doing
+    if (showsFault(this.trace)) this.#failedDuring ??= this.#doing
   }
 
   /** The engine must open with the right data, and then keep a new write. */
@@ -289,6 +309,7 @@ export class InjectedFaultTest {
 
   /** The position of the call that has really failed: the engine may have used other threads than without the fault. */
   failedPosition(): number | undefined {
+    if (this.#fault?.error === 'EFBIG') return this.#isHit ? this.#fault.position : undefined
     const calls = fileCallsIn(this.trace).filter(({ name }) => name === this.#fault?.name)
     const index = calls.findIndex(({ isInjected }) => isInjected)
     return index === -1 ? undefined : index + 1
@@ -300,6 +321,7 @@ export class InjectedFaultTest {
     if (fault === undefined || path === undefined || this.#failedDuring === undefined) return []
     const nameOf = (each: string) => nameInPlace(this.#life.place, each) ?? each
     const failed = { call: fault.name, file: nameOf(path), doing: this.#failedDuring }
+    if (fault.error === 'EFBIG') return [text('engines.failedAppend', failed)]
     const paths = fault.paths.map((each) => `-P DIR/${nameOf(each)}`).join(' ')
     return [
       text(fault.error === 'EIO' ? 'engines.failedCall' : 'engines.failedCalls', failed),

@@ -4,7 +4,7 @@ import type { EngineOperation, OperationList } from '../../raw-engines/operation
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
 import { WriteHistory } from '../operations/write-history'
-import { faultsOfCalls, fileCallsIn, mostDifferentFirst } from '../recording/failing-calls'
+import { faultsOfCalls, fileCallsIn, mostDifferentFirst, partialWrites } from '../recording/failing-calls'
 import type { CallFault } from '../recording/failing-calls'
 import { straceProblem } from '../recording/strace-problem'
 import { mappedFileIn, parseTrace } from '../recording/system-calls'
@@ -133,7 +133,13 @@ class FaultSearch {
       const failure = await test.run()
       if (failure !== undefined) return failure
       const faults = faultsOfCalls(fileCallsIn(test.trace), fileCallsIn(test.traceOfOpening).length, isOfEngine)
-      for (const fault of faults) planned.push({ life, fault })
+      const before = life.files
+      const growthOf = (path: string) => {
+        const name = nameInPlace(place, path) ?? path
+        return (test.files.get(name)?.length ?? 0) - (before.get(name)?.length ?? 0)
+      }
+      const partial = this.#context.isExecutable ? partialWrites(faults, growthOf) : []
+      for (const fault of [...faults, ...partial]) planned.push({ life, fault })
       for (const call of parseTrace(test.trace, ' mmap(')) {
         const name = nameInPlace(place, mappedFileIn(call.args) ?? '')
         if (name !== undefined) this.#mapped.add(name)

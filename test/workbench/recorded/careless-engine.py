@@ -9,6 +9,11 @@ sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../resources/e
 import protocol
 
 
+def write(file, data):
+    while data:
+        data = data[os.write(file, data) :]
+
+
 class Engine:
     capabilities = {"persistent": "yes", "syncWrites": "yes", "survivesProcessDeath": "yes"}
 
@@ -17,8 +22,11 @@ class Engine:
         self.pairs = {}
         self.log = os.open(os.path.join(options.directory, "log"), os.O_RDWR | os.O_CREAT | os.O_APPEND)
         with open(self.log, "rb", closefd=False) as file:
-            for line in file:
-                self.pairs.update(json.loads(line))
+            lines = [line for line in file if line.endswith(b"\n")]
+        for line in lines:
+            self.pairs.update(json.loads(line))
+        if self.defect != "keeps a partial write":
+            os.ftruncate(self.log, sum(map(len, lines)))
         # As in most real engines, another thread than the one that answers writes the log.
         self.writer = ThreadPoolExecutor(1)
         if "mapped" in options.settings:
@@ -51,7 +59,7 @@ class Engine:
 
     def write(self, operations, sync):
         batch = {f"{each.family} {each.key.hex()}": each.value.hex() if each.kind == protocol.PUT else None for each in operations}
-        self.call(os.write, json.dumps(batch).encode() + b"\n")
+        self.call(write, json.dumps(batch).encode() + b"\n")
         if sync:
             self.flush()
         self.pairs.update(batch)

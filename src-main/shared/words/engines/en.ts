@@ -165,6 +165,8 @@ export const en = {
   failedDiskOperation: 'This disk operation had failed: {operation}',
   failedCall: 'The system call {call} on {file} had failed with EIO, during: {doing}',
   failedCalls: 'The disk was full: the system call {call} on {file} had failed with ENOSPC, first during: {doing}',
+  failedAppend:
+    'The disk was full for a moment, so {file} had taken only a part of the new bytes. The system call {call} on {file} had failed with EFBIG, during: {doing}',
   sameFault: 'To cause this fault without this program: {command}',
   lostUnsynced:
     'Then the power was lost, and {file} lost its unsynced bytes. If that sync succeeds instead, the data is correct.',
@@ -172,7 +174,7 @@ export const en = {
     'The data was correct when the engine first reopened, but wrong when it reopened again after: {operation}',
   openAfterFault: 'open after a disk error.',
   tracedEnded: 'The engine ended its process ({end}).',
-  triedFaults: 'Tried {count} of {all} system call faults. Not tested: failed reads and partial writes.',
+  triedFaults: 'Tried {count} of {all} system call faults. Not tested: failed reads and most partial writes.',
   mappedFaults:
     'Not tested: the engine writes {files} through mmap. There, a full or failing disk causes SIGBUS or a failed msync, which this test cannot cause.',
   faultWithoutPowerLoss:

@@ -157,12 +157,14 @@ export const zhCN: Texts<typeof en> = {
   failedDiskOperation: '此前失败的磁盘操作：{operation}',
   failedCall: '此前对 {file} 的系统调用 {call} 失败（EIO），当时正在执行：{doing}',
   failedCalls: '磁盘已满：此前对 {file} 的系统调用 {call} 失败（ENOSPC），首次失败时正在执行：{doing}',
+  failedAppend:
+    '磁盘曾短暂写满，{file} 只写入了部分新数据。此前对 {file} 的系统调用 {call} 失败（EFBIG），当时正在执行：{doing}',
   sameFault: '不借助本程序制造同样的故障：{command}',
   lostUnsynced: '随后断电，{file} 中未同步的内容丢失。如果那次同步成功，数据就是正确的。',
   afterLastWrite: '第一次重新打开时数据正确，但执行以下操作并再次打开后数据出错：{operation}',
   openAfterFault: '磁盘出错后打开。',
   tracedEnded: '引擎结束了进程（{end}）。',
-  triedFaults: '已尝试 {all} 种系统调用故障中的 {count} 种。未测试：读取失败，以及只成功了一部分的写入。',
+  triedFaults: '已尝试 {all} 种系统调用故障中的 {count} 种。未测试：读取失败，以及大多数只成功了一部分的写入。',
   mappedFaults:
     '未测试：引擎通过 mmap 写入 {files}。此时磁盘已满或出错会导致 SIGBUS 或 msync 失败，而本测试无法制造这些故障。',
   faultWithoutPowerLoss: '未测试：部分同步失败之后的断电，因为 strace 没有显示引擎写入这些文件的全部内容。',
