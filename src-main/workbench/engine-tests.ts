@@ -43,7 +43,7 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly keepsGoing?: boolean | undefined
   /** Whether findings have all output of the engine, to save it. */
   readonly keepsAllOutput?: boolean | undefined
-  /** Called for each defect, such as to save it, and again when it has new output or remains. */
+  /** Called for each defect, such as to save it, and again when its output or its files have changed. */
   keep(run: RunName, finding: Finding): Kept | Promise<Kept>
   onEvent(event: TestEvent<Kept>): void | Promise<void>
 }
@@ -84,7 +84,7 @@ export class EngineTests<Kept extends Finding> {
     if (this.#observed === undefined) await observeOnce()
     for (const run of [...runs.filter(hasFailed), ...runs.filter((each) => !hasFailed(each))]) {
       await onEvent({ kind: 'begun', run })
-      // To take back a promise is one way to correct a defect of the other runs.
+      // Withdrawing a promise is one way to correct a defect of the other runs.
       if (run !== 'differential') await observeOnce()
       let result = await this.#repeat(run, signal)
       if (result === undefined) {

@@ -25,7 +25,7 @@ export interface CallFault {
   readonly error: 'EIO' | 'ENOSPC' | 'EFBIG'
   /** Only with `EFBIG`: how many bytes still fit into the file after the engine has opened. */
   readonly freeBytes?: number
-  /** Its position among the calls of this name on `paths`, from 1. With `EFBIG`, it only tells the faults of a file apart. */
+  /** Its position among the calls of this name on `paths`, from 1. With `EFBIG`, it only distinguishes the faults of a file. */
   readonly position: number
   /** Its position among those calls in its own thread, which is how strace counts. */
   readonly positionInThread: number
@@ -42,7 +42,7 @@ const renames = ['rename', 'renameat', 'renameat2']
 const BEGUN = /^(\d+) +(\w+)\((.*)/
 const INJECTED = /= -1 \w+ \([^)]*\) \(INJECTED\)/g
 const FAILED = /(?:\(INJECTED\)|= -1 EFBIG \([^)]*\))$/m
-/** Of the bytes that a file gains without a fault: how many of them fit. */
+/** How much still fits of the bytes that a file gains without a fault. */
 const freeShares = [0.1, 0.3, 0.5, 0.7]
 
 /** Says whether a trace, or a line of it, shows a call that the test has made fail. */

@@ -11,7 +11,7 @@ export type TracedRequest = EngineOperation | { readonly kind: 'open' } | { read
 export interface TracedEngine {
   /** Never rejects. If the process has ended, the outcome is an error. */
   ask(request: TracedRequest): Promise<Outcome>
-  /** Lets no file grow beyond this size, until the next call. Only executables have this method. */
+  /** Limits all files to this size, until the next call. Only executables have this method. */
   limitFiles?(bytes: number | 'unlimited'): Promise<void>
   /** Kills all processes of the engine. Afterwards, its files no longer change, and the trace is complete. */
   kill(): Promise<void>

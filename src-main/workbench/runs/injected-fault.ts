@@ -151,7 +151,7 @@ export class InjectedFaultTest {
     await engine.limitFiles?.(this.#fileLimit)
   }
 
-  /** Later writes succeed again. They must not be lost behind the part that was written. */
+  /** Later writes succeed again. The partial write must not cause them to be lost. */
   async #freeSpaceAfterFault(engine: TracedEngine): Promise<void> {
     if (this.#fileLimit === undefined || !this.#isHit) return
     this.#fileLimit = undefined

@@ -166,7 +166,7 @@ export const en = {
   failedCall: 'The system call {call} on {file} had failed with EIO, during: {doing}',
   failedCalls: 'The disk was full: the system call {call} on {file} had failed with ENOSPC, first during: {doing}',
   failedAppend:
-    'The disk was full for a moment, so {file} had taken only a part of the new bytes. The system call {call} on {file} had failed with EFBIG, during: {doing}',
+    'The disk was full for a moment, so only part of a write reached {file}. The system call {call} on {file} had failed with EFBIG, during: {doing}',
   sameFault: 'To cause this fault without this program: {command}',
   lostUnsynced:
     'Then the power was lost, and {file} lost its unsynced bytes. If that sync succeeds instead, the data is correct.',
