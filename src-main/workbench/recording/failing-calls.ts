@@ -42,7 +42,7 @@ const renames = ['rename', 'renameat', 'renameat2']
 const BEGUN = /^(\d+) +(\w+)\((.*)/
 const INJECTED = /= -1 \w+ \([^)]*\) \(INJECTED\)/g
 const FAILED = /(?:\(INJECTED\)|= -1 EFBIG \([^)]*\))$/m
-/** How much still fits of the bytes that a file gains without a fault. */
+/** The share that still fits, out of the bytes that a file gains without a fault. */
 const freeShares = [0.1, 0.3, 0.5, 0.7]
 
 /** Says whether a trace, or a line of it, shows a call that the test has made fail. */

@@ -60,7 +60,7 @@ describe('disk faults of an engine that accesses its files directly', () => {
   it('show an engine that appends to a record of which only a part was written', async () => {
     const { findings } = await withFaults(executable({ defect: 'keeps a partial write' }))
     expect(findings).toHaveLength(1)
-    expect(findings[0]?.details?.[0]).toMatch(/data\/log had taken only a part of the new bytes/)
+    expect(findings[0]?.details?.[0]).toMatch(/only part of a write reached data\/log\./)
   })
 
   it('show no defect of an engine that ends at the first error, and say that mmap is not tested', async () => {
