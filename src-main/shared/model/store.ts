@@ -1,5 +1,6 @@
 import type { NodeLocation } from '../host-port'
 import type { DingoName } from './dingo-name'
+import type { RegionTypeName } from './region'
 
 /** A node that keeps replicas, as the coordinators know it (`Store` in DingoDB's common.proto). */
 export interface Store {
@@ -26,4 +27,19 @@ export interface Store {
   readonly createdAtMs: number
   /** Wall time of its last heartbeat; 0 before the first. */
   readonly lastSeenAtMs: number
+}
+
+/** DingoDB has three kinds of nodes with replicas. Each has its own service, and takes only its own type of region. */
+export type StoreRole = 'store' | 'index' | 'document'
+
+/** Returns the role of a node of this `StoreType`. A type that this program does not know counts as a store. */
+export function roleOfStore({ type }: { readonly type?: string | undefined }): StoreRole {
+  if (type === 'NODE_TYPE_INDEX') return 'index'
+  return type === 'NODE_TYPE_DOCUMENT' ? 'document' : 'store'
+}
+
+/** Returns the role of the nodes that DingoDB puts a region of this type on. The stores of this program take all types. */
+export function roleForRegion({ type }: { readonly type: RegionTypeName }): StoreRole {
+  if (type === 'INDEX_REGION') return 'index'
+  return type === 'DOCUMENT_REGION' ? 'document' : 'store'
 }

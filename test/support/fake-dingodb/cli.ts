@@ -9,6 +9,7 @@
 //   --delay MS         of each answer (default: 0)
 //   --defects          one store is silent, one region has no leader, and replicas disagree with the coordinators
 //   --vectors          three index nodes, and a region whose index has lost a vector
+//   --documents        a document node, and the region of a document index
 //   --load SECONDS     the logs of some regions grow, and the stores report them at this interval (DingoDB: 18)
 //   --trouble NAME     one of troubles.ts, such as disk-nearly-full
 //   --after SECONDS    when the trouble begins (default: 0)
@@ -36,6 +37,7 @@ export async function main(args: readonly string[]): Promise<number> {
       trouble: { type: 'string' },
       after: { type: 'string', default: '0' },
       vectors: { type: 'boolean', default: false },
+      documents: { type: 'boolean', default: false },
       defects: { type: 'boolean', default: false },
     },
   })
@@ -68,6 +70,7 @@ const openCluster = (
   values: Readonly<Record<'stores' | 'coordinators' | 'regions', string>> & {
     readonly announce?: string | undefined
     readonly vectors: boolean
+    readonly documents: boolean
   },
   hasLocks: boolean,
 ): Promise<FakeDingoDB> =>
@@ -78,6 +81,7 @@ const openCluster = (
     extraRegions: Number(values.regions),
     ...(values.announce !== undefined && { announcedHost: values.announce }),
     withVectors: values.vectors,
+    withDocuments: values.documents,
     moment: hasLocks ? 'killed' : 'end',
     overGrpc: true,
     webPages: true,

@@ -19,6 +19,7 @@ import { BrpcServer } from './brpc-server'
 import type { CoordinatorDuty } from './fake-coordinator'
 import { FakeCoordinator } from './fake-coordinator'
 import { EncodedAnswers } from './encoded-answers'
+import { fakeDocumentRegion } from './fake-documents'
 import { fakeIndexParameter, fakeVectorRegion } from './fake-indexes'
 import type { FakeNode } from './fake-node'
 import { WebAndGrpcPort } from './web-and-grpc-port'
@@ -41,6 +42,8 @@ export interface FakeDingoDBOptions {
   readonly roles?: Readonly<Record<number, ClusterRole>>
   /** Adds three index nodes after the stores, and a region with vectors on them. */
   readonly withVectors?: boolean
+  /** Adds a document node as the last node, and the region of a document index on it. */
+  readonly withDocuments?: boolean
   /** Empty regions in addition to the recorded ones. Default 0. */
   readonly extraRegions?: number
   /** All nodes announce it, for example `127.0.0.1` or `host.docker.internal`. Default: where they listen. */
@@ -116,10 +119,13 @@ export class FakeDingoDB {
       const role = ClusterRole.COORDINATOR
       return new FakeCoordinator(this, { ...place(index, FIRST_COORDINATOR_ID, 1), role })
     })
-    this.stores = Array.from({ length: stores + (options.withVectors === true ? REPLICAS : 0) }, (_, index) => {
-      const role = index < stores ? (options.roles?.[FIRST_STORE_ID + index] ?? ClusterRole.STORE) : ClusterRole.INDEX
-      return new FakeStore(this, { ...place(index, FIRST_STORE_ID, 101), role })
-    })
+    const roles = Array.from(
+      { length: stores },
+      (_, index) => options.roles?.[FIRST_STORE_ID + index] ?? ClusterRole.STORE,
+    )
+    if (options.withVectors === true) roles.push(ClusterRole.INDEX, ClusterRole.INDEX, ClusterRole.INDEX)
+    if (options.withDocuments === true) roles.push(ClusterRole.DOCUMENT)
+    this.stores = roles.map((role, index) => new FakeStore(this, { ...place(index, FIRST_STORE_ID, 101), role }))
     const placeOf = (index: number): RegionPlace => {
       const storeIds = Array.from({ length: Math.min(REPLICAS, stores) }, (_, replica) => {
         return FIRST_STORE_ID + ((index + replica) % stores)
@@ -130,7 +136,9 @@ export class FakeDingoDB {
       ({ id }) => !isBefore(release, '1.0.0') || !CATALOGUE_REGIONS.includes(id),
     )
     const regions = [...recorded, ...generatedRegions(options.extraRegions ?? 0, placeOf)]
-    if (options.withVectors === true) regions.push(fakeVectorRegion(this.stores.slice(stores).map(({ id }) => id)))
+    const addedIds = this.stores.slice(stores).map(({ id }) => id)
+    if (options.withVectors === true) regions.push(fakeVectorRegion(addedIds.slice(0, REPLICAS)))
+    if (options.withDocuments === true) regions.push(fakeDocumentRegion(addedIds.at(-1) ?? 0))
     this.regions = new Map(regions.map((region) => [region.id, region]))
     this.encoded = regions.length >= LARGE_CLUSTER ? new EncodedAnswers() : undefined
   }

@@ -51,13 +51,11 @@ export class FakeStore extends FakeNode {
     this.#serveStatus()
     this.#serveDebug()
     const transactions = transactionalReads(cluster, this)
-    if (this.role === ClusterRole.INDEX) this.serve(IndexService, { ...transactions, ...indexCounts(this) })
+    const hello = () => ({ versionInfo: versionInfoOf(this.release) })
+    // Each kind of node has only its own service.
+    if (this.role === ClusterRole.INDEX) this.serve(IndexService, { hello, ...transactions, ...indexCounts(this) })
     else if (this.role === ClusterRole.DOCUMENT) this.serve(DocumentService, transactions)
-    this.serve(StoreService, {
-      hello: () => ({ versionInfo: versionInfoOf(this.release) }),
-      ...rawReads(cluster, this),
-      ...(this.role === ClusterRole.STORE && transactions),
-    })
+    else this.serve(StoreService, { hello, ...rawReads(cluster, this), ...transactions })
   }
 
   /** Wall time. The stores do not send them at the same time. */
