@@ -33,6 +33,7 @@ import { jobHandlers } from './fake-jobs'
 import { FakeNode, raftStatusOf } from './fake-node'
 import { recordedDefinitions, recordedSchemas, recordedVariables } from './recorded-data'
 import type { FakeRegion } from './regions'
+import { asMapped } from './regions'
 import { isBefore, versionInfoOf } from './releases'
 
 /** Coordinators elect a leader for each. */
@@ -97,7 +98,7 @@ export class FakeCoordinator extends FakeNode {
 
   /** The regions that this coordinator knows. */
   #regions(): FakeRegion[] {
-    const all = [...this.#cluster.regions.values()].filter(({ isForgotten }) => isForgotten !== true)
+    const all = [...this.#cluster.regions.values()].filter(({ isForgotten }) => isForgotten !== true).map(asMapped)
     if (!this.answersStale || this.#cluster.leaderOf('meta') === this) {
       this.#requireLeader('meta')
       return all
@@ -126,8 +127,8 @@ export class FakeCoordinator extends FakeNode {
           coordinatorLocations: leads ? cluster.coordinators.map(({ location }) => location) : [],
           coordinatorMap: {
             // Without their ids.
-            coordinators: (leads ? cluster.coordinators : []).map(({ location }) => ({
-              state: CoordinatorState.COORDINATOR_NORMAL,
+            coordinators: (leads ? cluster.coordinators : []).map(({ location, reachesPeers }) => ({
+              state: reachesPeers ? CoordinatorState.COORDINATOR_NORMAL : CoordinatorState.COORDINATOR_OFFLINE,
               location,
             })),
           },

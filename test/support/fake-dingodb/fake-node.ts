@@ -35,6 +35,8 @@ export class FakeNode {
   delayMs = 0
   /** Wall time; undefined while it runs. */
   stoppedAtMs: number | undefined
+  /** Whether its Raft messages arrive. Leaders report those of their followers that they cannot reach. */
+  reachesPeers = true
   /** Refuses as many calls with EREQUEST_FULL. */
   refusals = 0
   /** Its answer to `GET /brpc_metrics` over gRPC's port; `crash`: it closes the connection. */

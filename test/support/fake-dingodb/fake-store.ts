@@ -15,6 +15,7 @@ import { indexCounts, indexReportOf, readyIndexesOf } from './fake-indexes'
 import { APPLIED_INDEX, FakeNode, raftStatusOf } from './fake-node'
 import { rawReads } from './raw-reads'
 import type { FakeRegion } from './regions'
+import { asMapped } from './regions'
 import { versionInfoOf } from './releases'
 import { transactionalReads } from './transactional-reads'
 
@@ -133,8 +134,21 @@ export class FakeStore extends FakeNode {
         processUsedMemory: 3_145_728n,
       },
       isUpdateEpochVersion: true,
-      regionMetricsMap: Object.fromEntries(this.replicas.map((region) => [String(region.id), this.metricsOf(region)])),
+      regionMetricsMap: Object.fromEntries(
+        this.replicas.map((region) => [String(region.id), this.metricsOf(this.#asReported(region))]),
+      ),
     }
+  }
+
+  #asReported(region: FakeRegion): FakeRegion {
+    if (this.stoppedAtMs !== undefined) return asMapped(region)
+    return { ...region, leaderStoreId: region.reportedLeaderStoreId ?? region.leaderStoreId }
+  }
+
+  /** The other stores of the region that its Raft messages do not reach. */
+  peersOutOfReach({ storeIds }: FakeRegion): FakeStore[] {
+    const peers = storeIds.filter((id) => id !== this.id).map((id) => this.#cluster.store(id))
+    return peers.filter(({ reachesPeers }) => !reachesPeers || !this.reachesPeers)
   }
 
   /** Rows of transactional regions are not counted. */
@@ -177,7 +191,7 @@ export class FakeStore extends FakeNode {
       getRaftStatus: ({ regionIds }) => {
         const { found, failure } = this.#select(regionIds, Errno.ERAFT_NOT_FOUND)
         const entries = found.map((region) => {
-          return { regionId: BigInt(region.id), raftStatus: this.#raftStatusOf(region) }
+          return { regionId: BigInt(region.id), raftStatus: this.#raftStatusOf(region, this.peersOutOfReach(region)) }
         })
         return { entries, ...failure }
       },
@@ -228,7 +242,7 @@ export class FakeStore extends FakeNode {
     return load === undefined ? 0 : reportTimeOf(load, this.id, this.stoppedAtMs ?? nowMs())
   }
 
-  #raftStatusOf(region: FakeRegion) {
+  #raftStatusOf(region: FakeRegion, failing: readonly FakeNode[] = []) {
     const { leaderStoreId, storeIds } = region
     const [{ load }, sentMs] = [this.#cluster, this.reportedAtMs]
     const leader = leaderStoreId === 0 ? undefined : this.#cluster.store(leaderStoreId)
@@ -236,7 +250,7 @@ export class FakeStore extends FakeNode {
       this,
       leader,
       storeIds.map((id) => this.#cluster.store(id)),
-      [],
+      failing,
       load && { index: APPLIED_INDEX + entriesOf(load, region, sentMs), sentMs },
     )
   }

@@ -22,6 +22,10 @@ export interface FakeRegion {
   storeIds: readonly number[]
   /** 0 without a leader. */
   leaderStoreId: number
+  /** The leader that the coordinators name, while that is not `leaderStoreId`. They never forget the last one. */
+  mappedLeaderStoreId?: number | undefined
+  /** The leader in the last reports of running stores, while that is not `leaderStoreId`. */
+  reportedLeaderStoreId?: number | undefined
   /** The new region of a split that has not happened. */
   isStandby?: boolean
   /** Only the stores have it. */
@@ -31,6 +35,10 @@ export interface FakeRegion {
   /** Only of a region with vectors. */
   readonly index?: FakeIndex
 }
+
+/** The region with the leader that the coordinators name. */
+export const asMapped = (region: FakeRegion): FakeRegion =>
+  region.mappedLeaderStoreId === undefined ? region : { ...region, leaderStoreId: region.mappedLeaderStoreId }
 
 export type RegionPlace = Pick<FakeRegion, 'storeIds' | 'leaderStoreId'>
 type RegionOfTable = Pick<FakeRegion, 'id' | 'name' | 'range'> &
