@@ -64,6 +64,7 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
     const { limits, ...others } = { ...observed, ...declared }
     return {
       ...{ name, declared, missingMethods, observed, usesDisk, notReopened },
+      ignoredCapabilities: known.ignoredCapabilities,
       supports: { ...supports, ...others, limits: { ...supports.limits, ...observed.limits, ...limits } },
     }
   }

@@ -33,6 +33,7 @@ export async function observeEngine(open: OpenObserved, directory: string): Prom
   const isModule = engine instanceof ModuleRawEngine
   const declared = isModule ? engine.declared : supports
   const missingMethods = isModule ? engine.missingMethods : []
+  const ignoredCapabilities = isModule ? engine.ignoredCapabilities : []
   await engine.write(probeBatch, { sync: supports.syncWrites }).catch(() => undefined)
   // A user's engine has its files in `data`; the rest belongs to this program.
   const usesDisk = () =>
@@ -42,6 +43,7 @@ export async function observeEngine(open: OpenObserved, directory: string): Prom
     const known = declared.syncWrites ?? false
     return {
       ...{ name, declared, missingMethods, observed: {}, usesDisk: usesDisk(), open },
+      ignoredCapabilities,
       supports: { ...supports, syncWrites: known },
     }
   }
@@ -52,6 +54,7 @@ export async function observeEngine(open: OpenObserved, directory: string): Prom
     .catch(() => undefined)
   return {
     ...{ name, declared, missingMethods, usesDisk: true, open },
+    ignoredCapabilities,
     observed: syncWrites === undefined ? {} : { syncWrites },
     supports: { ...supports, syncWrites: declared.syncWrites ?? syncWrites ?? false },
   }

@@ -26,7 +26,7 @@ export async function runPastCrashes(
       const isFull = run !== 'conformance' && result.findings.length >= MOST_DEFECTS
       // This run has no seeds to continue with.
       const hasStopped = run === 'resources' && findings.length > 0
-      const endedEarly = crashed !== undefined || isFull || hasStopped
+      const endedEarly = result.endedEarly === true || crashed !== undefined || isFull || hasStopped
       // Skipping a rule does not hide the defects of other rules.
       return { ...result, findings, checks, tookMs, endedEarly, leftOut: run === 'conformance' ? [] : avoided }
     }

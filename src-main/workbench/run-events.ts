@@ -127,6 +127,8 @@ export type ProcessEvent =
   | { readonly kind: 'attempt' }
   /** The next finding is about this attempt, unless a later one fails, too. */
   | { readonly kind: 'attempt-failed' }
+  /** A finding is complete, but is reported after other attempts. It keeps the output that it would have now. */
+  | { readonly kind: 'finding-held' }
   /** For a debugger: an operation begins. */
   | { readonly kind: 'reached'; readonly place: RunPlace }
   /** For a debugger: the engine has opened in this process. */
@@ -142,6 +144,8 @@ export type ProcessEvent =
 export interface TestedEngineView {
   readonly name: string
   readonly declared: Partial<EngineCapabilities>
+  /** The declared names that the program does not know, such as misspelled ones. */
+  readonly ignoredCapabilities?: readonly string[] | undefined
   readonly observed: Partial<EngineCapabilities>
   /** Assumed by the program: declared, else observed, else the careful choice. */
   readonly supports: RawEngineSupport
@@ -228,7 +232,7 @@ export interface RunResult {
   /** Why the engine cannot be tested this way. */
   readonly skipped: TextValue | undefined
   readonly tookMs: number
-  /** It should have continued after its defects, but could not. */
+  /** It should have continued after a defect or an excused crash, but could not. */
   readonly endedEarly?: boolean
   /** The kinds of operations that the run skipped after a crash. */
   readonly leftOut?: readonly string[]

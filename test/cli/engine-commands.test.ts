@@ -57,6 +57,20 @@ describe('engine test --junit', () => {
 })
 
 describe('engine test', () => {
+  it('lists the capabilities that it ignores', async () => {
+    const { commands } = commandLine(() => [])
+    commands.observed = { ...commands.observed, ignoredCapabilities: ['verifyReads'] }
+    expect((await commands.run('engine', 'test', './mine.mjs')).stdout).toContain('the tests ignore: verifyReads.')
+  })
+
+  it.each([[[]], [['--keep-going']]])('calls a run partial after an excused crash, with status 0 %j', async (more) => {
+    const commands = new CommandLine()
+    commands.runEngine = () => Promise.resolve({ ...result(), endedEarly: true })
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs', '--only', 'corruption', ...more)
+    expect(stdout).toMatch(/^partial +corruption[^]*Not tried: .*the rest of corruption/m)
+    expect(status).toBe(0)
+  })
+
   it('omits capabilities of which nothing is known', async () => {
     const { commands } = commandLine(() => [])
     commands.observed = { ...commands.observed, observed: { persistent: true, syncWrites: false } }

@@ -181,6 +181,19 @@ describe('mcp', () => {
     expect(await ask('test_engine')).toMatch(/<\/data>[^]*dingodb-sandbox:\/\/workbench\?operations=/)
   })
 
+  it('tests an engine on the file system that the assistant chooses', async () => {
+    const line = new CommandLine()
+    const { ask } = await connectAssistant(line, '--engine', './my-engine.mjs')
+    line.runEngine = ({ fileSystem }) => {
+      const findings = fileSystem === 'strict' ? [{ title: 'A name is lost' }] : []
+      return Promise.resolve({ findings, checks: 9, notes: [], skipped: undefined, tookMs: 1 })
+    }
+    expect(await ask('test_engine', { only: ['power-loss'] })).toContain('No defect was found')
+    expect(await ask('test_engine', { only: ['power-loss'], fileSystem: 'strict' })).toMatch(
+      /A name is lost[^]*engine test \S+ --file-system strict/,
+    )
+  })
+
   it('shows no settings of an engine and no arguments of a command', async () => {
     const line = new CommandLine()
     const code = changedCode(classicMistakes['never saves its vote'])

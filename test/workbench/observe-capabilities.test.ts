@@ -10,6 +10,7 @@ import { RealClock } from '../../src-main/env'
 import { RealDisk } from '../../src-main/env/real'
 import type { EngineModule } from '../../src-main/raw-engines/module/storage-engine'
 import { openModuleEngine } from '../../src-main/raw-engines/module/open-module-engine'
+import { processEngineModule } from '../../src-main/raw-engines/process/process-engine-module'
 import { english } from '../../src-main/shared/words/text'
 import { observeCapabilities, writeBeforeKill } from '../../src-main/workbench/observe-capabilities'
 import type { ObservationOptions } from '../../src-main/workbench/observe-capabilities'
@@ -57,6 +58,30 @@ async function observe(module: EngineModule) {
   for await (const view of observeCapabilities(options)) last = view
   return last
 }
+
+it('names the unknown capabilities of a module', async () => {
+  const capabilities = { persistent: true, verifyReads: true, limits: { maxKeyBytes: 200, maxValueByte: 9 } }
+  const engine = {
+    get: () => Promise.resolve(undefined),
+    scan: () => Promise.resolve([]),
+    write: () => Promise.resolve(),
+    close: () => Promise.resolve(),
+    capabilities,
+  }
+  const view = await observe({ name: 'mine', open: () => Promise.resolve(engine) })
+  expect(view?.ignoredCapabilities).toEqual(['verifyReads', 'limits.maxValueByte'])
+})
+
+it('names the unknown capabilities of an executable', async () => {
+  const script = join(import.meta.dirname, '../raw-engines/support/odd-engine.mjs')
+  const names = ['persistent', 'verifyReads', 'snapshots', 'compact', 'vary.cache']
+  const engine = await openModuleEngine(processEngineModule([process.execPath, script, 'declares', ...names]), {
+    directory,
+    disk,
+  })
+  await engine.close()
+  expect(engine.ignoredCapabilities).toEqual(['verifyReads'])
+})
 
 it('does not call it a missing ability if an engine cannot open its files again', async () => {
   const opensOnce: EngineModule = {

@@ -62,7 +62,7 @@ describe('the processes of a storage engine', () => {
   })
 
   it.each([
-    [false, { findings: [], notes: [{ id: 'engines.excusedCrash' }] }],
+    [false, { findings: [], endedEarly: true, notes: [{ id: 'engines.excusedCrash' }] }],
     [true, { findings: [{ crash: {} }], notes: [] }],
   ])('may crash after a flipped bit unless the engine declares verifiesReads: %s', async (verifiesReads, result) => {
     const example = await readFile(resolve('resources/engines/my-engine.mjs'), 'utf8')
@@ -71,6 +71,22 @@ describe('the processes of a storage engine', () => {
     await writeFile(module, code.replace('verifiesReads: true', `verifiesReads: ${String(verifiesReads)}`))
     const work = { engine: { module }, run: 'corruption', seed: 1, onEvent: () => undefined } as const
     expect(await processes.runEngine(work)).toMatchObject(result)
+  })
+
+  it('keep the output of the failed attempt when they repeat a finding of the strict file system on ext4', async () => {
+    const example = await readFile(resolve('resources/engines/my-engine.mjs'), 'utf8')
+    const module = join(folder, 'never-saves.mjs')
+    const code = example.replace('if (sync) await save(changed)', 'console.error(`write ${(writes += 1)}`)')
+    await writeFile(module, `let writes = 0\n${code}`)
+    const operations = "# dingo-sandbox operations 1\nput default 'a' 'x'; sync\n"
+    const outputOn = async (fileSystem: 'ext4' | 'strict') => {
+      const run = { kind: 'repeat', run: 'power-loss', rule: undefined, operations, fileSystem } as const
+      const { findings } = await processes.runEngine({ engine: { module }, run, seed: 1, onEvent: () => undefined })
+      return findings[0]?.output?.[0]?.printed
+    }
+    const onExt4 = await outputOn('ext4')
+    expect(onExt4).toMatch(/^write \d/)
+    expect(await outputOn('strict')).toBe(onExt4)
   })
   afterAll(async () => {
     server.close()

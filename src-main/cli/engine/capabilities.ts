@@ -1,12 +1,17 @@
 import type { TestedEngineView } from '../../workbench/run-events'
 import { neededByCluster } from '../../workbench/run-events'
 import { textTable } from '../shapes'
-import { english } from '../../shared/words/text'
+import { english, text } from '../../shared/words/text'
 
 type Capabilities = TestedEngineView['declared']
 
+/** Warns of declared names that the program does not know. */
+export const ignoredText = (names: readonly string[]): string =>
+  english(text('engines.ignoredCapabilities', { names: names.join(', ') }))
+
 /** A table of the declared and observed capabilities, and of those that a cluster needs. */
-export function capabilitiesText({ name, declared, observed, notReopened, unconfined }: TestedEngineView): string {
+export function capabilitiesText(engine: TestedEngineView): string {
+  const { name, declared, ignoredCapabilities = [], observed, notReopened, unconfined } = engine
   const sources = [declared, observed, neededByCluster]
   const row = (title: string, valueOf: (source: Capabilities) => string | undefined) => [
     title,
@@ -34,6 +39,7 @@ export function capabilitiesText({ name, declared, observed, notReopened, unconf
   const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)
   return [
     table,
+    ...(ignoredCapabilities.length === 0 ? [] : [ignoredText(ignoredCapabilities)]),
     ...(varied.length === 0 ? [] : ['The tests vary these settings, unless you pass them with --set:', ...varied]),
     ...(notReopened === undefined ? [] : [english(notReopened)]),
     ...(unconfined === undefined ? [] : [`Its process can access all your files: ${english(unconfined)}`]),

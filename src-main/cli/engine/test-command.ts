@@ -250,7 +250,8 @@ class PrintedTests {
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
     const tried = results.get('volume')?.notes.map(english) ?? []
     const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)
-    const missing = [...runNames.filter(isMissing), 'more data', 'hours of use'].join(', ')
+    const rests = runNames.filter((run) => results.get(run)?.endedEarly === true).map((run) => `the rest of ${run}`)
+    const missing = [...runNames.filter(isMissing), ...rests, 'more data', 'hours of use'].join(', ')
     return [
       [`No defect was found in ${counted(checks, 'check')}.`, ...tried].join(' '),
       `Not tried: ${missing}. A longer --time tries more.`,

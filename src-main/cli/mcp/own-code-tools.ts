@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { counted } from '../../shared/counted'
+import { fileSystems } from '../../shared/file-systems'
 import { linkedAddress } from '../../shared/links'
 import { raftChecks } from '../../shared/raft-checks'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -9,6 +10,7 @@ import type { TestResult } from '../../workbench/engine-tests'
 import { EngineTests } from '../../workbench/engine-tests'
 import type { Finding, RunName } from '../../workbench/run-events'
 import { runNames } from '../../workbench/run-events'
+import { ignoredText } from '../engine/capabilities'
 import type { NamedEngine } from '../engine/engine-command'
 import { findingText, linkToFinding } from '../engine/findings'
 import { programCommand } from '../own-code'
@@ -38,17 +40,24 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
     input: {
       only: z.array(z.enum(runNames)).min(1).optional().describe('Only these kinds of test. Default: all'),
       seconds: z.int().min(5).max(300).default(45).describe('The time limit for all tests together'),
+      fileSystem: z
+        .enum(fileSystems)
+        .default('ext4')
+        .describe('With strict, a power loss can lose any file name whose directory was not synced'),
     },
     source: 'tested code',
-    async answer({ only, seconds }, world) {
+    async answer({ only, seconds, fileSystem }, world) {
       const runs = runNames.filter((run) => only?.includes(run) !== false)
       const results = new Map<RunName, TestResult<Finding>>()
       const search = new AbortController()
       let hasEnough = false
+      let ignored: readonly string[] = []
       const tests = new EngineTests<Finding>(world, {
         ...{ engine: spec, runs, timeMs: Math.ceil((1000 * seconds * SEARCH_SHARE) / runs.length) },
+        fileSystem,
         keep: (_run, finding) => finding,
         onEvent(event) {
+          if (event.kind === 'observed') ignored = event.engine.ignoredCapabilities ?? []
           if (event.kind === 'ended' || event.kind === 'shortened') results.set(event.run, event.result)
           // One defect with its operations is enough to work on, and the other runs would mostly find it again.
           if (event.kind === 'ended' && event.result.findings.some(({ operations }) => operations !== undefined)) {
@@ -74,6 +83,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
         .sort((one, other) => effortToRead(one.run, one.finding) - effortToRead(other.run, other.finding))
       const [clearest] = defects
       const statuses = runs.map((run) => `${run}: ${runStatus(results.get(run))}`)
+      if (ignored.length > 0) statuses.push(ignoredText(ignored))
       if (clearest === undefined) {
         const verdict = results.size < runs.length ? 'Time ran out. So far, no' : 'No'
         return {
@@ -83,6 +93,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
       }
       const { run, finding } = clearest
       const link = await linkToFinding(run, finding)
+      const strict = fileSystem === 'strict' ? ' --file-system strict' : ''
       return {
         lines: [
           `FAILED: ${counted(defects.length, 'defect')}. One mistake can cause several. The clearest, from ${run}:`,
@@ -91,7 +102,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
         ],
         next: [
           ...runLink(link && linkedAddress(link), website),
-          `To save it as a file for the Workbench: ${programCommand(world, `engine test ${sharedWords}`)}`,
+          `To save it as a file for the Workbench: ${programCommand(world, `engine test ${sharedWords}${strict}`)}`,
         ],
       }
     },
@@ -101,8 +112,9 @@ function runStatus(result: TestResult<Finding> | undefined): string {
   if (result === undefined) return 'not finished'
   const [first] = result.findings
   if (first !== undefined) return `FAILED, ${english(first.title)}`
+  const verdict = result.endedEarly === true ? 'partial, after' : 'passed'
   return result.skipped === undefined
-    ? [`passed ${counted(result.checks, 'check')}.`, ...result.notes.map(english)].join(' ')
+    ? [`${verdict} ${counted(result.checks, 'check')}.`, ...result.notes.map(english)].join(' ')
     : `skipped, ${english(result.skipped)}`
 }
 

@@ -6,6 +6,7 @@ import type { RawEngineLimits } from '../limits'
 import { rawEngineLimits } from '../limits'
 import { fromEngineOpen } from '../native-errors'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
+import { capabilityFlags, capabilityLimits, unknownNames } from './capability-names'
 import { EngineDirectory } from './engine-directory'
 import type { EngineWatcher } from './engine-watcher'
 import type { ModuleSnapshot } from './module-driver'
@@ -27,6 +28,8 @@ export interface OpenModuleEngineOptions extends RawEngineOptions {
 export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   /** Declared by the engine. */
   readonly declared: Partial<EngineCapabilities>
+  /** The declared names that the program does not know, such as misspelled ones. */
+  readonly ignoredCapabilities: readonly string[]
   /** The program does their work in another way. */
   readonly missingMethods: readonly OptionalMethod[]
   readonly #engine: StorageEngine
@@ -34,6 +37,11 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   constructor(driver: ModuleDriver, supports: RawEngineSupport, engine: StorageEngine) {
     super(driver.name, supports, driver)
     this.declared = engine.capabilities ?? {}
+    this.ignoredCapabilities = [
+      ...(engine.ignoredCapabilities ?? []),
+      ...unknownNames(Object.keys(this.declared), [...capabilityFlags, 'limits', 'vary']),
+      ...unknownNames(Object.keys(this.declared.limits ?? {}), capabilityLimits).map((name) => `limits.${name}`),
+    ]
     this.missingMethods = optionalMethods.filter((method) => engine[method] === undefined)
     this.#engine = engine
   }

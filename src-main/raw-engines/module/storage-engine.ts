@@ -59,6 +59,8 @@ export interface StorageEngine {
   /** Kills the engine's own process, if it has one, so that tests reach its recovery. Only `close` is called afterwards. */
   killProcess?(): Promise<void>
   readonly capabilities?: Partial<EngineCapabilities>
+  /** The program sets this for an executable: the names that it has declared, but that the protocol does not have. */
+  readonly ignoredCapabilities?: readonly string[]
 }
 
 /** The state at one moment. Later writes do not change it. */

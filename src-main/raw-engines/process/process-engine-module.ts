@@ -1,5 +1,6 @@
 import { noBytes } from '../../shared/bytes'
 import { nameOfCommand, withoutFolders } from '../../shared/command-name'
+import { capabilityFlags, capabilityLimits, unknownNames } from '../module/capability-names'
 import type { RenamedEngineModule } from '../module/engine-directory'
 import type { EngineWatcher } from '../module/engine-watcher'
 import type { EngineCapabilities, StorageEngine } from '../module/storage-engine'
@@ -101,22 +102,14 @@ function engineOn(engine: EngineProcess, declared: ReadonlyMap<string, string>):
       await engine.crash()
     },
     capabilities: capabilitiesFrom(declared),
+    ignoredCapabilities: unknownNames(declared.keys(), knownNames).filter((name) => !name.startsWith(VARY)),
   }
 }
 
 const textPairs = (answer: FrameReader): ReadonlyMap<string, string> =>
   new Map(answer.list(() => [answer.text(), answer.text()]))
 
-const flags = [
-  'persistent',
-  'survivesProcessDeath',
-  'syncWrites',
-  'locksDirectory',
-  'nativeDeleteRange',
-  'verifiesReads',
-  'reportsDamagedLog',
-] as const
-const limits = ['maxKeyBytes', 'maxValueBytes'] as const
+const knownNames = [...capabilityFlags, ...capabilityLimits, 'snapshots', 'compact']
 
 /** Ignores unknown names, which may be those of a later version. */
 function capabilitiesFrom(declared: ReadonlyMap<string, string>): Partial<EngineCapabilities> {
@@ -131,8 +124,8 @@ function capabilitiesFrom(declared: ReadonlyMap<string, string>): Partial<Engine
     .filter(([name]) => name.startsWith(VARY))
     .map(([name, choices]) => [name.slice(VARY.length), choices.split(',').map((choice) => choice.trim())] as const)
   return {
-    ...given(flags, (text) => text === 'yes'),
-    limits: given(limits, Number),
+    ...given(capabilityFlags, (text) => text === 'yes'),
+    limits: given(capabilityLimits, Number),
     ...(varied.length > 0 && { vary: Object.fromEntries(varied) }),
   }
 }

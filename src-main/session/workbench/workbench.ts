@@ -347,7 +347,8 @@ export class Workbench {
       case 'shortened': {
         const { location } = this.view.engine ?? {}
         // Bugs that only the strict file system shows would look fixed on ext4.
-        const isCompared = location !== undefined && this.#fileSystem === 'ext4'
+        // So would those that a run has not reached.
+        const isCompared = location !== undefined && this.#fileSystem === 'ext4' && event.result.endedEarly !== true
         // Without it, only the comparison with the next time is missing.
         if (isCompared) this.#parts.history.add(location, event.run, event.result.findings).catch(() => undefined)
         this.#changeRun(event.run, { state: 'ended', progress: undefined, result: event.result, isOutdated: false })

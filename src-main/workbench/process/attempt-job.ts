@@ -50,6 +50,8 @@ export interface JobAttempt {
   readonly checks: number
   readonly notes: readonly TextValue[]
   readonly skipped: TextValue | undefined
+  /** Set if the engine crashed or hung where it has not promised to survive. */
+  readonly endedEarly?: true
   /** If the process ended before its run did. Without a status, it was killed because it did not answer. */
   readonly end: { readonly status: string | undefined } | undefined
   readonly lastOperation: TextValue
@@ -95,6 +97,7 @@ export async function attemptJob(
   })
   silence.begin(START_MS)
   const findings: Finding[] = []
+  const heldLogs: OutputLog[] = []
   const notes: TextValue[] = []
   let excuse: CrashExcuse | undefined
   let settings: ChosenSettings | undefined
@@ -120,8 +123,12 @@ export async function attemptJob(
       if (event.kind === 'opened') observed = event.engine
       if (event.kind === 'attempt') log = new OutputLog()
       if (event.kind === 'attempt-failed') failedLog = log
+      if (event.kind === 'finding-held') {
+        heldLogs.push(failedLog ?? log)
+        failedLog = undefined
+      }
       if (event.kind === 'finding') {
-        const finding = withOutput(event.finding, failedLog ?? log)
+        const finding = withOutput(event.finding, heldLogs.shift() ?? failedLog ?? log)
         findings.push(finding)
         // A thorough search reports the same attempt again at its end.
         failedLog = finding.shortened === undefined ? undefined : failedLog
@@ -159,6 +166,7 @@ export async function attemptJob(
       checks: excuse.checks,
       notes,
       skipped: undefined,
+      endedEarly: true,
       end: undefined,
       lastOperation,
       output,
@@ -209,7 +217,8 @@ export async function resultOf(
     if (repeated.end !== undefined || attempt.end.status === undefined) shown = repeated
   }
   const { findings, checks, notes, skipped, end, lastOperation, output, allOutput } = shown
-  if (end === undefined) return { findings, checks, notes, skipped }
+  if (end === undefined)
+    return { findings, checks, notes, skipped, ...(shown.endedEarly === true && { endedEarly: true }) }
   const crash: Finding = {
     title: endText(end, lastOperation),
     details: output.trim() === '' ? [] : output.trim().split('\n'),

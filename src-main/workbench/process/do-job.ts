@@ -230,6 +230,9 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     keepAttempt: () => {
       post({ kind: 'attempt-failed' })
     },
+    holdFinding: () => {
+      post({ kind: 'finding-held' })
+    },
     progress: (done, total) => {
       length = { done, total }
     },

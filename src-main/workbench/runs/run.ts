@@ -79,6 +79,8 @@ export interface RunContext {
   beginAttempt?(): void
   /** Call it after a failed attempt, if other attempts may follow before the report. */
   keepAttempt?(): void
+  /** Call it instead of `report` to report a finding after other attempts. Report such findings in the same order. */
+  holdFinding?(): void
   /** Reports the progress of a run with a known length. */
   progress(done: number, total: number): void
   report(finding: Finding): void

@@ -22,7 +22,10 @@ export const explainingStrict =
       const finding = { ...found, operations: found.operations?.replace('\n', `\n${STRICT_COMMENT}\n`) }
       // `engine shrink` reports each step, and the user can interrupt it.
       if (context.isThorough === true && finding.shortened?.isUnfinished === true) context.report(finding)
-      else findings.push(finding)
+      else {
+        context.holdFinding?.()
+        findings.push(finding)
+      }
     }
     try {
       return await run({ ...context, report })

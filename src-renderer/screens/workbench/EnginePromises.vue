@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { capabilityFlags, capabilityLimits } from '../../../src-main/raw-engines/module/capability-names'
 import type { TestedEngineView } from '../../../src-main/workbench/run-events'
 import { formatBytes } from '../../ui/format'
 import { useEngineWords } from './use-engine-words'
@@ -10,17 +11,6 @@ const { engine, needed } = defineProps<{ engine: TestedEngineView; needed: Teste
 
 const { t, locale } = useI18n()
 const engineWords = useEngineWords()
-
-const flags = [
-  'persistent',
-  'survivesProcessDeath',
-  'syncWrites',
-  'locksDirectory',
-  'nativeDeleteRange',
-  'verifiesReads',
-  'reportsDamagedLog',
-] as const
-const limits = ['maxKeyBytes', 'maxValueBytes'] as const
 
 /** Built-in engines are not observed, so they have no column `does`. */
 const columns = computed(() => {
@@ -35,12 +25,12 @@ const rows = computed(() => {
     value === undefined ? '' : t(value ? 'workbench.promises.yes' : 'workbench.promises.no')
   const size = (value: number | undefined) => (value === undefined ? '' : formatBytes(value, locale.value))
   return [
-    ...flags.map((name) => ({
+    ...capabilityFlags.map((name) => ({
       name,
       cells: sources.map((source) => flag(source[name])),
       isBroken: engine.declared[name] === true && engine.observed[name] === false,
     })),
-    ...limits.map((name) => ({
+    ...capabilityLimits.map((name) => ({
       name,
       cells: sources.map(({ limits: given }) => size(given?.[name])),
       isBroken: false,
@@ -72,6 +62,9 @@ const rows = computed(() => {
         </tr>
       </tbody>
     </table>
+    <p v-if="engine.ignoredCapabilities?.length" class="broken breaks">
+      {{ t('engines.ignoredCapabilities', { names: engine.ignoredCapabilities.join(', ') }) }}
+    </p>
     <p v-for="(choices, name) in engine.declared.vary" :key="name" class="breaks">
       {{ t('workbench.promises.varied', { name, choices: choices.join(', ') }) }}
     </p>

@@ -22,7 +22,10 @@ const changes = computed(() => {
   )
   // A crash or an endless loop hides other bugs.
   const hasEnded = (name: string) =>
-    current.some(({ run, skipped, findings }) => run === name && !skipped && !findings.some(({ crash }) => crash))
+    current.some(
+      ({ run, skipped, endedEarly, findings }) =>
+        run === name && !skipped && !endedEarly && !findings.some(({ crash }) => crash),
+    )
   const fixed = past.filter(({ run, words }) => hasEnded(run) && !present.includes(words)).map(({ words }) => words)
   return {
     new: [...new Set(present.filter((bug) => !past.some(({ words }) => words === bug)))],

@@ -44,8 +44,9 @@ const rows = computed(() =>
     const result = isOutdated ? undefined : last.result
     const bugs = result?.findings.length ?? 0
     const isSkipped = result?.skipped !== undefined
+    const ended = result?.endedEarly === true ? 'partial' : 'passed'
     const look =
-      state === 'running' ? 'running' : bugs > 0 ? 'bugs' : isSkipped ? 'skipped' : result ? 'passed' : 'waiting'
+      state === 'running' ? 'running' : bugs > 0 ? 'bugs' : isSkipped ? 'skipped' : result ? ended : 'waiting'
     const words = look === 'bugs' ? t('workbench.state.bugs', bugs) : t(`workbench.state.${look}`)
     const figure =
       look === 'running'
@@ -54,7 +55,7 @@ const rows = computed(() =>
           : `${String(Math.round(100 * progress))} %`
         : look === 'passed'
           ? formatCount(result?.checks ?? 0, locale.value)
-          : look === 'bugs'
+          : look === 'bugs' || look === 'partial'
             ? words
             : ''
     return { run, look, words, figure, share: progress } as const

@@ -13,6 +13,7 @@ interface Total {
   /** Sentences, such as the most keys. */
   readonly tried: readonly TextValue[]
   readonly skipped: readonly RunName[]
+  readonly partial: readonly RunName[]
 }
 
 /** A test without bugs, or one that has not ended. The slot has the buttons. */
@@ -27,9 +28,11 @@ defineProps<{
 const { t, locale } = useI18n()
 const engineWords = useEngineWords()
 /** Tests without bugs do not show that there is none. */
-function coverageWords({ tried, skipped }: Total): string {
-  const names = skipped.map((run) => t(`workbench.run.${run}.name`))
-  const others = names.length === 0 ? [] : [t('workbench.notRun', { tests: formatList(names, locale.value) })]
+function coverageWords({ tried, skipped, partial }: Total): string {
+  const nameOf = (run: RunName) => t(`workbench.run.${run}.name`)
+  const about = (id: string, runs: readonly RunName[]) =>
+    runs.length === 0 ? [] : [t(id, { tests: formatList(runs.map(nameOf), locale.value) })]
+  const others = [...about('workbench.notRun', skipped), ...about('workbench.endedEarly', partial)]
   return [...tried.map(engineWords), t('workbench.notTried'), ...others].join(' ')
 }
 const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs: number }) => ({
@@ -54,7 +57,7 @@ const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs:
             : run.result === undefined
               ? t('workbench.waits')
               : run.result.skipped === undefined
-                ? t('workbench.passed', { name })
+                ? t(run.result.endedEarly ? 'workbench.partial' : 'workbench.passed', { name })
                 : t('workbench.skipped')
         }}
       </h2>

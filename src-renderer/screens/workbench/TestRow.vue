@@ -10,7 +10,7 @@ const {
   figure = '',
   share = 0.5,
 } = defineProps<{
-  look?: 'waiting' | 'running' | 'passed' | 'skipped' | 'bugs'
+  look?: 'waiting' | 'running' | 'passed' | 'partial' | 'skipped' | 'bugs'
   /** Instead of a look. */
   icon?: Component
   /** The look, for screen readers. */
@@ -28,7 +28,7 @@ const {
       <component :is="icon" v-if="icon" :size="14" />
       <X v-else-if="look === 'bugs'" :size="13" :stroke-width="3" />
       <Check v-else-if="look === 'passed'" :size="13" :stroke-width="2.6" />
-      <Minus v-else-if="look === 'skipped'" :size="13" />
+      <Minus v-else-if="look === 'skipped' || look === 'partial'" :size="13" />
       <span v-else :style="{ '--share': `${100 * share}%` }" />
     </i>
     <slot />

@@ -87,6 +87,7 @@ const total = computed(() => ({
   tookMs: runs.value.reduce((sum, { result }) => sum + (result?.tookMs ?? 0), 0),
   tried: runs.value.find((each) => each.run === 'volume')?.result?.notes ?? [],
   skipped: runs.value.flatMap(({ run: name, result }) => (result?.skipped === undefined ? [] : [name])),
+  partial: runs.value.flatMap(({ run: name, result }) => (result?.endedEarly === true ? [name] : [])),
 }))
 /** How the engine crashed, if it did so before the first test. */
 const crash = computed(() => {

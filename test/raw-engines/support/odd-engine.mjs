@@ -22,7 +22,10 @@ const waiting = []
 function receive(frame) {
   const method = frame[4]
   if (behaviour === 'prints in a run') answerAsEmpty(frame, method)
-  else if (method === 1 || method >= 7) answer(frame, number(0))
+  else if (behaviour === 'declares' && method === 1) {
+    const names = process.argv.slice(3)
+    answer(frame, number(names.length), ...names.flatMap((name) => [withLength(name), withLength('yes')]))
+  } else if (method === 1 || method >= 7) answer(frame, number(0))
   else if (behaviour === 'dies') {
     writeSync(2, 'out of luck\n')
     process.exit(3)

@@ -256,11 +256,13 @@ export const en = {
   upToKeys: 'Tried with up to {count} keys.',
   rulesLeft: '{count} of {all} rules were not tested, because the time was over.',
   tried: 'Tried {count} of {all} power losses.',
+  ignoredCapabilities:
+    'The engine declares unknown capabilities, which the tests ignore: {names}. Check their spelling.',
   notPromised: 'This is not a defect, because the engine does not declare "{capability}".',
   unverifiedNote: 'Note: with a damaged file, the engine can return wrong data or hang. {flipped}. {excuse}',
   droppedLogNote:
     'Note: with a damaged file, the engine can drop its last writes without an error. {flipped}. {excuse}',
-  excusedCrash: 'Note: the test ended early. {crash}. {excuse}',
+  excusedCrash: 'Note: the test ended early, so it did not try the remaining damage. {crash}. {excuse}',
   nothingDurable: 'Note: this is not a defect, because no data was durable yet. {what}',
   mayLoseSynced: 'A power loss can take flushed data and writes with "sync". The engine does not declare "syncWrites".',
   mapped: 'Less reliable: the engine changes {files} through shared memory (mmap), which the recording does not show.',

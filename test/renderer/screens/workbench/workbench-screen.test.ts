@@ -1,4 +1,5 @@
 import { flushPromises, mount } from '@vue/test-utils'
+import type { RawEngineSupport } from '../../../../src-main/raw-engines/raw-engine'
 import type { Window as HappyWindow } from 'happy-dom'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { ShownStep, WorkbenchView } from '../../../../src-main/session/workbench/workbench-view'
@@ -116,6 +117,30 @@ describe('workbench screen', () => {
     expect(screen.text()).not.toContain('Choose a file')
     await press(screen, 'Try LevelDB')
     expect(called('workbench.choose')).toEqual([{ engineId: 'level' }])
+  })
+
+  it('does not call a test passed that has ended early', async () => {
+    const passed = withFindings()
+    const runs = passed.runs.map((run) => ({
+      ...run,
+      result: { ...result([]), endedEarly: run.run === 'conformance' },
+    }))
+    const screen = await open({ ...passed, runs })
+    expect(screen.text()).toContain('These tests ended early: Basic rules.')
+    expect(screen.text()).toMatch(/Basic rules\s*partial/)
+  })
+
+  it('lists the capabilities that the tests ignore', async () => {
+    const engine = {
+      name: 'mine',
+      declared: {},
+      observed: {},
+      supports: {} as RawEngineSupport,
+      usesDisk: true,
+      missingMethods: [],
+    }
+    const screen = await open({ ...withFindings(), observed: { ...engine, ignoredCapabilities: ['verifyReads'] } })
+    expect(screen.text()).toContain('the tests ignore: verifyReads.')
   })
 
   it('offers the strict file system once all tests have passed', async () => {
