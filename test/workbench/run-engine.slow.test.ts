@@ -88,6 +88,24 @@ describe('the processes of a storage engine', () => {
     expect(onExt4).toMatch(/^write \d/)
     expect(await outputOn('strict')).toBe(onExt4)
   })
+
+  it('do not attribute the output of writes after a recovery to its opening', async () => {
+    const example = await readFile(resolve('resources/engines/my-engine.mjs'), 'utf8')
+    const module = join(folder, 'prints-writes.mjs')
+    await writeFile(module, example.replace('if (sync) await', "console.error('writing')\nif (sync) await"))
+    const operations = "# dingo-sandbox operations 1\nput default 'a' 'x'\n"
+    const run = { kind: 'repeat', run: 'power-loss', rule: undefined, operations } as const
+    const during = new Set<string>()
+    await processes.runEngine({
+      engine: { module },
+      run,
+      seed: 1,
+      onEvent: () => undefined,
+      onOutput: (output) => void during.add(english(output.during ?? '')),
+    })
+    expect(during).toContain('write after the recovery')
+    expect(during).not.toContain('open after a power loss')
+  })
   afterAll(async () => {
     server.close()
     await rm(folder, { recursive: true })

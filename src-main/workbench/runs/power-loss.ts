@@ -187,6 +187,7 @@ class PowerLossTest {
 
   /** Later writes must not depend on data that the recovery ignored. */
   async #loseLater(remains: Remains, operations: readonly EngineOperation[]): Promise<Failure | undefined> {
+    this.#context.doing(() => text('engines.writeAfterRecovery'))
     const disk = this.#fork(remains.disk)
     const session = await this.#start(disk)
     const history = remains.history.first(remains.history.writesIn(remains.content, remains.least) ?? 0)

@@ -156,6 +156,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
       </div>
     </div>
     <pre v-if="!finding.crash && details" class="details canvas" tabindex="0">{{ details }}</pre>
+    <PowerLossRemains v-if="finding.remains" :remains="finding.remains" />
     <section v-for="({ during, printed }, index) in output.others" :key="index" class="details canvas">
       <h3 class="small quiet breaks">
         {{
@@ -164,7 +165,6 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
       </h3>
       <pre tabindex="0">{{ printed }}</pre>
     </section>
-    <PowerLossRemains v-if="finding.remains" :remains="finding.remains" />
 
     <div class="actions row gap-2 wrap">
       <ActionButton v-if="steps.length > 0" primary large @click="emit('next')">
@@ -182,7 +182,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
       </CopyButton>
     </div>
     <p v-if="engineWord && finding.operations" class="debug small quiet">
-      {{ t('workbench.debugHint') }}
+      {{ t('workbench.debugHint', { button: t('workbench.copy') }) }}
       <code class="mono breaks copyable">{{
         `dingo-sandbox engine replay case.ops --engine ${engineWord} --wait`
       }}</code>

@@ -99,6 +99,7 @@ export const en = {
   openAfterKill: 'open it after its process was killed',
   openTwice: 'open a directory twice',
   writeLongest: 'write a key of {keyBytes} bytes and a value of {valueBytes} bytes',
+  writeAfterRecovery: 'write after the recovery',
   openAfterPowerLoss: 'open after a power loss',
   openUndamaged: 'open its undamaged files',
   openFlipped: 'open with a flipped bit in {path}',

@@ -92,6 +92,7 @@ export const zhCN: Texts<typeof en> = {
   openAfterKill: '进程被终止后重新打开',
   openTwice: '把同一目录打开两次',
   writeLongest: '写入 {keyBytes} 字节的 key 和 {valueBytes} 字节的值',
+  writeAfterRecovery: '恢复后写入',
   openAfterPowerLoss: '断电后打开',
   openUndamaged: '打开未损坏的文件',
   openFlipped: '在 {path} 的一个比特翻转后打开',

@@ -109,7 +109,7 @@ export const en = {
   printed: 'The engine printed:',
   printedDuring: 'The engine printed during: {doing}',
   debugHint:
-    'To see all output, or to attach gdb or dlv before the failing operation, copy the operations into case.ops and run:',
+    'To see all output, or to attach a debugger before the failing operation, press “{button}”, paste the text into a file case.ops, and run:',
   noOutput: 'It printed nothing.',
 
   bug: {

@@ -101,7 +101,7 @@ export const zhCN: Texts<typeof en> = {
   lastOutput: '最后的输出',
   printed: '引擎的输出：',
   printedDuring: '引擎执行以下操作时的输出：{doing}',
-  debugHint: '要查看全部输出，或在出错的操作之前连接 gdb 或 dlv，请把操作复制到 case.ops，然后运行：',
+  debugHint: '要查看全部输出，或在出错的操作之前连接调试器，请点击“{button}”，把文本粘贴到文件 case.ops，然后运行：',
   noOutput: '没有任何输出。',
 
   bug: {
