@@ -17,6 +17,15 @@ export function engineTextFrom(options: ParsedOptions): string {
   return command === undefined ? engine : `${EXECUTABLE}${command}`
 }
 
+/** The engine that `--engine` or `--exec` names. @throws SandboxError INVALID_ARGUMENT */
+export function engineOptionFrom(options: ParsedOptions): string {
+  options.refuseTogether('engine', [execOption.name])
+  const command = options.text(execOption.name)
+  const engine = command === undefined ? options.text('engine') : `${EXECUTABLE}${command}`
+  if (engine !== undefined) return engine
+  throw refused('--engine is missing', 'Name the engine: --engine ./my-engine.mjs, or --exec ./my-engine')
+}
+
 /**
  * @param text a built-in engine, the path of a module, or `exec:` and a command
  * @param settings `NAME=VALUE`

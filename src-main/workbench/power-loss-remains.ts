@@ -9,6 +9,8 @@ export interface UnsyncedCall {
   /** Such as `pwrite64("000003.log", length=48, offset=0)`. */
   readonly call: string
   readonly fate: Fate
+  /** The bytes of the file that a torn write has not reached, such as `512..1024, 2048..2100`. */
+  readonly missing?: string | undefined
 }
 
 /** The state of an engine's directory after a power loss, before the engine opened it again. */
@@ -45,12 +47,16 @@ export async function packRemains(
   const nameOf = (path: string) => JSON.stringify(path.slice(prefix.length))
   const calls = fates
     .filter(({ cause }) => cause.path.startsWith(prefix))
-    .map(({ cause, written, size, fate }) => {
+    .map(({ cause, written, size, fate, missing }) => {
       const words = [nameOf(cause.path)]
       if (cause.otherPath !== undefined) words.push(nameOf(cause.otherPath))
       if (written !== undefined) words.push(`length=${String(written.length)}`, `offset=${String(written.position)}`)
       if (size !== undefined) words.push(`length=${String(size)}`)
-      return { call: `${callNames?.get(cause.number) ?? cause.operation}(${words.join(', ')})`, fate }
+      return {
+        call: `${callNames?.get(cause.number) ?? cause.operation}(${words.join(', ')})`,
+        fate,
+        missing: missing?.map((range) => range.join('..')).join(', '),
+      }
     })
   const own = [...tree].filter(([path]) => path.startsWith(OWN_FOLDER))
   return {
@@ -64,7 +70,10 @@ export async function packRemains(
 
 /** One line for each call, with its fate first. */
 export function callLines(calls: readonly UnsyncedCall[]): readonly string[] {
-  return calls.map(({ call, fate }) => `${english(text(`engines.fate.${fate}`)).padEnd(10)} ${call}`)
+  return calls.map(({ call, fate, missing }) => {
+    const line = `${english(text(`engines.fate.${fate}`)).padEnd(10)} ${call}`
+    return missing === undefined ? line : `${line} ${english(text('engines.missingBytes', { ranges: missing }))}`
+  })
 }
 
 /** The folder in which remains are saved: the engine's directory, and the list of calls. */

@@ -509,3 +509,22 @@ describe('engine bench', () => {
     expect((await commands.run('engine', 'bench', './mine.mjs')).status).toBe(3)
   })
 })
+
+describe('engine replay of a power loss', () => {
+  const saved = "# dingo-sandbox operations 1\n# found by power-loss, seed 7\nput default 'a' 'x'\n"
+
+  it.each([[[]], [['--wait']]])('tries other seeds before it calls the defect fixed, with %j', async (more) => {
+    const { commands, works } = commandLine(({ seed }) => (seed === 9 ? [lostWrite] : []))
+    commands.files.set('lost.ops', Buffer.from(saved))
+    const { status } = await commands.run('engine', 'replay', 'lost.ops', '--exec', './mine --fast', ...more)
+    expect([status, [...new Set(works.map(({ seed }) => seed))]]).toEqual([1, [7, 8, 9]])
+    expect(works[0]?.engine).toMatchObject({ command: [expect.stringMatching(/mine$/), '--fast'] })
+  })
+
+  it('says how many it has tried', async () => {
+    const { commands } = commandLine(() => [])
+    commands.files.set('lost.ops', Buffer.from(saved))
+    const { status, stdout } = await commands.run('engine', 'replay', 'lost.ops', '--engine', './mine.mjs')
+    expect([status, stdout]).toEqual([0, expect.stringContaining('ran with 6 seeds.\nThe defect no longer shows')])
+  })
+})

@@ -3,7 +3,8 @@ import type { EngineRunner, EngineWork } from '../../workbench/process/run-engin
 import type { RunPlace, RunResult } from '../../workbench/run-events'
 
 /** Says how to get from a finding to a debugger, above the command that repeats the finding. */
-export const DEBUG_HINT = 'To attach a debugger before the failing operation, add --wait to the command below.'
+export const DEBUG_HINT =
+  'To attach a debugger before the failing operation, add --wait to the command below.\nTo attach it before each opening, add --step --wait.'
 
 /** The commands that attach a debugger to the process of an engine. */
 export function attachCommands(engine: RawEngineSpec, pid: number): readonly string[] {

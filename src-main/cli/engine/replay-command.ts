@@ -9,9 +9,10 @@ import { failsUnderStrace } from '../../workbench/fails-under-strace'
 import type { ProcessEvent, ReplayStep, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine } from '../command'
-import { refuseUnusedSettings } from '../engine-option'
+import { engineOptionFrom, execOption, refuseUnusedSettings } from '../engine-option'
 import { refused } from '../options'
 import { programCommand, shortenedLine } from '../own-code'
+import type { LocatedFailure } from './debugger'
 import { attachCommands, DEBUG_HINT, locateFailure } from './debugger'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
 import { findingText } from './findings'
@@ -26,6 +27,7 @@ export const replayCommand: Command = engineCommand({
     `a recording of "cluster --record DIR", or written by hand: see docs/engine-operations.md. ${engineWords}`,
   options: [
     { name: 'engine', placeholder: 'ENGINE', help: 'the engine, which starts without data' },
+    execOption,
     {
       name: 'step',
       help: 'stop after each operation, and show its answer and the files that it has changed; there is no time limit',
@@ -39,8 +41,7 @@ export const replayCommand: Command = engineCommand({
   ],
   async run(options, world) {
     const [file = ''] = options.expectWords('FILE')
-    const name = options.text('engine')
-    if (name === undefined) throw refused('--engine is missing', 'Name the engine: --engine ./my-engine.mjs')
+    const name = engineOptionFrom(options)
     const engine = namedEngine(name, options)
     refuseUnusedSettings(options, [engine.spec])
     options.refuseTogether('step', ['json'])
@@ -59,7 +60,7 @@ export const replayCommand: Command = engineCommand({
     let steps: Steps | undefined
     try {
       const run: EngineTask = stepping ? { kind: 'replay', operations: text, stepping } : fileTask(text).run
-      const work: EngineWork = {
+      let work: EngineWork = {
         engine: engine.spec,
         run,
         seed: found?.seed,
@@ -77,21 +78,34 @@ export const replayCommand: Command = engineCommand({
           }
         },
       }
-      const located = waits && !stepping ? await locateFailure(world, work) : undefined
+      const seeds = seedsToRepeat(run, found?.seed)
+      let located: LocatedFailure | undefined
+      for (const seed of waits && !stepping ? seeds : []) {
+        work = { ...work, seed }
+        located = await locateFailure(world, work)
+        if (isDecided(located.result)) break
+      }
       const stop = waits ? (located?.place ?? 'each-process') : undefined
       let result = located?.result
       if (result === undefined || result.findings.length > 0) {
         for (const first of result?.findings.slice(0, 1) ?? []) output.note(findingText(first))
         steps = stepping || waits ? new Steps(world, engine.spec, live, stepping) : undefined
-        result = await world.runEngine({
-          ...work,
-          debugging: steps && { isUnlimited: true, stop },
-          onPause: steps?.next.bind(steps),
-          onOutput: (printed) => {
-            live.add(printed)
-          },
-          signal: steps?.signal,
-        })
+        const replay = (seed: number | undefined) =>
+          world.runEngine({
+            ...work,
+            seed,
+            debugging: steps && { isUnlimited: true, stop },
+            onPause: steps?.next.bind(steps),
+            onOutput: (printed) => {
+              live.add(printed)
+            },
+            signal: steps?.signal,
+          })
+        result = await replay(work.seed)
+        for (const seed of steps === undefined ? seeds.slice(1) : []) {
+          if (isDecided(result)) break
+          result = await replay(seed)
+        }
         live.flush()
         if (waits && steps?.hasWaited === false) output.note(NOT_WAITED)
         if (located !== undefined && result.findings.length === 0) {
@@ -131,6 +145,19 @@ export const replayCommand: Command = engineCommand({
   },
 })
 
+const POWER_LOSS_SEEDS = 6
+
+/**
+ * A seed decides which sectors a power loss takes. After a small change of the engine or of the operations, the same seed takes
+ * others, so it alone could let a defect seem fixed.
+ */
+function seedsToRepeat(run: EngineTask, seed: number | undefined): ReadonlyArray<number | undefined> {
+  const isPowerLoss = run.kind === 'repeat' && run.run === 'power-loss' && run.operations !== undefined
+  return isPowerLoss && seed !== undefined ? Array.from({ length: POWER_LOSS_SEEDS }, (_, more) => seed + more) : [seed]
+}
+
+const isDecided = ({ findings, skipped }: RunResult): boolean => findings.length > 0 || skipped !== undefined
+
 const NOT_WAITED =
   'The replay did not wait: the engine failed elsewhere, or while it ran under strace. Try again, or add --step.'
 
@@ -150,7 +177,9 @@ function rightText(
   const found = readFoundBy(text)
   const isStepping = run.kind === 'replay' && run.stepping
   if (found !== undefined && (!isStepping || found.run === 'differential')) {
-    return `The defect no longer shows: perhaps it is fixed. Run all tests:\n${test}\n`
+    const tried = seedsToRepeat(run, found.seed).length
+    const others = tried > 1 ? `The operations ran with ${counted(tried, 'seed')}.\n` : ''
+    return `${others}The defect no longer shows: perhaps it is fixed. Run all tests:\n${test}\n`
   }
   const right = `All answers to ${counted(checks, 'operation')} were right, in ${(tookMs / 1000).toFixed(1)} s.\n`
   if (found !== undefined)
@@ -206,6 +235,7 @@ class Steps {
 
   #showWait(pid: number): void {
     const isNew = this.#hasWaited && pid !== this.#shownPid
+    const isExecutable = typeof this.#engine === 'object' && 'command' in this.#engine
     this.#hasWaited = true
     this.#shownPid = pid
     this.#note([
@@ -214,6 +244,9 @@ class Steps {
         : `The engine has pid ${String(pid)}, and waits before: ${this.#doing}`,
       'Attach a debugger in another terminal (with sudo if needed):',
       ...attachCommands(this.#engine, pid).map((command) => `  ${command}`),
+      ...(isExecutable && !isNew
+        ? ["To see all variables, build without optimization. In Go: -gcflags='all=-N -l'"]
+        : []),
       'Set breakpoints, and let the debugger continue. There is no time limit.',
       'Enter: continue, c: continue and do not wait again, q: quit',
     ])

@@ -15,7 +15,7 @@ import { scansOfEverything } from '../../workbench/operations/outcome'
 import type { Finding, RunName, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus } from '../command'
-import { refuseUnusedSettings } from '../engine-option'
+import { engineOptionFrom, execOption, refuseUnusedSettings } from '../engine-option'
 import { refused } from '../options'
 import { programCommand } from '../own-code'
 import type { NamedEngine } from './engine-command'
@@ -28,11 +28,10 @@ export const shrinkCommand: Command = {
       'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
       'limit. Interrupt it to get the shortest list so far. The result is saved in engine-failures/, and also printed: ' +
       `"dingo-sandbox engine shrink long.ops --engine ./my-engine.mjs > short.ops". ${engineWords}`,
-    options: [{ name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' }, setOption],
+    options: [{ name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' }, execOption, setOption],
     async run(options, world) {
       const [file = ''] = options.expectWords('FILE')
-      const name = options.text('engine')
-      if (name === undefined) throw refused('--engine is missing', 'Name the engine: --engine ./my-engine.mjs')
+      const name = engineOptionFrom(options)
       const engine = namedEngine(name, options)
       refuseUnusedSettings(options, [engine.spec])
       const text = exactTextOfFile(await world.readFile(file))

@@ -1,5 +1,6 @@
 import { compareBytes } from '../../shared/bytes'
 import { ByteStore } from './byte-store'
+import { SECTOR_BYTES } from './crash-options'
 import type { Mutation } from './disk-event'
 import type { StoredFile, UnsyncedChange } from './stored-file'
 import type { StoredTree } from './stored-tree'
@@ -15,6 +16,8 @@ export interface ChangeFate {
   /** The length in bytes that a truncation has set. */
   readonly size?: number
   readonly fate: Fate
+  /** The ranges of the file that a torn write has not reached. Each includes its start, but not its end. */
+  readonly missing?: ReadonlyArray<readonly [start: number, end: number]>
 }
 
 /**
@@ -45,7 +48,9 @@ export function watchFates(tree: StoredTree, dirtyFiles: Iterable<StoredFile>): 
           change.kind === 'write'
             ? { written: { position: change.position, length: change.bytes.length } }
             : { size: change.size }
-        fates.push({ cause: change.cause, ...extent, fate })
+        const isTorn = fate === 'torn' && change.kind === 'write'
+        const missing = isTorn && { missing: missingRanges(change.position, change.bytes, file.durable) }
+        fates.push({ cause: change.cause, ...extent, fate, ...missing })
       }
     }
     return fates.sort((one, other) => one.cause.number - other.cause.number)
@@ -65,6 +70,21 @@ function fateOf(change: UnsyncedChange, synced: ByteStore, latest: ByteStore, le
   if (found.length > 0 && compareBytes(found, latest.read(position, bytes.length)) === 0) return 'kept'
   const old = synced.read(position, bytes.length)
   return found.some((byte, index) => byte === bytes[index] && byte !== (old[index] ?? 0)) ? 'torn' : 'lost'
+}
+
+/** Compares sector by sector, and joins neighbours. */
+function missingRanges(position: number, bytes: Uint8Array, left: ByteStore): Array<[number, number]> {
+  const ranges: Array<[number, number]> = []
+  for (let start = position; start < position + bytes.length;) {
+    const end = Math.min(position + bytes.length, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES)
+    if (compareBytes(left.read(start, end - start), bytes.subarray(start - position, end - position)) !== 0) {
+      const last = ranges.at(-1)
+      if (last?.[1] === start) last[1] = end
+      else ranges.push([start, end])
+    }
+    start = end
+  }
+  return ranges
 }
 
 function copyOf(store: ByteStore): ByteStore {

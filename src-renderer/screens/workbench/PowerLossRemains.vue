@@ -18,8 +18,11 @@ const files = computed(() => remains.files.flatMap(({ path, bytes }) => (bytes =
     <div v-if="remains.calls.length > 0">
       <h3 class="small quiet">{{ t('engines.unsyncedCalls') }}</h3>
       <ol class="scroll" tabindex="0">
-        <li v-for="({ call, fate }, at) in remains.calls" :key="at" class="flex gap-3 spread">
-          <span class="mono breaks copyable">{{ call }}</span>
+        <li v-for="({ call, fate, missing }, at) in remains.calls" :key="at" class="flex gap-3 spread">
+          <span class="breaks copyable">
+            <span class="mono">{{ call }}</span>
+            {{ missing === undefined ? '' : t('engines.missingBytes', { ranges: missing }) }}
+          </span>
           <span class="nowrap" :class="fate === 'kept' ? 'quiet' : 'alarm bold'">{{ t(`engines.fate.${fate}`) }}</span>
         </li>
       </ol>

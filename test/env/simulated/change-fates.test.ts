@@ -40,6 +40,8 @@ it('calls a write torn exactly if only some of its bytes are left', async () => 
     const left = (await disk.readFile('/log')).filter((byte) => byte === 2).length
     expect(first).toMatchObject({ written: { position: 512, length: 2048 } })
     expect(first?.fate).toBe(left === 0 ? 'lost' : left === 2048 ? 'kept' : 'torn')
+    const missing = (first?.missing ?? []).reduce((sum, [start, end]) => sum + end - start, 0)
+    expect(missing).toBe(first?.fate === 'torn' ? 2048 - left : 0)
     seen.add(String(first?.fate))
   }
   expect([...seen].sort()).toEqual(['kept', 'lost', 'torn'])

@@ -191,6 +191,7 @@ export const en = {
   killed: 'The engine was stopped {when}',
   nothingLost: 'Its files kept all that it had written, as after a kill or the mildest power loss.',
   unsyncedCalls: 'Unsynced system calls, and what happened to each:',
+  missingBytes: 'without the bytes {ranges}',
   fate: { kept: 'kept', lost: 'lost', torn: 'torn', fileLost: 'file lost' },
   after: 'after {moment}',
   beforeOperation: 'during {moment}, before: {operation}',
