@@ -1,21 +1,18 @@
 import { groupBy } from '../shared/collections'
 import { counted } from '../shared/counted'
 import type { Store } from '../shared/model/store'
-import type { GetCoordinatorMapResponse } from '../rpc/generated/dingodb/coordinator_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
-import { faultConditions } from '../inspection/node-faults'
-import { readConditions } from '../inspection/read-conditions'
+import type { ClusterOverview } from '../inspection/overview'
 import { missingStores } from '../inspection/region-jobs'
 import { isUnknownMethod } from '../rpc/dingo-error'
 import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
 import { withClient } from './connection'
-import { conditionFinding, doctorFindingText } from './doctor/findings'
+import { glanceAtCluster } from './doctor/examine'
+import { doctorFindingText } from './doctor/findings'
 import { waitText } from './jobs-command'
-import type { NodeCheck } from './node-checks'
-import { checkCoordinator, checkStore } from './node-checks'
 import { clusterOptions } from './options'
 import { readRegions } from './read-regions'
 import { stateName, textTable } from './shapes'
@@ -31,9 +28,10 @@ export const statusCommand: Command = {
   },
 }
 
-async function readStatus(client: ClusterClient, reader: ClusterReader, { signal, output }: CommandWorld) {
-  const [coordinators, { maps, regions }, jobs] = await Promise.all([
-    client.inspection.coordinatorMap({ signal }).then((map) => coordinatorStatus(client, map, signal)),
+async function readStatus(client: ClusterClient, reader: ClusterReader, world: CommandWorld) {
+  const { signal, output } = world
+  const [{ findings, overview, versions }, { maps, regions }, jobs] = await Promise.all([
+    glanceAtCluster(world, reader),
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read.
     client.inspection.jobs({ signal }).catch((thrown: unknown) => {
@@ -42,10 +40,6 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
     }),
   ])
   const { stores } = maps
-  const [checks, { conditions }] = await Promise.all([
-    Promise.all(stores.map((store) => checkStore(client, store, stores.length, signal))),
-    readConditions(client, maps, signal),
-  ])
   const replicas = countBy(
     regions.flatMap(({ storeIds }) => storeIds),
     String,
@@ -56,20 +50,24 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
     name: job.name,
     missingStoreIds: missingStores(job, stores),
   }))
-  const faults = faultConditions([
-    ...coordinators.map((coordinator) => ({ ...coordinator, storeId: undefined })),
-    ...stores.map(({ id, serverLocation }, index) => ({
-      storeId: id,
-      address: addressOf(serverLocation) ?? '',
-      faults: checks[index]?.faults,
-    })),
-  ])
+  const versionAt = new Map(versions.map(({ address, version }) => [address, version]))
+  const storeViews = new Map(overview.stores.map((view) => [view.storeId, view]))
+  const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
   return {
-    /** As those of `doctor`, but only about the whole cluster, and what nodes report about themselves. */
-    findings: [...conditions, ...faults].map((condition) => conditionFinding(condition, reader.nowMs)),
-    coordinators,
+    /** As those of `doctor`, without what only a comparison of replicas and locks finds. */
+    findings,
+    coordinators: overview.coordinators.map(({ serverAddress: address, isLeader, answers }) => ({
+      address,
+      leader: isLeader,
+      away: !answers,
+      ...ownReport(address),
+    })),
     blockedJobs: blocked.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
-    stores: stores.map((store, index) => ({ ...storeStatus(store, replicas, leaders), ...checks[index] })),
+    stores: stores.map((store) => {
+      const { answers = false, silence, isOtherNode = false, serverAddress = '' } = storeViews.get(store.id) ?? {}
+      const status = storeStatus(store, replicas, leaders)
+      return { ...status, away: !answers, silence, otherNode: isOtherNode, ...ownReport(serverAddress) }
+    }),
     regions: {
       total: regions.length,
       ...(Boolean(maps.regionsLeftOut) && { leftOut: maps.regionsLeftOut }),
@@ -80,17 +78,13 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, { signal
   }
 }
 
-/** The map includes coordinators that are down. */
-function coordinatorStatus(client: ClusterClient, map: GetCoordinatorMapResponse, signal: AbortSignal) {
-  const leader = addressOf(map.leaderLocation)
-  const addresses = map.coordinatorLocations.map((location) => addressOf(location) ?? '')
-  return Promise.all(
-    addresses.map(async (address) => {
-      const { away, version, faults } = await checkCoordinator(client, address, signal)
-      // The leader has just answered.
-      return { address, leader: address === leader, away: away && address !== leader, version, faults }
-    }),
-  )
+/** The faults that a node reports about itself; undefined if there are none. */
+function faultsAt({ conditions }: ClusterOverview, address: string) {
+  const faults = conditions.flatMap((condition) => {
+    const nodes = 'nodes' in condition ? condition.nodes : []
+    return nodes.filter((node) => node.address === address).map(({ reason }) => ({ kind: condition.kind, reason }))
+  })
+  return faults.length === 0 ? undefined : faults
 }
 
 type ClusterStatus = Awaited<ReturnType<typeof readStatus>>
@@ -147,11 +141,11 @@ function statusText({ findings, coordinators, stores, regions, blockedJobs }: Cl
   ].join('\n')
 }
 
-const reachText = ({ away, otherNode }: Partial<NodeCheck>): string =>
-  otherNode === true ? 'another node answers' : away === true ? 'not reached' : ''
+const reachText = ({ away, otherNode }: ClusterStatus['stores'][number]): string =>
+  otherNode ? 'another node answers' : away ? 'not reached' : ''
 
 /** Nodes have different versions during an upgrade. */
-function versionLines(nodes: ReadonlyArray<Pick<Partial<NodeCheck>, 'version'>>): readonly string[] {
+function versionLines(nodes: ReadonlyArray<{ readonly version: string | undefined }>): readonly string[] {
   const versions = groupBy(
     nodes.flatMap(({ version }) => version ?? []),
     (version) => version,

@@ -1,15 +1,26 @@
 import type { DifferenceGroup } from '../shared/region-differences'
 import { groupDifferences } from '../shared/region-differences'
+import type { SerializedSandboxError } from '../shared/sandbox-error'
+import { isTransactionalKey } from '../shared/store-key'
 import type { ClusterReader } from './cluster-reader'
 import type { ClusterComparison, ComparisonOptions } from './compare-cluster'
 import { compareCluster } from './compare-cluster'
+import type { KeyView } from './key-view'
+import { budgetOfWaits, readLockWaits } from './lock-waits'
 import type { OldLockHolder } from './old-locks'
 import { readOldLocks } from './old-locks'
 
-/** A comparison for the page: `differences` has only the 10,000 most serious ones. */
-export interface ComparisonView extends ClusterComparison {
+interface LockProblems {
   /** Transactions that have locked rows for more than ten minutes. */
   readonly oldLocks: readonly OldLockHolder[]
+  /** Transactions in a deadlock: each waits for `holder`, which has locked `key`. */
+  readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint; readonly holder: bigint; readonly key: KeyView }>
+  /** Set if too many transactions wait to read them all. */
+  readonly waitsError?: SerializedSandboxError | undefined
+}
+
+/** A comparison for the page: `differences` has only the 10,000 most serious ones. */
+export interface ComparisonView extends ClusterComparison, LockProblems {
   /** Of all differences, the most serious first. */
   readonly groups: readonly DifferenceGroup[]
   /** Including those that `differences` leaves out. */
@@ -29,17 +40,37 @@ export async function readComparison(
   reader: ClusterReader,
   options: Pick<ComparisonOptions, 'regionId' | 'onlyMap' | 'withCounts'>,
 ): Promise<ComparisonView> {
-  const [{ differences, ...rest }, oldLocks] = await Promise.all([
+  const isPartial = options.onlyMap === true || options.regionId !== undefined
+  const [compared, locks] = await Promise.all([
     compareCluster(reader, options),
-    options.onlyMap === true || options.regionId !== undefined
-      ? []
-      : reader.maps().then(({ regions, names }) => readOldLocks(reader.client(), regions, names)),
+    isPartial ? { oldLocks: [] } : readLockProblems(reader),
   ])
+  const view = comparisonViewOf(compared, locks)
+  return { ...view, differences: view.differences.slice(0, MOST_DIFFERENCES) }
+}
+
+/** Groups the differences, and keeps all of them. */
+export function comparisonViewOf(compared: ClusterComparison, locks: LockProblems): ComparisonView {
+  const { differences } = compared
   return {
-    ...rest,
-    oldLocks,
+    ...compared,
+    ...locks,
     groups: groupDifferences(differences).map(({ differences: _, ...group }): DifferenceGroup => group),
-    differences: differences.slice(0, MOST_DIFFERENCES),
     differenceCount: differences.length,
   }
+}
+
+/** Finds old locks and deadlocks in the first 1,000 regions. @throws the errors of the client */
+export async function readLockProblems(reader: ClusterReader): Promise<LockProblems> {
+  const { regions, names } = await reader.maps()
+  const transactional = regions.filter(({ entry }) => isTransactionalKey(entry.range.start))
+  const budget = budgetOfWaits()
+  const [oldLocks, waits] = await Promise.all([
+    readOldLocks(reader.client(), regions, names),
+    readLockWaits(reader.client(), transactional, names, budget),
+  ])
+  const deadlocks = [...(waits ?? [])].flatMap(([holder, waiters]) =>
+    waiters.filter(({ isDeadlock }) => isDeadlock).map(({ startTs, key }) => ({ startTs, holder, key })),
+  )
+  return { oldLocks, deadlocks, waitsError: budget.error?.serialize() }
 }

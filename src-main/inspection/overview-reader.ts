@@ -1,6 +1,7 @@
 import type { ClusterClient } from '../client/cluster-client'
+import type { SandboxError } from '../shared/sandbox-error'
 import { ClusterMemory } from './cluster-memory'
-import type { ClusterReader } from './cluster-reader'
+import type { ClusterMaps, ClusterReader } from './cluster-reader'
 import { HourRecorder } from './last-hour/hour-recorder'
 import type { ClusterOverview } from './overview'
 import { checkNodes, overviewPicture } from './overview'
@@ -20,19 +21,26 @@ export class OverviewReader {
 
   /** Leaves out data of nodes that do not answer. @throws the errors of {@link ClusterReader.mapsOrLast} */
   read(): Promise<ClusterOverview> {
-    return this.lastHour.reading(() => this.#read())
+    return this.lastHour.reading(async () => {
+      const client = this.#reader.client()
+      const { maps, error } = await this.#reader.mapsOrLast()
+      return this.#read(client, maps, error)
+    })
   }
 
-  async #read() {
-    const client = this.#reader.client()
-    const { maps, error } = await this.#reader.mapsOrLast()
+  /** For a command: never uses earlier maps, and leaves the last hour alone. @throws the errors of the client */
+  async readNow(signal: AbortSignal) {
+    return this.#read(this.#reader.client(), await this.#reader.maps(), undefined, signal)
+  }
+
+  async #read(client: ClusterClient, maps: ClusterMaps, error: SandboxError | undefined, signal?: AbortSignal) {
     const { isRemote } = this.#reader
     const memory = this.#memories.get(client) ?? new ClusterMemory()
     this.#memories.set(client, memory)
     const [known, checks, found] = await Promise.all([
       factsOfMaps(maps, this.#reader.clock),
-      checkNodes(client, maps, isRemote, memory.returnedStores(maps.stores)),
-      isRemote ? readConditions(client, maps) : undefined,
+      checkNodes(client, maps, isRemote, memory.returnedStores(maps.stores), signal),
+      isRemote ? readConditions(client, maps, signal) : undefined,
     ])
     const { nowMs } = this.#reader
     const remembered =

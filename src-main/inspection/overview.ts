@@ -24,6 +24,7 @@ import { votersOf } from './region-facts'
 import type { RegionTile } from './region-row'
 import { regionTile } from './region-row'
 import { addressOfPeer } from './replica-raft'
+import { isSameStore } from './store-identity'
 
 /** The nodes and regions of a cluster at one moment. */
 export interface ClusterOverview {
@@ -87,6 +88,8 @@ export interface StoreView {
   readonly type?: string
   /** Whether it has answered this program within 800 ms; remote nodes get longer. */
   readonly answers: boolean
+  /** Set if another node answers at its address. */
+  readonly isOtherNode?: boolean
   /** How it fails to answer, if that is known. */
   readonly silence: Silence | undefined
   /** Set only if a store of a remote cluster has stopped answering. */
@@ -119,6 +122,8 @@ interface NodeChecks {
   readonly stores: ReadonlySet<number>
   /** How each of the other stores fails to answer, by its id. */
   readonly silences: ReadonlyMap<number, Silence | undefined>
+  /** The ids of the stores at whose address another node answers. */
+  readonly otherNodes?: ReadonlySet<number>
   /** The faults that they report about themselves. */
   readonly faults: readonly NodeFaultCondition[]
 }
@@ -142,15 +147,18 @@ export async function checkNodes(
   maps: ClusterMaps,
   isRemote: boolean,
   returned: ReadonlySet<number>,
+  signal?: AbortSignal,
 ): Promise<NodeChecks> {
   const { inspection } = client
   const options = {
     timeoutMs: isRemote ? timeoutForAllMs(REMOTE_CHECK_TIMEOUT_MS, maps.stores.length) : CHECK_TIMEOUT_MS,
     budget: new Budget('node'),
+    signal,
   }
   const coordinators = new Map<string, CheckedCoordinator>()
   const stores = new Set<number>()
   const silences = new Map<number, Silence | undefined>()
+  const otherNodes = new Set<number>()
   const reports: FaultsOfNode[] = []
   // Failures are results here.
   await Promise.allSettled([
@@ -170,19 +178,21 @@ export async function checkNodes(
       const status = statuses[0]?.raftStatus
       coordinators.set(address, { nodeId, raft: status && lenient(plainOf<BRaftStatus>)(status) })
     }),
-    ...maps.stores.map(async ({ id, serverLocation }) => {
+    ...maps.stores.map(async (store) => {
+      const { id, serverLocation } = store
       const address = formatLocation(serverLocation)
       const answer = inspection.node(address).nodeInfo({ ...options, isNodeBack: returned.has(id) })
       await answer.then(
         (identity) => {
           stores.add(id)
+          if (isRemote && !isSameStore(store, identity)) otherNodes.add(id)
           reports.push({ storeId: id, address, faults: identity?.faults })
         },
         (thrown: unknown) => silences.set(id, silenceOf(thrown)),
       )
     }),
   ])
-  return { coordinators, stores, silences, faults: faultConditions(reports) }
+  return { coordinators, stores, silences, otherNodes, faults: faultConditions(reports) }
 }
 
 export interface OverviewSources {
@@ -277,6 +287,7 @@ function storeViews({ known, checks, isRemote, nowMs, remembered }: OverviewSour
       state: store.state,
       ...(store.type !== 'NODE_TYPE_STORE' && { type: store.type }),
       answers: checks.stores.has(storeId),
+      ...(checks.otherNodes?.has(storeId) === true && { isOtherNode: true }),
       silence: checks.silences.get(storeId),
       lastAnswer: remembered?.lastAnswers.get(storeId),
       isLeaving: store.inState === 'STORE_OUT',

@@ -8,7 +8,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import { wallTimeText } from '../shared/timestamp'
 import { text } from '../shared/words/text'
 import { pastCluster } from './connections/past-cluster'
-import { versionOf } from './connections/reach-cluster'
+import { versionOf } from '../inspection/node-versions'
 import type { Session } from './session'
 
 export interface SavedClustersParts {

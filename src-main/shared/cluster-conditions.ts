@@ -31,9 +31,20 @@ export type ClusterCondition =
   | { readonly kind: 'gc-stopped' }
   | { readonly kind: 'safe-point-stuck'; readonly safePointMs: number }
 
+/** How serious each condition is. With an error, requests fail. */
+export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error' | 'warning'>> = {
+  'node-damaged': 'error',
+  'node-failed': 'error',
+  'node-errors': 'warning',
+  'node-restored': 'warning',
+  'read-only': 'error',
+  'forced-read-only': 'error',
+  'timestamps-stalled': 'error',
+  'gc-stopped': 'warning',
+  'safe-point-stuck': 'warning',
+}
+
 export interface ConditionWords {
-  /** `error`: requests fail. */
-  readonly severity: 'error' | 'warning'
   /** Names the cause. */
   readonly title: Text
   readonly effect: Sentences
@@ -62,7 +73,6 @@ export function conditionWords(condition: ClusterCondition, { time, list }: Cond
     case 'forced-read-only': {
       const { reason } = condition
       return {
-        severity: 'error',
         title: text('conditions.forced.title'),
         effect: [...(reason ? [text('conditions.forced.reason', { reason })] : []), text('conditions.readOnly.effect')],
         advice: text('conditions.forced.advice'),
@@ -72,7 +82,6 @@ export function conditionWords(condition: ClusterCondition, { time, list }: Cond
       const { lastMs } = condition
       const last = lastMs === undefined ? [] : [text('conditions.timestamps.last', { time: time(lastMs) })]
       return {
-        severity: 'error',
         title: text(lastMs === undefined ? 'conditions.timestamps.none' : 'conditions.timestamps.stalled'),
         effect: [...last, text('conditions.timestamps.effect')],
         advice: text('conditions.timestamps.advice'),
@@ -80,14 +89,12 @@ export function conditionWords(condition: ClusterCondition, { time, list }: Cond
     }
     case 'gc-stopped':
       return {
-        severity: 'warning',
         title: text('conditions.gc.stopped'),
         effect: text('conditions.gc.effect'),
         advice: text('conditions.gc.start'),
       }
     case 'safe-point-stuck':
       return {
-        severity: 'warning',
         title: text('conditions.gc.stuck'),
         effect: [text('conditions.gc.safePoint', { time: time(condition.safePointMs) }), text('conditions.gc.effect')],
         advice: text('conditions.gc.advance'),
@@ -105,7 +112,6 @@ function faultWords({ kind, nodes }: NodeFaultCondition, list: ConditionFormats[
   // A saved cluster with hidden keys has no reasons.
   const reasons = named.filter(({ reason }) => reason !== '').map((each) => text('conditions.nodeReason', each))
   return {
-    severity: kind === 'node-damaged' || kind === 'node-failed' ? 'error' : 'warning',
     title: { id: `conditions.${kind}.title`, parameters: { nodes: all, count: nodes.length } },
     effect: [text(`conditions.${kind}.effect`), ...reasons],
     advice: text(`conditions.${kind}.advice`),
@@ -126,7 +132,6 @@ function readOnlyWords(shortages: readonly Shortage[], reason: string, list: Con
     reasons.push(text('conditions.readOnly.reason', { reason }))
   const advice = { disk: 'freeDisk', memory: 'freeMemory', other: 'lookAtStores' } as const
   return {
-    severity: 'error',
     title:
       named.length === 0
         ? text('conditions.readOnly.unknown')

@@ -1,4 +1,5 @@
 import { useI18n } from 'vue-i18n'
+import type { FoundProblem } from '../../src-main/shared/verdict'
 import type { ConditionKind, ProblemKind, Voter } from '../../src-main/shared/words/problems'
 import { leaderlessAdvice } from '../../src-main/shared/words/problems'
 import { formatCount, formatList } from '../ui/format'
@@ -7,16 +8,18 @@ import { useSessionStore } from './session-store'
 
 export interface ClusterProblem {
   readonly id: string
-  /** Undefined for a full disk. */
-  readonly kind: ProblemKind | ConditionKind | undefined
+  readonly kind: ProblemKind | ConditionKind
   /** `alarm`: the user must act. */
   readonly tone: 'alarm' | 'note'
-  readonly about: 'cluster' | 'stores' | 'regions'
+  readonly about: FoundProblem['about']
   readonly title: string
   readonly effect: string
   readonly advice?: string
   readonly link?: { readonly label: string; readonly address: string }
 }
+
+/** The texts of a problem. */
+export type ProblemTexts = Pick<ClusterProblem, 'title' | 'effect' | 'advice' | 'link'>
 
 /** An affected replica, which the advice names. */
 export interface ProblemPlace {
@@ -72,7 +75,7 @@ export function useProblemHeadings() {
   const countWord = (count: number) => t('overview.numbers').split(' ')[count - 1] ?? formatCount(count, locale.value)
   const wordsOf = (kind: ProblemKind, count = 1, place?: ProblemPlace) => {
     const { effect, advice } = problemWords(kind, count, place)
-    return { id: kind, kind, effect, advice, title: t(`problem.${kind}.title`, { count: countWord(count) }, count) }
+    return { effect, advice, title: t(`problem.${kind}.title`, { count: countWord(count) }, count) }
   }
   return { countWord, wordsOf }
 }

@@ -647,7 +647,7 @@ describe('command status', () => {
       ],
     })
     expect((await line.run('status')).stdout).toMatch(
-      /^COORDINATOR\ncoordinator:1 +not reached\ncoordinator:2 +leader\n/,
+      /^Warning: 1 coordinator .*\nCOORDINATOR\ncoordinator:1 +not reached\ncoordinator:2 +leader\n/s,
     )
   })
 

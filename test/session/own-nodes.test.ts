@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { versionOf } from '../../src-main/session/connections/reach-cluster'
+import { versionOf } from '../../src-main/inspection/node-versions'
 import { hasOwnNodes } from '../../src-main/session/own-nodes'
 
 it.each([

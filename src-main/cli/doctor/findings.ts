@@ -1,14 +1,14 @@
 import { counted } from '../../shared/counted'
 import { fill } from '../../shared/fill-text'
 import type { ClusterCondition } from '../../shared/cluster-conditions'
-import { conditionWords } from '../../shared/cluster-conditions'
+import { conditionSeverity, conditionWords } from '../../shared/cluster-conditions'
 import { wallTimeText } from '../../shared/timestamp'
 import { printableLine } from '../../shared/visible-text'
 import { english, text } from '../../shared/words/text'
 import type { ConditionKind, ProblemKind, Voter } from '../../shared/words/problems'
-import { byProblem, leaderlessAdvice, problemWords } from '../../shared/words/problems'
+import { leaderlessAdvice, problemWords } from '../../shared/words/problems'
 import type { RegionDifference } from '../../shared/region-differences'
-import { groupDifferences } from '../../shared/region-differences'
+import type { FoundProblem } from '../../shared/verdict'
 
 /** A problem of the cluster, and what to do about it. */
 export interface DoctorFinding {
@@ -27,22 +27,19 @@ export interface DoctorFinding {
 const rules = new Intl.PluralRules('en')
 const places = { jobs: '"jobs --finished"', route: '--address or --ssh' }
 
-/** @param count of affected regions or nodes */
+/** The nodes, regions and keys that a finding names. */
+export interface FindingFacts
+  extends Pick<DoctorFinding, 'details'>, Partial<Pick<DoctorFinding, 'regionIds' | 'storeIds'>> {
+  /** In hex. */
+  readonly lockedKey?: string
+  /** The nodes, for the first sentence. */
+  readonly named?: string | undefined
+}
+
+/** Puts a problem into the words of its kind. */
 export function finding(
-  problem: ProblemKind,
-  severity: DoctorFinding['severity'],
-  count: number,
-  {
-    lockedKey = 'KEY',
-    named,
-    ...facts
-  }: Pick<DoctorFinding, 'details'> &
-    Partial<Pick<DoctorFinding, 'regionIds' | 'storeIds'>> & {
-      /** In hex. */
-      readonly lockedKey?: string
-      /** The nodes, for the first sentence. */
-      readonly named?: string | undefined
-    },
+  { kind: problem, severity, count }: Exclude<FoundProblem, { readonly about: 'condition' }>,
+  { lockedKey = 'KEY', named, ...facts }: FindingFacts,
 ): DoctorFinding {
   const { title, effect, advice } = problemWords.en[problem]
   const [one = '', many = one] = title.split(' | ')
@@ -66,9 +63,9 @@ export const listOf = (items: readonly string[]): string => new Intl.ListFormat(
 /** @param nowMs wall time at which it was seen */
 export function conditionFinding(condition: ClusterCondition, nowMs: number): DoctorFinding {
   const time = (atMs: number) => `${wallTimeText(atMs).replace(/\.\d+$/, '')} (UTC)`
-  const { severity, title, effect, advice } = conditionWords(condition, { time, list: listOf })
+  const { title, effect, advice } = conditionWords(condition, { time, list: listOf })
   return {
-    severity,
+    severity: conditionSeverity[condition.kind],
     problem: condition.kind,
     message: `${english(title)}. ${english(effect)}`,
     details: [english(text('conditions.seenAt', { time: time(nowMs) }))],
@@ -94,22 +91,8 @@ export function doctorFindingText({ severity, message, details, advice }: Doctor
   return [first, ...shown, ...more, `  What to do: ${advice}`].join('\n')
 }
 
-/** One finding for each kind and severity, in the order of the differences. */
-export const findingsOf = (differences: readonly RegionDifference[]): readonly DoctorFinding[] =>
-  groupDifferences(differences).map(({ kind, severity, count, differences: group }) =>
-    finding(kind, severity, count, {
-      details: group.map(detailOf),
-      regionIds: unique(group.map(({ regionId }) => regionId)),
-      storeIds: unique(group.map(({ storeId }) => storeId)),
-    }),
-  )
-
-const unique = (ids: ReadonlyArray<number | undefined>): readonly number[] => [
-  ...new Set(ids.filter((id) => id !== undefined)),
-]
-
 /** Such as `region 1055 (SHOP.ORDERS) on store 20001: 1-0, coordinators: 1-1`. */
-function detailOf({ kind, regionId, tableName, storeId, coordinators, store }: RegionDifference): string {
+export function detailOf({ kind, regionId, tableName, storeId, coordinators, store }: RegionDifference): string {
   const region = regionId === undefined ? '' : `region ${String(regionId)}`
   const table = tableName === undefined ? '' : region === '' ? tableName : ` (${tableName})`
   const place = `${region}${table}${storeId === undefined ? '' : ` on store ${String(storeId)}`}`
@@ -132,7 +115,3 @@ export function adviceForLeaderless(regionId: number, voters: readonly Voter[]):
   )
   return fill(words[advice], { ...parameters, stores: listOf(named) })
 }
-
-/** Errors first. */
-export const bySeriousness = (left: DoctorFinding, right: DoctorFinding): number =>
-  Number(left.severity === 'warning') - Number(right.severity === 'warning') || byProblem(left.problem, right.problem)

@@ -1,6 +1,7 @@
 import { counted } from '../../shared/counted'
 import { withClient } from '../connection'
-import { examineCluster, howToReach } from '../doctor/doctor-command'
+import { howToReach } from '../doctor/doctor-command'
+import { examineCluster } from '../doctor/examine'
 import type { DoctorFinding } from '../doctor/findings'
 import { clusterLink, marked, oneLine } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
@@ -15,7 +16,9 @@ const lockHolder = /by transaction \d+ since [\d :.-]+ \(UTC\)$/
 /** The part of each detail that has no key. Details of other problems, also of future ones, need `--rows`. */
 const keylessParts: Partial<Record<DoctorFinding['problem'], RegExp>> = {
   'store-offline': whole,
+  'store-stopped': whole,
   'store-not-reached': whole,
+  'disk-full': whole,
   'other-node': whole,
   'coordinator-offline': whole,
   'coordinator-not-reached': whole,
@@ -48,8 +51,10 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
     input: {},
     source: 'cluster',
     answer: (_input, world) =>
-      withClient(world, options, 'reads', async (client, { reader }) => {
-        const { findings, regionCount, storeCount } = await examineCluster(world, client, reader)
+      withClient(world, options, 'reads', async (_client, { reader }) => {
+        const { findings, overview } = await examineCluster(world, reader)
+        const { regionCount } = overview
+        const storeCount = overview.stores.length
         const count = findings.length === 0 ? 'No problems' : counted(findings.length, 'problem')
         const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
         const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))

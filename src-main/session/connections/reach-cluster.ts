@@ -1,4 +1,5 @@
 import type { ClusterClient } from '../../client/cluster-client'
+import { versionOf } from '../../inspection/node-versions'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { Store } from '../../shared/model/store'
 import { lenient } from '../../rpc/messages/lenient'
@@ -65,13 +66,6 @@ export async function readVersion(route: ClusterRoute, address: string): Promise
 
 /** Whether a version tag names a release of DingoDB before 0.8. @param tag such as `v0.7.0` */
 export const isTooOld = (tag: string): boolean => /^v?0\.[0-7]\./.test(tag)
-
-/** @param tag `v4.0.0`, or of this program `dingodb-store-sandbox-v0.1.0` */
-export function versionOf(tag: string): string | undefined {
-  const [, sandbox, version] = /^(dingodb-store-sandbox-)?v?(\d+\.\d+\S*)$/.exec(tag) ?? []
-  if (version === undefined) return undefined
-  return `${sandbox === undefined ? 'DingoDB' : 'DingoDB Store Sandbox'} ${version}`
-}
 
 export function differentCluster(name: string): SandboxError {
   return new SandboxError('CLUSTER_NOT_THE_SAME', text('sessionErrors.otherStores', { name }), {

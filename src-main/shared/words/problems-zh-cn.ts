@@ -39,6 +39,16 @@ export const problemsZhCN = {
     effect: '接下来的心跳会表明它是已经停机，还是仅从本机无法访问。',
     advice: '请检查它的进程是否在运行，并查看它的日志。',
   },
+  'no-coordinator': {
+    title: 'Coordinator 没有应答或没有 leader',
+    effect: '其余信息都是较早的状态。',
+    advice: '请确认过半数的 Coordinator 正在运行，并且可以从本机访问。',
+  },
+  'disk-full': {
+    title: '{count} 个 Store 的磁盘快满了',
+    effect: '无法写入日志的 Store 会停止工作。',
+    advice: '请释放磁盘空间，或把 Region 迁移到其他 Store。',
+  },
   'coordinator-offline': {
     title: '{count} 个 Coordinator 没有应答',
     effect: '只要其余 Coordinator 仍过半数，它们就能继续工作。',

@@ -4,6 +4,8 @@ import type { DifferenceKind } from '../region-differences'
 import { problemsZhCN } from './problems-zh-cn'
 
 export type NodeProblem =
+  | 'no-coordinator'
+  | 'disk-full'
   | 'store-offline'
   | 'store-stopped'
   | 'store-not-reached'
@@ -76,6 +78,11 @@ const replaceReplica =
 
 /** Causes before their effects, and otherwise in the order of seriousness. */
 const en = {
+  'no-coordinator': {
+    title: 'The coordinators do not answer, or have no leader',
+    effect: 'All other information is from an earlier time.',
+    advice: 'Check that more than half of them run, and can be reached from here.',
+  },
   'store-offline': {
     title: '{count} store does not answer | {count} stores do not answer',
     effect: 'The coordinators receive no heartbeats.',
@@ -91,6 +98,16 @@ const en = {
     effect: 'The others continue, as long as they are a majority.',
     advice: 'Start what has stopped, and check the log for the reason.',
   },
+  'other-node': {
+    title: '{count} address of a store leads to another node | {count} addresses of stores lead to other nodes',
+    effect: 'Nothing is known about the replicas of this store.',
+    advice: 'Give an address that leads to it from here, or use a tunnel: {route}.',
+  },
+  'store-not-reached': {
+    title: '{count} store cannot be reached from here | {count} stores cannot be reached from here',
+    effect: 'The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.',
+    advice: 'If others reach it, give an address that works from here, or use a tunnel: {route}.',
+  },
   'region-on-no-store': {
     label: 'on no store',
     title:
@@ -105,15 +122,10 @@ const en = {
     effect: 'Reads and writes of these keys fail.',
     advice: 'A majority of its replicas must run, and reach each other at their Raft addresses.',
   },
-  'other-node': {
-    title: '{count} address of a store leads to another node | {count} addresses of stores lead to other nodes',
-    effect: 'Nothing is known about the replicas of this store.',
-    advice: 'Give an address that leads to it from here, or use a tunnel: {route}.',
-  },
-  'store-not-reached': {
-    title: '{count} store cannot be reached from here | {count} stores cannot be reached from here',
-    effect: 'The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.',
-    advice: 'If others reach it, give an address that works from here, or use a tunnel: {route}.',
+  'disk-full': {
+    title: 'The disk of {count} store is nearly full | The disks of {count} stores are nearly full',
+    effect: 'A store that cannot write its log stops.',
+    advice: 'Free up disk space, or move regions to other stores.',
   },
   'regions-left-out': {
     title: '{count} region was not read | {count} regions were not read',
@@ -302,6 +314,8 @@ export const problemWords = {
 } as const
 
 const seriousness: readonly string[] = [
+  // Without them, nothing else is known to be true any more.
+  'no-coordinator',
   ...(['read-only', 'forced-read-only', 'node-damaged', 'node-failed'] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {
     const before: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {

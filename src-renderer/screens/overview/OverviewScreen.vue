@@ -81,7 +81,7 @@ const comparedLink = computed(() => {
   return t(comparison.lacksCounts && !session.isSaved ? 'overview.compared.count' : 'overview.compared.show')
 })
 const iconOf = ({ about, tone }: ClusterProblem) =>
-  about === 'stores' ? Server : tone === 'alarm' ? TriangleAlert : Grid3x3
+  about === 'stores' || about === 'coordinators' ? Server : tone === 'alarm' ? TriangleAlert : Grid3x3
 const facts = computed(() => {
   const counted = (what: 'coordinators' | 'storeCount' | 'regions', count: number) =>
     t(`overview.${what}`, { count: formatCount(count, locale.value) }, count)

@@ -5,7 +5,7 @@ import { useRouter } from 'vue-router'
 import { maxOf } from '../../../src-main/shared/collections'
 import type { StoreView } from '../../../src-main/inspection/overview'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
-import { FULL_DISK } from '../../services/node-problems'
+import { FULL_DISK } from '../../../src-main/shared/verdict'
 import { formatCount } from '../../ui/format'
 
 /** Leaders, disk and heartbeat of each store. Arrow keys select, Enter shows its regions. */

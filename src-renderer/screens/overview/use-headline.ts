@@ -5,12 +5,11 @@ import type { RemoteOverview } from '../../../src-main/inspection/remote-overvie
 import type { ClusterProblem } from '../../services/problem-words'
 import { useComparisonStore } from '../../services/comparison-store'
 import { useOverviewStore } from '../../services/overview-store'
-import { useSessionStore } from '../../services/session-store'
 import { formatCount } from '../../ui/format'
 
 const MOST_SENTENCES = 2
 
-/** Sums up whether a cluster is healthy. The first sentence names the cause: stores that do not answer cause problems of regions. */
+/** Sums up whether a cluster is healthy. It begins with the first problem of the verdict. */
 export function useHealthHeadline(
   regions: () => RemoteOverview | undefined,
   problems: () => readonly ClusterProblem[],
@@ -18,7 +17,6 @@ export function useHealthHeadline(
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
   const comparison = useComparisonStore()
-  const session = useSessionStore()
 
   function healthy({ regionCount, replicas, degraded }: RemoteOverview): string {
     if (regionCount === 0) return t('overview.noRegions')
@@ -36,9 +34,7 @@ export function useHealthHeadline(
     const known = regions()
     if (known === undefined) return ''
     const alarms = problems().filter(({ tone }) => tone === 'alarm')
-    const isCause = ({ about, kind }: ClusterProblem) => about !== 'regions' && kind !== undefined
-    const ordered = [...alarms.filter(isCause), ...alarms.filter((each) => !isCause(each))]
-    const sentences = ordered.slice(0, MOST_SENTENCES).map(({ title }) => title)
+    const sentences = alarms.slice(0, MOST_SENTENCES).map(({ title }) => title)
     const stores = overview.overview?.stores ?? []
     if (stores.length > 0 && stores.every(({ answers }) => !answers)) sentences.push(t('overview.onlyCoordinators'))
     if (sentences.length === 0) {
@@ -49,8 +45,6 @@ export function useHealthHeadline(
       const isOpen = note === undefined && comparison.isRunning && comparison.comparison === undefined
       if (isOpen && known.regionCount > 0) sentences.push(t('overview.stillComparing'))
     }
-    // Nothing else is known to be true any more.
-    if (session.remote?.error ?? overview.overview?.error) sentences.splice(0, Infinity, t('overview.noCoordinator'))
     return sentences.map((text) => t('overview.sentence', { text })).join(locale.value.startsWith('zh') ? '' : ' ')
   })
 }

@@ -1,7 +1,5 @@
 import type { StoreView } from '../../../src-main/inspection/overview'
-
-/** Stores preallocate log files, which may need this much. */
-const LOW_SPACE_BYTES = 64 * 1024 * 1024
+import { LOW_SPACE_BYTES } from '../../../src-main/shared/verdict'
 
 export interface FullDisk {
   readonly storeId: number

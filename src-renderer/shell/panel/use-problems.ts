@@ -48,7 +48,9 @@ export function useProblems() {
       found.push({ ...ofError(`node-${nodeId}`, lastError, { tone: 'alarm' }), title, address: entityAddress(entity) })
     }
     const now = overview.overview
-    if (now?.error) found.push(ofError('overview', now.error, { tone: 'alarm', address: '/live' }))
+    // Of a remote cluster, the verdict says it.
+    if (now?.error && session.remote === undefined)
+      found.push(ofError('overview', now.error, { tone: 'alarm', address: '/live' }))
     // Of this computer.
     const full = session.remote === undefined ? fullDisks(now?.stores ?? []) : []
     const [first] = full

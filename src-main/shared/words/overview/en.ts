@@ -29,7 +29,6 @@ export const en = {
   allLed: 'The only region has a leader | All {count} regions have a leader',
   noRegions: 'This cluster has no regions yet',
   stillComparing: 'The replicas are still being compared',
-  noCoordinator: 'The coordinators do not answer, or have no leader, so this page shows an earlier state',
   onlyCoordinators: 'Only the coordinators answer: rows and Raft states are missing',
 
   attention: 'Needs attention',
@@ -74,10 +73,7 @@ export const en = {
     text: 'Last heartbeat {age}, from {host}.',
     never: 'The coordinators have never heard from it. Its address is {host}.',
   },
-  disk: {
-    title: 'The disk of store {store} is {share} % full',
-    text: 'A store that cannot write its log stops.',
-  },
+  fullDisk: 'The disk of store {store} is {share} % full',
   degraded: '{count} region has {replicas} | {count} regions have {replicas}',
   unreached: 'Store {store} cannot be reached from here',
   map: {

@@ -31,7 +31,6 @@ export const zhCN: Texts<typeof en> = {
   allLed: '全部 {count} 个 Region 都有 leader',
   noRegions: '此集群还没有 Region',
   stillComparing: '副本仍在对比中',
-  noCoordinator: 'Coordinator 没有应答或没有 leader，此页显示的是较早的状态',
   onlyCoordinators: '只有 Coordinator 有应答，缺少行数据和 Raft 状态',
 
   attention: '需要处理',
@@ -76,10 +75,7 @@ export const zhCN: Texts<typeof en> = {
     text: '最近一次心跳：{age}，来自 {host}。',
     never: 'Coordinator 从未收到它的心跳。其地址为 {host}。',
   },
-  disk: {
-    title: 'Store {store} 的磁盘已使用 {share}%',
-    text: '无法写入日志的 Store 会停止工作。',
-  },
+  fullDisk: 'Store {store} 的磁盘已使用 {share}%',
   degraded: '{count} 个 Region 只剩 {replicas}',
   unreached: '从本机无法访问 Store {store}',
   map: {

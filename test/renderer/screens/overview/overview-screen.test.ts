@@ -160,7 +160,7 @@ describe('screen Overview', () => {
     const { page } = await open(
       {
         ...healthy,
-        concerns: { ...healthy.concerns, 'no-leader': 2, degraded: 3 },
+        concerns: { ...healthy.concerns, 'no-leader': 2, degraded: 1 },
         leaderless: { tableNames: ['orders'], moreTables: 0, keyCount: 41_200 },
         degraded: { count: 1, replicasLeft: 2, storeId: 20_003 },
         states: new Uint8Array([2, 1, 2]),
@@ -184,7 +184,11 @@ describe('screen Overview', () => {
   })
 
   it('does not say how many replicas are left if the regions differ', async () => {
-    const { page } = await open({ ...healthy, degraded: { count: 2, replicasLeft: undefined, storeId: undefined } })
+    const { page } = await open({
+      ...healthy,
+      concerns: { ...healthy.concerns, degraded: 2 },
+      degraded: { count: 2, replicasLeft: undefined, storeId: undefined },
+    })
     expect(page.get('aside strong').text()).toBe('Two regions have replicas that are down')
   })
 
@@ -289,14 +293,13 @@ describe('screen Overview', () => {
     expect(page.get('h2').text()).toBe('Store 20003 cannot be reached from here. One region has no leader.')
     const titles = page.findAll('aside strong').map((title) => title.text())
     expect(titles).toEqual([
-      'One region has no leader',
       'Store 20003 cannot be reached from here',
+      'One region has no leader',
       'One region has a missing replica',
     ])
-    expect(page.get('aside li').text()).toContain(
-      '2 of the 3 replicas of region 81 answer, which is enough to elect a leader.',
-    )
-    expect(page.get('aside li').text()).toContain('store S1 (Raft address 127.0.0.1:20101) and store S2')
+    const leaderless = page.get('aside li:nth-child(2)').text()
+    expect(leaderless).toContain('2 of the 3 replicas of region 81 answer, which is enough to elect a leader.')
+    expect(leaderless).toContain('store S1 (Raft address 127.0.0.1:20101) and store S2')
     const panel = mount(
       defineComponent(() => {
         const { problems } = useProblems()

@@ -1,0 +1,56 @@
+import type { ClusterReader } from '../../inspection/cluster-reader'
+import type { ComparisonView } from '../../inspection/comparison-view'
+import { comparisonViewOf, readLockProblems } from '../../inspection/comparison-view'
+import { readVersions } from '../../inspection/node-versions'
+import type { ClusterOverview } from '../../inspection/overview'
+import { OverviewReader } from '../../inspection/overview-reader'
+import { HEARTBEAT_LATE_MS } from '../../inspection/read-stores'
+import { verdictOf } from '../../shared/verdict'
+import type { CommandWorld } from '../command'
+import { compareRegions } from '../compare-command'
+import type { Examined } from './problem-findings'
+import { findingOf } from './problem-findings'
+
+/** Reads what Overview reads every few seconds, without comparing replicas. @throws the errors of the client */
+export async function glanceAtCluster({ signal }: CommandWorld, reader: ClusterReader) {
+  return judge(reader, await new OverviewReader(reader).readNow(signal), undefined, signal)
+}
+
+/** Also compares the replicas and reads the locks. Takes ten seconds longer if it must look twice. @throws the errors of the client */
+export async function examineCluster(world: CommandWorld, reader: ClusterReader) {
+  const { signal } = world
+  const overviews = new OverviewReader(reader)
+  const awaitHeartbeats = async () => {
+    const { stores } = (await overviews.readNow(signal)).overview
+    const mayHaveDied = stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL')
+    // Until the next heartbeat is late, a dead store looks like one that cannot be reached from here.
+    if (mayHaveDied && !reader.isSaved) await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
+  }
+  const [compared, locks] = await Promise.all([
+    compareRegions(world, reader),
+    readLockProblems(reader),
+    awaitHeartbeats(),
+  ])
+  // The verdict is about the end of the examination.
+  return judge(reader, await overviews.readNow(signal), comparisonViewOf(compared, locks), signal)
+}
+
+async function judge(
+  reader: ClusterReader,
+  { overview, known }: Pick<Examined, 'overview' | 'known'>,
+  comparison: ComparisonView | undefined,
+  signal: AbortSignal,
+) {
+  const answering = (nodes: ClusterOverview['coordinators' | 'stores']) =>
+    nodes.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
+  const coordinators = answering(overview.coordinators)
+  const versions = await readVersions(reader.client(), coordinators, answering(overview.stores), signal)
+  const examined: Examined = { overview, known, versions, comparison }
+  const problems = verdictOf({
+    ...examined,
+    isComparisonNew: true,
+    epochsDifferForMs: reader.isSaved ? Infinity : 0,
+    version: versions[0]?.version,
+  })
+  return { ...examined, findings: problems.map((problem) => findingOf(problem, examined)) }
+}

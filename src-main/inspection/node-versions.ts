@@ -1,0 +1,38 @@
+import type { ClusterClient } from '../client/cluster-client'
+import type { NodeVersion } from '../shared/verdict'
+import { timeoutForAllMs } from './node-silence'
+import { unanswered } from './read-conditions'
+
+const TIMEOUT_MS = 2_000
+
+/** @param tag `v4.0.0`, or of this program `dingodb-store-sandbox-v0.1.0` */
+export function versionOf(tag: string): string | undefined {
+  const [, sandbox, version] = /^(dingodb-store-sandbox-)?v?(\d+\.\d+\S*)$/.exec(tag) ?? []
+  if (version === undefined) return undefined
+  return `${sandbox === undefined ? 'DingoDB' : 'DingoDB Store Sandbox'} ${version}`
+}
+
+/**
+ * Asks nodes for their versions. Nodes that do not answer, or name none, are left out.
+ *
+ * @param coordinators their addresses, as `host:port`
+ * @param stores their addresses
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function readVersions(
+  { inspection }: ClusterClient,
+  coordinators: readonly string[],
+  stores: readonly string[],
+  signal?: AbortSignal,
+): Promise<readonly NodeVersion[]> {
+  const options = { signal, timeoutMs: timeoutForAllMs(TIMEOUT_MS, stores.length) }
+  const ask = async (address: string, role: 'coordinator' | 'store') => {
+    const version = versionOf((await inspection.node(address).versionTag(role, options).catch(unanswered)) ?? '')
+    return version === undefined ? [] : [{ address, version }]
+  }
+  const answers = await Promise.all([
+    ...coordinators.map((address) => ask(address, 'coordinator')),
+    ...stores.map((address) => ask(address, 'store')),
+  ])
+  return answers.flat()
+}
