@@ -79,6 +79,12 @@ export default defineConfig({
           // Beside the entries, so that `__dirname` is the same in every module.
           chunkFileNames: '[name]-[hash].cjs',
           comments: { jsdoc: false },
+          // Only local variables get short names, so stack traces and profiles stay readable. It saves 200 kB of the package.
+          minify: {
+            compress: false,
+            mangle: { toplevel: false, keepNames: { function: true, class: true } },
+            codegen: { removeWhitespace: false },
+          },
         },
       },
     },

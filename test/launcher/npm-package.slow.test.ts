@@ -83,7 +83,7 @@ function importsOf(path: string): string[] {
 
 describe('the npm package', () => {
   it('is small, and contains only the built program', () => {
-    expect(packed.size).toBeLessThan(3_100_000)
+    expect(packed.size).toBeLessThan(3_000_000)
     const paths = packed.files.map(({ path }) => path)
     expect(paths.filter((path) => /\.(?:map|ts|vue)$|^(?:test|docs)\/|screenshots/.test(path))).toEqual([])
     expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'proto/dingodb/store.proto']))
