@@ -1,15 +1,17 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
-import { computed } from 'vue'
+import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useTableJobsStore } from '../../services/table-jobs-store'
 import IconButton from '../../ui/IconButton.vue'
 import TabStrip from '../../ui/TabStrip.vue'
 import { useLayoutStore } from '../layout-store'
-import EventsList from './EventsList.vue'
-import JobsList from './JobsList.vue'
 import ProblemsList from './ProblemsList.vue'
 import { useProblems } from './use-problems'
+
+// Their grid is large, and the panel is closed at a first visit.
+const EventsList = defineAsyncComponent(() => import('./EventsList.vue'))
+const JobsList = defineAsyncComponent(() => import('./JobsList.vue'))
 
 const { t } = useI18n()
 const layout = useLayoutStore()
