@@ -176,6 +176,11 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   const isOfCoordinators = typeof method === 'string' && coordinatorMethod.test(method)
   const reworded = (sentence: string) => new SandboxError(code, sentence, { details, cause: thrown })
   if (details['isUnderWay'] === true) return reworded(`${message} See its progress with: dingo-sandbox jobs`)
+  const { regionId, storeToRemove, storeToEmpty } = details
+  if (typeof storeToRemove === 'number' && typeof regionId === 'number')
+    return reworded(`${message} Use: dingo-sandbox region move ${String(regionId)} --from ${String(storeToRemove)}`)
+  if (typeof storeToEmpty === 'number')
+    return reworded(`${message} Use: dingo-sandbox region move REGION --from ${String(storeToEmpty)} --to STORE`)
   if (details['needsForce'] === true) return reworded(`${message} To do so, add --force.`)
   if (code === 'COORDINATOR_NOT_REACHED') {
     const needsSsh = ['unknown-name', 'unreachable', 'no-answer', 'ssh'].includes(String(details['reason']))

@@ -6,7 +6,8 @@ import type { Region } from '../shared/model/region'
 import { storeIdsOf } from '../shared/model/region'
 import type { Job } from '../shared/model/job'
 import type { ClusterClient } from '../client/cluster-client'
-import type { RegionChangeStep } from '../inspection/region-change'
+import { changeReplicas } from '../inspection/change-replicas'
+import type { RegionChangeStep, RegionJob } from '../inspection/region-change'
 import { middleKeyOf, neighboursOf, regionChangeOf } from '../inspection/region-change'
 import { keyViewOf } from '../inspection/key-view'
 import { lacksKeys, readRegionMap } from '../inspection/region-map'
@@ -91,7 +92,8 @@ Both must belong to the same partition and have their replicas on the same store
 
 const moveCommand: Command = {
   details: `With --from and --to, the replica moves. With --to alone, the region gets one more; with --from alone, one fewer.
-STORE is a name or an id, such as store-4 or 20004. Clients keep working.`,
+STORE is a name or an id, such as store-4 or 20004. Clients keep working.
+DingoDB needs two jobs for a move. The command waits for the first one, which adds the replica, even with --no-wait.`,
   options: [
     { name: 'from', placeholder: 'STORE', help: 'remove the replica on this store' },
     { name: 'to', placeholder: 'STORE', help: 'add a replica on this store' },
@@ -109,7 +111,7 @@ STORE is a name or an id, such as store-4 or 20004. Clients keep working.`,
       const before = storeIdsOf(region)
       await checkMove(client, region, from, to, world.signal)
       const storeIds = [...before.filter((storeId) => storeId !== from?.id), ...(to === undefined ? [] : [to.id])]
-      await client.regions.setStores(regionId, storeIds, waiting(options, world))
+      await changeReplicas(client, regionId, storeIds, waiting(options, world))
       const verb = options.flag('no-wait') ? 'will have' : 'has'
       const text = `Region ${String(regionId)} ${verb} ${counted(storeIds.length, 'replica')}, on ${storeList(storeIds)}.`
       return printResult(world, options, { regionId, storeIds, ...outcome(options) }, () => text)
@@ -163,21 +165,21 @@ const begun = (options: ParsedOptions, done: string, running: string): string =>
 /** Prints a line for each step when it begins. */
 function waiting(options: ParsedOptions, { output, signal }: CommandWorld) {
   let printed = 0
-  const onProgress = (job: Job): void => {
-    const { steps, error } = regionChangeOf(job)
+  const wait = !options.flag('no-wait')
+  const onChange = ({ steps, error, isFinished }: RegionJob): void => {
     const reached = steps.filter(({ state }) => state !== 'waiting')
     // With JSON, standard error is for errors.
-    if (!options.flag('json')) {
+    if (wait && !options.flag('json')) {
       for (const [at, step] of reached.entries()) {
         if (at >= printed) output.note(`${String(at + 1)} of ${String(steps.length)}: ${stepText(step)}`)
       }
     }
-    printed = reached.length
-    if (job.finishedAtMs === undefined)
-      output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${english(error)}`)
+    printed = Math.max(printed, reached.length)
+    if (!isFinished) output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${english(error)}`)
   }
   const timeoutMs = givenTimeoutMs(options)
-  return { wait: !options.flag('no-wait'), onProgress, signal, timeoutMs }
+  const onProgress = (job: Job): void => onChange(regionChangeOf(job))
+  return { wait, onChange, onProgress, signal, timeoutMs }
 }
 
 function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep): string {

@@ -15,7 +15,7 @@ import { wallTimeText } from '../shared/timestamp'
 import { quoted } from '../shared/shell-words'
 import type { Command } from './command'
 import { printResult } from './command'
-import { withClient } from './connection'
+import { requireOwnCluster, withClient } from './connection'
 import { refused, writingOptions } from './options'
 import { parseRegionId } from './region-commands'
 import { textTable } from './shapes'
@@ -26,7 +26,8 @@ const SHOWN_CHANGES = 20
 
 const drainCommand: Command = {
   details: `STORE is a name or an id, such as store-1 or 20001. Clients keep working. The command waits until the store is empty.
-If you interrupt it, the cluster continues to drain the store, which gets no new replicas until you use --undo.`,
+If you interrupt it, the cluster continues to drain the store, which gets no new replicas until you use --undo.
+DingoDB cannot drain a store: use "region move" there.`,
   options: [{ name: 'undo', help: 'let the store get replicas again' }, ...writingOptions],
   async run(options, world) {
     const [typed = ''] = options.expectWords('STORE')
@@ -92,7 +93,10 @@ const schedulersCommand: Command = {
     }
     const isChange = Object.keys(changed).length > 0
     const { signal } = world
-    return withClient(world, options, isChange ? 'writes' : 'reads', async ({ scheduling, inspection }, { reader }) => {
+    return withClient(world, options, isChange ? 'writes' : 'reads', async (client, { reader }) => {
+      const { scheduling, inspection } = client
+      // DingoDB has the same call for flags of its own, and would change them on one coordinator.
+      if (isChange) await requireOwnCluster(client, signal)
       if (isChange) await scheduling.configure(changed, { signal })
       const answer = await scheduling.read({ signal, ...(regionId !== undefined && { regionId }) })
       const names = await reader.catalogue()

@@ -10,6 +10,7 @@ import { LeaderSearch } from '../rpc/leader-search'
 import type { CallOptions, RpcChannels } from '../rpc/rpc-channel'
 import type { OperationOptions } from './deadline'
 import { Deadline, lastError } from './deadline'
+import { explainRefusal } from './dingodb-refusals'
 import { RegionCaller } from './region-caller'
 import type { RegionRoute } from './region-route'
 import { RegionRouter } from './region-router'
@@ -181,7 +182,7 @@ export class ClientCore {
     } catch (thrown) {
       const { code, details } = SandboxError.from(thrown)
       const isOpen = code === 'RPC_DEADLINE_EXCEEDED' || (code === 'RPC_UNAVAILABLE' && details.sent !== false)
-      if (!isOpen && details.mayBeDone !== true) throw thrown
+      if (!isOpen && details.mayBeDone !== true) throw explainRefusal(thrown)
       const mayBeDone = text('requestErrors.mayBeDone', { what: method.name })
       throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', [mayBeDone, ...lastError(thrown)], {
         advice: text('advice.checkCluster'),

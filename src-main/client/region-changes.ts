@@ -29,6 +29,7 @@ const changes: ReadonlySet<CommandType> = new Set(['CMD_SPLIT', 'CMD_MERGE', 'CM
 /**
  * Waits until the newest job that changes the range or the replicas of a region has ended.
  *
+ * @param known the job to wait for instead of the newest
  * @throws SandboxError CLIENT_TIMED_OUT or CANCELLED with `isUnderWay` in its details, because the cluster continues the change;
  * DINGODB_ERROR if the job failed or was cancelled; CLIENT_NOT_FOUND without such a job
  */
@@ -36,10 +37,11 @@ export async function awaitRegionChange(
   core: ClientCore,
   regionId: number,
   options: ChangeRegionOptions,
+  known?: Job,
 ): Promise<void> {
   const deadline = core.deadline(options, WAIT_MS)
   const pace = new PollPace(deadline, text('requestErrors.waitingForChange', { region: regionId }))
-  let job = await findRegionChange(core, regionId, deadline)
+  let job = known ?? (await findRegionChange(core, regionId, deadline))
   const jobId = job.id
   try {
     for (;;) {
@@ -68,16 +70,28 @@ export async function awaitRegionChange(
 
 /** The newest job that changes the range or the replicas of a region. @throws SandboxError CLIENT_NOT_FOUND */
 export async function findRegionChange(core: ClientCore, regionId: number, deadline: Deadline): Promise<Job> {
+  const job = await findNewestJob(core, regionId, changes, deadline)
+  if (job !== undefined) return job
+  throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: regionId }), {
+    details: { regionId },
+  })
+}
+
+/** Finds the newest job that has a command of one of these types for a region. */
+export async function findNewestJob(
+  core: ClientCore,
+  regionId: number,
+  types: ReadonlySet<CommandType>,
+  deadline: Deadline,
+): Promise<Job | undefined> {
   const isWanted = (job: Job): boolean =>
-    commandsOf(job).some((command) => changes.has(command.type) && command.regionId === regionId)
+    commandsOf(job).some((command) => types.has(command.type) && command.regionId === regionId)
   // A short job has already ended.
   for (const finished of [0, MOST_FINISHED_JOBS]) {
     const found = (await readJobs(core, finished, deadline)).filter(isWanted)
     if (found.length > 0) return found.reduce((newest, job) => (job.id > newest.id ? job : newest))
   }
-  throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: regionId }), {
-    details: { regionId },
-  })
+  return undefined
 }
 
 /** What last went wrong in a job. */

@@ -26,7 +26,7 @@ import { findMappedRegion } from './find-mapped-region'
 import { askForRegionsIn } from './regions-in-range'
 import { InspectionClient } from './inspection-client'
 import type { ChangeRegionOptions } from './region-changes'
-import { awaitRegionChange, findRegionChange } from './region-changes'
+import { awaitRegionChange, findNewestJob, findRegionChange } from './region-changes'
 import type { LeaderWait } from './region-creations'
 import { awaitLeaders, awaitStores } from './region-creations'
 import type { DeletionOptions } from './region-deletions'
@@ -264,7 +264,8 @@ export class RegionClient {
   }
 
   /**
-   * Moves, adds or removes a replica, so that the region has one on each of these stores.
+   * Moves, adds or removes a replica in one job, so that the region has one on each of these stores. DingoDB refuses a move:
+   * `changeReplicas` in `inspection/` makes it with two jobs.
    *
    * @throws with `wait` as {@link awaitRegionChange}
    */
@@ -278,6 +279,16 @@ export class RegionClient {
   /** The newest split, merge or change of replicas, also if it has ended. @throws SandboxError CLIENT_NOT_FOUND */
   async latestChange(regionId: number, options: OperationOptions = {}): Promise<Job> {
     return findRegionChange(this.#core, regionId, this.#core.deadline(options))
+  }
+
+  /** Returns the newest job that adds or removes a replica of the region, also if it has ended. */
+  async latestPeerChange(regionId: number, options: OperationOptions = {}): Promise<Job | undefined> {
+    return findNewestJob(this.#core, regionId, new Set(['CMD_CHANGE_PEER']), this.#core.deadline(options))
+  }
+
+  /** Waits until this job of the region has ended. @throws as {@link awaitRegionChange} */
+  async awaitJob(regionId: number, job: Job, options: Omit<ChangeRegionOptions, 'wait'> = {}): Promise<void> {
+    await awaitRegionChange(this.#core, regionId, options, job)
   }
 
   /** Resolves when the coordinators have accepted it; the stores delete the data later. */

@@ -7,6 +7,7 @@ import { SchedulingService } from '../rpc/generated/sandbox/scheduling_pb'
 import { storeOf } from '../rpc/messages/store'
 import type { ClientCore } from './client-core'
 import type { OperationOptions } from './deadline'
+import { InspectionClient, isSandboxVersion } from './inspection-client'
 
 /** How a cluster of this program splits, merges and moves regions by itself. See docs/scheduling.md. */
 export class SchedulingClient {
@@ -66,9 +67,12 @@ export class SchedulingClient {
    * Begins to move all replicas and leaders away from a store, or allows it to get new ones again. It has been drained when
    * {@link read} reports no replicas for it.
    *
-   * @throws SandboxError NODE_NOT_FOUND
+   * @throws SandboxError NODE_NOT_FOUND; RPC_FAILED for a cluster of DingoDB, without changing it
    */
   async setLeaving(storeId: number, isLeaving: boolean, options: OperationOptions = {}): Promise<void> {
+    // DingoDB would keep new regions away from the store, and never move its replicas.
+    if (!isSandboxVersion(await new InspectionClient(this.#core).versionTag(options)))
+      throw new SandboxError('RPC_FAILED', text('regionErrors.refused.drain'), { details: { storeToEmpty: storeId } })
     const deadline = this.#core.deadline(options)
     const { storemap } = await this.#core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
     const store = storemap?.stores.map(storeOf).find(({ id }) => id === storeId)

@@ -9,11 +9,12 @@ import { text } from '../shared/words/text'
 import type { ClusterClient } from '../client/cluster-client'
 import type { CancelPlan } from './cancel-job'
 import { cancelJob, planCancel } from './cancel-job'
+import { changeReplicas } from './change-replicas'
 import type { ClusterReader } from './cluster-reader'
 import type { TypedBytes } from './keyspace'
 import { keyPrefixes, readTyped } from './keyspace'
 import { dropOrphan } from './orphan-regions'
-import type { RegionJob } from './region-change'
+import type { RegionChangeStep, RegionJob } from './region-change'
 import { middleKeyOf, regionChangeOf } from './region-change'
 import { readJob } from './read-job'
 
@@ -24,6 +25,18 @@ export type WantedChange = { readonly regionId: number } & (
   | { readonly kind: 'leader'; readonly storeId: number }
 )
 
+/** A change of replicas, which can have two jobs. */
+interface ReplicaChange {
+  /** Prevents the next job. */
+  readonly stop: AbortController
+  latest: RegionJob
+  /** Known once the last job is accepted. */
+  earlierSteps?: readonly RegionChangeStep[]
+}
+
+/** The user can cancel, so copying a large region may take long. */
+const COPY_TIMEOUT_MS = 86_400_000
+
 /**
  * Changes regions for the screens. A change resolves with its first state when the coordinators have accepted it.
  *
@@ -31,6 +44,8 @@ export type WantedChange = { readonly regionId: number } & (
  */
 export class ClusterRegionChanges {
   readonly #reader: ClusterReader
+  /** For each cluster, by the id of each job. */
+  readonly #replicaChanges = new WeakMap<ClusterClient, Map<number, ReplicaChange>>()
 
   constructor(reader: ClusterReader) {
     this.#reader = reader
@@ -50,9 +65,31 @@ export class ClusterRegionChanges {
     return this.#begun(regionId)
   }
 
+  /** A move in DingoDB continues in the background until its second job is accepted; {@link get} reports on both jobs. */
   async setStores(regionId: number, storeIds: readonly number[]): Promise<RegionJob> {
-    await this.#reader.client().regions.setStores(regionId, storeIds)
-    return this.#begun(regionId)
+    const client = this.#reader.client()
+    const byJob = this.#replicaChanges.get(client) ?? new Map<number, ReplicaChange>()
+    this.#replicaChanges.set(client, byJob)
+    const stop = new AbortController()
+    return new Promise((resolve, reject) => {
+      let change: ReplicaChange | undefined
+      const onChange = (latest: RegionJob): void => {
+        change ??= { stop, latest }
+        change.latest = latest
+        byJob.set(latest.jobId, change)
+        resolve(latest)
+      }
+      changeReplicas(client, regionId, storeIds, { onChange, signal: stop.signal, timeoutMs: COPY_TIMEOUT_MS }).then(
+        (earlierSteps) => {
+          if (change !== undefined) change.earlierSteps = earlierSteps
+        },
+        (thrown: unknown) => {
+          const error = SandboxError.from(thrown)
+          if (change === undefined) reject(error)
+          else change.latest = stopped(change.latest, error)
+        },
+      )
+    })
   }
 
   /** The name of a change in traces. @throws SandboxError CLIENT_NOT_FOUND */
@@ -99,7 +136,7 @@ export class ClusterRegionChanges {
 
   /** @throws SandboxError CLIENT_NOT_FOUND */
   async get(jobId: number): Promise<RegionJob> {
-    const change = regionChangeOf(await readJob(this.#reader.client(), jobId))
+    const change = await this.#read(jobId)
     // The next overview shows the new regions.
     if (change.isFinished) this.#reader.forgetTables()
     return change
@@ -119,6 +156,7 @@ export class ClusterRegionChanges {
    */
   async cancel(jobId: number, cleanUp = false): Promise<RegionJob> {
     const client = this.#reader.client()
+    this.#replicaChanges.get(client)?.get(jobId)?.stop.abort()
     const job = await readJob(client, jobId)
     if (job.finishedAtMs !== undefined) return this.get(jobId)
     const { isUndone, orphanId } = await planCancel(client, job)
@@ -138,6 +176,16 @@ export class ClusterRegionChanges {
   /** Resolves when the store leads. @throws as RegionClient.planTransfer */
   async transfer(regionId: number, storeId: number, force: boolean): Promise<void> {
     await this.#reader.client().regions.planTransfer(regionId, storeId, { wait: true, force })
+  }
+
+  async #read(jobId: number): Promise<RegionJob> {
+    const client = this.#reader.client()
+    const known = this.#replicaChanges.get(client)?.get(jobId)
+    if (known === undefined) return regionChangeOf(await readJob(client, jobId))
+    const { latest, earlierSteps } = known
+    if (earlierSteps === undefined) return latest
+    const last = regionChangeOf(await readJob(client, latest.jobId))
+    return { ...last, steps: [...earlierSteps, ...last.steps] }
   }
 
   async #begun(regionId: number): Promise<RegionJob> {
@@ -166,6 +214,13 @@ export class ClusterRegionChanges {
       details: { field: 'key' },
     })
   }
+}
+
+function stopped(change: RegionJob, { words }: SandboxError): RegionJob {
+  const steps = change.steps.map((step): RegionChangeStep => {
+    return step.state === 'running' ? { ...step, state: 'waiting' } : step
+  })
+  return { ...change, isFinished: true, hasFailed: true, steps, error: words }
 }
 
 /** Digits are the id of a vector; anything else is a whole key. */

@@ -3,6 +3,7 @@ import type { DefinedTable } from '../../../src-main/client/cluster-client'
 import { addressOf } from '../../../src-main/client/cluster-client'
 import { counted } from '../../../src-main/shared/counted'
 import { bytesToHex } from '../../../src-main/shared/hex'
+import { storeIdsOf } from '../../../src-main/shared/model/region'
 import type { CheckedCluster } from './checked-cluster'
 import type { Check } from './reading-checks'
 
@@ -159,6 +160,28 @@ export function changingChecks(run: string): { readonly changes: readonly Check[
         })
         await expectRows(cluster)
         return 'one region'
+      },
+    },
+    {
+      promise: 'A replica can be moved to another store, and its region keeps its rows',
+      async run(cluster) {
+        const [only] = await regionsOf(cluster)
+        const regionId = Number(only?.id?.entityId)
+        const { signal, client } = cluster
+        const storesOfRegion = async () => storeIdsOf((await client.regions.get(regionId, { signal })).entry)
+        const move = (...stores: readonly string[]) => cluster.json('region', 'move', String(regionId), ...stores)
+        const [from, ...others] = await storesOfRegion()
+        const free = (await client.inspection.stores({ signal })).find(
+          ({ id, type, state }) =>
+            type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && id !== from && !others.includes(id),
+        )
+        const to = free?.id ?? others.at(-1)
+        if (to === undefined) return 'there is only one store'
+        if (free === undefined) await move('--from', String(to))
+        await move('--from', String(from), '--to', String(to))
+        assert.deepEqual(new Set(await storesOfRegion()), new Set([...others, to]))
+        await expectRows(cluster)
+        return `from store ${String(from)} to store ${String(to)}`
       },
     },
   ]

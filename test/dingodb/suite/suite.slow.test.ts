@@ -48,7 +48,7 @@ describe('the suite with changes', () => {
     const lines: string[] = []
     const print = (line: string) => lines.push(line)
     expect(await run({ signal: new AbortController().signal, print })).toBe(true)
-    expect(lines.filter((line) => !line.startsWith('passed'))).toEqual(['17 passed, 0 failed'])
+    expect(lines.filter((line) => !line.startsWith('passed'))).toEqual(['18 passed, 0 failed'])
   })
 
   it('drops its tables when a check fails and the user interrupts it', async () => {

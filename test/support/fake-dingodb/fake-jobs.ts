@@ -1,9 +1,12 @@
 import type { ServiceHandlers } from '../../../src-main/rpc/call'
+import { dingoError } from '../../../src-main/rpc/dingo-error'
 import type { CoordinatorService } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { RegionCmdType } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
 import { wallTimeText } from '../../../src-main/shared/timestamp'
+import { changeHandlers } from './fake-changes'
 import type { FakeDingoDB } from './fake-dingodb'
+import type { FakeRegion } from './regions'
 
 export const SPLIT = { jobId: 1_098, regionId: 1_055, newRegionId: 80_060, awaitedStoreId: 20_002 } as const
 
@@ -34,6 +37,15 @@ export function cancelJob(cluster: FakeDingoDB, jobId: number): void {
   if (job !== undefined) Object.assign(job, { status: 'success', finishTime: wallTimeText(cluster.nowMs()) })
 }
 
+function requireTransferable(cluster: FakeDingoDB, region: FakeRegion, storeId: number): void {
+  if (region.leaderStoreId === storeId)
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'new_leader_store_id == old_leader_store_id')
+  if (region.leaderStoreId === 0) throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, 'region.leader_store_id == 0')
+  if (!region.storeIds.includes(storeId)) throw dingoError(Errno.ESTORE_NOT_FOUND, 'new_leader_store_id not in region')
+  if (cluster.store(storeId).isOffline)
+    throw dingoError(Errno.ESTORE_NOT_FOUND, 'new_leader_store_id state is not normal')
+}
+
 /** The changes that the fake coordinators accept. */
 export const jobHandlers = (
   cluster: FakeDingoDB,
@@ -44,15 +56,12 @@ export const jobHandlers = (
     cancelJob(cluster, Number(jobId))
     return {}
   },
-  dropRegion: ({ regionId }) => {
-    requireLeader()
-    cluster.regions.delete(Number(regionId))
-    return {}
-  },
+  ...changeHandlers(cluster, requireLeader),
   // The coordinators accept it. Only the job shows that the store refuses.
   transferLeaderRegion: ({ regionId, leaderStoreId, isForce }) => {
     requireLeader()
     const region = cluster.region(Number(regionId))
+    requireTransferable(cluster, region, Number(leaderStoreId))
     const isRefused = region.isBusy === true && !isForce
     const operation = {
       storeId: BigInt(region.leaderStoreId),

@@ -32,6 +32,8 @@ export interface FakeRegion {
   isForgotten?: boolean
   /** Whether it has had a request in the last 6 s. */
   isBusy?: boolean
+  /** Wall time from which the coordinators have a report of its newest replica. */
+  reportedFromMs?: number
   /** Only of a region with vectors. */
   readonly index?: FakeIndex
 }

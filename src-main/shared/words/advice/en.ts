@@ -30,6 +30,7 @@ export const en = {
   oneByte: 'Use at least one byte.',
   createTable: 'Create a table or region for it first.',
   forceTransfer: 'Force the transfer: requests in flight may then fail, and clients repeat them.',
+  finishMove: 'Once store {to} has its replica, remove the one on store {from} to finish the move.',
   laterKey: 'Split it at a later key.',
   createAgain: 'Fix this, then drop the table or region and create it again.',
   startStoresToDelete: 'The deletion continues, and nodes that are down finish when they return.',

@@ -37,6 +37,7 @@ export const change = {
     confirm: 'Merge',
   },
   move: {
+    twoJobs: 'DingoDB needs two jobs for this. Stay connected until it is done, or the region keeps both replicas.',
     title: 'Move a replica of region {region}',
     text: 'The new replica gets all data and a vote before the old one is deleted. Clients keep working.',
     confirm: 'Move',
@@ -105,7 +106,7 @@ export const change = {
     replicas: {
       running: 'Changing the replicas of region {region} …',
       done: 'The replicas of region {region} were changed',
-      failed: 'The replicas of region {region} were not changed',
+      failed: 'Changing the replicas of region {region} did not finish',
     },
     error: 'Last problem: {error}',
     missing: 'The change waits for {stores} to start again.',

@@ -40,6 +40,7 @@ export const change: Texts<typeof en> = {
     confirm: '合并',
   },
   move: {
+    twoJobs: 'DingoDB 需要两个任务来完成此操作。请保持连接直到完成，否则该 Region 会同时保留两个副本。',
     title: '迁移 Region {region} 的副本',
     text: '新副本得到全部数据和投票权之后，旧副本才会被删除。客户端可以继续工作。',
     confirm: '迁移',
@@ -107,7 +108,7 @@ export const change: Texts<typeof en> = {
     replicas: {
       running: '正在更改 Region {region} 的副本……',
       done: 'Region {region} 的副本已更改',
-      failed: 'Region {region} 的副本没有更改',
+      failed: 'Region {region} 的副本更改未完成',
     },
     error: '最近的问题：{error}',
     missing: '更改正在等待 {stores} 重新启动。',

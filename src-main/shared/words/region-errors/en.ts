@@ -91,6 +91,28 @@ export const en = {
       'DingoDB does not undo a cancelled job. Region {region} stays in the map, although some or all of its replicas are missing.',
     delete: 'DingoDB does not undo a cancelled job. The store keeps its replica of region {region} for now.',
   },
+  refused: {
+    otherJob: 'Another job is still changing the region. Wait until it has ended, or cancel it.',
+    tooFewStores: 'DingoDB has too few running nodes for this many replicas. Start more, or ask for fewer replicas.',
+    overlap: 'The range overlaps with that of another region. Choose another range.',
+    range: 'Both keys of the range need at least 8 bytes, and the same first one: r, t, w or x.',
+    nameTaken: 'The schema already has a table of this name.',
+    tooSoon: 'The stores have not caught up with the last split or merge of the region. Try again later.',
+    storeOffline: 'The store is offline. Start it, or choose another one.',
+    notReady:
+      'DingoDB does not change a region that is in transition, has no leader, or needs a store that is offline.',
+    engine: 'DingoDB cannot do this with the storage engine or index type of the region.',
+    merge: 'The regions cannot be merged: {reason}.',
+    drain: 'DingoDB cannot drain a store, so nothing was changed. Move its replicas one by one.',
+  },
+  halfMoved: {
+    mayAdd:
+      'The move has stopped: region {region} may still get a replica on store {to}, and keeps the one on store {from}.',
+    adding:
+      'The move has stopped halfway: job {job} continues to add a replica of region {region} on store {to}, but the one on store {from} stays.',
+    added:
+      'The move has stopped halfway: region {region} has its new replica on store {to}, but the one on store {from} has not been removed.',
+  },
   changeFailed: 'Region {region} was not changed: job {job} failed.',
   changeCancelled: 'Region {region} was not changed: job {job} was cancelled.',
   withoutLeader: 'Region {region} has no leader',

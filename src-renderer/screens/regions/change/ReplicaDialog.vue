@@ -122,6 +122,7 @@ function confirm(): void {
         :options="optionsOf(targets)"
       />
       <p>{{ consequence }}</p>
+      <p v-if="shown === 'move' && session.remote">{{ t('regions.change.move.twoJobs') }}</p>
       <CheckField
         v-if="shown === 'lead' && session.remote"
         v-model="force"

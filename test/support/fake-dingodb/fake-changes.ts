@@ -1,0 +1,269 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
+import type { ServiceHandlers } from '../../../src-main/rpc/call'
+import { dingoError } from '../../../src-main/rpc/dingo-error'
+import { ClusterRole, RegionType } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import type { CoordinatorService, RegionCmdSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { RegionCmdType } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
+import { keyRangeOf } from '../../../src-main/rpc/messages/region'
+import { compareBytes, noBytes } from '../../../src-main/shared/bytes'
+import { rangesOverlap } from '../../../src-main/shared/model/key-range'
+import { wallTimeText } from '../../../src-main/shared/timestamp'
+import type { FakeDingoDB } from './fake-dingodb'
+import type { FakeRegion } from './regions'
+
+// The checks and their order follow coordinator_control_coor.cc of DingoDB 3.1.0, 4.0.0 and the main branch of April 2026. The error
+// messages are the ones that DingoDB sends.
+
+/** A step of a job. It waits while its store is stopped. */
+interface FakeTask {
+  readonly storeId: number
+  /** Absent in a step that only waits for a report. */
+  readonly command?: MessageInitShape<typeof RegionCmdSchema>
+  readonly end?: () => void
+}
+
+const TASK_MS = 3_000
+/** A store's first report of a new replica can come after the job has ended. */
+const FIRST_REPORT_MS = 8_000
+const FIRST_NEW_REGION_ID = 90_001
+const SHORTEST_BOUND = 8
+
+const illegal = (message: string) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+
+/** The calls that create, split, merge, move and drop regions. They refuse what DingoDB refuses. */
+export function changeHandlers(
+  cluster: FakeDingoDB,
+  requireLeader: () => void,
+): ServiceHandlers<typeof CoordinatorService> {
+  let lastId = FIRST_NEW_REGION_ID - 1
+  const nextId = (): number => {
+    do lastId += 1
+    while (cluster.regions.has(lastId))
+    return lastId
+  }
+  return {
+    createRegionId: () => {
+      requireLeader()
+      return { regionIds: [BigInt(nextId())] }
+    },
+    createRegion: ({ regionId, regionName, range, replicaNum }) => {
+      requireLeader()
+      if (range === undefined) throw illegal('This api can only create client or executor raw/txn region')
+      const id = regionId > 0n ? Number(regionId) : nextId()
+      createRegion(cluster, { id, name: regionName, range: keyRangeOf(range) }, Number(replicaNum))
+      return { regionId: BigInt(id) }
+    },
+    dropRegion: ({ regionId }) => {
+      requireLeader()
+      requireNoJob(cluster, Number(regionId))
+      if (cluster.regions.delete(Number(regionId))) return {}
+      throw dingoError(Errno.EREGION_NOT_FOUND, 'drop region id not exists')
+    },
+    splitRegion: ({ splitRequest }) => {
+      requireLeader()
+      if (splitRequest?.splitToRegionId !== 0n)
+        throw dingoError(Errno.EREGION_NOT_FOUND, 'SplitRegion to region not exists')
+      const region = idleRegion(cluster, Number(splitRequest.splitFromRegionId))
+      split(cluster, region, splitRequest.splitWatershedKey, nextId())
+      return {}
+    },
+    mergeRegion: ({ mergeRequest }) => {
+      requireLeader()
+      const source = idleRegion(cluster, Number(mergeRequest?.sourceRegionId))
+      merge(cluster, source, idleRegion(cluster, Number(mergeRequest?.targetRegionId)))
+      return {}
+    },
+    changePeerRegion: ({ changePeerRequest }) => {
+      requireLeader()
+      const { id = 0n, peers = [] } = changePeerRequest?.regionDefinition ?? {}
+      if (peers.length === 0) throw illegal('')
+      const storeIds = peers.map(({ storeId }) => Number(storeId))
+      changePeers(cluster, idleRegion(cluster, Number(id)), storeIds)
+      return {}
+    },
+    // With all its arguments, it would only keep new regions away from the store.
+    updateStore: ({ clusterId, storeId, keyring }) => {
+      requireLeader()
+      if (clusterId > 0n && storeId > 0n && keyring !== '') return {}
+      throw illegal('cluster_id <= 0 || store_id <= 0 || keyring.length() <= 0')
+    },
+  }
+}
+
+/** @param replicas 0 for the default @throws SandboxError DINGODB_ERROR */
+export function createRegion(
+  cluster: FakeDingoDB,
+  region: Pick<FakeRegion, 'id' | 'name' | 'range'> & Partial<FakeRegion>,
+  replicas: number,
+): void {
+  const { start, end } = region.range
+  if (start.length < SHORTEST_BOUND || end.length < SHORTEST_BOUND || start[0] !== end[0])
+    throw illegal('region range illegal')
+  if ([...cluster.regions.values()].some(({ range }) => rangesOverlap(range, region.range)))
+    throw illegal('region range is overlaping exist region')
+  requireWritable(cluster)
+  const role = region.type === RegionType.INDEX_REGION ? ClusterRole.INDEX : ClusterRole.STORE
+  const count = replicas > 0 ? replicas : 3
+  const candidates = cluster.stores.filter((store) => store.role === role && !store.isOffline)
+  if (candidates.length < count)
+    throw dingoError(Errno.EREGION_UNAVAILABLE, 'Not enough stores for create region, state is not normal')
+  const storeIds = candidates.slice(0, count).map(({ id }) => id)
+  cluster.regions.set(region.id, {
+    confVersion: 1,
+    version: 1,
+    type: RegionType.STORE_REGION,
+    schemaId: 0,
+    tableId: 0,
+    indexId: 0,
+    partitionId: 0,
+    ...region,
+    name: `${region.name}[${String(region.id)}]`,
+    storeIds,
+    leaderStoreId: storeIds[0] ?? 0,
+  })
+}
+
+function requireWritable({ forcedReadOnly }: FakeDingoDB): void {
+  if (forcedReadOnly === undefined) return
+  throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, `cluster is force read only, reason: ${forcedReadOnly}`)
+}
+
+function requireNoJob({ jobs }: FakeDingoDB, regionId: number): void {
+  const commands = jobs
+    .filter(({ finishTime = '' }) => finishTime === '')
+    .flatMap(({ tasks = [] }) => tasks)
+    .flatMap(({ storeOperations = [] }) => storeOperations)
+    .flatMap(({ regionCmds = [] }) => regionCmds)
+  if (!commands.some((command) => command.regionId === BigInt(regionId))) return
+  throw dingoError(Errno.ETASK_LIST_CONFLICT, `ValidateJobConflict job conflict, region_id = ${String(regionId)}`)
+}
+
+function idleRegion(cluster: FakeDingoDB, regionId: number): FakeRegion {
+  requireNoJob(cluster, regionId)
+  const region = cluster.regions.get(regionId)
+  if (region !== undefined) return region
+  throw dingoError(Errno.EREGION_NOT_FOUND, `region:${String(regionId)} not exists`)
+}
+
+const isReady = (region: FakeRegion): boolean => region.isStandby !== true && region.leaderStoreId !== 0
+
+const hasOfflineStore = (cluster: FakeDingoDB, { storeIds }: FakeRegion): boolean =>
+  storeIds.some((storeId) => cluster.store(storeId).isOffline)
+
+function split(cluster: FakeDingoDB, region: FakeRegion, key: Uint8Array, newId: number): void {
+  const { start, end } = region.range
+  if (compareBytes(start, key) >= 0 || compareBytes(end, key) <= 0)
+    throw dingoError(Errno.EKEY_INVALID, 'split_watershed_key is illegal')
+  if (!isReady(region)) throw dingoError(Errno.ESPLIT_STATUS_ILLEGAL, 'SplitRegion split_from_region is not ready')
+  if (hasOfflineStore(cluster, region))
+    throw dingoError(Errno.ESPLIT_STATUS_ILLEGAL, 'check region all peer online failed')
+  requireWritable(cluster)
+  const regionId = BigInt(region.id)
+  const value = { splitFromRegionId: regionId, splitToRegionId: BigInt(newId), splitWatershedKey: key }
+  runJob(cluster, 'SplitRegion', [
+    {
+      storeId: region.leaderStoreId,
+      command: { regionId, regionCmdType: RegionCmdType.CMD_SPLIT, Request: { case: 'splitRequest', value } },
+      end: () => {
+        region.version += 1
+        cluster.regions.set(newId, { ...region, id: newId, range: { start, end: key } })
+        region.range = { start: key, end }
+      },
+    },
+  ])
+}
+
+function merge(cluster: FakeDingoDB, source: FakeRegion, target: FakeRegion): void {
+  if ([source, target].some((region) => !isReady(region) || hasOfflineStore(cluster, region)))
+    throw dingoError(Errno.EMERGE_STATUS_ILLEGAL, 'MergeRegion merge_from_region is not ready for merge')
+  if (source === target) throw illegal('MergeRegion merge_from_region_id == merge_to_region_id')
+  if (String(source.storeIds.toSorted()) !== String(target.storeIds.toSorted()))
+    throw dingoError(Errno.EMERGE_PEER_NOT_MATCH, 'Peers is differencce.')
+  const both = 'MergeRegion merge_from_region and merge_to_region'
+  if (source.partitionId !== target.partitionId)
+    throw dingoError(Errno.EMERGE_PART_NOT_MATCH, `${both} has different part_id`)
+  const [first, second] = [source.range, target.range].sort((left, right) => compareBytes(left.start, right.start))
+  if (first === undefined || compareBytes(first.end, second?.start ?? noBytes) !== 0)
+    throw dingoError(Errno.EMERGE_RANGE_NOT_MATCH, `${both} has not continuous range`)
+  const regionId = BigInt(source.id)
+  const value = { sourceRegionId: regionId, targetRegionId: BigInt(target.id) }
+  runJob(cluster, 'MergeRegion', [
+    {
+      storeId: source.leaderStoreId,
+      command: { regionId, regionCmdType: RegionCmdType.CMD_MERGE, Request: { case: 'mergeRequest', value } },
+      end: () => {
+        target.version += 1
+        target.range = { start: first.start, end: second?.end ?? noBytes }
+        cluster.regions.delete(source.id)
+      },
+    },
+  ])
+}
+
+function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonly number[]): void {
+  const { leaderStoreId } = region
+  if (!isReady(region) || cluster.store(leaderStoreId).isOffline)
+    throw dingoError(Errno.ECHANGE_PEER_STATUS_ILLEGAL, 'ChangePeerRegion region is not ready for change_peer')
+  if (Math.abs(storeIds.length - region.storeIds.length) !== 1)
+    throw illegal('ChangePeerRegion new_store_ids size not match')
+  const added = storeIds.filter((storeId) => !region.storeIds.includes(storeId))
+  const removed = region.storeIds.filter((storeId) => !storeIds.includes(storeId))
+  const [storeId = 0, ...more] = [...added, ...removed]
+  if (more.length > 0) throw illegal('ChangePeerRegion new_store_ids can only has one diff store')
+  const store = cluster.stores.find(({ id }) => id === storeId)
+  if (store === undefined) throw dingoError(Errno.EINTERNAL, 'store_map_.Get failed')
+  if (added.length > 0 && store.isOffline) throw dingoError(Errno.EINTERNAL, 'store state is not STORE_NORMAL')
+  // After a split or merge, DingoDB answers without an error and without a job until each store has reported its replica.
+  if (region.version > 1 && cluster.nowMs() < (region.reportedFromMs ?? 0)) return
+  if (storeId === leaderStoreId && storeIds.length < 3) {
+    const reason = 'region.leader_store_id() == new_store_ids_diff_less.at(0) and new_store_ids.size() < 3'
+    throw dingoError(Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER, `ChangePeerRegion ${reason}`)
+  }
+  if (store.role !== cluster.store(leaderStoreId).role) {
+    const reason = 'old_store_ids and new_store_ids_diff_more has different store_type'
+    throw dingoError(Errno.ESTORE_NOT_FOUND, `ChangePeerRegion ${reason}`)
+  }
+  const regionId = BigInt(region.id)
+  const value = { regionDefinition: cluster.definitionOf({ ...region, storeIds }) }
+  const members: FakeTask = {
+    storeId: leaderStoreId,
+    command: { regionId, regionCmdType: RegionCmdType.CMD_CHANGE_PEER, Request: { case: 'changePeerRequest', value } },
+    end: () => {
+      region.storeIds = storeIds
+      region.confVersion += 1
+      if (added.length > 0) region.reportedFromMs = cluster.nowMs() + FIRST_REPORT_MS
+      if (storeId === region.leaderStoreId) region.leaderStoreId = storeIds[0] ?? 0
+    },
+  }
+  const create = { storeId, command: { regionId, regionCmdType: RegionCmdType.CMD_CREATE } }
+  const remove = { storeId, command: { regionId, regionCmdType: RegionCmdType.CMD_DELETE } }
+  const result = { storeId: added.length > 0 ? storeId : (storeIds[0] ?? 0) }
+  runJob(cluster, 'ChangePeer', added.length > 0 ? [create, { storeId }, members, result] : [members, remove, result])
+}
+
+function runJob(cluster: FakeDingoDB, name: string, tasks: readonly FakeTask[]): void {
+  const job = {
+    id: BigInt(2_000 + cluster.jobs.length),
+    name,
+    nextStep: 0n,
+    status: '',
+    finishTime: '',
+    tasks: tasks.map(({ storeId, command }) => ({
+      storeOperations: [{ storeId: BigInt(storeId), regionCmds: command === undefined ? [] : [command] }],
+    })),
+  }
+  cluster.jobs.push(job)
+  const advance = (): void => {
+    const task = tasks[Number(job.nextStep)]
+    const isClosed = cluster.nodes.every(({ stoppedAtMs }) => stoppedAtMs !== undefined)
+    if (task === undefined || job.finishTime !== '' || isClosed) return
+    if (cluster.store(task.storeId).stoppedAtMs === undefined) {
+      task.end?.()
+      job.nextStep += 1n
+    }
+    if (job.nextStep < tasks.length) cluster.clock.setTimer(TASK_MS, advance)
+    else Object.assign(job, { status: 'success', finishTime: wallTimeText(cluster.nowMs()) })
+  }
+  cluster.clock.setTimer(TASK_MS, advance)
+}
