@@ -9,9 +9,10 @@ import type { ClusterClient } from '../client/cluster-client'
 import type { DefinedTable } from '../client/table-client'
 import type { IndexSummaries } from './ask-indexes'
 import { refreshIndexes } from './ask-indexes'
+import type { LeaderAnswers } from './ask-leaders'
+import { askLeaders, haveSameProblems, withElected } from './ask-leaders'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
 import { catalogueOf, isOfSqlVectors, listedSchemaOf, readVectorTables, vectorIndexesOfRegions } from './catalogue'
-import { findLeaders } from './find-leaders'
 import type { StoreReport } from './report-reducer'
 import { readStores } from './read-stores'
 import { ReportReducer } from './report-reducer'
@@ -33,6 +34,9 @@ const REMOTE_MAPS_TTL_MS = 4_000
 const REMOTE_TIMEOUT_MS = 120_000
 /** The coordinators may be busy with such an answer. */
 const REMOTE_TABLES_TIMEOUT_MS = 30_000
+/** Slower stores do not confirm that they lead. */
+const LEADERS_TIMEOUT_MS = 1_000
+const REMOTE_LEADERS_TIMEOUT_MS = 2_000
 /** Stores report about as often. Changes of leadership end the caching. */
 const REPORTS_TTL_MS = 3_000
 /** The stores of a large remote cluster measure their regions every five minutes. */
@@ -64,6 +68,8 @@ export interface ClusterMaps {
   readonly regions: readonly MappedRegion[]
   /** By store; up to 3 s older than the rest. Those of a large remote cluster: see {@link ClusterReader.mapsOrLast}. */
   readonly reports: Reports
+  /** Who leads, as the stores say. Undefined for a local cluster, whose stores report each change at once. */
+  readonly leaders?: LeaderAnswers | undefined
   /** The latest answers from the leaders of some vector regions. */
   readonly askedIndexes?: IndexSummaries
   readonly names: Catalogue
@@ -116,6 +122,8 @@ export class ClusterReader {
   /** The cached reports of the stores. `leaders` is a hash of who led the regions then. */
   #reports: (Cached<Reports> & { readonly leaders: number }) | undefined
   #isReadingReports = false
+  /** When the stores last gave these answers, in ms of the monotonic clock. */
+  readonly #confirmedAtMs = new WeakMap<LeaderAnswers, number>()
 
   constructor(client: () => ClusterClient, clock: Clock, remote: () => RemoteFacts | undefined = () => undefined) {
     this.client = client
@@ -209,18 +217,49 @@ export class ClusterReader {
    * For the screens. If the coordinators do not answer, returns the last maps and the error. Also reads the reports of a large
    * remote cluster, in the background: they are missing at first, and up to five minutes old.
    *
+   * @param options.forVerdict also checks that the leaders are still the same, see {@link withCurrentLeaders}
    * @throws if there are no maps
    */
-  async mapsOrLast(): Promise<{ readonly maps: ClusterMaps; readonly error: SandboxError | undefined }> {
+  async mapsOrLast({ forVerdict = false } = {}): Promise<{
+    readonly maps: ClusterMaps
+    readonly error: SandboxError | undefined
+  }> {
     const client = this.client()
     try {
-      const maps = await this.maps()
+      const cached = await this.maps()
+      const maps = forVerdict ? await this.withCurrentLeaders(cached) : cached
       if (this.#isLarge(maps.regions)) this.#refreshLargeReports(client, maps)
       return { maps, error: undefined }
     } catch (thrown) {
       if (this.#lastMaps?.client !== client) throw thrown
       return { maps: this.#lastMaps.value, error: SandboxError.from(thrown) }
     }
+  }
+
+  /**
+   * Asks the stores again who leads, which costs much less than reading the maps. Use it for a verdict: the maps of a large cluster
+   * can be a minute old. Returns the same maps if the same regions have problems, and otherwise reads new ones.
+   */
+  async withCurrentLeaders(maps: ClusterMaps): Promise<ClusterMaps> {
+    const { leaders } = maps
+    if (leaders === undefined || this.isSaved) return maps
+    if (this.clock.monotonicMs() - (this.#confirmedAtMs.get(leaders) ?? -Infinity) < MAPS_TTL_MS) return maps
+    if (haveSameProblems(leaders, await this.#askLeaders(this.client(), maps.stores, maps.regions))) {
+      this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
+      return maps
+    }
+    // In the old map, a region that was merged or dropped meanwhile seems to have no leader.
+    this.#maps = undefined
+    return this.maps()
+  }
+
+  async #askLeaders(client: ClusterClient, stores: readonly Store[], regions: readonly MappedRegion[]) {
+    const timeoutMs = this.isRemote ? REMOTE_LEADERS_TIMEOUT_MS : LEADERS_TIMEOUT_MS
+    // A saved cluster would decode the Raft states of all replicas.
+    const withFollowers = this.isRemote && !(this.isSaved && this.#isLarge(regions))
+    const leaders = await askLeaders(client, this.clock, { stores, regions, withFollowers, timeoutMs })
+    this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
+    return leaders
   }
 
   get #timeoutMs(): number {
@@ -247,7 +286,9 @@ export class ClusterReader {
     ])
     // On a slow line, the others would wait for this answer, and time out.
     const mapped = await readRegionMap(client, { ...options, onLeftOut })
-    const regions = await findLeaders(client, stores, mapped, options)
+    const leaders =
+      this.isRemote || mapped.some(lacksLeader) ? await this.#askLeaders(client, stores, mapped) : undefined
+    const regions = leaders === undefined ? mapped : withElected(mapped, leaders)
     const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
     const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
     const askedIndexes = await refreshIndexes(client, { stores, regions, reports }, this.isRemote)
@@ -265,6 +306,7 @@ export class ClusterReader {
       stores,
       regions,
       reports,
+      leaders: this.isRemote ? leaders : undefined,
       askedIndexes,
       names: current,
       regionsLeftOut,
@@ -389,6 +431,9 @@ export class ClusterReader {
     return value
   }
 }
+
+const lacksLeader = ({ entry, status }: MappedRegion): boolean =>
+  status.lastLeaderId === undefined && entry.state === 'REGION_NORMAL'
 
 /** The ids of the tables that regions belong to, and that the catalogue lacks. */
 function missingTables(names: Catalogue, regions: readonly MappedRegion[]): ReadonlySet<number> {

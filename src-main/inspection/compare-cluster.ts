@@ -25,11 +25,13 @@ import { formatLocation } from '../client/region-route'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
 import { compareIndexes } from './compare-indexes'
 import { compareRanges } from './compare-ranges'
+import type { ComparisonContext } from './compare-replicas'
 import { compareReplica, difference, missingLeader, withCauses } from './compare-replicas'
 import { runningSplits } from './orphan-regions'
 import { unanswered } from './read-conditions'
 import { readStores, runningStoreIds } from './read-stores'
 import { contactStore } from './store-identity'
+import { runningLeader } from './region-facts'
 import { isPlanned } from './region-map'
 import { storeIdLookup } from './replica-raft'
 import { isRemovedState, replicaAnswerOf } from './replica-answer'
@@ -41,7 +43,7 @@ export interface ClusterComparison {
   readonly storeCount: number
   /** The most serious first. */
   readonly differences: readonly RegionDifference[]
-  /** Whether no store was asked, so that nothing is known about replicas. */
+  /** Whether the stores were asked only who leads, so that nothing else is known about replicas. */
   readonly onlyMap: boolean
   /** Without all tables, some keys without a region stay unknown. */
   readonly hasAllTables: boolean
@@ -63,7 +65,7 @@ export interface UnreadStore {
 export interface ComparisonOptions {
   /** Default: all regions. */
   readonly regionId?: number | undefined
-  /** Checks only the coordinators' map, which costs little: leaders, holes and overlaps. */
+  /** Checks only leaders, holes and overlaps, which costs little. */
   readonly onlyMap?: boolean | undefined
   /** Also lets the leaders of vector regions count their stored vectors. Only if the user has asked for the comparison. */
   readonly withCounts?: boolean | undefined
@@ -81,11 +83,13 @@ const FIRST_CALL_TIMEOUT_MS = 5_000
 const CALL_TIMEOUT_MS = 30_000
 /** Stores report changes to the coordinators at least this often. */
 const REPORT_INTERVAL_MS = 10_000
+/** A region has no leader for a moment while its leadership is transferred. */
+const TRANSFER_MS = 2_000
 
 /**
  * Compares the coordinators' map with what each store says. After elections and splits they differ until the next report
  * of the store, so it looks a second time and returns only what is still different. For one region, it does so only if the leaders differ
- * or it seems to be an orphan.
+ * or it seems to be an orphan. Regions without a leader are those that have none at the end.
  *
  * @throws the errors of the client; SandboxError CLIENT_NOT_FOUND for an unknown region
  */
@@ -95,7 +99,7 @@ export async function compareCluster(
 ): Promise<ClusterComparison> {
   const { clock } = reader
   const client = reader.client()
-  const maps = await reader.maps()
+  const maps = await reader.withCurrentLeaders(await reader.maps())
   const wanted = regionId === undefined ? undefined : new Set([regionId])
   const asked = onlyMap ? [] : maps.stores
   const first = {
@@ -107,33 +111,84 @@ export async function compareCluster(
       details: { regionId },
     })
   }
-  // The first look may have woken a closed region, whose leader is new. A split may have ended after the map was read.
-  const isLate =
-    regionId === undefined || first.differences.some(({ kind }) => kind === 'other-leader' || kind === 'orphan-region')
-  if (!isLate || first.differences.length === 0 || reader.isSaved) return first
-  onRepeat?.(first.differences.length)
-  await clock.sleep(REPORT_INTERVAL_MS, signal)
-  if (reader.client() !== client) {
-    throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
+  if (reader.isSaved) return first
+  const wait = async (durationMs: number) => {
+    await clock.sleep(durationMs, signal)
+    if (reader.client() !== client) throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
   }
-  const suspects = await readSuspects(reader, maps, first, signal)
+  if (!needsSecondLook(first, maps, regionId)) return withCurrentLeaderless(reader, first, maps, wanted, wait)
+  onRepeat?.(first.differences.length)
+  await wait(REPORT_INTERVAL_MS)
+  const { whole, ...suspects } = await readSuspects(reader, maps, first, signal)
   const second = await look(client, clock, { ...suspects, ...(onlyMap && { asked: [] }), withCounts, signal })
   const known = new Set(first.differences.map(identityOf))
+  const lasting = second.differences.filter((each) => known.has(identityOf(each)) || failsSearches(each))
   const unread = new Map([...first.unread, ...second.unread].map((store) => [store.storeId, store]))
-  return {
-    ...first,
-    takenAtMs: second.takenAtMs,
-    differences: second.differences.filter((each) => known.has(identityOf(each))),
-    unread: [...unread.values()],
-  }
+  const both = { ...first, takenAtMs: second.takenAtMs, differences: lasting, unread: [...unread.values()] }
+  return withCurrentLeaderless(reader, both, whole, wanted, wait)
 }
+
+function needsSecondLook({ differences }: ClusterComparison, maps: ClusterMaps, regionId: number | undefined): boolean {
+  // A store that has just died looks like one that is out of reach, until its heartbeat is late.
+  if (regionId === undefined) return differences.length > 0 || hasUnconfirmed(maps)
+  // The first look may have woken a closed region, whose leader is new. A split may have ended after the map was read.
+  return differences.some(({ kind }) => kind === 'other-leader' || kind === 'orphan-region')
+}
+
+const hasUnconfirmed = ({ leaders }: ClusterMaps): boolean => (leaders?.unconfirmed.size ?? 0) > 0
+
+/** The leader says so itself, so a late report cannot be the cause. */
+const failsSearches = ({ kind, severity }: RegionDifference): boolean =>
+  kind.startsWith('index-') && severity === 'error'
+
+/** Replaces the regions without a leader by those that have none now, whether an earlier look has seen them or not. */
+async function withCurrentLeaderless(
+  reader: ClusterReader,
+  comparison: ClusterComparison,
+  lastMaps: ClusterMaps,
+  wanted: ReadonlySet<number> | undefined,
+  wait: (durationMs: number) => Promise<void>,
+): Promise<ClusterComparison> {
+  const idsOf = (wantedKind: RegionDifference['kind']) =>
+    new Set(comparison.differences.filter(({ kind }) => kind === wantedKind).map(({ regionId }) => regionId))
+  const onNoStore = idsOf('region-on-no-store')
+  const leaderlessIn = async (maps: ClusterMaps) => {
+    const context = contextOf(maps)
+    const found: RegionDifference[] = []
+    await inSlices(maps.regions, reader.clock, (region) => {
+      if (wanted?.has(region.entry.id) === false || onNoStore.has(region.entry.id)) return
+      const leaderless = missingLeader(region, context)
+      if (leaderless !== undefined) found.push(leaderless)
+    })
+    return found
+  }
+  const seen = idsOf('no-leader')
+  const maps = await reader.withCurrentLeaders(lastMaps)
+  let leaderless = await leaderlessIn(maps)
+  if (leaderless.some(({ regionId }) => !seen.has(regionId))) {
+    await wait(TRANSFER_MS)
+    leaderless = await leaderlessIn(await reader.withCurrentLeaders(maps))
+  }
+  const others = comparison.differences.filter(({ kind }) => kind !== 'no-leader')
+  return { ...comparison, differences: [...leaderless, ...others].sort(bySeriousness) }
+}
+
+const contextOf = ({ stores, names, leaders }: Look['maps']): ComparisonContext => ({
+  stores: new Map(stores.map((store) => [store.id, store])),
+  running: runningStoreIds(stores),
+  names,
+  leaders,
+})
 
 /** Holes of tables without any region differ only in the table. */
 const identityOf = ({ kind, regionId, storeId, tableName = '' }: RegionDifference): string =>
   `${kind} ${String(regionId)} ${String(storeId)} ${tableName}`
 
 interface Look {
-  readonly maps: Pick<ClusterMaps, 'takenAtMs' | 'stores' | 'regions' | 'names' | 'reports' | 'regionsLeftOut'>
+  readonly maps: Pick<
+    ClusterMaps,
+    'takenAtMs' | 'stores' | 'regions' | 'names' | 'reports' | 'leaders' | 'regionsLeftOut'
+  >
   /** Ids of regions; undefined for all. */
   readonly wanted: ReadonlySet<number> | undefined
   readonly asked: readonly Store[]
@@ -143,19 +198,23 @@ interface Look {
   readonly signal: AbortSignal | undefined
 }
 
-/** If few regions have differences, reads only them again: the map of a large cluster takes many seconds. */
+/**
+ * If few regions have differences, reads only them again: the map of a large cluster takes many seconds.
+ * `whole` has the newest maps of all regions.
+ */
 async function readSuspects(
   reader: ClusterReader,
   maps: ClusterMaps,
   { differences, unread }: ClusterComparison,
   signal: AbortSignal | undefined,
-): Promise<Omit<Look, 'signal' | 'withCounts'>> {
+): Promise<Omit<Look, 'signal' | 'withCounts'> & { readonly whole: ClusterMaps }> {
   const wanted = new Set(differences.flatMap(({ regionId }) => regionId ?? []))
   const isWithKeys = differences.some(({ kind }) => kind === 'hole' || kind === 'overlap')
-  if (isWithKeys || wanted.size > MOST_SINGLE_READS) {
+  const mayHaveElected = hasUnconfirmed(maps) || differences.some(({ kind }) => kind === 'no-leader')
+  if (isWithKeys || mayHaveElected || wanted.size > MOST_SINGLE_READS) {
     reader.forgetTables()
     const newMaps = await reader.maps()
-    return { maps: newMaps, wanted, asked: newMaps.stores, isWithKeys }
+    return { whole: newMaps, maps: newMaps, wanted, asked: newMaps.stores, isWithKeys }
   }
   const client = reader.client()
   const stores = await readStores(client, reader.nowMs, { signal })
@@ -172,6 +231,7 @@ async function readSuspects(
   const concerned = new Set([...peers, ...differences.flatMap(({ storeId }) => storeId ?? [])])
   for (const { storeId } of unread) concerned.delete(storeId)
   return {
+    whole: maps,
     maps: { ...maps, takenAtMs: reader.nowMs, regions, stores },
     wanted,
     asked: stores.filter(({ id }) => concerned.has(id)),
@@ -188,7 +248,7 @@ async function look(
   const isWanted = (id: number | undefined) => wanted === undefined || id === undefined || wanted.has(id)
   const regions = new Map<number, MappedRegion>()
   const expected = new Map<number, number[]>(stores.map(({ id }) => [id, []]))
-  const context = { stores: new Map(stores.map((store) => [store.id, store])), running: runningStoreIds(stores), names }
+  const context = contextOf(maps)
   let regionCount = 0
   const prepared: Region[] = []
   const withVectors: MappedRegion[] = []
@@ -224,7 +284,7 @@ async function look(
   const storeIdOf = storeIdLookup(stores)
   const isCompared = (id: number) => isWanted(id) && (regionsLeftOut === 0 || regions.has(id))
   const kept = new Budget('differences', { entries: 5 * MOST_REGIONS })
-  const ledBy = groupBy(withVectors, ({ status }) => status.lastLeaderId)
+  const ledBy = groupBy(withVectors, (region) => runningLeader(region, context.running, context.leaders))
   let uncountedIndexes = 0
   await Promise.all(
     asked.map((store) =>

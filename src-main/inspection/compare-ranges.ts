@@ -8,7 +8,8 @@ import type { RegionDifference } from '../shared/region-differences'
 import type { Clock } from '../env'
 import { sortInSlices, inSlices } from '../env/in-slices'
 import type { Catalogue } from './catalogue'
-import { difference, isIncomplete, keysText } from './compare-replicas'
+import { difference, keysText } from './compare-replicas'
+import { isIncomplete } from './region-map'
 
 interface Partition extends KeyRange {
   /** Undefined if no list has it. */

@@ -1,5 +1,5 @@
 import { epochText, isSameEpoch } from '../shared/model/epoch'
-import type { Region, RegionEntry, RegionStateName } from '../shared/model/region'
+import type { Region } from '../shared/model/region'
 import { peerOn, storeIdsOf } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { Store } from '../shared/model/store'
@@ -7,11 +7,12 @@ import type { KeyRange } from '../shared/model/key-range'
 import { isSameRange } from '../shared/model/key-range'
 import { groupBy } from '../shared/collections'
 import type { DifferenceKind, RegionDifference } from '../shared/region-differences'
+import type { LeaderAnswers } from './ask-leaders'
 import type { Catalogue } from './catalogue'
 import { keyViewOf } from './key-view'
 import { tableOfRegion } from './locks'
 import { LAGGING_ENTRIES, runningLeader } from './region-facts'
-import { isPlanned, ownTableIdOf } from './region-map'
+import { isIncomplete, ownTableIdOf } from './region-map'
 import type { ReplicaAnswer } from './replica-answer'
 import { isRemovedState } from './replica-answer'
 
@@ -38,16 +39,6 @@ const severities: Readonly<Record<DifferenceKind, RegionDifference['severity']>>
   'orphan-region': 'warning',
 }
 
-const removedRegion: ReadonlySet<RegionStateName> = new Set([
-  'REGION_DELETE',
-  'REGION_DELETING',
-  'REGION_DELETED',
-  'REGION_TOMBSTONE',
-] as const)
-
-/** Whether the coordinators are removing or still preparing the region, so that not all stores have a replica. */
-export const isIncomplete = (region: RegionEntry): boolean => removedRegion.has(region.state) || isPlanned(region)
-
 export function difference(
   kind: DifferenceKind,
   region: Region | undefined,
@@ -72,11 +63,12 @@ export interface ComparisonContext {
   /** The ids of the stores that run. */
   readonly running: ReadonlySet<number>
   readonly names: Catalogue
+  readonly leaders: LeaderAnswers | undefined
 }
 
 /** Undefined if the region has a leader, or if it is being removed. */
-export function missingLeader(region: MappedRegion, { stores, running, names }: ComparisonContext) {
-  if (isIncomplete(region.entry) || runningLeader(region, running) !== undefined) return undefined
+export function missingLeader(region: MappedRegion, { stores, running, names, leaders }: ComparisonContext) {
+  if (isIncomplete(region.entry) || runningLeader(region, running, leaders) !== undefined) return undefined
   const leader = stores.get(region.status.lastLeaderId ?? 0)
   const coordinators = leader === undefined ? '' : `${String(leader.id)} ${leader.state}`
   return difference('no-leader', region.entry, names, { coordinators })

@@ -23,14 +23,16 @@ export class OverviewReader {
   read(): Promise<ClusterOverview> {
     return this.lastHour.reading(async () => {
       const client = this.#reader.client()
-      const { maps, error } = await this.#reader.mapsOrLast()
+      const { maps, error } = await this.#reader.mapsOrLast({ forVerdict: true })
       return this.#read(client, maps, error)
     })
   }
 
   /** For a command: never uses earlier maps, and leaves the last hour alone. @throws the errors of the client */
   async readNow(signal: AbortSignal) {
-    return this.#read(this.#reader.client(), await this.#reader.maps(), undefined, signal)
+    const client = this.#reader.client()
+    const maps = await this.#reader.withCurrentLeaders(await this.#reader.maps())
+    return this.#read(client, maps, undefined, signal)
   }
 
   async #read(client: ClusterClient, maps: ClusterMaps, error: SandboxError | undefined, signal?: AbortSignal) {

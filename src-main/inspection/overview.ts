@@ -90,6 +90,8 @@ export interface StoreView {
   readonly answers: boolean
   /** Set if another node answers at its address. */
   readonly isOtherNode?: boolean
+  /** Set if the coordinators name it as a leader, and it has not said what it leads. */
+  readonly hasUnconfirmedLeaders?: boolean
   /** How it fails to answer, if that is known. */
   readonly silence: Silence | undefined
   /** Set only if a store of a remote cluster has stopped answering. */
@@ -273,6 +275,7 @@ const isOwnStore = (storeId: number): boolean => nodeNameOf(storeId).startsWith(
 
 function storeViews({ known, checks, isRemote, nowMs, remembered }: OverviewSources): StoreView[] {
   const { maps, shares } = known
+  const unconfirmed = new Set(maps.leaders?.unconfirmed.values())
   return maps.stores.map((store, position) => {
     const storeId = store.id
     const own = maps.reports.get(storeId)?.own
@@ -288,6 +291,7 @@ function storeViews({ known, checks, isRemote, nowMs, remembered }: OverviewSour
       ...(store.type !== 'NODE_TYPE_STORE' && { type: store.type }),
       answers: checks.stores.has(storeId),
       ...(checks.otherNodes?.has(storeId) === true && { isOtherNode: true }),
+      ...(unconfirmed.has(storeId) && { hasUnconfirmedLeaders: true }),
       silence: checks.silences.get(storeId),
       lastAnswer: remembered?.lastAnswers.get(storeId),
       isLeaving: store.inState === 'STORE_OUT',

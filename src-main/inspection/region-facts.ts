@@ -11,6 +11,7 @@ import type { Peer } from '../shared/model/peer'
 import { isSameEpoch } from '../shared/model/epoch'
 import { formatLocation } from '../client/region-route'
 import { newestIndex, reportedIndex } from './ask-indexes'
+import type { LeaderAnswers } from './ask-leaders'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
 import { isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
 import type { ReplicaRaft } from './replica-raft'
@@ -29,7 +30,7 @@ export interface RegionFacts extends MappedRegion, PeerStores {
   readonly tableName: string | undefined
   /** The name of the index if the region belongs to one, otherwise `tableName`. */
   readonly ownTableName: string | undefined
-  /** Undefined unless the leader's store and a majority of the voters run. */
+  /** Undefined unless a store leads the region now, and reaches a majority of the voters. */
   readonly leaderStoreId: number | undefined
   /** From the last report of the store that the coordinators name as the leader. */
   readonly figures: LeaderFigures | undefined
@@ -111,11 +112,13 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
   const { entry, status } = region
   const { storeIds, learnerStoreIds } = storesOf(entry.peers)
   const figures = maps.reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader
-  const leaderStoreId = runningLeader(region, normalStores)
+  const leaderStoreId = runningLeader(region, normalStores, maps.leaders)
   const concerns: RegionConcern[] = []
   if (maps.takenAtMs - entry.createdAtMs >= SETTLED_AFTER_MS) {
     if (leaderStoreId === undefined) concerns.push('no-leader')
-    else if (isDegraded(storeIds, normalStores, figures?.raft)) concerns.push('degraded')
+    else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, normalStores, figures?.raft)) {
+      concerns.push('degraded')
+    }
     if ((lagOf(figures?.raft) ?? 0) >= LAGGING_ENTRIES) concerns.push('replication-lag')
     if (differsInEpoch(entry, maps)) concerns.push('other-epoch')
   }
@@ -144,11 +147,18 @@ function indexOf(region: MappedRegion, hasLeader: boolean, { reports, askedIndex
  * The store that leads a region. Undefined if it or half of the voters do not run: coordinators then still name the last leader.
  *
  * @param running the ids of the stores that run
+ * @param answers of the stores, which count more than the coordinators' map
  */
-export function runningLeader({ entry, status }: MappedRegion, running: ReadonlySet<number>): number | undefined {
+export function runningLeader(
+  { entry, status }: MappedRegion,
+  running: ReadonlySet<number>,
+  answers?: LeaderAnswers,
+): number | undefined {
+  if (answers?.leaderless.has(entry.id) === true) return undefined
+  const leaderId = answers?.elected.get(entry.id) ?? status.lastLeaderId
   const voters = entry.peers.filter(({ role }) => role === 'voter')
   const canElect = 2 * voters.filter(({ storeId }) => running.has(storeId)).length > voters.length
-  return canElect && running.has(status.lastLeaderId ?? 0) ? status.lastLeaderId : undefined
+  return canElect && running.has(leaderId ?? 0) ? leaderId : undefined
 }
 
 const NO_CONCERNS: readonly RegionConcern[] = []

@@ -6,7 +6,7 @@ import { epochText } from '../shared/model/epoch'
 import { isEmptyRange } from '../shared/model/key-range'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { Peer } from '../shared/model/peer'
-import type { Region, RegionEntry } from '../shared/model/region'
+import type { Region, RegionEntry, RegionStateName } from '../shared/model/region'
 import type { RegionMap } from '../rpc/generated/dingodb/common_pb'
 import { RegionMapSchema } from '../rpc/generated/dingodb/common_pb'
 import { mappedRegionOf } from '../rpc/messages/mapped-region'
@@ -35,6 +35,16 @@ export const lacksKeys = ({ range }: Region): boolean => range.start.length > 0 
  */
 export const isPlanned = (entry: RegionEntry): boolean =>
   (entry.state === 'REGION_NEW' || entry.state === 'REGION_STANDBY') && lacksKeys(entry)
+
+const removedRegion: ReadonlySet<RegionStateName> = new Set([
+  'REGION_DELETE',
+  'REGION_DELETING',
+  'REGION_DELETED',
+  'REGION_TOMBSTONE',
+] as const)
+
+/** Whether the coordinators are removing or still preparing the region, so that not all stores have a replica. */
+export const isIncomplete = (region: RegionEntry): boolean => removedRegion.has(region.state) || isPlanned(region)
 
 /** The id of the index if the region belongs to one, otherwise that of its table; 0 for neither. */
 export const ownTableIdOf = ({ indexId, tableId }: Region): number => indexId || tableId

@@ -53,6 +53,7 @@ interface StoreEvidence {
   readonly state: string
   readonly answers: boolean
   readonly isOtherNode?: boolean
+  readonly hasUnconfirmedLeaders?: boolean
   readonly lastAnswer: { readonly hasHeartbeats: boolean } | undefined
   readonly totalBytes: number | undefined
   readonly freeBytes: number | undefined
@@ -139,16 +140,18 @@ function ofCoordinators({ overview, isDisconnected = false }: Evidence): FoundPr
 
 function ofStores({ overview, comparison }: Evidence): FoundProblem[] {
   const unread = new Map(comparison?.unread.map(({ storeId, error }) => [storeId, error]))
-  const kindOf = ({ storeId, state, answers, isOtherNode, lastAnswer }: StoreEvidence): NodeProblem | undefined => {
+  const kindOf = (store: StoreEvidence): NodeProblem | undefined => {
+    const { storeId, state, answers, isOtherNode, lastAnswer } = store
     const error = unread.get(storeId)
     if (state === 'STORE_OFFLINE' || (state !== 'STORE_NORMAL' && !answers)) return 'store-offline'
     if (isOtherNode === true || error?.code === 'NODE_NOT_THE_SAME') return 'other-node'
-    if (answers) return error && 'store-not-compared'
+    if (answers && error !== undefined) return 'store-not-compared'
+    if (answers) return store.hasUnconfirmedLeaders === true ? 'leaders-unconfirmed' : undefined
     return lastAnswer?.hasHeartbeats === false ? 'store-stopped' : 'store-not-reached'
   }
   return [...groupBy(overview.stores, kindOf)].flatMap(([kind, stores]): FoundProblem[] => {
     if (kind === undefined) return []
-    const severity = kind === 'store-not-compared' ? 'warning' : 'error'
+    const severity = kind === 'store-not-compared' || kind === 'leaders-unconfirmed' ? 'warning' : 'error'
     return [{ about: 'stores', kind, severity, count: stores.length, storeIds: stores.map(({ storeId }) => storeId) }]
   })
 }

@@ -71,7 +71,8 @@ export class RecordedCluster {
     const all = readCalls(file)
     const name = all.find((call) => call.state.startsWith(state))?.state
     this.#calls = all.filter((call) => call.state === name)
-    this.#others = [...all, ...readCalls('healthy')]
+    // A store's list of the regions that it leads is true only in its own state.
+    this.#others = [...all, ...readCalls('healthy')].filter(({ method }) => method !== 'Debug')
     const [first] = this.#calls
     if (first === undefined) throw new Error(`${file} has no state "${state}".`)
     this.#startedMs = first.unixMs - first.atMs

@@ -105,7 +105,7 @@ describe('a comparison of the coordinators with the stores', () => {
     expect(differences.map(({ kind, regionId }) => [kind, regionId])).toEqual([['other-epoch', other]])
   })
 
-  it('reads the whole map only once if few regions have differences, and then asks only their stores', async () => {
+  it('reads the whole map only once if few regions have differences, and then compares only on their stores', async () => {
     const { cluster, compare } = await setUp({ stores: 9, extraRegions: 20 })
     cluster.store(20_001).differences.set(1055, { version: 7 })
     const callsOf = (name: string) =>
@@ -117,7 +117,7 @@ describe('a comparison of the coordinators with the stores', () => {
     })
     expect(differences.map(({ kind, regionId }) => [kind, regionId])).toEqual([['other-epoch', 1055]])
     expect(callsOf('/GetRegionMap')).toBe(0)
-    expect(callsOf('/Debug')).toBe(3)
+    expect(callsOf('/GetRegionInfo')).toBe(3)
   })
 
   it('names stores at whose address another node answers', async () => {
@@ -133,7 +133,8 @@ describe('a comparison of the coordinators with the stores', () => {
     cluster.store(20_001).differences.set(1055, 'missing')
     expect(await compare({ regionId: 1055 })).toMatchObject({
       regionCount: 1,
-      differences: [{ kind: 'missing-replica', tableName: 'SHOP.ORDERS', storeId: 20_001 }],
+      // The missing replica was the leader.
+      differences: [{ kind: 'no-leader' }, { kind: 'missing-replica', tableName: 'SHOP.ORDERS', storeId: 20_001 }],
     })
     await expect(compare({ regionId: 7 })).rejects.toMatchObject({ code: 'CLIENT_NOT_FOUND' })
   })
@@ -147,7 +148,7 @@ describe('a comparison of the coordinators with the stores', () => {
     expect(differences).toEqual([])
   })
 
-  it('can check only the map of the coordinators, without reading from the stores', async () => {
+  it('can check only the map of the coordinators and the leaders, without reading the replicas', async () => {
     const { cluster, compare, regions } = await setUp()
     addDefects(cluster)
     regions.delete(1056)
@@ -158,8 +159,9 @@ describe('a comparison of the coordinators with the stores', () => {
       differences: [{ kind: 'no-leader' }, { kind: 'hole', tableName: 'SHOP.ORDERS' }],
       unread: [],
     })
-    const calls = cluster.stores.flatMap((store) => store.calls)
-    expect(calls.filter((call) => /Debug|GetRegionInfo/.test(call))).toEqual([])
+    const methods = cluster.store(20_001).calls.map((call) => call.split('/')[1] ?? '')
+    // One list of its leaders for each look.
+    expect(methods.filter((method) => /Debug|GetRegionInfo/.test(method))).toEqual(['Debug', 'Debug'])
   })
 
   it('says when holes may have been missed, because tables are unknown', async () => {

@@ -170,6 +170,11 @@ export const problemsZhCN = {
     effect: '其他事务无法写入这些行，旧版本也无法清理。',
     advice: '如果其客户端已不存在，请结束该事务：{locks}。',
   },
+  'leaders-unconfirmed': {
+    title: '{count} 个 Store 没有说明自己是哪些 Region 的 Leader',
+    effect: '无法确定这些 Region 能否正常读写。',
+    advice: '请在该 Store 不那么繁忙时重试，并查看它的日志。',
+  },
   'store-not-compared': {
     title: '{count} 个 Store 中途停止了应答',
     effect: '没有对比全部副本。',

@@ -10,6 +10,7 @@ export type NodeProblem =
   | 'store-stopped'
   | 'store-not-reached'
   | 'store-not-compared'
+  | 'leaders-unconfirmed'
   | 'other-node'
   | 'coordinator-offline'
   | 'coordinator-not-reached'
@@ -256,6 +257,11 @@ const en = {
       '{count} transaction has locked rows for more than 10 minutes | {count} transactions have locked rows for more than 10 minutes',
     effect: 'Others cannot write these rows, and old versions of rows are not removed.',
     advice: 'If its client is gone, end the transaction: {locks}.',
+  },
+  'leaders-unconfirmed': {
+    title: '{count} store does not say which regions it leads | {count} stores do not say which regions they lead',
+    effect: 'It is unknown whether reads and writes of these regions work.',
+    advice: 'Try again when the store is less busy, and check its log.',
   },
   'store-not-compared': {
     title:

@@ -130,7 +130,10 @@ function debugAnswers(
       const followerRegoinIds = regions.filter((region) => !leads(region)).map(({ id }) => id)
       const leaderCount = leaderRegoinIds.length
       const followerCount = followerRegoinIds.length
-      return { regionMetaStat: { stateCounts, leaderCount, leaderRegoinIds, followerCount, followerRegoinIds } }
+      const sandbox = { regionIds: regions.filter((region) => storage.isClosed(region)).map(({ id }) => id) }
+      return {
+        regionMetaStat: { stateCounts, leaderCount, leaderRegoinIds, followerCount, followerRegoinIds, sandbox },
+      }
     },
 
     [DebugType.STORE_REGION_META_DETAILS]: (request) => ({
