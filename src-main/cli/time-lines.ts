@@ -1,6 +1,7 @@
 import type { RequestTimes, TimePartId } from '../shared/request-times'
 import {
   engineStepText,
+  isNotableStep,
   longestTimePart,
   msFigure,
   timeCallsNote,
@@ -8,12 +9,16 @@ import {
   timeSentence,
 } from '../shared/request-times'
 import { english } from '../shared/words/text'
+import type { CommandWorld } from './command'
 
 const COLUMNS = 80
 const BAR_COLUMNS = 62
 
 const CONNECTING =
   'Each command is a new process, so its first call to a store includes connecting. A program that stays connected does that only once.'
+const CONNECTING_IN_SHELL = 'The shell stays connected, so only its first call to each store includes connecting.'
+
+type Caller = Pick<CommandWorld, 'keepsConnection'>
 
 /** Each part always has the same character, so that bars can be compared without colour. */
 const fills: Readonly<Record<TimePartId, string>> = {
@@ -33,7 +38,7 @@ const fills: Readonly<Record<TimePartId, string>> = {
 }
 
 /** The bar, its parts and the sentence, in at most 80 columns. */
-export function timeLines(times: RequestTimes): readonly string[] {
+export function timeLines(times: RequestTimes, caller: Caller = {}): readonly string[] {
   const parts = timeParts(times)
   let bar = ''
   let passed = 0
@@ -45,21 +50,27 @@ export function timeLines(times: RequestTimes): readonly string[] {
     const percent = share < 0.005 ? '<1' : String(Math.round(share * 100))
     return ` ${fills[id]} ${english(name).padEnd(24)}${msFigure(ms).padStart(9)} ms${percent.padStart(5)} %`
   })
-  const said = [timeCallsNote(times) ?? [], ...times.engineSteps.map(engineStepText)]
+  const steps = times.engineSteps.filter(isNotableStep)
   return [
     `[${bar.padEnd(BAR_COLUMNS)}] ${msFigure(times.totalMs)} ms`,
     ...legend,
-    ...wrapped(sentenceOf(times)),
-    ...said.flatMap((sentences) => wrapped(english(sentences))),
+    ...wrapped(sentenceOf(times, caller)),
+    ...wrapped(english(timeCallsNote(times) ?? [])),
+    ...(steps.length > 0 ? ['RocksDB statistics:'] : []),
+    ...steps.flatMap((step) => wrapped(english(engineStepText(step)))),
   ]
 }
 
 /** For `--json`. */
-export const timesJson = (times: RequestTimes) => ({ ...times, sentence: sentenceOf(times) })
+export const timesJson = (times: RequestTimes, caller: Caller = {}) => ({
+  ...times,
+  sentence: sentenceOf(times, caller),
+})
 
-function sentenceOf(times: RequestTimes): string {
+function sentenceOf(times: RequestTimes, { keepsConnection = false }: Caller): string {
   const sentence = english(timeSentence(times))
-  return !times.wasPaused && longestTimePart(times)?.id === 'outside' ? `${sentence} ${CONNECTING}` : sentence
+  if (times.wasPaused || longestTimePart(times)?.id !== 'outside') return sentence
+  return `${sentence} ${keepsConnection ? CONNECTING_IN_SHELL : CONNECTING}`
 }
 
 function wrapped(words: string): readonly string[] {

@@ -23,7 +23,7 @@ export interface RequestTimer {
 export async function requestTimer(
   client: ClusterClient,
   options: ParsedOptions,
-  { output }: CommandWorld,
+  world: CommandWorld,
 ): Promise<RequestTimer> {
   if (!options.flag('time')) return { client, run: (request) => request(), print: () => Promise.resolve() }
   const [{ Stopwatch }, { timesJson, timeLines }] = await Promise.all([
@@ -33,8 +33,8 @@ export async function requestTimer(
   const stopwatch = new Stopwatch(client.clock)
   const print = async () => {
     const { times } = stopwatch
-    if (options.flag('json')) await output.write(jsonLine({ times: timesJson(times) }))
-    else for (const line of timeLines(times)) output.note(line)
+    if (options.flag('json')) await world.output.write(jsonLine({ times: timesJson(times, world) }))
+    else for (const line of timeLines(times, world)) world.output.note(line)
   }
   const run: RequestTimer['run'] = async (request) => {
     const { calls } = stopwatch

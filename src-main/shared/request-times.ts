@@ -120,7 +120,17 @@ export function timeCallsNote({ calls, parallelCalls }: RequestTimes): Sentences
   return text(parallelCalls > 0 ? 'requestTimes.parallelCalls' : 'requestTimes.calls', { calls })
 }
 
-/** One line about a step of DingoDB's storage engine. */
-export function engineStepText({ name, ms, ioMs, ...counts }: EngineStep): Text {
-  return text('requestTimes.engineStep', { name, time: msFigure(ms), io: msFigure(ioMs), ...counts })
+const engineCounts = ['missedBlocks', 'skippedVersions', 'skippedKeys', 'tombstones'] as const
+
+/** One line about a step of DingoDB's storage engine, without the figures that are 0. */
+export function engineStepText(step: EngineStep): Sentences {
+  const counts = engineCounts.filter((id) => step[id] > 0)
+  return [
+    text('requestTimes.engineStep', { name: step.name, time: msFigure(step.ms) }),
+    ...(step.ioMs > 0 ? [text('requestTimes.engineIo', { time: msFigure(step.ioMs) })] : []),
+    ...counts.map((id) => text(`requestTimes.engineCount.${id}`, { count: step[id] })),
+  ]
 }
+
+/** Whether a step took a millisecond or more, missed the cache, or skipped anything. */
+export const isNotableStep = (step: EngineStep): boolean => step.ms >= 1 || engineCounts.some((id) => step[id] > 0)

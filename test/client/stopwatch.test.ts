@@ -66,6 +66,33 @@ it('mentions connecting if most of the time of a command passed outside the stor
   expect(timesJson(times).sentence).toContain('includes connecting')
 })
 
+it('does not call a command of the shell a new process', async () => {
+  const times = await timesOf('KvGet', { totalRpcTimeNs: ns(1) })
+  expect(timeLines(times, { keepsConnection: true }).join(' ')).not.toContain('new process')
+  expect(timesJson(times, { keepsConnection: true }).sentence).not.toContain('new process')
+})
+
+it('prints only those steps and figures of a recorded read that say something', async () => {
+  const read: Figures = {
+    totalRpcTimeNs: 463_568n,
+    elapsedTimes: [
+      { name: 'init:get_snapshot_reader', timeUs: 14n },
+      { name: 'init:write_iter_seek', timeUs: 28n, storageEnginePerfSummary: { ioTimeNs: 18_425n } },
+      {
+        name: 'txn_iterator_scan',
+        timeUs: 23n,
+        skipVersion: 1n,
+        storageEnginePerfSummary: { internalSkippedCount: 1n },
+      },
+    ],
+  }
+  const lines = timeLines(await timesOf('TxnScan', read))
+  expect(lines.slice(-2)).toEqual([
+    'RocksDB statistics:',
+    'txn_iterator_scan: 0.02 ms. Skipped versions: 1. Skipped keys: 1.',
+  ])
+})
+
 it('counts a refused call as a retry', async () => {
   expect(await timesOf('KvPut', 'refused', write)).toMatchObject({ totalMs: 82, calls: 2, parts: { retry: 41 } })
 })
@@ -77,7 +104,7 @@ it('adds up the figures of RocksDB beside the bar, and prints no control charact
   expect(times.parts).toEqual({ read: 80, outside: 2 })
   expect(times.engineSteps).toMatchObject([{ name: 'scan??2J', ms: 60, missedBlocks: 14 }])
   const lines = timeLines(times)
-  expect(lines.join(' ')).toContain('scan??2J: 60.0 ms. RocksDB:')
+  expect(lines.join(' ')).toContain('scan??2J: 60.0 ms. Block cache misses: 14.')
   expect(lines.filter(({ length }) => length > 80)).toEqual([])
 })
 

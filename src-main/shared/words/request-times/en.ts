@@ -47,6 +47,12 @@ export const en = {
   noTime: 'The request took no measurable time.',
   calls: '{calls} calls, one after the other.',
   parallelCalls: '{calls} calls. Of those that ran at the same time, only the last to finish counts.',
-  engineStep:
-    '{name}: {time} ms. RocksDB: {io} ms to read and seek; block cache misses: {missedBlocks}; skipped versions: {skippedVersions}, keys: {skippedKeys}, tombstones: {tombstones}.',
+  engineStep: '{name}: {time} ms.',
+  engineIo: 'Reading and seeking: {time} ms.',
+  engineCount: {
+    missedBlocks: 'Block cache misses: {count}.',
+    skippedVersions: 'Skipped versions: {count}.',
+    skippedKeys: 'Skipped keys: {count}.',
+    tombstones: 'Skipped tombstones: {count}.',
+  },
 } as const

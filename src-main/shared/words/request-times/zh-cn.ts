@@ -47,6 +47,12 @@ export const zhCN: Texts<typeof en> = {
   noTime: '请求的耗时短到无法测量。',
   calls: '{calls} 次调用，依次进行。',
   parallelCalls: '{calls} 次调用。同时进行的调用只计最后结束的那一次。',
-  engineStep:
-    '{name}：{time} ms。RocksDB：读取与定位 {io} ms；未命中缓存的块 {missedBlocks} 个；跳过版本 {skippedVersions} 个、key {skippedKeys} 个、删除标记 {tombstones} 个。',
+  engineStep: '{name}：{time} ms。',
+  engineIo: '读取与定位 {time} ms。',
+  engineCount: {
+    missedBlocks: '未命中缓存的块 {count} 个。',
+    skippedVersions: '跳过版本 {count} 个。',
+    skippedKeys: '跳过 key {count} 个。',
+    tombstones: '跳过删除标记 {count} 个。',
+  },
 }
