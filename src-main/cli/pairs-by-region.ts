@@ -5,6 +5,7 @@ import type { KeyRange } from '../shared/model/key-range'
 import { intersectRanges } from '../shared/model/key-range'
 import { SandboxError } from '../shared/sandbox-error'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
+import type { RegionRoute } from '../client/region-route'
 import type { Catalogue } from '../inspection/catalogue'
 import type { RegionFailure } from '../inspection/region-reads'
 import { RegionReads } from '../inspection/region-reads'
@@ -16,6 +17,8 @@ interface ReadingOptions {
   readonly keysOnly?: boolean
   readonly signal: AbortSignal
   onRegion(regionId: number): Promise<void> | void
+  /** Without it, a region of index nodes or document nodes ends the reading with an error. */
+  readonly onIndexRegion?: (route: RegionRoute) => void
 }
 
 /**
@@ -27,7 +30,7 @@ export async function readByRegion(
   client: ClusterClient,
   names: Catalogue,
   ranges: readonly KeyRange[],
-  { limit = Infinity, keysOnly = false, signal, onRegion }: ReadingOptions,
+  { limit = Infinity, keysOnly = false, signal, onRegion, onIndexRegion }: ReadingOptions,
   each: (pair: KeyValue) => Promise<void>,
 ): Promise<readonly RegionFailure[]> {
   const reads = new RegionReads()
@@ -38,7 +41,8 @@ export async function readByRegion(
     if (count >= limit) break
     await onRegion(regionId)
     const failure = await reads.read(regionId, leader, async () => {
-      for await (const pair of scanPairs(client, names, range, { limit: limit - count, keysOnly, signal })) {
+      const options = { limit: limit - count, keysOnly, signal, onIndexRegion }
+      for await (const pair of scanPairs(client, names, range, options)) {
         count += 1
         await each(pair)
       }

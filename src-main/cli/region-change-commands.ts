@@ -2,8 +2,9 @@ import { counted } from '../shared/counted'
 import { SandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
 import { bytesJson } from '../shared/row-files/row-json'
-import type { Region } from '../shared/model/region'
+import type { RegionEntry } from '../shared/model/region'
 import { storeIdsOf } from '../shared/model/region'
+import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../shared/model/store'
 import type { Job } from '../shared/model/job'
 import type { ClusterClient } from '../client/cluster-client'
 import { changeReplicas } from '../inspection/change-replicas'
@@ -134,7 +135,7 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
       const { entry: found, status } = await findRegion(client, regionId, world.signal)
       if (!storeIdsOf(found).includes(leaderStoreId)) {
         const present = `The replicas of region ${region} are on ${storeList(storeIdsOf(found))}`
-        const isKnown = (await storesOfCluster(client, world.signal)).includes(leaderStoreId)
+        const isKnown = (await storesForRegion(client, found, leaderStoreId, world.signal)).includes(leaderStoreId)
         if (!isKnown) throw refused(`The cluster has no ${name}`, present)
         const advice = `${present}. To get one there, see "region move"`
         throw refused(`${capitalized(name)} has no replica of region ${region}`, advice)
@@ -213,9 +214,28 @@ const namedStore = (typed: string): NamedStore => ({ id: parseStore(typed), name
 /** Names such as `store-4` stay as they are. */
 const capitalized = (name: string): string => name.replace(/^store (?=\d)/, 'Store ')
 
-async function storesOfCluster(client: ClusterClient, signal: AbortSignal): Promise<readonly number[]> {
-  const stores = await client.inspection.stores({ signal })
-  return stores.flatMap(({ id, type }) => (type === 'NODE_TYPE_STORE' ? [id] : []))
+/**
+ * The ids of the nodes whose role lets them have the region.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if the wanted node has another role
+ */
+async function storesForRegion(
+  client: ClusterClient,
+  region: RegionEntry,
+  wantedId: number,
+  signal: AbortSignal,
+): Promise<readonly number[]> {
+  const nodes = await client.inspection.stores({ signal })
+  const role = roleOfReplicas(region, nodes)
+  const ids = nodes.filter((node) => roleOfStore(node) === role).map(({ id }) => id)
+  const wanted = nodes.find(({ id }) => id === wantedId)
+  if (wanted === undefined || ids.includes(wantedId)) return ids
+  const actual = roleOfStore(wanted)
+  const actualName = `${actual === 'index' ? 'an' : 'a'} ${storeRoleNouns[actual]}`
+  throw refused(
+    `Node ${String(wantedId)} is ${actualName}, but region ${String(region.id)} can only be on ${storeRoleNouns[role]}s`,
+    'See "status" for the nodes of each role',
+  )
 }
 
 async function neighbourOf(client: ClusterClient, regionId: number, signal: AbortSignal): Promise<number> {
@@ -235,7 +255,7 @@ async function neighbourOf(client: ClusterClient, regionId: number, signal: Abor
 /** @throws SandboxError INVALID_ARGUMENT */
 async function checkMove(
   client: ClusterClient,
-  region: Region,
+  region: RegionEntry,
   from: NamedStore | undefined,
   to: NamedStore | undefined,
   signal: AbortSignal,
@@ -252,7 +272,7 @@ async function checkMove(
       'Add another one first, with --to',
     )
   }
-  const free = (await storesOfCluster(client, signal)).filter((storeId) => !present.includes(storeId))
+  const free = (await storesForRegion(client, region, to.id, signal)).filter((storeId) => !present.includes(storeId))
   if (free.includes(to.id)) return
   const reason = present.includes(to.id)
     ? `${capitalized(to.name)} already has a replica of ${place}`

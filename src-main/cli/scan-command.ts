@@ -7,6 +7,7 @@ import { possibleKeyStarts } from '../shared/rows/possible-keys'
 import { printableLine } from '../shared/visible-text'
 import { bytesJson } from '../shared/row-files/row-json'
 import { codecForNewRows } from '../client/table-description'
+import type { RegionRoute } from '../client/region-route'
 import type { RegionFailure } from '../inspection/region-reads'
 import type { KeyWords } from './byte-arguments'
 import { hexOption, keyOptions, keyWords, readable, bytesOf } from './byte-arguments'
@@ -92,9 +93,14 @@ In a vector table, START and END are ids.`,
           await flush()
           output.progress(`Reading region ${String(regionId)}`)
         }
+        const onIndexRegion = ({ id, type }: RegionRoute) => {
+          const content = type === 'INDEX_REGION' ? 'vectors' : 'documents'
+          // With JSON, standard error is for errors.
+          if (!options.flag('json')) output.note(`Region ${String(id)} is left out: it has ${content}, not pairs.`)
+        }
         const ranges = scanRanges(options, words, output)
         failures = await timer.run(() =>
-          readByRegion(timer.client, names, ranges, { limit, keysOnly, signal, onRegion }, print),
+          readByRegion(timer.client, names, ranges, { limit, keysOnly, signal, onRegion, onIndexRegion }, print),
         )
       } finally {
         // Also what was read before an error.

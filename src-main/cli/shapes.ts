@@ -1,6 +1,8 @@
 import stringWidth from 'fast-string-width'
 import { maxOf } from '../shared/collections'
+import { counted } from '../shared/counted'
 import type { Store } from '../shared/model/store'
+import { roleOfStore, storeRoleNouns, storeRoles } from '../shared/model/store'
 import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { addressOf } from '../client/cluster-client'
 import type { TableNames } from '../inspection/key-view'
@@ -107,3 +109,12 @@ export function textTable(headings: readonly string[], texts: ReadonlyArray<read
 /** `store 20001`, `stores 20001 and 20002` */
 export const storeList = (storeIds: readonly number[]): string =>
   `${storeIds.length === 1 ? 'store' : 'stores'} ${new Intl.ListFormat('en').format(storeIds.map(String))}`
+
+/** Such as `3 stores`, or `4 stores, 3 index nodes, and 1 document node`. */
+export function nodeCountText(nodes: ReadonlyArray<{ readonly type?: string | undefined }>): string {
+  const parts = storeRoles.flatMap((role) => {
+    const { length } = nodes.filter((node) => roleOfStore(node) === role)
+    return length > 0 || role === 'store' ? counted(length, storeRoleNouns[role]) : []
+  })
+  return new Intl.ListFormat('en').format(parts)
+}

@@ -15,7 +15,8 @@ import { openSavedFile } from './saved-file'
 
 const saveCommand: Command = {
   details: `The file has nodes, regions, replicas, jobs, metrics and tables. Keys and values are left out, except the boundaries of
-regions, which are keys: --hide-keys replaces them by their order. Locks, secrets and accounts are never saved.`,
+regions, which are keys: --hide-keys replaces them by their order. Locks, secrets and accounts are never saved,
+nor the vectors and documents of DingoDB's index nodes and document nodes.`,
   options: [
     { name: 'hide-keys', help: 'replace the boundaries of regions by their order' },
     { name: 'keys', placeholder: 'N', help: 'also save the first N keys of each region, with their values' },

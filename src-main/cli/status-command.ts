@@ -1,6 +1,7 @@
 import { groupBy } from '../shared/collections'
 import { counted } from '../shared/counted'
 import type { Store } from '../shared/model/store'
+import { roleOfStore, storeRoleNouns, storeRoles } from '../shared/model/store'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
@@ -96,6 +97,7 @@ function storeStatus(store: Store, replicas: Counts, leaders: Counts) {
   const storeId = String(store.id)
   return {
     id: storeId,
+    role: roleOfStore(store),
     state: store.state.replace('STORE_', ''),
     /** Being drained, or drained if it has no regions. */
     leaving: store.inState === 'STORE_OUT',
@@ -117,7 +119,7 @@ function statusText({ findings, coordinators, stores, regions, blockedJobs }: Cl
     address,
     away ? 'not reached' : leader ? 'leader' : '',
   ])
-  const storeRows = stores.map((store) => [
+  const storeRow = (store: (typeof stores)[number]) => [
     store.id,
     store.state,
     store.server ?? '',
@@ -127,14 +129,18 @@ function statusText({ findings, coordinators, stores, regions, blockedJobs }: Cl
     [store.leaving ? (store.regions > 0 ? 'being drained' : 'drained') : '', reachText(store)]
       .filter(Boolean)
       .join(', '),
-  ])
+  ]
+  const storeTables = storeRoles.flatMap((role) => {
+    const rows = stores.filter((store) => store.role === role).map(storeRow)
+    const headings = [storeRoleNouns[role].toUpperCase(), 'STATE', 'SERVER', 'RAFT', 'REGIONS', 'LEADERS', '']
+    return role === 'store' || rows.length > 0 ? [textTable(headings, rows), ''] : []
+  })
   const states = Object.entries(regions.states).map(([state, count]) => `${String(count)} ${state}`)
   return [
     ...findings.flatMap((found) => [doctorFindingText(found), '']),
     textTable(['COORDINATOR', ''], coordinatorRows),
     '',
-    textTable(['STORE', 'STATE', 'SERVER', 'RAFT', 'REGIONS', 'LEADERS', ''], storeRows),
-    '',
+    ...storeTables,
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${String(regions.withoutLeader)} without a leader, ${String(regions.degraded)} degraded`,
     ...blockedJobs.map(waitText),

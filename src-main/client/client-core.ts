@@ -30,6 +30,12 @@ export interface MapOptions extends OperationOptions, Pick<CallOptions, 'onLeftO
   readonly onSlice?: CallOptions['onSlice']
 }
 
+/** For scans of ranges that may include the regions of vector indexes and document indexes. */
+export interface IndexRegionOptions {
+  /** If set, the scan leaves out the regions of index nodes and document nodes, which have no pairs, and reports each here. */
+  readonly onIndexRegion?: ((route: RegionRoute) => void) | undefined
+}
+
 interface ClientCoreOptions {
   readonly clock: Clock
   readonly random: Random
@@ -107,12 +113,23 @@ export class ClientCore {
     return this.#waitForRoute(key, deadline, () => this.#router.routeOf(key, deadline))
   }
 
-  /** The first key of the range that is in any region. */
-  async firstHeldKey(range: KeyRange, deadline: Deadline): Promise<Uint8Array | undefined> {
+  /** The first key of the range that is in any region. With `onIndexRegion`, only the regions of stores count. */
+  async firstHeldKey(
+    range: KeyRange,
+    deadline: Deadline,
+    { onIndexRegion }: IndexRegionOptions = {},
+  ): Promise<Uint8Array | undefined> {
     const route = await this.#waitForRoute(range.start, deadline, () => this.#router.firstRouteIn(range, deadline))
     if (route === 'none') return undefined
-    if (rangeContains(route.range, range.start)) return range.start
-    return rangeContains(range, route.range.start) ? route.range.start : undefined
+    const key = rangeContains(route.range, range.start) ? range.start : route.range.start
+    if (key !== range.start && !rangeContains(range, key)) return undefined
+    if (onIndexRegion === undefined || route.type === 'STORE_REGION') return key
+    if ((await this.#router.roleOf(route, deadline)) === 'store') return key
+    onIndexRegion(route)
+    const rest = { start: route.range.end, end: range.end }
+    return compareBytes(key, rest.start) < 0 && rangeContains(range, rest.start)
+      ? this.firstHeldKey(rest, deadline, { onIndexRegion })
+      : undefined
   }
 
   /**

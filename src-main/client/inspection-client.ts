@@ -52,6 +52,8 @@ import type { NodeIdentity } from '../rpc/messages/node-identity'
 import { nodeIdentityOf } from '../rpc/messages/node-identity'
 import { askForRegionsIn } from './regions-in-range'
 import { ALL_TENANTS } from '../shared/model/region'
+import { DocumentService } from '../rpc/generated/dingodb/document_pb'
+import type { StoreRole } from '../shared/model/store'
 
 const MAX_FINISHED_JOBS = 1_000
 
@@ -189,12 +191,16 @@ export class NodeInspection {
   }
 
   /** Such as `v4.0.0`; empty for a build without a version. */
-  async versionTag(role: 'coordinator' | 'store', options: OperationOptions = {}): Promise<string> {
+  async versionTag(role: 'coordinator' | StoreRole, options: OperationOptions = {}): Promise<string> {
     const request = { isJustVersionInfo: true }
-    const { versionInfo } =
-      role === 'coordinator'
-        ? await this.#call(CoordinatorService.method.hello, request, ofSmallAnswer(options))
-        : await this.#call(StoreService.method.hello, request, ofSmallAnswer(options))
+    const small = ofSmallAnswer(options)
+    const hello = {
+      coordinator: () => this.#call(CoordinatorService.method.hello, request, small),
+      store: () => this.#call(StoreService.method.hello, request, small),
+      index: () => this.#call(IndexService.method.hello, request, small),
+      document: () => this.#call(DocumentService.method.hello, request, small),
+    }
+    const { versionInfo } = await hello[role]()
     return versionInfo?.gitTagName ?? ''
   }
 

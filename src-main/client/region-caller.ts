@@ -14,6 +14,7 @@ import { RaftNodeState } from '../rpc/generated/dingodb/common_pb'
 import { NodeService } from '../rpc/generated/dingodb/node_pb'
 import type { Error as ErrorMessage } from '../rpc/generated/dingodb/error_pb'
 import type { ContextSchema } from '../rpc/generated/dingodb/store_pb'
+import { StoreService } from '../rpc/generated/dingodb/store_pb'
 import { responseError, throwIfError } from '../rpc/response-error'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import type { LeaderSearch, VoterGroup } from '../rpc/leader-search'
@@ -90,7 +91,7 @@ export class RegionCaller {
 
   /**
    * @throws SandboxError CLIENT_OUTCOME_UNKNOWN (writes only), CLIENT_TIMED_OUT, CLIENT_NO_REGION, CLIENT_READ_ONLY,
-   * CANCELLED, RPC_FAILED, DINGODB_ERROR
+   * CANCELLED, RPC_FAILED, DINGODB_ERROR; INVALID_ARGUMENT if the region's nodes do not serve the method
    */
   async call<Input extends DescMessage, Output extends DescMessage>(
     call: RegionCall<Input, Output>,
@@ -109,6 +110,7 @@ export class RegionCaller {
         await attempt.pause()
         continue
       }
+      if (route.type !== 'STORE_REGION') await attempt.guard(() => this.#checkService(call, route, deadline))
       const address = route.leader
       if (address === undefined) {
         await this.#findLeader(route, attempt)
@@ -130,6 +132,22 @@ export class RegionCaller {
       }
       await this.#react(error, attempt, route, address)
     }
+  }
+
+  /** Index nodes and document nodes have no StoreService. @throws SandboxError INVALID_ARGUMENT */
+  async #checkService<Input extends DescMessage, Output extends DescMessage>(
+    call: RegionCall<Input, Output>,
+    route: RegionRoute,
+    deadline: Deadline,
+  ): Promise<void> {
+    const method = call.methodIn?.(route) ?? call.method
+    if (method.parent !== StoreService) return
+    const role = await this.#router.roleOf(route, deadline)
+    if (role === 'store') return
+    const values = { region: String(route.id), method: method.name }
+    throw new SandboxError('INVALID_ARGUMENT', text(`requestErrors.notOnStores.${role}`, values), {
+      details: { regionId: route.id },
+    })
   }
 
   /** Puts the leader into the cache, if one is found within a second. */

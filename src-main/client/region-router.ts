@@ -15,6 +15,10 @@ import { lowerBound } from '../shared/collections'
 import { compareBytes } from '../shared/bytes'
 import { storeKeyText } from '../shared/store-key'
 import { text } from '../shared/words/text'
+import type { StoreRole } from '../shared/model/store'
+import { roleForRegion, roleOfReplicas } from '../shared/model/store'
+import { lenient } from '../rpc/messages/lenient'
+import { storeOf } from '../rpc/messages/store'
 
 const SCAN_LIMIT = 64
 const LOOK_UP_TIMEOUT_MS = 1_000
@@ -28,6 +32,8 @@ interface ScanRequest {
 export class RegionRouter {
   readonly #coordinators: CoordinatorChannel
   readonly cache = new RegionCache()
+  /** The roles that nodes of the cluster are known to have. */
+  readonly #roles = new Set<StoreRole>(['store'])
 
   constructor(coordinators: CoordinatorChannel) {
     this.#coordinators = coordinators
@@ -62,6 +68,18 @@ export class RegionRouter {
     // The coordinators' region for the skipped keys is outdated, so their new one is still unknown.
     const skipped = { start: range.start, end: first?.range.start ?? range.end }
     return refused.some((route) => rangesOverlap(route.range, skipped)) ? undefined : (first ?? 'none')
+  }
+
+  /** The role of the region's nodes. The type of the region is not enough, because the stores of this program take all types. */
+  async roleOf(route: RegionRoute, deadline: Deadline): Promise<StoreRole> {
+    const usual = roleForRegion(route)
+    if (this.#roles.has(usual)) return usual
+    const { storemap } = await deadline.timed('lookup', () =>
+      this.#coordinators.call(CoordinatorService.method.getStoreMap, {}, deadline.callOptions()),
+    )
+    const role = roleOfReplicas(route, (storemap?.stores ?? []).map(lenient(storeOf)))
+    this.#roles.add(role)
+    return role
   }
 
   /** Looks up a region without a leader again, because its replicas may have moved to other stores. Never rejects. */

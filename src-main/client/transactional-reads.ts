@@ -24,7 +24,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import { storeKeyText } from '../shared/store-key'
 import { text } from '../shared/words/text'
 import { RowsPerRead } from './call-sizes'
-import type { ClientCore } from './client-core'
+import type { ClientCore, IndexRegionOptions } from './client-core'
 import { checkClientRange } from './client-core'
 import type { OperationOptions } from './deadline'
 import type { CallForItems } from './kv-client'
@@ -33,7 +33,7 @@ import type { RegionRoute } from './region-route'
 import { ScanProgress } from './scan-progress'
 
 /** `timeoutMs` applies to each page. */
-export interface TransactionalScanOptions extends OperationOptions {
+export interface TransactionalScanOptions extends OperationOptions, IndexRegionOptions {
   /** Leaves the values empty. */
   readonly keysOnly?: boolean | undefined
   /** Rows per call, 1 to 2,048. Default 200, and fewer if an answer would be too large. */
@@ -226,7 +226,7 @@ export class TransactionalReads {
     const perRead = new RowsPerRead(pageSize)
     while (left > 0 && rangeContains(range, start)) {
       const deadline = this.#core.deadline(options)
-      const firstKey = await this.#core.firstHeldKey({ start, end: range.end }, deadline)
+      const firstKey = await this.#core.firstHeldKey({ start, end: range.end }, deadline, options)
       if (firstKey === undefined) return
       start = firstKey
       let { end } = range

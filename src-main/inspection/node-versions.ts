@@ -1,6 +1,9 @@
 import type { ClusterClient } from '../client/cluster-client'
+import type { StoreRole } from '../shared/model/store'
+import { roleOfStore } from '../shared/model/store'
 import type { NodeVersion } from '../shared/verdict'
 import { timeoutForAllMs } from './node-silence'
+import type { StoreView } from './overview'
 import { unanswered } from './read-conditions'
 
 const TIMEOUT_MS = 2_000
@@ -16,23 +19,22 @@ export function versionOf(tag: string): string | undefined {
  * Asks nodes for their versions. Nodes that do not answer, or name none, are left out.
  *
  * @param coordinators their addresses, as `host:port`
- * @param stores their addresses
  * @throws SandboxError CANCELLED, CLIENT_CLOSED
  */
 export async function readVersions(
   { inspection }: ClusterClient,
   coordinators: readonly string[],
-  stores: readonly string[],
+  stores: ReadonlyArray<Pick<StoreView, 'serverAddress' | 'type'>>,
   signal?: AbortSignal,
 ): Promise<readonly NodeVersion[]> {
   const options = { signal, timeoutMs: timeoutForAllMs(TIMEOUT_MS, stores.length) }
-  const ask = async (address: string, role: 'coordinator' | 'store') => {
+  const ask = async (address: string, role: 'coordinator' | StoreRole) => {
     const version = versionOf((await inspection.node(address).versionTag(role, options).catch(unanswered)) ?? '')
     return version === undefined ? [] : [{ address, version }]
   }
   const answers = await Promise.all([
     ...coordinators.map((address) => ask(address, 'coordinator')),
-    ...stores.map((address) => ask(address, 'store')),
+    ...stores.map((store) => ask(store.serverAddress, roleOfStore(store))),
   ])
   return answers.flat()
 }

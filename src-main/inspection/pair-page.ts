@@ -41,6 +41,8 @@ const PAGE_BYTES = 1024 * 1024
 /** A page ends when this many bytes were read. It counts whole values, not their previews. */
 const READ_BYTES = 16 * 1024 * 1024
 const LOCKS_TIMEOUT_MS = 3_000
+/** The screen says that vectors and documents are not listed. */
+const onIndexRegion = () => undefined
 
 /**
  * Reads pairs until its limit, 1 MiB, or unreadable pairs, for which the next page throws.
@@ -84,7 +86,12 @@ export async function readPairs(
   // Each pair keeps its whole answer in memory.
   const budget = new Budget('rows')
   try {
-    for await (const { key, value } of scanPairs(client, names, range, { limit, pageSize: limit, budget })) {
+    for await (const { key, value } of scanPairs(client, names, range, {
+      limit,
+      pageSize: limit,
+      budget,
+      onIndexRegion,
+    })) {
       const preview = value.length > VALUE_PREVIEW_BYTES ? value.subarray(0, VALUE_PREVIEW_BYTES) : value
       const view = keyViewOf(key, names)
       const table = view.tableId === undefined ? undefined : names.table(view.tableId)
@@ -124,7 +131,7 @@ async function lockedKeys(client: ClusterClient, range: KeyRange, limit: number)
 async function firstKeyIn(client: ClusterClient, names: Catalogue, range: KeyRange): Promise<Uint8Array | undefined> {
   if (isEmptyRange(range)) return undefined
   try {
-    for await (const { key } of scanPairs(client, names, range, { limit: 1, keysOnly: true })) return key
+    for await (const { key } of scanPairs(client, names, range, { limit: 1, keysOnly: true, onIndexRegion })) return key
     return undefined
   } catch {
     // The next page throws the error.

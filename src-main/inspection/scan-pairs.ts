@@ -9,8 +9,9 @@ import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { ClusterClient } from '../client/cluster-client'
 import type { TableNames } from './key-view'
 import { withoutPasswords } from './passwords'
+import type { IndexRegionOptions } from '../client/client-core'
 
-interface PairScanOptions {
+interface PairScanOptions extends IndexRegionOptions {
   readonly limit?: number
   readonly pageSize?: number
   readonly keysOnly?: boolean

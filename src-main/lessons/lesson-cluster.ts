@@ -12,8 +12,8 @@ import { isTransactionalKey } from '../shared/store-key'
 import { SandboxError } from '../shared/sandbox-error'
 import { REST_UNTIL } from '../shared/scheduling'
 import type { StorageEngineName } from '../shared/table-description'
-import type { StoreRole } from './lesson-file'
-import { storeRoles } from './lesson-file'
+import type { LessonStoreRole } from './lesson-file'
+import { lessonStoreRoles } from './lesson-file'
 import type { LessonFailure } from './lesson-failure'
 import { lessonFailed } from './lesson-failure'
 import type { Transfer } from '../stepping/transfers'
@@ -54,7 +54,7 @@ export class LessonCluster {
   readonly #ofEngine = new Map<StorageEngineName, { readonly table: DefinedTable; readonly regionId: number }>()
   #colours: VectorTable | undefined
   #regionId: number | undefined
-  /** Those with a replica, in the order of {@link storeRoles}. */
+  /** Those with a replica, in the order of {@link lessonStoreRoles}. */
   #stores: readonly number[] = []
   /** Whose storage engine the lesson looks at: the first leader. */
   engineStoreId = 0
@@ -235,7 +235,7 @@ export class LessonCluster {
   }
 
   /** Reads what this store has applied, whether it leads or not. */
-  async copyOn(role: StoreRole, row: string): Promise<string | undefined> {
+  async copyOn(role: LessonStoreRole, row: string): Promise<string | undefined> {
     return textOf((await this.#locate(this.nodeOf(role), row))?.value)
   }
 
@@ -246,7 +246,7 @@ export class LessonCluster {
   }
 
   /** Moves a replica to the store without one. */
-  move(role: StoreRole, traceId: string): Promise<void> {
+  move(role: LessonStoreRole, traceId: string): Promise<void> {
     const moved = this.nodeOf(role)
     const storeIds = [...this.#stores.filter((nodeId) => nodeId !== moved), this.nodeOf('free')]
     const { regions } = this.#parts.client
@@ -258,28 +258,28 @@ export class LessonCluster {
     return one?.id !== two?.id
   }
 
-  nodeOf(role: StoreRole): number {
-    const nodeId = role === 'free' ? this.#free : this.#stores[storeRoles.indexOf(role)]
+  nodeOf(role: LessonStoreRole): number {
+    const nodeId = role === 'free' ? this.#free : this.#stores[lessonStoreRoles.indexOf(role)]
     if (nodeId === undefined) throw new SandboxError('INTERNAL', `The region of this lesson has no store "${role}".`)
     return nodeId
   }
 
   /** `S1`, as on the screen. */
-  screenNameOf(role: StoreRole): string {
+  screenNameOf(role: LessonStoreRole): string {
     return `S${String(storeNumber(this.nodeOf(role)))}`
   }
 
-  async end(role: StoreRole, how: 'kill' | 'stop'): Promise<void> {
+  async end(role: LessonStoreRole, how: 'kill' | 'stop'): Promise<void> {
     const { host } = this.#parts
     await (how === 'kill' ? host.killNode(this.nodeOf(role)) : host.stopNode(this.nodeOf(role)))
   }
 
-  async start(role: StoreRole): Promise<void> {
+  async start(role: LessonStoreRole): Promise<void> {
     await this.#parts.host.startNode(this.nodeOf(role))
   }
 
   /** From all other nodes. Clients still reach it. */
-  async disconnect(role: StoreRole): Promise<void> {
+  async disconnect(role: LessonStoreRole): Promise<void> {
     const { host } = this.#parts
     const from = this.nodeOf(role)
     this.#disconnected = from

@@ -83,12 +83,12 @@ export type LabStatement = Statement<(typeof labForms)[number]>
 export type LessonStatement = ClusterStatement | LabStatement
 
 /** The replicas of the lesson's region, and a store without one. After an election, `other` is the former leader. */
-export const storeRoles = ['leader', 'other', 'third', 'free'] as const
-export type StoreRole = (typeof storeRoles)[number]
+export const lessonStoreRoles = ['leader', 'other', 'third', 'free'] as const
+export type LessonStoreRole = (typeof lessonStoreRoles)[number]
 
 /** Texts contain them in braces. `file` and `level` are where `find` has found a row. */
-export type Placeholder = StoreRole | 'file' | 'level'
-const placeholders: ReadonlySet<string> = new Set([...storeRoles, 'file', 'level'])
+export type Placeholder = LessonStoreRole | 'file' | 'level'
+const placeholders: ReadonlySet<string> = new Set([...lessonStoreRoles, 'file', 'level'])
 
 const argumentRules: Readonly<Record<string, ArgumentRule>> = {
   STAGE: {
@@ -98,8 +98,8 @@ const argumentRules: Readonly<Record<string, ArgumentRule>> = {
   AMOUNT: { possible: '30', isValid: (value) => /^[1-9]\d{0,8}$/.test(value) },
   COLOUR: { possible: '55aa44', isValid: (value) => /^[\da-f]{6}$/.test(value) },
   STORE: {
-    possible: storeRoles.join(', '),
-    isValid: (value) => storeRoles.some((role) => role === value),
+    possible: lessonStoreRoles.join(', '),
+    isValid: (value) => lessonStoreRoles.some((role) => role === value),
   },
 }
 

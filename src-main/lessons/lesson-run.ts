@@ -17,7 +17,7 @@ import { cleanUp, LessonCluster, MOST_REPLICAS } from './lesson-cluster'
 import { LessonColours } from './lesson-colours'
 import type { LessonFailure } from './lesson-failure'
 import { lessonFailed } from './lesson-failure'
-import type { ClusterStatement, Lesson, Placeholder, StoreRole } from './lesson-file'
+import type { ClusterStatement, Lesson, Placeholder, LessonStoreRole } from './lesson-file'
 import type { LessonPlace } from './lesson-place'
 import { SceneRecorder } from './scene-recorder'
 import { UserBreakpoints } from './user-breakpoints'
@@ -201,21 +201,21 @@ export class LessonRun implements LessonPlace {
       case 'trace split at KEY':
         return this.#traceChange('SplitRegion', (traceId) => cluster.split(first, traceId))
       case 'trace move STORE':
-        return this.#traceChange('MigratePeer', (traceId) => cluster.move(first as StoreRole, traceId))
+        return this.#traceChange('MigratePeer', (traceId) => cluster.move(first as LessonStoreRole, traceId))
       case 'trace create':
         return this.#traceCreation()
       case 'trace drop':
         return this.#traceDrop()
       case 'wait deleted on STORE':
-        return this.#waitDeleted(cluster.nodeOf(first as StoreRole))
+        return this.#waitDeleted(cluster.nodeOf(first as LessonStoreRole))
       case 'pause at STAGE':
         return this.#pauseAt(first as StageName)
       case 'pause STORE at STAGE':
-        return this.#pauseAt(second as StageName, cluster.nodeOf(first as StoreRole))
+        return this.#pauseAt(second as StageName, cluster.nodeOf(first as LessonStoreRole))
       case 'run to STORE at STAGE':
-        return this.#runTo(second as StageName, cluster.nodeOf(first as StoreRole))
+        return this.#runTo(second as StageName, cluster.nodeOf(first as LessonStoreRole))
       case 'pause messages to STORE':
-        return this.#pauseMessagesTo(first as StoreRole)
+        return this.#pauseMessagesTo(first as LessonStoreRole)
       case 'wait message':
         return this.#waitMessage()
       case 'lose message':
@@ -225,13 +225,13 @@ export class LessonRun implements LessonPlace {
       case 'kill STORE':
         // The next text is no longer about that search.
         this.#colours.scene = {}
-        return cluster.end(first as StoreRole, 'kill')
+        return cluster.end(first as LessonStoreRole, 'kill')
       case 'stop STORE':
-        return cluster.end(first as StoreRole, 'stop')
+        return cluster.end(first as LessonStoreRole, 'stop')
       case 'start STORE':
-        return cluster.start(first as StoreRole)
+        return cluster.start(first as LessonStoreRole)
       case 'disconnect STORE':
-        return cluster.disconnect(first as StoreRole)
+        return cluster.disconnect(first as LessonStoreRole)
       case 'reconnect':
         return cluster.reconnect()
       case 'wait leader':
@@ -247,21 +247,21 @@ export class LessonRun implements LessonPlace {
       case 'expect outcome done|unknown':
         return this.#expectOutcome(first)
       case 'expect refusal by STORE':
-        return this.#expectRefusal(cluster.nodeOf(first as StoreRole))
+        return this.#expectRefusal(cluster.nodeOf(first as LessonStoreRole))
       case 'expect value KEY VALUE':
         this.#values = { ...this.#values, [first]: second }
         return expectSame('unexpectedValue', cluster.get(first), second)
       case 'expect no value KEY':
         return expectSame('unexpectedValue', cluster.get(first), undefined)
       case 'expect copy STORE KEY VALUE':
-        return expectSame('unexpectedValue', cluster.copyOn(first as StoreRole, second), third)
+        return expectSame('unexpectedValue', cluster.copyOn(first as LessonStoreRole, second), third)
       case 'ask STORE for KEY expecting VALUE':
         // It is not traced, so the screen must not show the last request as this one.
         this.#traceId = undefined
         this.#onTrace()
-        return expectSame('unexpectedValue', this.#recorder.ask(first as StoreRole, second), third)
+        return expectSame('unexpectedValue', this.#recorder.ask(first as LessonStoreRole, second), third)
       case 'expect no copy STORE KEY':
-        return expectSame('unexpectedValue', cluster.copyOn(first as StoreRole, second), undefined)
+        return expectSame('unexpectedValue', cluster.copyOn(first as LessonStoreRole, second), undefined)
       case 'expect KEY apart from KEY':
         return expectSame('other', cluster.areApart(first, second), true)
       case 'search for COLOUR expecting VALUE':
@@ -384,7 +384,7 @@ export class LessonRun implements LessonPlace {
     await this.#addBreakpoint({ stage: 'index.build', regionId: this.regionId, hitCount: 2 })
   }
 
-  #pauseMessagesTo(role: StoreRole): Promise<void> {
+  #pauseMessagesTo(role: LessonStoreRole): Promise<void> {
     this.#receiverId = this.#cluster.nodeOf(role)
     const peer = this.#parts.host.nodes().find(({ nodeId }) => nodeId === this.#receiverId)
     const condition = `peer == '${peer?.name ?? ''}'`

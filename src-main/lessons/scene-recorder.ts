@@ -3,7 +3,7 @@ import type { StageEvent } from '../tracing/stage-event'
 import type { LessonScene } from './lesson'
 import type { LessonCluster, LessonClusterParts } from './lesson-cluster'
 import { MOST_REPLICAS } from './lesson-cluster'
-import type { Lesson, StoreRole } from './lesson-file'
+import type { Lesson, LessonStoreRole } from './lesson-file'
 import { transfer } from '../stepping/transfers'
 
 const transferOf = ([amount = '', from = '', to = '']: readonly string[]) => ({ amount: Number(amount), from, to })
@@ -42,7 +42,7 @@ export class SceneRecorder {
   }
 
   /** @returns the value that this store has applied */
-  async ask(role: StoreRole, row: string): Promise<string | undefined> {
+  async ask(role: LessonStoreRole, row: string): Promise<string | undefined> {
     const value = await this.#cluster.copyOn(role, row)
     this.scene = { ...this.scene, read: { storeId: this.#cluster.nodeOf(role), row, value } }
     return value

@@ -1,6 +1,7 @@
 import { compareBytes, endOfPrefix } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
 import type { KeyRange } from '../../shared/model/key-range'
+import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../../shared/model/store'
 import { nodeNameOf } from '../../shared/node-number'
 import { cellText } from '../../shared/rows/cells'
 import { possibleKeyStarts } from '../../shared/rows/possible-keys'
@@ -55,16 +56,27 @@ async function tableNames(reader: TableReader, { typed, options }: NameQuestion)
   return [...tables.flatMap(named('table')), ...vectorTables.flatMap(named('vector table'))]
 }
 
+/** After a region, only the nodes of the role that can have it. */
 async function storeNames(
   reader: TableReader,
-  { kind, typed }: NameQuestion,
+  { kind, typed, region = '' }: NameQuestion,
   signal: AbortSignal,
 ): Promise<readonly Candidate[]> {
-  const stores = await reader.client().inspection.stores({ signal })
-  return stores.map(({ id, serverLocation }) => {
-    const name = nodeNameOf(Number(id))
-    const isNamed = kind === 'store' && name.startsWith('store-') && !/^\d/.test(typed)
-    return { word: isNamed ? name : String(id), description: addressOf(serverLocation) ?? '' }
+  const { inspection, regions } = reader.client()
+  const stores = await inspection.stores({ signal })
+  const hasRoles = stores.some((store) => roleOfStore(store) !== 'store')
+  const named = hasRoles && /^\d+$/.test(region) ? await regions.get(Number(region), { signal }) : undefined
+  const wanted = named && roleOfReplicas(named.entry, stores)
+  return stores.flatMap((store) => {
+    const role = roleOfStore(store)
+    if (wanted !== undefined && role !== wanted) return []
+    const name = nodeNameOf(store.id)
+    const isNamed = kind === 'store' && role === 'store' && name.startsWith('store-') && !/^\d/.test(typed)
+    const address = addressOf(store.serverLocation) ?? ''
+    return {
+      word: isNamed ? name : String(store.id),
+      description: hasRoles ? `${storeRoleNouns[role]}, ${address}` : address,
+    }
   })
 }
 

@@ -27,6 +27,8 @@ export interface NameQuestion {
   readonly typed: string
   /** The valid options of the line, such as `--table` and `--coordinators`. */
   readonly options: ParsedOptions
+  /** The REGION that the line names before the cursor, as typed. */
+  readonly region?: string | undefined
 }
 
 /** Such as `clusterNames`. Its answer may have names that do not fit, or are hostile. Its errors are ignored. */
@@ -82,11 +84,12 @@ export async function completeArguments(
   lookUp: NameLookup | undefined,
 ): Promise<WordCompletion> {
   const known = [...(await listed.load()).options, helpOption]
-  const { wordCount, waiting, hasEnded } = readLine(args, known)
+  const { words, waiting, hasEnded } = readLine(args, known)
+  const region = placeholdersOf(listed)[0] === 'REGION' ? words[0] : undefined
   const { given } = readLine([...args, typed, ...later], known, args.length)
   const options = ParsedOptions.parse(given, known, false)
   const complete = async (value: Value, lead: string): Promise<WordCompletion> => {
-    const question = value.kind && { kind: value.kind, typed: typed.slice(lead.length), options }
+    const question = value.kind && { kind: value.kind, typed: typed.slice(lead.length), options, region }
     const names = (question && (await lookUp?.(question).catch(() => []))) ?? []
     const choices = (value.choices ?? []).map((word) => ({ word, description: '' }))
     // A table with the name `--force` must not become an option.
@@ -112,7 +115,7 @@ export async function completeArguments(
     const option = known.find(({ name, placeholder }) => placeholder !== undefined && typed.startsWith(`--${name}=`))
     return option === undefined ? { candidates: unused } : completeValue(option, `--${option.name}=`)
   }
-  const placeholder = placeholdersOf(listed)[wordCount]
+  const placeholder = placeholdersOf(listed)[words.length]
   if (placeholder === undefined) return { candidates: hasEnded ? [] : unused }
   return complete(valueOfWord(listed, placeholder), '')
 }
@@ -126,7 +129,7 @@ export async function completeArguments(
 function readLine(args: readonly string[], known: readonly Option[], unfinished = -1) {
   const given = new Map<string, string>()
   let waiting: Option | undefined
-  let wordCount = 0
+  const words: string[] = []
   let hasEnded = false
   for (const [index, arg] of args.entries()) {
     const add = ({ name, repeatable }: Option, text: string) => {
@@ -135,7 +138,7 @@ function readLine(args: readonly string[], known: readonly Option[], unfinished 
     if (waiting !== undefined) {
       add(waiting, `--${waiting.name}=${arg}`)
       waiting = undefined
-    } else if (hasEnded || arg === '-' || !arg.startsWith('-')) wordCount += 1
+    } else if (hasEnded || arg === '-' || !arg.startsWith('-')) words.push(arg)
     else if (index === unfinished) continue
     else if (arg === '--') hasEnded = true
     else {
@@ -146,7 +149,7 @@ function readLine(args: readonly string[], known: readonly Option[], unfinished 
       else waiting = option
     }
   }
-  return { given: [...given.values()], waiting, wordCount, hasEnded }
+  return { given: [...given.values()], waiting, words, hasEnded }
 }
 
 /** The possible values of an argument. */

@@ -8,6 +8,7 @@ import { clusterOptions } from '../options'
 import { examineCluster } from './examine'
 import type { DoctorFinding } from './findings'
 import { doctorFindingText } from './findings'
+import { nodeCountText } from '../shapes'
 
 export const doctorCommand: Command = {
   details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
@@ -24,7 +25,7 @@ problems. "region compare" lists them one by one.`,
       const { findings, overview } = await examineCluster(world, reader)
       const { regionCount } = overview
       const storeCount = overview.stores.length
-      const extent = `${counted(regionCount, 'region')} on ${counted(storeCount, 'store')}`
+      const extent = `${counted(regionCount, 'region')} on ${nodeCountText(overview.stores)}`
       await printResult(world, options, { findings, regionCount, storeCount }, () =>
         findingsText(findings, extent, options),
       )

@@ -2,7 +2,6 @@ import type { ClusterReader } from '../../inspection/cluster-reader'
 import type { ComparisonView } from '../../inspection/comparison-view'
 import { comparisonViewOf, readLockProblems } from '../../inspection/comparison-view'
 import { readVersions } from '../../inspection/node-versions'
-import type { ClusterOverview } from '../../inspection/overview'
 import { OverviewReader } from '../../inspection/overview-reader'
 import { HEARTBEAT_LATE_MS } from '../../inspection/read-stores'
 import { verdictOf } from '../../shared/verdict'
@@ -41,10 +40,9 @@ async function judge(
   comparison: ComparisonView | undefined,
   signal: AbortSignal,
 ) {
-  const answering = (nodes: ClusterOverview['coordinators' | 'stores']) =>
-    nodes.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
-  const coordinators = answering(overview.coordinators)
-  const versions = await readVersions(reader.client(), coordinators, answering(overview.stores), signal)
+  const coordinators = overview.coordinators.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
+  const stores = overview.stores.filter(({ answers }) => answers)
+  const versions = await readVersions(reader.client(), coordinators, stores, signal)
   const examined: Examined = { overview, known, versions, comparison }
   const problems = verdictOf({
     ...examined,

@@ -6,6 +6,7 @@ import { noBytes } from '../../shared/bytes'
 import { groupBy } from '../../shared/collections'
 import { counted } from '../../shared/counted'
 import { bytesToHex } from '../../shared/hex'
+import { roleOfStore, storeRoleNouns } from '../../shared/model/store'
 import { wallTimeText } from '../../shared/timestamp'
 import type { FoundProblem, NodeVersion } from '../../shared/verdict'
 import type { NodeProblem } from '../../shared/words/problems'
@@ -44,6 +45,12 @@ export function findingOf(problem: FoundProblem, examined: Examined): DoctorFind
   }
 }
 
+/** The id, and the role unless it is a store. */
+function nameOf(store: StoreView): string {
+  const role = roleOfStore(store)
+  return role === 'store' ? String(store.storeId) : `${storeRoleNouns[role]} ${String(store.storeId)}`
+}
+
 function ofStores(problem: ProblemAbout<'stores'>, { overview, comparison }: Examined): DoctorFinding {
   const { kind, storeIds } = problem
   const stores = overview.stores.filter(({ storeId }) => storeIds.includes(storeId))
@@ -56,9 +63,9 @@ function ofStores(problem: ProblemAbout<'stores'>, { overview, comparison }: Exa
   const silence = kind === 'store-offline' && stores.length === 1 ? stores[0]?.silence : undefined
   const how = silence === undefined ? '' : ` (${english(text(`overview.silent.${silence}`, {}))})`
   const found = finding(problem, {
-    named: stores.length > MOST_NAMED ? undefined : listOf(storeIds.map(String)) + how,
+    named: stores.length > MOST_NAMED ? undefined : listOf(stores.map(nameOf)) + how,
     details: stores.map(
-      (store) => `${String(store.storeId)} at ${store.serverAddress || 'no address'}: ${stateOf(store) ?? ''}`,
+      (store) => `${nameOf(store)} at ${store.serverAddress || 'no address'}: ${stateOf(store) ?? ''}`,
     ),
     storeIds,
   })

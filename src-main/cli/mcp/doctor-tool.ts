@@ -6,6 +6,7 @@ import type { DoctorFinding } from '../doctor/findings'
 import { clusterLink, marked, oneLine } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool } from './assistant-tool'
+import { nodeCountText } from '../shapes'
 
 const MOST_DETAILS = 5
 const LONGEST_DETAIL = 200
@@ -54,13 +55,12 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
       withClient(world, options, 'reads', async (_client, { reader }) => {
         const { findings, overview } = await examineCluster(world, reader)
         const { regionCount } = overview
-        const storeCount = overview.stores.length
         const count = findings.length === 0 ? 'No problems' : counted(findings.length, 'problem')
         const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
         const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))
         return {
           lines: [
-            `${count} found in ${counted(regionCount, 'region')} on ${counted(storeCount, 'store')}.`,
+            `${count} found in ${counted(regionCount, 'region')} on ${nodeCountText(overview.stores)}.`,
             ...findings.flatMap((found) => findingLines(found, showsRows)),
           ],
           next: [

@@ -11,6 +11,7 @@ import { regionRow } from '../../inspection/region-row'
 import { isUnknownMethod } from '../../rpc/dingo-error'
 import { groupBy, maxOf } from '../../shared/collections'
 import { counted } from '../../shared/counted'
+import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '../../shared/model/store'
 import { SandboxError } from '../../shared/sandbox-error'
 import { wallTimeText } from '../../shared/timestamp'
 import { withClient } from '../connection'
@@ -43,7 +44,7 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
     name: 'overview',
     title: 'Nodes, tables and regions',
     description:
-      'Lists the coordinators, stores, tables and regions of the cluster with their ids, leaders and sizes. A region is a range ' +
+      'Lists the coordinators, stores, index nodes, document nodes, tables and regions with their ids, leaders and sizes. A region is a range ' +
       'of keys with its own Raft group. Regions with problems come first, but only doctor finds all problems. ' +
       'With a filter, it lists only regions.',
     input: {
@@ -106,18 +107,24 @@ async function nodesAndTables(reader: ClusterReader, regions: readonly RegionFac
         shown.map(({ serverAddress, isLeader, answers }) => [marked(serverAddress), yes(isLeader), yes(answers)]),
       ),
     ),
-    ...listed(
-      'store',
-      stores.toSorted((one, other) => Number(one.answers) - Number(other.answers)),
-      (shown) =>
+    ...storeRoles.flatMap((role) => {
+      const nodes = stores.filter((each) => roleOfStore(each) === role)
+      if (nodes.length === 0 && role !== 'store') return []
+      nodes.sort((one, other) => Number(one.answers) - Number(other.answers))
+      return listed(storeRoleNouns[role], nodes, (shown) =>
         compactTable(
-          ['store', 'address', 'state', 'answers', 'replicas', 'leaders'],
+          [storeRoleNouns[role], 'address', 'state', 'answers', 'replicas', 'leaders'],
           shown.map((each) => [
-            ...[each.storeId, marked(each.serverAddress), stateText(each.state)],
-            ...[yes(each.answers), each.regionCount, each.leaderCount],
+            each.storeId,
+            marked(each.serverAddress),
+            stateText(each.state),
+            yes(each.answers),
+            each.regionCount,
+            each.leaderCount,
           ]),
         ),
-    ),
+      )
+    }),
     ...listed(
       'table',
       [...tables, ...vectorTables.map((table) => ({ ...table, tableId: table.indexId }))].sort(
@@ -138,6 +145,13 @@ async function readDetail(reader: ClusterReader, regionId: number): Promise<Regi
   throw refused(`The coordinators have no region ${String(regionId)}`, 'The overview tool lists the ids')
 }
 
+/** `store`, `index node` or `document node`. */
+async function nodeNounOf(reader: ClusterReader, regionId: number): Promise<string> {
+  const { regions, stores } = await reader.maps()
+  const found = regions.find(({ entry }) => entry.id === regionId)
+  return storeRoleNouns[found === undefined ? 'store' : roleOfReplicas(found.entry, stores)]
+}
+
 const regionTitle = ({ row }: RegionDetail): string =>
   `Region ${String(row.regionId)}${row.tableName === undefined ? '' : ` of table ${marked(row.tableName)}`}`
 
@@ -155,15 +169,16 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
       withClient(world, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, input.region)
         const { row, replicas, differing } = detail
+        const noun = await nodeNounOf(reader, row.regionId)
         const problems = [
           ...(row.hasRaft && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
             ? ['No replica that answers is the leader.']
             : []),
-          ...replicas.flatMap((replica) => replicaProblem(replica, replicas, showsRows) ?? []),
+          ...replicas.flatMap((replica) => replicaProblem(replica, replicas, noun, showsRows) ?? []),
           ...differing.map((field) => differenceLine(field, detail, showsRows)),
         ]
         const table = compactTable(
-          ['store', 'member', 'role', 'term', 'last index', 'committed', 'applied', 'state', 'epoch'],
+          [noun, 'member', 'role', 'term', 'last index', 'committed', 'applied', 'state', 'epoch'],
           replicas.map(({ storeId, role, raft, fields }) => [
             ...[storeId, role, raft && stateText(raft.state), raft?.term],
             ...[raft?.lastIndex, raft?.committedIndex, raft?.appliedIndex, fields && stateText(fields.state)],
@@ -185,9 +200,10 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
 function replicaProblem(
   { storeId, error, fields, raft }: ReplicaView,
   all: readonly ReplicaView[],
+  noun: string,
   showsRows: boolean,
 ): string | undefined {
-  const store = `Store ${String(storeId)}`
+  const store = `${noun.charAt(0).toUpperCase()}${noun.slice(1)} ${String(storeId)}`
   if (error !== undefined) {
     return `${store} gave no answer: ${clusterErrorText(SandboxError.deserialize(error), showsRows)}`
   }

@@ -14,6 +14,7 @@ import type { KeyRange } from '../../shared/model/key-range'
 import { isEmptyRange } from '../../shared/model/key-range'
 import type { Region } from '../../shared/model/region'
 import type { Store } from '../../shared/model/store'
+import { roleOfReplicas } from '../../shared/model/store'
 import type { LastHour } from '../../shared/last-hour'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -116,7 +117,7 @@ export async function saveCluster(source: ClusterClient, clock: Clock, options: 
   const regionIds: number[] = []
   if (keysPerRegion > 0) {
     const { names } = await new ClusterReader(() => source, clock).maps()
-    const wanted = known.filter(({ entry }) => isSampled(entry, names))
+    const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && isSampled(entry, names))
     await inParallel(wanted, async ({ entry: { id, range }, status }) => {
       checkWanted(signal)
       onProgress(`keys of region ${String(id)}`)

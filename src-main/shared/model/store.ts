@@ -30,7 +30,15 @@ export interface Store {
 }
 
 /** DingoDB has three kinds of nodes with replicas. Each has its own service, and takes only its own type of region. */
-export type StoreRole = 'store' | 'index' | 'document'
+export const storeRoles = ['store', 'index', 'document'] as const
+export type StoreRole = (typeof storeRoles)[number]
+
+/** The English name of a node of each role. */
+export const storeRoleNouns: Readonly<Record<StoreRole, string>> = {
+  store: 'store',
+  index: 'index node',
+  document: 'document node',
+}
 
 /** Returns the role of a node of this `StoreType`. A type that this program does not know counts as a store. */
 export function roleOfStore({ type }: { readonly type?: string | undefined }): StoreRole {
@@ -42,4 +50,13 @@ export function roleOfStore({ type }: { readonly type?: string | undefined }): S
 export function roleForRegion({ type }: { readonly type: RegionTypeName }): StoreRole {
   if (type === 'INDEX_REGION') return 'index'
   return type === 'DOCUMENT_REGION' ? 'document' : 'store'
+}
+
+/** Returns the role of the nodes that can have the region in a cluster with these nodes. */
+export function roleOfReplicas(
+  region: { readonly type: RegionTypeName },
+  nodes: ReadonlyArray<{ readonly type?: string | undefined }>,
+): StoreRole {
+  const role = roleForRegion(region)
+  return nodes.some((node) => roleOfStore(node) === role) ? role : 'store'
 }

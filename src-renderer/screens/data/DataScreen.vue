@@ -246,7 +246,7 @@ provideDataCommands({
       >
     </template>
     <div class="data stack full-height" :class="{ narrow: isNarrow }">
-      <IncompleteTables class="whole-width" />
+      <IncompleteTables class="whole-width" :shows-all-keys="table === 'all' && view === 'rows'" />
       <TableMenu
         v-if="!isNarrow"
         :selected="table"

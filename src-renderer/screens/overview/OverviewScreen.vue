@@ -29,6 +29,7 @@ import RegionMap from './RegionMap.vue'
 import StoreTable from './StoreTable.vue'
 import { useHealthHeadline } from './use-headline'
 import { useReport } from './use-report'
+import { roleOfStore } from '../../../src-main/shared/model/store'
 
 /** Whether a remote cluster is healthy, in five seconds, and what changed before it was not. */
 const MOST_TABLES = 5
@@ -83,15 +84,22 @@ const comparedLink = computed(() => {
 const iconOf = ({ about, tone }: ClusterProblem) =>
   about === 'stores' || about === 'coordinators' ? Server : tone === 'alarm' ? TriangleAlert : Grid3x3
 const facts = computed(() => {
-  const counted = (what: 'coordinators' | 'storeCount' | 'regions', count: number) =>
-    t(`overview.${what}`, { count: formatCount(count, locale.value) }, count)
+  const counted = (
+    what: 'coordinators' | 'storeCount' | 'indexNodeCount' | 'documentNodeCount' | 'regions',
+    count: number,
+  ) => t(`overview.${what}`, { count: formatCount(count, locale.value) }, count)
   const version = session.remote?.version ?? 'DingoDB'
   // The regions can arrive first.
   if (overview.overview === undefined) return version
+  const roles = overview.overview.stores.map(roleOfStore)
+  const countOf = (wanted: string) => roles.filter((role) => role === wanted).length
+  const nodes = [counted('storeCount', countOf('store'))]
+  if (countOf('index') > 0) nodes.push(counted('indexNodeCount', countOf('index')))
+  if (countOf('document') > 0) nodes.push(counted('documentNodeCount', countOf('document')))
   return t('overview.facts', {
     version,
     coordinators: counted('coordinators', overview.overview.coordinators.length),
-    stores: counted('storeCount', overview.overview.stores.length),
+    stores: nodes.join(t('overview.factSeparator')),
     regions: counted('regions', (regions.value?.regionCount ?? 0) + (overview.overview.regionsLeftOut ?? 0)),
   })
 })

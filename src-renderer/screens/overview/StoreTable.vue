@@ -7,12 +7,11 @@ import type { StoreView } from '../../../src-main/inspection/overview'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
 import { FULL_DISK } from '../../../src-main/shared/verdict'
 import { formatCount } from '../../ui/format'
+import { roleOfStore } from '../../../src-main/shared/model/store'
 
 /** Leaders, disk and heartbeat of each store. Arrow keys select, Enter shows its regions. */
 const { stores } = defineProps<{ stores: readonly StoreView[] }>()
 const selectedId = defineModel<number | undefined>('selected', { required: true })
-
-const NODE_KINDS: Readonly<Record<string, string>> = { NODE_TYPE_INDEX: 'index', NODE_TYPE_DOCUMENT: 'document' }
 
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -33,7 +32,7 @@ const rows = computed(() =>
     return {
       storeId: store.storeId,
       address: store.serverAddress,
-      kind: NODE_KINDS[store.type ?? ''],
+      role: roleOfStore(store),
       isNormal,
       answers: store.answers,
       leads:
@@ -97,7 +96,7 @@ function onKey(event: KeyboardEvent, at: number): void {
           <td class="address quiet">
             <span class="mono">{{ row.address }}</span>
             <strong v-if="!row.answers" class="medium">{{ t('overview.stores.silent') }}</strong>
-            <span v-if="row.kind" class="kind small">{{ t(`overview.stores.kind.${row.kind}`) }}</span>
+            <span v-if="row.role !== 'store'" class="kind small">{{ t(`overview.stores.kind.${row.role}`) }}</span>
           </td>
           <td>
             <span class="figure leads">{{ row.leads }}</span

@@ -55,7 +55,7 @@ export class FakeStore extends FakeNode {
     const hello = () => ({ versionInfo: versionInfoOf(this.release) })
     // Each kind of node has only its own service.
     if (this.role === ClusterRole.INDEX) this.serve(IndexService, { hello, ...transactions, ...indexCounts(this) })
-    else if (this.role === ClusterRole.DOCUMENT) this.serve(DocumentService, transactions)
+    else if (this.role === ClusterRole.DOCUMENT) this.serve(DocumentService, { hello, ...transactions })
     else this.serve(StoreService, { hello, ...rawReads(cluster, this), ...transactions })
   }
 

@@ -5,6 +5,7 @@ export const en = {
   reload: 'Refresh',
   loading: 'Reading rows …',
   allKeys: 'All keys',
+  withoutIndexes: 'This list leaves out the vectors on index nodes and the documents on document nodes.',
   allKeysHint: 'All keys of the cluster, including those outside of tables',
   readOnly: 'This cluster is read-only.',
   noTables: 'No tables yet',

@@ -8,6 +8,7 @@ export const zhCN: Texts<typeof en> = {
   reload: '刷新',
   loading: '正在读取……',
   allKeys: '全部 key',
+  withoutIndexes: '此列表不包含索引节点上的向量和文档节点上的文档。',
   allKeysHint: '集群中的全部 key，包括不属于任何表的 key',
   readOnly: '该集群为只读。',
   noTables: '还没有表',

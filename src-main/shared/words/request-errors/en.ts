@@ -45,6 +45,12 @@ export const en = {
   emptyValue: 'The value is empty.',
   invalidRange: 'Invalid key range from "{start}" to "{end}". The start must not be empty and must be before the end.',
   noRegionForKey: 'No region contains the key {key}.',
+  notOnStores: {
+    index:
+      'Region {region} is on index nodes, which have vectors instead of key-value pairs and do not answer {method}. Use its vector table.',
+    document:
+      'Region {region} is on document nodes, which have documents instead of key-value pairs and do not answer {method}. Use a client of DingoDB.',
+  },
   emptyCompared:
     "Compare-and-set cannot expect or set an empty value: in DingoDB's protocol, an empty value means none.",
 

@@ -47,6 +47,11 @@ export const zhCN: Texts<typeof en> = {
   emptyValue: '值为空。',
   invalidRange: 'key 范围无效：从 "{start}" 到 "{end}"。起点不能为空，且必须小于终点。',
   noRegionForKey: '没有 Region 包含 key {key}。',
+  notOnStores: {
+    index: 'Region {region} 位于索引节点上。索引节点保存向量而不是键值对，不响应 {method}。请使用它的向量表。',
+    document:
+      'Region {region} 位于文档节点上。文档节点保存文档而不是键值对，不响应 {method}。请使用 DingoDB 的客户端。',
+  },
   emptyCompared: 'Compare-and-set 不能比较或写入空值：在 DingoDB 的协议中，空值表示没有值。',
 
   rowLocked: '另一个事务锁定了该行。',
