@@ -11,7 +11,6 @@ import { useHeartbeatAge } from '../../services/heartbeat-age'
 import { useHostNowMs } from '../../services/host-age'
 import { useLastHourStore } from '../../services/last-hour-store'
 import { useOverviewStore } from '../../services/overview-store'
-import { useRegionKeysText } from '../../services/region-keys-text'
 import { useRemoteOverviewStore } from '../../services/remote-overview-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useSessionStore } from '../../services/session-store'
@@ -23,7 +22,7 @@ import { formatCount, formatDateTime, formatTime } from '../../ui/format'
 import IconButton from '../../ui/IconButton.vue'
 import { useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
-import { affectedTables } from './affected-tables'
+import { useAffectedTables } from './affected-tables'
 import LastHour from './LastHour.vue'
 import RegionMap from './RegionMap.vue'
 import StoreTable from './StoreTable.vue'
@@ -45,8 +44,10 @@ const lastHour = useLastHourStore()
 const past = computed(() => lastHour.past)
 const returnToNow = onEscape(() => past.value !== undefined, lastHour.showNow)
 const regions = computed(() => store.regions)
-const keysText = useRegionKeysText()
-const tables = computed(() => (store.regions ? affectedTables(store.regions, overview.overview?.tiles ?? []) : []))
+const affectedTables = useAffectedTables()
+const tables = computed(() =>
+  store.regions ? affectedTables(store.regions, overview.overview?.tiles ?? [], comparison.kindsByRegion) : [],
+)
 const writeReport = useReport()
 const report = computed(() =>
   writeReport({
@@ -148,7 +149,13 @@ function refresh(): void {
       <h3>{{ t('overview.attention') }}</h3>
       <p v-if="problems.length === 0 && comparison.comparison" class="nothing">{{ t('overview.nothing') }}</p>
       <ul v-else>
-        <li v-for="problem in problems" :key="problem.id" class="stack" :class="{ urgent: problem.tone === 'alarm' }">
+        <li
+          v-for="problem in problems"
+          :key="problem.id"
+          :data-problem="problem.id"
+          class="stack"
+          :class="{ urgent: problem.tone === 'alarm' }"
+        >
           <component :is="iconOf(problem)" :size="15" aria-hidden="true" />
           <strong>{{ problem.title }}</strong>
           <p class="quiet">{{ problem.effect }}</p>
@@ -162,7 +169,7 @@ function refresh(): void {
           <li v-for="{ name, failing, keys } in tables.slice(0, MOST_TABLES)" :key="name" class="row spread">
             <span class="shrinkable">
               <span class="bold breaks">{{ name }}</span>
-              <span v-if="keys" class="quiet small breaks">{{ keysText(keys, 'sentence') }}</span>
+              <span v-if="keys" class="quiet small breaks">{{ keys }}</span>
             </span>
             <span :class="failing > 0 ? 'fails' : 'quiet'">{{
               t(failing > 0 ? 'overview.affected.fails' : 'overview.affected.works')

@@ -1,34 +1,94 @@
+import { useI18n } from 'vue-i18n'
+import type { RegionKeys } from '../../../src-main/inspection/region-keys'
 import type { RegionTile } from '../../../src-main/inspection/region-row'
 import type { RemoteOverview } from '../../../src-main/inspection/remote-overview'
 import { squareStates } from '../../../src-main/shared/region-choices'
+import type { DifferenceKind } from '../../../src-main/shared/region-differences'
+import { useRegionKeysText } from '../../services/region-keys-text'
+import { formatList } from '../../ui/format'
 
 export interface AffectedTable {
   readonly name: string
-  /** Regions, or squares in large clusters, without a leader. Their keys cannot be read or written. */
+  /** Regions, or squares in large clusters, whose keys cannot be read or written. */
   readonly failing: number
-  /** Of the first region that fails, if it is known. */
-  readonly keys: RegionTile['keys'] | undefined
+  /** The keys that fail, in words. Empty if they are unknown. */
+  readonly keys: string
 }
 
-/** Tables with regions that fail, or that have fewer replicas than they should. The worst first. */
-export function affectedTables(
+interface SquaresOfTable {
+  count: number
+  isAffected: boolean
+  /** The region of each square that fails. */
+  readonly failingIds: number[]
+}
+
+/** Requests to a region fail with these differences, even if it has a leader. */
+const failingKinds: readonly DifferenceKind[] = [
+  'region-on-no-store',
+  'index-failed',
+  'index-not-ready',
+  'index-incomplete',
+]
+const MOST_RANGES = 3
+
+/** Returns a function that lists the tables with regions that fail, or have fewer replicas than they should. The worst come first. */
+export function useAffectedTables() {
+  const { t, locale } = useI18n()
+  const keysText = useRegionKeysText()
+
+  /** @param isComplete whether no other keys fail */
+  function listKeys(all: ReadonlyArray<NonNullable<RegionKeys>>, isComplete: boolean): string {
+    const hashes = all.filter((keys) => 'hashPart' in keys)
+    const ranges = all.filter((keys) => !('hashPart' in keys))
+    const named = ranges.slice(0, MOST_RANGES).map((keys) => keysText(keys, 'sentence'))
+    if (hashes[0] !== undefined) {
+      const parts = hashes.map(({ hashPart }) => hashPart).sort((one, other) => one - other)
+      const part = new Intl.ListFormat(locale.value, { type: 'disjunction' }).format(parts.map(String))
+      named.unshift(t('regionKeys.sentence.hash', { part, parts: hashes[0].hashParts }))
+    }
+    if (named.length > 0 && (!isComplete || ranges.length > MOST_RANGES)) named.push(t('overview.affected.others'))
+    return formatList(named, locale.value)
+  }
+
+  return (
+    regions: RemoteOverview,
+    tiles: readonly RegionTile[],
+    differences: ReadonlyMap<number, ReadonlySet<DifferenceKind>>,
+  ): readonly AffectedTable[] => {
+    const keysById = new Map(tiles.map(({ regionId, keys }) => [regionId, keys]))
+    // A square of several regions names only its worst one.
+    const isExact = regions.regionsPerSquare === 1
+    const tables = [...squaresByTable(regions, differences)].filter(([, { isAffected }]) => isAffected)
+    return tables
+      .map(([name, { count, failingIds }]) => {
+        const failing = failingIds.length
+        if (isExact && failing === count) return { name, failing, keys: t('regionKeys.sentence.all') }
+        const known = failingIds.flatMap((regionId) => keysById.get(regionId) ?? [])
+        return { name, failing, keys: listKeys(known, isExact && known.length === failing) }
+      })
+      .sort((one, other) => other.failing - one.failing)
+  }
+}
+
+function squaresByTable(
   { tables, states, regionIds, otherNames }: RemoteOverview,
-  tiles: readonly RegionTile[],
-): readonly AffectedTable[] {
-  const affected = new Map<string, { name: string; failing: number; keys: RegionTile['keys'] | undefined }>()
+  differences: ReadonlyMap<number, ReadonlySet<DifferenceKind>>,
+): ReadonlyMap<string, SquaresOfTable> {
+  const byName = new Map<string, SquaresOfTable>()
   let square = 0
   for (const { tableName, squareCount, otherTables } of tables) {
     for (let at = 0; at < squareCount; at++, square++) {
-      const state = squareStates[states[square] ?? 0]
       const name = otherTables > 0 ? otherNames[at] : tableName
-      if (state === 'healthy' || name === undefined || name === '') continue
-      const table = affected.get(name) ?? { name, failing: 0, keys: undefined }
-      affected.set(name, table)
-      if (state !== 'no-leader') continue
-      const regionId = regionIds[square]
-      table.failing += 1
-      table.keys ??= tiles.find((tile) => tile.regionId === regionId)?.keys
+      if (name === undefined || name === '') continue
+      const table = byName.get(name) ?? { count: 0, isAffected: false, failingIds: [] }
+      byName.set(name, table)
+      const state = squareStates[states[square] ?? 0]
+      const regionId = regionIds[square] ?? 0
+      const fails = state === 'no-leader' || failingKinds.some((kind) => differences.get(regionId)?.has(kind))
+      table.count += 1
+      table.isAffected ||= fails || state !== 'healthy'
+      if (fails) table.failingIds.push(regionId)
     }
   }
-  return [...affected.values()].sort((one, other) => other.failing - one.failing)
+  return byName
 }

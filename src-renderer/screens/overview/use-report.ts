@@ -31,9 +31,10 @@ export function useReport(): (parts: ReportParts) => string {
       ),
       ...part(
         t('overview.affected.title'),
-        tables.map(
-          ({ name: table, failing }) => `${table}: ${t(`overview.affected.${failing > 0 ? 'fails' : 'works'}`)}`,
-        ),
+        tables.map(({ name: table, failing, keys }) => {
+          const state = t(`overview.affected.${failing > 0 ? 'fails' : 'works'}`)
+          return keys === '' ? `${table}: ${state}` : `${table}: ${state} (${keys})`
+        }),
       ),
     ].join('\n\n')
   }

@@ -107,7 +107,7 @@ export const en = {
     },
   },
   report: 'Copy report',
-  affected: { title: 'Affected tables', fails: 'fails', works: 'works' },
+  affected: { title: 'Affected tables', fails: 'fails', works: 'works', others: 'other keys' },
   hour: {
     label: 'The last hour',
     failed: 'Failed',

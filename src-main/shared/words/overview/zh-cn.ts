@@ -109,7 +109,7 @@ export const zhCN: Texts<typeof en> = {
     },
   },
   report: '复制报告',
-  affected: { title: '受影响的表', fails: '失败', works: '正常' },
+  affected: { title: '受影响的表', fails: '失败', works: '正常', others: '其他 key' },
   hour: {
     label: '最近一小时',
     failed: '故障',
