@@ -11,7 +11,7 @@ import { isUnknownMethod } from '../rpc/dingo-error'
 import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
 import { withClient } from './connection'
-import { glanceAtCluster } from './doctor/examine'
+import { glanceAtCluster, NOT_COMPARED } from './doctor/examine'
 import { doctorFindingText } from './doctor/findings'
 import { waitText } from './jobs-command'
 import { clusterOptions } from './options'
@@ -144,6 +144,7 @@ function statusText({ findings, coordinators, stores, regions, blockedJobs }: Cl
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${String(regions.withoutLeader)} without a leader, ${String(regions.degraded)} degraded`,
     ...blockedJobs.map(waitText),
+    NOT_COMPARED,
   ].join('\n')
 }
 

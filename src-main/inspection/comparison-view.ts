@@ -2,11 +2,14 @@ import type { DifferenceGroup } from '../shared/region-differences'
 import { groupDifferences } from '../shared/region-differences'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
+import type { NodeVersion } from '../shared/verdict'
+import { formatLocation } from '../client/region-route'
 import type { ClusterReader } from './cluster-reader'
 import type { ClusterComparison, ComparisonOptions } from './compare-cluster'
 import { compareCluster } from './compare-cluster'
 import type { KeyView } from './key-view'
 import { budgetOfWaits, readLockWaits } from './lock-waits'
+import { readVersions } from './node-versions'
 import type { OldLockHolder } from './old-locks'
 import { readOldLocks } from './old-locks'
 
@@ -21,6 +24,8 @@ interface LockProblems {
 
 /** A comparison for the page: `differences` has only the 10,000 most serious ones. */
 export interface ComparisonView extends ClusterComparison, LockProblems {
+  /** Undefined unless all replicas were compared for the page. */
+  readonly versions?: readonly NodeVersion[] | undefined
   /** Of all differences, the most serious first. */
   readonly groups: readonly DifferenceGroup[]
   /** Including those that `differences` leaves out. */
@@ -41,12 +46,20 @@ export async function readComparison(
   options: Pick<ComparisonOptions, 'regionId' | 'onlyMap' | 'withCounts'>,
 ): Promise<ComparisonView> {
   const isPartial = options.onlyMap === true || options.regionId !== undefined
-  const [compared, locks] = await Promise.all([
+  const [compared, locks, versions] = await Promise.all([
     compareCluster(reader, options),
     isPartial ? { oldLocks: [] } : readLockProblems(reader),
+    isPartial ? undefined : readAllVersions(reader),
   ])
   const view = comparisonViewOf(compared, locks)
-  return { ...view, differences: view.differences.slice(0, MOST_DIFFERENCES) }
+  return { ...view, versions, differences: view.differences.slice(0, MOST_DIFFERENCES) }
+}
+
+async function readAllVersions(reader: ClusterReader): Promise<readonly NodeVersion[]> {
+  const { coordinators, stores } = await reader.maps()
+  const running = stores.filter(({ state }) => state === 'STORE_NORMAL')
+  const addresses = running.map(({ serverLocation }) => formatLocation(serverLocation))
+  return readVersions(reader.client(), coordinators.addresses, addresses)
 }
 
 /** Groups the differences, and keeps all of them. */

@@ -124,6 +124,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
       // The stores of a local cluster report a new epoch at once.
       epochsDifferForMs: isLocal || session.neverChanges ? Infinity : differForMs,
       version: session.remote?.version,
+      versions: comparison.comparison?.versions,
     })
     return problems
       .filter((problem) => !isLocal || !isReportedBySession(problem))
@@ -131,7 +132,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
         const { kind, severity, about } = problem
         return {
           ...textsOf(problem),
-          id: `${severity}-${kind}`,
+          id: `${severity} ${kind}`,
           kind,
           about,
           tone: severity === 'error' ? 'alarm' : 'note',

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
+import type { DoctorFinding } from '../../src-main/cli/doctor/findings'
 import { OverviewReader } from '../../src-main/inspection/overview-reader'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
 import { openSavedCluster } from '../../src-main/inspection/saved-cluster/open-saved-cluster'
@@ -8,6 +9,8 @@ import { SeededRandom } from '../../src-main/env'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 import { troubledCluster } from '../support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '../support/fake-dingodb/troubles'
+import { verdicts } from '../support/fake-dingodb/verdicts'
+import { connectAssistant } from './mcp-session'
 import { CommandLine } from './support'
 
 async function commandsAfter(trouble: Trouble) {
@@ -15,7 +18,12 @@ async function commandsAfter(trouble: Trouble) {
   await begin()
   const line = new CommandLine()
   line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
-  return { cluster, run: async (...args: readonly string[]) => (await clock.finish(line.run(...args))).stdout }
+  return {
+    clock,
+    cluster,
+    line,
+    run: async (...args: readonly string[]) => (await clock.finish(line.run(...args))).stdout,
+  }
 }
 
 const ofWholeCluster = {
@@ -48,6 +56,31 @@ describe('an operator who is called at night', () => {
     const { run } = await commandsAfter(trouble as Trouble)
     expect(firstSentence(await run('doctor'))).toBe(sentence)
     if (trouble in ofWholeCluster) expect((await run('status')).startsWith(sentence)).toBe(true)
+  })
+
+  it.each(Object.entries(verdicts))('gets the verdict of Overview on %s from all tools', async (trouble, verdict) => {
+    const { all, atOnce = all } = verdict
+    const { clock, line, run } = await commandsAfter(trouble as Trouble)
+    await clock.advance(25_000)
+    const ofCommand = async (command: string) => {
+      const { findings } = JSON.parse(await run(command, '--json')) as { findings: DoctorFinding[] }
+      return findings.map(({ severity, problem }) => `${severity} ${problem}`)
+    }
+    expect(await ofCommand('status')).toEqual(atOnce)
+    expect(await ofCommand('doctor')).toEqual(all)
+    // Without events, the simulation would end while a message is in a stream.
+    clock.setRepeatingTimer(50, () => undefined)
+    const { ask } = await connectAssistant(line)
+    const ofTool = async (tool: string) => (await clock.finish(ask(tool))).match(/^(?:error|warning) [\w-]+/gm) ?? []
+    expect(await ofTool('overview')).toEqual(atOnce)
+    expect(await ofTool('doctor')).toEqual(all)
+  })
+
+  it('is not told by the assistant that a region is fine while the cluster refuses writes', async () => {
+    const { clock, line } = await commandsAfter('read-only-by-hand')
+    clock.setRepeatingTimer(50, () => undefined)
+    const { ask } = await connectAssistant(line)
+    expect(await clock.finish(ask('compare_replicas', { region: 1055 }))).toContain('\nerror forced-read-only: ')
   })
 
   it('learns which stores make the cluster read-only, although the coordinators name only one', async () => {

@@ -10,6 +10,9 @@ import { compareRegions } from '../compare-command'
 import type { Examined } from './problem-findings'
 import { findingOf } from './problem-findings'
 
+/** Says what {@link glanceAtCluster} cannot find, so that its silence is not taken for health. */
+export const NOT_COMPARED = 'Only "doctor" also compares the replicas, and checks vector indexes and locks.'
+
 /** Reads what Overview reads every few seconds, without comparing replicas. @throws the errors of the client */
 export async function glanceAtCluster({ signal }: CommandWorld, reader: ClusterReader) {
   return judge(reader, await new OverviewReader(reader).readNow(signal), undefined, signal)
@@ -22,8 +25,11 @@ export async function examineCluster(world: CommandWorld, reader: ClusterReader)
   const awaitHeartbeats = async () => {
     const { stores } = (await overviews.readNow(signal)).overview
     const mayHaveDied = stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL')
+    if (!mayHaveDied || reader.isSaved) return
     // Until the next heartbeat is late, a dead store looks like one that cannot be reached from here.
-    if (mayHaveDied && !reader.isSaved) await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
+    await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
+    // Maps that took long to read are kept longer than this.
+    reader.forgetTables()
   }
   const [compared, locks] = await Promise.all([
     compareRegions(world, reader),
@@ -32,6 +38,13 @@ export async function examineCluster(world: CommandWorld, reader: ClusterReader)
   ])
   // The verdict is about the end of the examination.
   return judge(reader, await overviews.readNow(signal), comparisonViewOf(compared, locks), signal)
+}
+
+/** As {@link glanceAtCluster}, and compares the replicas of one region. @throws the errors of the client */
+export async function examineRegion(world: CommandWorld, reader: ClusterReader, regionId: number) {
+  const { signal } = world
+  const comparison = comparisonViewOf(await compareRegions(world, reader, regionId), { oldLocks: [] })
+  return judge(reader, await new OverviewReader(reader).readNow(signal), comparison, signal)
 }
 
 async function judge(

@@ -73,8 +73,12 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
       }),
   })
 
+/** The severity, kind and message of a problem, as all tools begin it. */
+export const findingLine = ({ severity, problem, message }: DoctorFinding): string =>
+  `${severity} ${problem}: ${oneLine(message)}`
+
 function findingLines(found: DoctorFinding, showsRows: boolean): readonly string[] {
-  const { severity, problem, message, advice, regionIds, storeIds } = found
+  const { problem, advice, regionIds, storeIds } = found
   const keyless = keylessParts[problem]
   const details = showsRows ? found.details : [...new Set(found.details.flatMap((line) => keyless?.exec(line) ?? []))]
   const ids = (name: string, all: readonly number[]) =>
@@ -82,7 +86,7 @@ function findingLines(found: DoctorFinding, showsRows: boolean): readonly string
       ? []
       : [`  ${name}: ${all.slice(0, MOST_DETAILS).join(', ')}${all.length > MOST_DETAILS ? ', …' : ''}`]
   return [
-    `${severity} ${problem}: ${oneLine(message)}`,
+    findingLine(found),
     ...details.slice(0, MOST_DETAILS).map((detail) => `  ${marked(detail, LONGEST_DETAIL)}`),
     ...(details.length > MOST_DETAILS ? [`  and ${String(details.length - MOST_DETAILS)} more`] : []),
     ...ids('Regions', regionIds),

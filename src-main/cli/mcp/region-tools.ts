@@ -1,6 +1,5 @@
 import { z } from 'zod'
 import type { ClusterReader } from '../../inspection/cluster-reader'
-import { OverviewReader } from '../../inspection/overview-reader'
 import type { RaftLogEntryView } from '../../inspection/raft-log'
 import { readLogPage } from '../../inspection/raft-log'
 import type { RegionDetail, ReplicaFields, ReplicaView } from '../../inspection/region-detail'
@@ -14,12 +13,15 @@ import { counted } from '../../shared/counted'
 import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '../../shared/model/store'
 import { SandboxError } from '../../shared/sandbox-error'
 import { wallTimeText } from '../../shared/timestamp'
+import type { CommandWorld } from '../command'
 import { withClient } from '../connection'
+import { examineRegion, glanceAtCluster, NOT_COMPARED } from '../doctor/examine'
 import { refused } from '../options'
 import { readRegions } from '../read-regions'
 import { clusterErrorText, clusterLink, compactTable, marked } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool } from './assistant-tool'
+import { findingLine } from './doctor-tool'
 
 /** The maximum length of each list in an overview. */
 const MOST_LISTED = 20
@@ -85,7 +87,9 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
         const isFiltered = (table ?? store) !== undefined || skip > 0
         const nextSkip = skip + MOST_LISTED
         return {
-          lines: isFiltered ? regionLines.slice(1) : [...(await nodesAndTables(reader, regions)), ...regionLines],
+          lines: isFiltered
+            ? regionLines.slice(1)
+            : [...(await nodesAndTables(world, reader, regions)), ...regionLines],
           next: [
             ...(chosen.length > nextSkip ? [`For more regions, use a filter, or skip: ${String(nextSkip)}.`] : []),
             clusterLink(isFiltered ? '/regions' : '/overview'),
@@ -94,13 +98,20 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
       }),
   })
 
-async function nodesAndTables(reader: ClusterReader, regions: readonly RegionFacts[]): Promise<readonly string[]> {
-  const { coordinators, stores } = await new OverviewReader(reader).read()
+async function nodesAndTables(
+  world: CommandWorld,
+  reader: ClusterReader,
+  regions: readonly RegionFacts[],
+): Promise<readonly string[]> {
+  const { overview, findings } = await glanceAtCluster(world, reader)
+  const { coordinators, stores } = overview
   const { tables, vectorTables } = await reader.catalogue()
   const ofTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
   const yes = (is: boolean) => (is ? 'yes' : 'no')
   return [
     `${reader.isSaved ? 'A saved cluster, as it was' : 'The cluster'} at ${wallTimeText(reader.nowMs)} (UTC).`,
+    ...findings.map(findingLine),
+    NOT_COMPARED,
     ...listed('coordinator', coordinators, (shown) =>
       compactTable(
         ['address', 'leads', 'answers'],
@@ -168,9 +179,14 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
     answer: (input, world) =>
       withClient(world, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, input.region)
+        const { findings } = await examineRegion(world, reader, input.region)
+        const ofRegion = findings.filter(({ regionIds }) => regionIds.includes(input.region))
+        // They can stop a region whose replicas agree.
+        const ofCluster = findings.filter(({ regionIds, severity }) => regionIds.length === 0 && severity === 'error')
         const { row, replicas, differing } = detail
         const noun = await nodeNounOf(reader, row.regionId)
         const problems = [
+          ...ofRegion.map(findingLine),
           ...(row.hasRaft && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
             ? ['No replica that answers is the leader.']
             : []),
@@ -188,7 +204,13 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
         const verdict = problems.length === 0 ? 'its replicas agree with each other and with the coordinators.' : ''
         const keys = showsRows ? [`Keys: ${marked(row.startKey.text)} to ${marked(row.endKey.text)}`] : []
         return {
-          lines: [`${regionTitle(detail)}: ${verdict}`.trimEnd(), ...problems, ...keys, ...table],
+          lines: [
+            `${regionTitle(detail)}: ${verdict}`.trimEnd(),
+            ...problems,
+            ...ofCluster.map(findingLine),
+            ...keys,
+            ...table,
+          ],
           next: [
             ...(problems.length > 0 ? ['This is a single sample. doctor reports only differences that persist.'] : []),
             clusterLink(`/regions/${String(row.regionId)}`),

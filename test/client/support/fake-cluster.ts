@@ -1,6 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes } from '../../../src-main/shared/bytes'
 import type { RegionMetricsSchema, RegionSchema } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import { NodeService } from '../../../src-main/rpc/generated/dingodb/node_pb'
 import { RegionState, StoreState } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import type { JobSchema } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { CoordinatorService, RegionCmdType } from '../../../src-main/rpc/generated/dingodb/coordinator_pb'
@@ -129,9 +130,11 @@ export class FakeCluster {
       getCoordinatorMap: ({ getCoordinatorMap }) => {
         if (getCoordinatorMap && index === 0) follower()
         const coordinatorLocations = [1, 2].map((port) => ({ host: 'coordinator', port }))
-        return { leaderLocation: { host: 'coordinator', port: 2 }, coordinatorLocations }
+        const coordinatorMap = { coordinators: coordinatorLocations.map((location) => ({ location })) }
+        return { leaderLocation: { host: 'coordinator', port: 2 }, coordinatorLocations, coordinatorMap }
       },
     })
+    registry.add(NodeService, { getNodeInfo: () => ({}) })
     this.meta.addTo(registry)
     registry.add(ControlService, {
       addStore: (...call) => this.control.addStore?.(...call) ?? {},

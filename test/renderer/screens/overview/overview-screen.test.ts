@@ -4,6 +4,7 @@ import { defineComponent, h } from 'vue'
 import type { ComparisonView } from '../../../../src-main/inspection/comparison-view'
 import type { LockedRow } from '../../../../src-main/inspection/locks'
 import type { OldLockHolder } from '../../../../src-main/inspection/old-locks'
+import type { RegionTile } from '../../../../src-main/inspection/region-row'
 import type { RemoteOverview } from '../../../../src-main/inspection/remote-overview'
 import { layOutSquares, placeOf, squareAt } from '../../../../src-renderer/screens/overview/region-map-layout'
 import OverviewScreen from '../../../../src-renderer/screens/overview/OverviewScreen.vue'
@@ -136,6 +137,34 @@ describe('screen Overview', () => {
     expect(page.get('.past').text()).toContain('The cluster at')
     await page.get('.past button').trigger('click')
     expect(page.find('.past').exists()).toBe(false)
+  })
+
+  it.each([
+    [[2, 2, 2], 3, 'all keys'],
+    [[2, 0, 2], 3, 'keys whose hash modulo 3 is 0 or 2'],
+    [[2, 0, 2], 1, 'keys whose hash modulo 3 is 0 and other keys'],
+  ])('names the keys of all regions of a table that fail: %j, with %d known', async (states, knownCount, keys) => {
+    const { api, page } = await open({ ...healthy, states: Uint8Array.from(states) })
+    const tiles = [0, 1, 2].map((hashPart) => ({ regionId: 81 + hashPart, keys: { hashPart, hashParts: 3 } }))
+    useOverviewStore(api.pinia).receive({ ...someOverview([]), tiles: tiles.slice(0, knownCount) as RegionTile[] })
+    await flushPromises()
+    expect(page.get('.tables').text()).toBe(`orders${keys}fails`)
+  })
+
+  it('lists a table as affected if its index fails although it has a leader', async () => {
+    const differences = [{ kind: 'index-failed', severity: 'error', regionId: 81 }]
+    const { page } = await open(healthy, undefined, () => ({ ...agreed, differences }) as unknown as typeof agreed)
+    expect(page.get('.tables').text()).toBe('ordersfails')
+  })
+
+  it('lists deadlocks and different versions, as doctor does', async () => {
+    const deadlocks = [5n, 6n].map((startTs) => ({ startTs, holder: 11n - startTs, key: keyView(keyBytes(100, 'a')) }))
+    const versions = ['4.0.0', '3.1.0'].map((version) => ({ address: `${version}:1`, version }))
+    const { page } = await open(healthy, undefined, () => ({ ...agreed, deadlocks, versions }))
+    expect(page.findAll('aside strong').map((title) => title.text())).toEqual([
+      'Two transactions are in a deadlock',
+      'The nodes run different versions',
+    ])
   })
 
   it('labels the worst of many failures at the same time, and lists all in order', async () => {

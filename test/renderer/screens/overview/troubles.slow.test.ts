@@ -13,6 +13,7 @@ import { useSessionStore } from '../../../../src-renderer/services/session-store
 import { formatTime } from '../../../../src-renderer/ui/format'
 import { troubledCluster } from '../../../support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '../../../support/fake-dingodb/troubles'
+import { verdicts } from '../../../support/fake-dingodb/verdicts'
 import { FakeApi } from '../../support/fake-api'
 import { remoteSession } from '../../support/remote-session'
 
@@ -64,10 +65,27 @@ const firstSentences: Record<Trouble, string> = {
 
 describe('Overview, for an operator who is called at night', () => {
   it.each(Object.entries(firstSentences))('names the cause of %s in the first sentence', async (trouble, sentence) => {
-    const { look, compare } = await watch(trouble as Trouble)
+    const { api, look, compare, page } = await watch(trouble as Trouble)
     await look(5_000)
     await compare()
     expect((await look(20_000)).slice(0, sentence.length)).toBe(sentence)
+    expect(sentence).toBe(`${page.get('aside strong').text()}.`)
+
+    // The command line and the assistant are held to the same verdicts.
+    const { all, atOnce = all } = verdicts[trouble as Trouble]
+    const listed = () => page.findAll('aside li[data-problem]').map((item) => item.attributes('data-problem'))
+    await compare()
+    await flushPromises()
+    expect(listed()).toEqual(all)
+    useComparisonStore(api.pinia).comparison = undefined
+    await flushPromises()
+    expect(listed()).toEqual(atOnce)
+  })
+
+  it('says that all keys of a table fail if all its regions have no leader', async () => {
+    const { look, page } = await watch('two-stores-down')
+    await look(25_000)
+    expect(page.get('.tables li').text()).toMatch(/^\S+all keysfails$/)
   })
 
   it('says that a store has stopped answering, since when and what it led, before its heartbeat is late', async () => {
@@ -126,5 +144,6 @@ describe('Overview, for an operator who is called at night', () => {
     useSessionStore(api.pinia).receive(remoteSession({ state: 'reconnecting', error }))
     await flushPromises()
     expect(page.get('h2').text()).toMatch(/^The coordinators do not answer/)
+    expect(page.get('aside strong').text()).toMatch(/^The coordinators do not answer/)
   })
 })
