@@ -1,3 +1,4 @@
+import { outageOf } from '../shared/coordinator-outage'
 import { isHostPort } from '../shared/host-port'
 import { SandboxError } from '../shared/sandbox-error'
 import { english, text } from '../shared/words/text'
@@ -6,6 +7,7 @@ import type { Tunnel } from '../env'
 import { AddressMap, canBeMapped } from '../rpc/address-map'
 import type { ClusterClient } from '../client/cluster-client'
 import { ClusterReader } from '../inspection/cluster-reader'
+import { explainOutage } from '../inspection/explain-outage'
 import { fingerprintOf, mayBeSame } from '../session/connections/cluster-fingerprint'
 import { openTunnel } from '../session/connections/cluster-route'
 import { isSandboxVersion } from '../client/inspection-client'
@@ -65,13 +67,20 @@ type ClientUse<Result> = readonly [
 ]
 
 /** Connects to the cluster that the options name, runs the step, and closes the connection. */
-export const withClient = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient(false, ...use)
+export const withClient = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient('cluster', ...use)
 
 /** As {@link withClient} with fewer calls, for commands that need no other table than that of `--table`. */
-export const withTable = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient(true, ...use)
+export const withTable = <Result>(...use: ClientUse<Result>): Promise<Result> => runWithClient('table', ...use)
+
+/**
+ * As {@link withClient}, for commands that say what is wrong. If the coordinators have no leader, it asks each of them, and throws an
+ * error that `outageOf` understands.
+ */
+export const withExaminedCluster = <Result>(...use: ClientUse<Result>): Promise<Result> =>
+  runWithClient('health', ...use)
 
 async function runWithClient<Result>(
-  needsOneTable: boolean,
+  subject: 'cluster' | 'table' | 'health',
   ...[world, options, access, step]: ClientUse<Result>
 ): Promise<Result> {
   options.refuseTogether('saved', ['coordinators', 'connection', 'ssh', 'address'])
@@ -89,14 +98,18 @@ async function runWithClient<Result>(
       if (!client.isConnected) world.output.progress(`Waiting for a cluster at ${connection.coordinators.join(', ')}`)
     })
     const ended = new AbortController()
+    const examines = subject === 'health' && opened === undefined
     const run = async () => {
       await tunnel?.ready()
-      const asked = needsOneTable && opened === undefined ? readNamedTable(client, options, ended.signal) : undefined
+      const asked =
+        subject === 'table' && opened === undefined ? readNamedTable(client, options, ended.signal) : undefined
       // A coordinator that has sent the table needs no other test. Those before 0.8 cannot send it.
       if (opened === undefined && !(asked && (await arrivesSoon(asked, client.clock))))
         await contact(world, client, connection, tunnel)
       const named = asked && (await unlessInterrupted(asked, world.signal))
       if (saved !== undefined) await checkFingerprint(client, saved)
+      // The reader would wait much longer for a leader, because its answers can be large.
+      if (examines) await client.inspection.coordinatorMap({ signal: world.signal })
       const remote = { timeZone: saved?.timeZone, savedAtMs: opened?.savedAtMs, readTimeoutMs: givenTimeoutMs(options) }
       const reader = new ClusterReader(
         () => client,
@@ -111,6 +124,7 @@ async function runWithClient<Result>(
       return await (readOnly ? unlessInterrupted(run(), world.signal) : run())
     } catch (thrown) {
       if (world.signal.aborted && isBareCancellation(thrown)) throw commandInterrupted()
+      if (examines && thrown instanceof SandboxError) throw await explainExamination(client, thrown, world.signal)
       throw explainMissingRegion(explainConnectionFailure(thrown), options)
     } finally {
       ended.abort()
@@ -121,6 +135,13 @@ async function runWithClient<Result>(
   } finally {
     if (world.keepsConnection !== true) await tunnel?.close()
   }
+}
+
+/** Adds what fails without the coordinators. If none answers, the error already names them, and says why. */
+async function explainExamination(client: ClusterClient, error: SandboxError, signal: AbortSignal): Promise<unknown> {
+  if (outageOf(error) === undefined) return explainConnectionFailure(await explainOutage(client, error, [], signal))
+  const { code, message, details } = SandboxError.from(explainConnectionFailure(error))
+  return new SandboxError(code, `${message} ${english(text('conditions.outage.ifDown'))}`, { details, cause: error })
 }
 
 /** Whether an error only names the call or wait that was cancelled. Other errors say what may have changed. */

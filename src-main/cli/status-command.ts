@@ -9,10 +9,10 @@ import type { ClusterOverview } from '../inspection/overview'
 import { missingStores } from '../inspection/region-jobs'
 import { isUnknownMethod } from '../rpc/dingo-error'
 import type { Command, CommandWorld } from './command'
-import { printResult } from './command'
-import { withClient } from './connection'
+import { exitStatus, printResult } from './command'
+import { withExaminedCluster } from './connection'
 import { glanceAtCluster, NOT_COMPARED } from './doctor/examine'
-import { doctorFindingText } from './doctor/findings'
+import { doctorFindingText, outageFinding } from './doctor/findings'
 import { waitText } from './jobs-command'
 import { clusterOptions } from './options'
 import { readRegions } from './read-regions'
@@ -22,9 +22,13 @@ export const statusCommand: Command = {
   options: clusterOptions,
   async run(options, world) {
     options.expectWords()
-    return withClient(world, options, 'reads', async (client, { reader }) => {
+    return withExaminedCluster(world, options, 'reads', async (client, { reader }) => {
       const status = await readStatus(client, reader, world)
       return printResult(world, options, status, () => statusText(status))
+    }).catch(async (thrown: unknown) => {
+      const found = outageFinding(thrown, world.env.clock.wallTimeMs())
+      await printResult(world, options, { findings: [found] }, () => doctorFindingText(found))
+      return exitStatus.failed
     })
   },
 }

@@ -204,6 +204,12 @@ export class NodeInspection {
     return versionInfo?.gitTagName ?? ''
   }
 
+  /** Asks this coordinator, and follows no redirection. With `onlyAsLeader`, a follower refuses with ERAFT_NOTLEADER. */
+  coordinatorMap(onlyAsLeader: boolean, options: OperationOptions = {}): Promise<GetCoordinatorMapResponse> {
+    const request = { getCoordinatorMap: onlyAsLeader }
+    return this.#call(CoordinatorService.method.getCoordinatorMap, request, ofSmallAnswer(options))
+  }
+
   async regionInfo(regionIds: readonly number[], options: OperationOptions = {}): Promise<StoreRegion[]> {
     return (await this.#call(NodeService.method.getRegionInfo, { regionIds }, options)).regions
   }

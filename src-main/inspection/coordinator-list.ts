@@ -1,3 +1,4 @@
+import { CoordinatorState } from '../rpc/generated/dingodb/common_pb'
 import type { GetCoordinatorMapResponse } from '../rpc/generated/dingodb/coordinator_pb'
 import { formatLocation } from '../client/region-route'
 
@@ -5,6 +6,8 @@ import { formatLocation } from '../client/region-route'
 export interface CoordinatorList {
   /** Includes those that are down. The ids are 0 in DingoDB's list. */
   readonly nodes: ReadonlyArray<{ readonly id: number; readonly address: string }>
+  /** The addresses of those that the leader does not reach. */
+  readonly offline?: readonly string[]
   /** The addresses that clients are given. */
   readonly addresses: readonly string[]
   /** Empty if there is no leader. */
@@ -18,6 +21,9 @@ export const coordinatorListOf = (answer: GetCoordinatorMapResponse): Coordinato
     id: Number(id),
     address: formatLocation(location),
   })),
+  offline: (answer.coordinatorMap?.coordinators ?? [])
+    .filter(({ state }) => state === CoordinatorState.COORDINATOR_OFFLINE)
+    .map(({ location }) => formatLocation(location)),
   addresses: answer.coordinatorLocations.map(formatLocation),
   leaderAddress: formatLocation(answer.leaderLocation),
   hasTimestampLeader: (answer.tsoLeaderLocation?.port ?? 0) !== 0,

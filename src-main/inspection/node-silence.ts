@@ -24,11 +24,13 @@ export function areAllDown(
   silentCount: number,
 ): boolean {
   const leader = statuses.find((status) => status?.raftState === RaftNodeState.STATE_LEADER)
-  if (leader === undefined) return false
-  const followers = Object.values({ ...leader.stableFollowers, ...leader.unstableFollowers })
-  return (
-    followers.filter(({ valid, consecutiveErrorTimes }) => !valid || consecutiveErrorTimes > 0).length >= silentCount
-  )
+  return leader !== undefined && failingFollowers(leader) >= silentCount
+}
+
+/** Counts the followers that a leader does not reach. */
+export function failingFollowers({ stableFollowers, unstableFollowers }: BRaftStatus | Plain<BRaftStatus>): number {
+  const followers = Object.values({ ...stableFollowers, ...unstableFollowers })
+  return followers.filter(({ valid, consecutiveErrorTimes }) => !valid || consecutiveErrorTimes > 0).length
 }
 
 /** A little below the connection limit. */

@@ -2,6 +2,7 @@ import type { ClusterClient } from '../client/cluster-client'
 import type { SandboxError } from '../shared/sandbox-error'
 import { ClusterMemory } from './cluster-memory'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
+import { explainOutage } from './explain-outage'
 import { HourRecorder } from './last-hour/hour-recorder'
 import type { ClusterOverview } from './overview'
 import { checkNodes, overviewPicture } from './overview'
@@ -24,7 +25,8 @@ export class OverviewReader {
     return this.lastHour.reading(async () => {
       const client = this.#reader.client()
       const { maps, error } = await this.#reader.mapsOrLast({ forVerdict: true })
-      return this.#read(client, maps, error)
+      const canAsk = error !== undefined && this.#reader.isRemote && !this.#reader.isDisconnected
+      return this.#read(client, maps, canAsk ? await explainOutage(client, error, maps.coordinators.addresses) : error)
     })
   }
 

@@ -14,7 +14,7 @@ import type { FaultsOfNode } from './node-faults'
 import { faultConditions } from './node-faults'
 import type { NodeFaultCondition } from '../shared/cluster-conditions'
 import type { Silence } from './node-silence'
-import { areAllDown, silenceOf, timeoutForAllMs } from './node-silence'
+import { areAllDown, failingFollowers, silenceOf, timeoutForAllMs } from './node-silence'
 import type { Plain } from '../rpc/messages/plain'
 import { plainOf } from '../rpc/messages/plain'
 import { lenient } from '../rpc/messages/lenient'
@@ -31,6 +31,8 @@ export interface ClusterOverview {
   /** Wall time. */
   readonly takenAtMs: number
   readonly coordinators: CoordinatorView[]
+  /** The `host:port` of a coordinator that says that it leads, but reaches no majority. DingoDB's do so for about a minute. */
+  readonly leaderWithoutMajority?: string | undefined
   readonly stores: StoreView[]
   readonly regionCount: number
   /** Includes regions younger than 10 seconds, which may still elect their first leader. */
@@ -214,9 +216,12 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
   const { regionsLeftOut = 0 } = maps
   const tiles: readonly RegionTile[] = facts.slice(0, MOST_TILES).map((region) => regionTile(region, maps.names))
   const leaderless = facts.find((region) => region.concerns.includes('no-leader'))
+  const coordinators = coordinatorViews(sources)
+  const leaderWithoutMajority = findLeaderWithoutMajority(coordinators, sources)
   return {
     takenAtMs: sources.nowMs,
-    coordinators: coordinatorViews(sources),
+    coordinators,
+    ...(leaderWithoutMajority !== undefined && { leaderWithoutMajority }),
     stores: storeViews(sources),
     regionCount: facts.length,
     regionsWithLeader: facts.length - concerns['no-leader'],
@@ -258,6 +263,20 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
       appliedIndex: raft?.knownAppliedIndex,
     }
   })
+}
+
+/** Only the leader's own view counts: the others may just be out of this machine's reach. */
+function findLeaderWithoutMajority(
+  views: readonly CoordinatorView[],
+  { known, checks }: OverviewSources,
+): string | undefined {
+  const { leaderAddress, offline = [] } = known.maps.coordinators
+  const address = views.find(({ isLeader }) => isLeader)?.serverAddress ?? leaderAddress
+  const raft = checks.coordinators.get(address)?.raft
+  // The list can be 15 s old, so those that answer again do not count.
+  const stillOffline = offline.filter((each) => !checks.coordinators.has(each)).length
+  const lost = Math.max(stillOffline, raft === undefined ? 0 : failingFollowers(raft))
+  return lost > 0 && 2 * lost >= views.length ? address : undefined
 }
 
 /** The coordinator that claims to lead in the newest term. */

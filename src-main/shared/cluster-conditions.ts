@@ -1,3 +1,5 @@
+import type { CoordinatorOutage } from './coordinator-outage'
+import { outageWords } from './coordinator-outage'
 import type { NodeFaultKind } from './model/node-fault'
 import type { Sentences, Text } from './words/text'
 import { text } from './words/text'
@@ -23,6 +25,7 @@ export interface NodeFaultCondition {
 /** A state of the whole cluster in which nodes and regions look healthy, and something is wrong. Times are wall times in ms. */
 export type ClusterCondition =
   | NodeFaultCondition
+  | CoordinatorOutage
   /** `reason` is that of the coordinators. */
   | { readonly kind: 'read-only'; readonly shortages: readonly Shortage[]; readonly reason: string }
   | { readonly kind: 'forced-read-only'; readonly reason: string }
@@ -33,6 +36,7 @@ export type ClusterCondition =
 
 /** How serious each condition is. With an error, requests fail. */
 export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error' | 'warning'>> = {
+  'coordinator-outage': 'error',
   'node-damaged': 'error',
   'node-failed': 'error',
   'node-errors': 'warning',
@@ -68,6 +72,8 @@ export function conditionWords(condition: ClusterCondition, { time, list }: Cond
     case 'node-errors':
     case 'node-restored':
       return faultWords(condition, list)
+    case 'coordinator-outage':
+      return outageWords(condition)
     case 'read-only':
       return readOnlyWords(condition.shortages, condition.reason, list)
     case 'forced-read-only': {

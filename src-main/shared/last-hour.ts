@@ -5,6 +5,7 @@ export const MOST_HOUR_EVENTS = 200
 /** The worst first. Saved clusters contain these names. */
 export const failureKinds = [
   'no-coordinator',
+  'coordinator-outage',
   'short-of-disk',
   'short-of-memory',
   'read-only',

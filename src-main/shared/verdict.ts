@@ -1,9 +1,12 @@
 import type { ClusterCondition } from './cluster-conditions'
 import { conditionSeverity } from './cluster-conditions'
 import { groupBy } from './collections'
+import type { CoordinatorOutage } from './coordinator-outage'
+import { outageOf } from './coordinator-outage'
 import type { RegionConcern } from './region-choices'
 import { regionConcerns } from './region-choices'
 import type { DifferenceGroup } from './region-differences'
+import type { SerializedSandboxError } from './sandbox-error'
 import type { ConditionKind, NodeProblem, RegionProblem } from './words/problems'
 import { byProblem } from './words/problems'
 
@@ -14,8 +17,8 @@ export interface Evidence {
   readonly comparison?: ComparisonEvidence | undefined
   /** Whether the comparison was made for this verdict. Otherwise it can be minutes old. */
   readonly isComparisonNew?: boolean
-  /** Whether the connection to the coordinators is lost. */
-  readonly isDisconnected?: boolean
+  /** Why the connection to the coordinators is lost; undefined if it is not. */
+  readonly connectionError?: SerializedSandboxError | undefined
   /** For how many ms some replicas have had another epoch; Infinity if they cannot catch up by waiting. Default 0. */
   readonly epochsDifferForMs?: number
   /** The version of the coordinators, such as `DingoDB 4.0.0`; undefined if it is unknown. */
@@ -34,7 +37,8 @@ export interface NodeVersion {
 
 /** The part of `ClusterOverview` that the verdict needs. */
 interface OverviewEvidence {
-  readonly error: object | undefined
+  readonly error: SerializedSandboxError | undefined
+  readonly leaderWithoutMajority?: string | undefined
   readonly coordinators: ReadonlyArray<{
     readonly serverAddress: string
     readonly answers: boolean
@@ -121,21 +125,39 @@ const ofCluster = (kind: NodeProblem, severity: ProblemSeverity, count: number):
 
 function ofConditions({ overview, comparison }: Evidence): FoundProblem[] {
   const isHeldByLocks = comparison?.oldLocks.some(({ holdsSafePoint }) => holdsSafePoint) ?? false
-  return overview.conditions
-    .filter(({ kind }) => kind !== 'safe-point-stuck' || !isHeldByLocks)
-    .map((condition) => {
-      const { kind } = condition
-      return { about: 'condition', kind, severity: conditionSeverity[kind], count: 1, condition }
-    })
+  return overview.conditions.filter(({ kind }) => kind !== 'safe-point-stuck' || !isHeldByLocks).map(ofCondition)
 }
 
-function ofCoordinators({ overview, isDisconnected = false }: Evidence): FoundProblem[] {
-  if (isDisconnected || overview.error !== undefined) return ofCluster('no-coordinator', 'error', 1)
+function ofCondition(condition: ClusterCondition): FoundProblem {
+  const { kind } = condition
+  return { about: 'condition', kind, severity: conditionSeverity[kind], count: 1, condition }
+}
+
+function ofCoordinators({ overview, connectionError }: Evidence): FoundProblem[] {
+  const error = connectionError ?? overview.error
+  if (error !== undefined) {
+    const outage = outageOf(error)
+    return outage === undefined ? ofCluster('no-coordinator', 'error', 1) : [ofCondition(outage)]
+  }
+  if (overview.leaderWithoutMajority !== undefined)
+    return [ofCondition(lostMajority(overview, overview.leaderWithoutMajority))]
   const silent = overview.coordinators.filter(({ answers }) => !answers)
   if (silent.length === 0) return []
   const kind = silent.every(({ isDown }) => isDown) ? 'coordinator-offline' : 'coordinator-not-reached'
   const addresses = silent.map(({ serverAddress }) => serverAddress)
   return [{ about: 'coordinators', kind, severity: 'warning', count: silent.length, addresses }]
+}
+
+/** The leader has answered, if perhaps not at the address that it announces. */
+function lostMajority({ coordinators }: OverviewEvidence, claimant: string): CoordinatorOutage {
+  const silent = coordinators.filter(({ answers, serverAddress }) => !answers && serverAddress !== claimant)
+  return {
+    kind: 'coordinator-outage',
+    answering: coordinators.filter((each) => !silent.includes(each)).map(({ serverAddress }) => serverAddress),
+    silent: silent.map(({ serverAddress }) => serverAddress),
+    knowsAll: true,
+    claimant,
+  }
 }
 
 function ofStores({ overview, comparison }: Evidence): FoundProblem[] {

@@ -120,7 +120,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     const problems = verdictOf({
       overview: known,
       comparison: isLocal ? undefined : comparison.comparison,
-      isDisconnected: session.remote?.error !== undefined,
+      connectionError: session.remote?.error,
       // The stores of a local cluster report a new epoch at once.
       epochsDifferForMs: isLocal || session.neverChanges ? Infinity : differForMs,
       version: session.remote?.version,
@@ -143,4 +143,4 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
 
 /** The session knows more about the nodes of a local cluster, such as that the user has stopped one. */
 const isReportedBySession = ({ about, kind }: FoundProblem): boolean =>
-  about !== 'concern' && (about !== 'condition' || kind === 'node-failed')
+  about !== 'concern' && (about !== 'condition' || kind === 'node-failed' || kind === 'coordinator-outage')

@@ -2,13 +2,13 @@ import { counted } from '../../shared/counted'
 import { quoted } from '../../shared/shell-words'
 import type { Command } from '../command'
 import { exitStatus, printResult } from '../command'
-import { withClient } from '../connection'
+import { withExaminedCluster } from '../connection'
 import type { ParsedOptions } from '../options'
 import { clusterOptions } from '../options'
 import { examineCluster } from './examine'
 import type { DoctorFinding } from './findings'
-import { doctorFindingText } from './findings'
 import { nodeCountText } from '../shapes'
+import { doctorFindingText, outageFinding } from './findings'
 
 export const doctorCommand: Command = {
   details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
@@ -21,7 +21,7 @@ problems. "region compare" lists them one by one.`,
   options: clusterOptions,
   async run(options, world) {
     options.expectWords()
-    return withClient(world, options, 'reads', async (_client, { reader }) => {
+    return withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
       const { findings, overview } = await examineCluster(world, reader)
       const { regionCount } = overview
       const storeCount = overview.stores.length
@@ -30,6 +30,10 @@ problems. "region compare" lists them one by one.`,
         findingsText(findings, extent, options),
       )
       return findings.length === 0 ? exitStatus.ok : exitStatus.findings
+    }).catch(async (thrown: unknown) => {
+      const found = outageFinding(thrown, world.env.clock.wallTimeMs())
+      await printResult(world, options, { findings: [found] }, () => doctorFindingText(found))
+      return exitStatus.findings
     })
   },
 }

@@ -2,6 +2,8 @@ import { counted } from '../../shared/counted'
 import { fill } from '../../shared/fill-text'
 import type { ClusterCondition } from '../../shared/cluster-conditions'
 import { conditionSeverity, conditionWords } from '../../shared/cluster-conditions'
+import { outageOf } from '../../shared/coordinator-outage'
+import { SandboxError } from '../../shared/sandbox-error'
 import { wallTimeText } from '../../shared/timestamp'
 import { printableLine } from '../../shared/visible-text'
 import { english, text } from '../../shared/words/text'
@@ -73,6 +75,17 @@ export function conditionFinding(condition: ClusterCondition, nowMs: number): Do
     regionIds: [],
     storeIds: storeIdsOf(condition),
   }
+}
+
+/**
+ * The finding of a command that has failed because the coordinators have no leader.
+ *
+ * @throws the error again if it has another cause, or if no coordinator answers: then the address may be wrong
+ */
+export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
+  const outage = outageOf(SandboxError.from(thrown))
+  if (outage === undefined || outage.answering.length === 0) throw thrown
+  return conditionFinding(outage, nowMs)
 }
 
 function storeIdsOf(condition: ClusterCondition): readonly number[] {

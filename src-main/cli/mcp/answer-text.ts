@@ -1,5 +1,6 @@
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { errnoOf } from '../../rpc/dingo-error'
+import { outageOf } from '../../shared/coordinator-outage'
 import { counted } from '../../shared/counted'
 import type { ErrorCode } from '../../shared/error-codes'
 import { LINK_SCHEME } from '../../shared/links'
@@ -58,11 +59,13 @@ const NEEDS_SECRET =
 /** An error of a cluster. Its message can quote a key, so without `--rows` most errors have only their code. */
 export function clusterErrorText(thrown: unknown, showsRows: boolean): string {
   const error = SandboxError.from(thrown)
-  const { code, message, text, cause } = error
+  const { code, message, text, cause, details } = error
   if (code === 'RPC_UNAUTHENTICATED') return `${code}: ${NEEDS_SECRET}`
   const isRefusal = code === 'INVALID_ARGUMENT' && text === undefined && cause === undefined
   const isOfFile = /^(?:DISK|SAVED_CLUSTER)_/.test(code)
-  if (showsRows || isRefusal || isOfFile || keylessCodes.has(code)) return `${code}: ${oneLine(message)}`
+  const isOfCoordinators = outageOf(error) !== undefined || (code === 'RPC_UNAVAILABLE' && 'leader' in details)
+  if (showsRows || isRefusal || isOfFile || isOfCoordinators || keylessCodes.has(code))
+    return `${code}: ${oneLine(message)}`
   const errno = errnoOf(error)
   return `${code}${errno === undefined ? '' : ` ${String(Errno[errno])}`} (its message is hidden without --rows)`
 }

@@ -1,8 +1,9 @@
 import { counted } from '../../shared/counted'
-import { withClient } from '../connection'
+import { withExaminedCluster } from '../connection'
 import { howToReach } from '../doctor/doctor-command'
 import { examineCluster } from '../doctor/examine'
 import type { DoctorFinding } from '../doctor/findings'
+import { outageFinding } from '../doctor/findings'
 import { clusterLink, marked, oneLine } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool } from './assistant-tool'
@@ -52,7 +53,7 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
     input: {},
     source: 'cluster',
     answer: (_input, world) =>
-      withClient(world, options, 'reads', async (_client, { reader }) => {
+      withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const { findings, overview } = await examineCluster(world, reader)
         const { regionCount } = overview
         const count = findings.length === 0 ? 'No problems' : counted(findings.length, 'problem')
@@ -70,7 +71,10 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
             clusterLink('/overview'),
           ],
         }
-      }),
+      }).catch((thrown: unknown) => ({
+        lines: findingLines(outageFinding(thrown, world.env.clock.wallTimeMs()), showsRows),
+        next: [],
+      })),
   })
 
 /** The severity, kind and message of a problem, as all tools begin it. */

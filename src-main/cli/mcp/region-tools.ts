@@ -14,7 +14,7 @@ import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '../../s
 import { SandboxError } from '../../shared/sandbox-error'
 import { wallTimeText } from '../../shared/timestamp'
 import type { CommandWorld } from '../command'
-import { withClient } from '../connection'
+import { withExaminedCluster } from '../connection'
 import { examineRegion, glanceAtCluster, NOT_COMPARED } from '../doctor/examine'
 import { refused } from '../options'
 import { readRegions } from '../read-regions'
@@ -60,7 +60,7 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
     },
     source: 'cluster',
     answer: ({ table, store, skip = 0 }, world) =>
-      withClient(world, options, 'reads', async (_client, { reader }) => {
+      withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const { maps, regions } = await readRegions(reader, world.output)
         const wanted = table?.toLowerCase() ?? ''
         const nameOf = ({ tableName, entry }: RegionFacts) =>
@@ -177,7 +177,7 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
     input: { region },
     source: 'cluster',
     answer: (input, world) =>
-      withClient(world, options, 'reads', async (_client, { reader }) => {
+      withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, input.region)
         const { findings } = await examineRegion(world, reader, input.region)
         const ofRegion = findings.filter(({ regionIds }) => regionIds.includes(input.region))
@@ -265,7 +265,7 @@ export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
     },
     source: 'cluster',
     answer: ({ region: regionId, store, from, limit }, world) =>
-      withClient(world, options, 'reads', async (_client, { reader }) => {
+      withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, regionId)
         const { storeId, raft } = replicaWithLog(detail, store)
         const fromIndex = Math.max(raft.firstIndex, from ?? raft.lastIndex - limit + 1, 1)

@@ -22,8 +22,9 @@ export const found = (kind: FailureKind, more: Partial<FoundFailure> = {}): Foun
 
 /** Conditions of the whole cluster, and nodes that do not answer. */
 export function failuresOfNodes(overview: ClusterOverview, stores: SilentStores): readonly FoundFailure[] {
-  const { conditions, coordinators } = overview
+  const { conditions, coordinators, leaderWithoutMajority } = overview
   return [
+    ...(leaderWithoutMajority === undefined ? [] : [found('coordinator-outage')]),
     ...conditions.flatMap((condition) => ('nodes' in condition ? [] : failureOfCondition(condition))),
     ...stores.next(overview),
     ...coordinators

@@ -1,5 +1,6 @@
 import type { ClusterClient } from '../../client/cluster-client'
 import { versionOf } from '../../inspection/node-versions'
+import { explainOutage } from '../../inspection/explain-outage'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import type { Store } from '../../shared/model/store'
 import { lenient } from '../../rpc/messages/lenient'
@@ -18,21 +19,32 @@ export interface ReachedCluster {
   /** Such as `DingoDB 4.0.0`. Undefined for a build without a version. */
   readonly version: string | undefined
   readonly stores: readonly Store[]
+  /** The announced `host:port` of all coordinators; empty if they are not known. */
+  readonly members: readonly string[]
 }
 
 /**
  * Opens a route to a cluster, and finds a coordinator that answers. The caller closes the route.
  *
+ * @param known the `members` of an earlier connection, so that an error can say which of them answer
  * @throws as contactCoordinators, and SandboxError INVALID_ARGUMENT, DINGODB_ERROR
  */
-export async function reachCluster(parts: RouteParts, settings: ConnectionSettings): Promise<ReachedCluster> {
+export async function reachCluster(
+  parts: RouteParts,
+  settings: ConnectionSettings,
+  known: readonly string[] = [],
+): Promise<ReachedCluster> {
   const route = new ClusterRoute(parts, settings)
   try {
     await route.tunnel?.ready()
-    const { address } = await contactCoordinators(route, settings.coordinators, parts.clock)
+    const { address, coordinators, knowsAll } = await contactCoordinators(route, settings.coordinators, parts.clock)
     const version = await readVersion(route, address)
-    const stores = await requireStores(route.openClient(coordinatorsOf(settings, address)))
-    return { route, version, stores }
+    const members = knowsAll ? coordinators : known
+    const client = route.openClient(coordinatorsOf(settings, address))
+    const stores = await requireStores(client).catch(async (thrown: unknown) => {
+      throw await explainOutage(client, SandboxError.from(thrown), members)
+    })
+    return { route, version, stores, members }
   } catch (thrown) {
     await route.close()
     throw thrown

@@ -1,4 +1,5 @@
 import { ClusterClient } from '../../client/cluster-client'
+import { explainOutage } from '../../inspection/explain-outage'
 import { anotherNode, isSameStore } from '../../inspection/store-identity'
 import { formatLocation } from '../../client/region-route'
 import { methodName, nodeUnavailable } from '../../rpc/call-errors'
@@ -62,6 +63,7 @@ export class RemoteCluster implements ShownCluster {
   })
   #version: string | undefined
   #fingerprint: Fingerprint
+  #members: readonly string[]
   #answersInspection = false
   #readsRequests: boolean
   /** Why it is not connected. */
@@ -88,6 +90,7 @@ export class RemoteCluster implements ShownCluster {
     this.#route = reached.route
     this.#readsRequests = settings.readsRequests ?? false
     this.#version = reached.version
+    this.#members = reached.members
     this.#fingerprint = fingerprintOf(reached.stores)
     const { clock, random } = parts
     this.client = new ClusterClient({
@@ -173,7 +176,8 @@ export class RemoteCluster implements ShownCluster {
       )
       const isSlow = error?.code === 'RPC_DEADLINE_EXCEEDED' && this.#answeredMs > startedMs
       if (error === undefined || isSlow) return true
-      this.#showError(error)
+      // It fails only if the cluster is closed meanwhile.
+      this.#showError(await explainOutage(this.client, error, this.#members).catch(() => error))
     }
     if (!this.#isClosed) await this.#reconnect()
     return this.#error === undefined && !this.#isClosed
@@ -195,7 +199,7 @@ export class RemoteCluster implements ShownCluster {
     await this.#route.close()
     let reached: ReachedCluster
     try {
-      reached = await reachCluster(this.#parts, this.#settings)
+      reached = await reachCluster(this.#parts, this.#settings, this.#members)
     } catch (thrown) {
       const failure = SandboxError.from(thrown)
       this.#failedLogins = failure.code === 'SSH_FAILED' ? this.#failedLogins + 1 : 0
@@ -215,6 +219,7 @@ export class RemoteCluster implements ShownCluster {
     }
     this.#route = reached.route
     this.#version = reached.version
+    this.#members = reached.members
     this.client.forgetRoutes()
     this.#showError(undefined)
   }

@@ -24,6 +24,7 @@ export type NodeProblem =
 /** The problems of a whole cluster. Their texts are in `conditions`. */
 export type ConditionKind =
   | NodeFaultKind
+  | 'coordinator-outage'
   | 'read-only'
   | 'forced-read-only'
   | 'timestamps-stalled'
@@ -321,6 +322,7 @@ export const problemWords = {
 
 const seriousness: readonly string[] = [
   // Without them, nothing else is known to be true any more.
+  'coordinator-outage',
   'no-coordinator',
   ...(['read-only', 'forced-read-only', 'node-damaged', 'node-failed'] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {

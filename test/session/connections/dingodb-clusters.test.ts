@@ -5,6 +5,7 @@ import { RemoteCluster } from '../../../src-main/session/connections/remote-clus
 import { SeededRandom } from '../../../src-main/env'
 import type { FakeDingoDBOptions } from '../../support/fake-dingodb/fake-dingodb'
 import { FakeDingoDB } from '../../support/fake-dingodb/fake-dingodb'
+import { jumpIntoOutage } from '../../support/fake-dingodb/outages'
 
 let cluster: FakeDingoDB
 afterEach(() => cluster.close())
@@ -30,7 +31,8 @@ async function open(options: FakeDingoDBOptions = {}) {
     timeZone: undefined,
   }
   return {
-    connect: () => RemoteCluster.connect(parts, { ...settings, connectionId: 'c1', fingerprint: [] }),
+    connect: (change: Partial<ConnectionSettings> = {}) =>
+      RemoteCluster.connect(parts, { ...settings, ...change, connectionId: 'c1', fingerprint: [] }),
     async test(change: Partial<ConnectionSettings> = {}, signal?: AbortSignal) {
       const ends = new Map<string, ConnectionTestStep>()
       for await (const step of testConnection(parts, { ...settings, ...change }, [], signal)) ends.set(step.step, step)
@@ -123,6 +125,18 @@ describe('a connection to DingoDB', () => {
     const ends = test({ timeoutMs: 600_000 }, leaving.signal)
     leaving.abort()
     expect((await ends).get('coordinator')?.state).toBe('failed')
+  })
+
+  it('says which coordinators answer when none leads, although the settings name only one', async () => {
+    const { connect } = await open()
+    const remote = await connect({ coordinators: ['10.0.0.2:22002'] })
+    await jumpIntoOutage(cluster, 'two-coordinators-killed', 80)
+    expect(await remote.check()).toBe(false)
+    expect(remote.view.error?.message).toContain(
+      'The coordinators have lost their majority. 10.0.0.2:22002 answers. 10.0.0.1:22001, 10.0.0.3:22003 do not answer.',
+    )
+    await remote.close()
+    await expect(connect()).rejects.toThrow('The coordinators have lost their majority.')
   })
 
   it('does not take an empty answer for a cluster without stores', async () => {

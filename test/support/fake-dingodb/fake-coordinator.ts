@@ -92,7 +92,7 @@ export class FakeCoordinator extends FakeNode {
   #raftStatus(duty: CoordinatorDuty) {
     const leader = this.#cluster.leaderOf(duty)
     const { coordinators } = this.#cluster
-    const stopped = coordinators.filter(({ stoppedAtMs }) => stoppedAtMs !== undefined)
+    const stopped = coordinators.filter(({ stoppedAtMs, reachesPeers }) => stoppedAtMs !== undefined || !reachesPeers)
     return raftStatusOf(this, leader, leader === this ? coordinators : [], stopped)
   }
 

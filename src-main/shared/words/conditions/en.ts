@@ -45,6 +45,23 @@ export const en = {
     advice:
       "Ask whether this is still needed. To allow writes again, use DingoDB's own tool: dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done",
   },
+  outage: {
+    noMajority: 'The coordinators have lost their majority',
+    noLeader: 'The coordinators have no leader',
+    noAnswer: 'No coordinator answers',
+    answering: '{nodes} answers. | {nodes} answer.',
+    silent: '{nodes} does not answer. | {nodes} do not answer.',
+    claimant: '{address} still says that it leads, but it cannot save any change.',
+    effect:
+      'New transactions fail, because they get no timestamps, and so can other writes. Tables cannot be created, and regions cannot split or move.',
+    noLookups: 'Clients cannot look up regions.',
+    ifDown: 'If all coordinators are down, new transactions fail, and clients cannot look up regions or create tables.',
+    unknown: 'The current state of the stores and regions is unknown.',
+    start: 'Start or resume the coordinators that do not answer, and check their logs. More than half must run.',
+    connect: 'Check that more than half of the coordinators run, and reach each other at their Raft addresses.',
+    reach: 'Start the coordinators. If they run, check the addresses and the network from this machine.',
+    nameAll: 'To see which ones are down, give the addresses of all coordinators.',
+  },
   timestamps: {
     stalled: 'The timestamps of the coordinators do not advance',
     last: 'The newest one is from {time}.',

@@ -44,6 +44,22 @@ export const zhCN: Messages['conditions'] = {
     advice:
       '请确认是否仍有必要。如需恢复写入，请使用 DingoDB 自带的工具：dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done',
   },
+  outage: {
+    noMajority: 'Coordinator 已失去多数派',
+    noLeader: 'Coordinator 没有 leader',
+    noAnswer: '没有任何 Coordinator 应答',
+    answering: '{nodes} 有应答。',
+    silent: '{nodes} 没有应答。',
+    claimant: '{address} 仍自称 leader，但无法保存任何变更。',
+    effect: '新事务因拿不到时间戳而失败，其他写入也可能失败。无法创建表，Region 也无法分裂或迁移。',
+    noLookups: '客户端无法查找 Region。',
+    ifDown: '如果所有 Coordinator 都已停机，新事务会失败，客户端也无法查找 Region 或创建表。',
+    unknown: 'Store 和 Region 的当前状态未知。',
+    start: '请启动或恢复没有应答的 Coordinator，并查看它们的日志。必须有过半数在运行。',
+    connect: '请确认过半数的 Coordinator 在运行，并且能通过 Raft 地址互相访问。',
+    reach: '请启动 Coordinator。如果它们在运行，请检查地址以及本机到它们的网络。',
+    nameAll: '要查看哪些已停机，请提供所有 Coordinator 的地址。',
+  },
   timestamps: {
     stalled: 'Coordinator 的时间戳不再推进',
     last: '最新的时间戳停在 {time}。',

@@ -147,6 +147,7 @@ export const en = {
       'forced-read-only': 'Writes refused: made read-only by an operator',
       'timestamps-stalled': 'Timestamps do not advance',
       'no-leader': '{count} region without a leader | {count} regions without a leader',
+      'coordinator-outage': 'The coordinators have no majority',
       'store-down': 'Store {subject} does not answer',
       'coordinator-silent': 'Coordinator {subject} does not answer',
       'store-stopped': 'Store {subject} stopped answering',

@@ -146,6 +146,7 @@ export const zhCN: Texts<typeof en> = {
       'forced-read-only': '拒绝写入：运维人员设为只读',
       'timestamps-stalled': '时间戳不再推进',
       'no-leader': '{count} 个 Region 没有 leader',
+      'coordinator-outage': 'Coordinator 失去多数派',
       'store-down': 'Store {subject} 没有应答',
       'coordinator-silent': 'Coordinator {subject} 没有应答',
       'store-stopped': 'Store {subject} 停止了应答',

@@ -11,6 +11,7 @@ import { useComparisonStore } from '../../../../src-renderer/services/comparison
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { formatTime } from '../../../../src-renderer/ui/format'
+import { jumpIntoOutage } from '../../../support/fake-dingodb/outages'
 import { troubledCluster } from '../../../support/fake-dingodb/troubled-cluster'
 import type { Trouble } from '../../../support/fake-dingodb/troubles'
 import { verdicts } from '../../../support/fake-dingodb/verdicts'
@@ -136,6 +137,26 @@ describe('Overview, for an operator who is called at night', () => {
     await look(5_000)
     expect(await look(59 * 60_000)).toMatch(/^All /)
     expect(await look(2 * 60_000)).toMatch(/^Garbage collection has made no progress/)
+  })
+
+  it.each([20, 80])('says who answers and what fails %d s after two coordinators died', async (second) => {
+    const { cluster, look, page } = await watch('gc-off')
+    await jumpIntoOutage(cluster, 'two-coordinators-killed', second)
+    expect(await look(5_000)).toMatch(/^The coordinators have lost their majority\./)
+    const first = page.get('aside li.urgent').text()
+    expect(first).toContain('10.0.0.2:22002 answers. 10.0.0.1:22001, 10.0.0.3:22003 do not answer.')
+    expect(first).toContain('New transactions fail')
+    expect(page.get('aside').text()).not.toMatch(/The others continue|Nothing at the moment/)
+  })
+
+  it('says what fails if no coordinator answers', async () => {
+    const { api, page } = await watch('gc-off')
+    const details = { address: 'a:1, b:2', reason: 'refused' }
+    const error = { code: 'COORDINATOR_NOT_REACHED', message: 'Nothing listens.', details } as const
+    useSessionStore(api.pinia).receive(remoteSession({ state: 'reconnecting', error }))
+    await flushPromises()
+    expect(page.get('h2').text()).toBe('No coordinator answers.')
+    expect(page.get('aside li').text()).toContain('a:1, b:2 do not answer. If all coordinators are down,')
   })
 
   it('does not call a cluster healthy whose coordinators no longer answer', async () => {
