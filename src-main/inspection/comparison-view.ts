@@ -58,8 +58,8 @@ export async function readComparison(
 async function readAllVersions(reader: ClusterReader): Promise<readonly NodeVersion[]> {
   const { coordinators, stores } = await reader.maps()
   const running = stores.filter(({ state }) => state === 'STORE_NORMAL')
-  const addresses = running.map(({ serverLocation }) => formatLocation(serverLocation))
-  return readVersions(reader.client(), coordinators.addresses, addresses)
+  const nodes = running.map(({ serverLocation, type }) => ({ serverAddress: formatLocation(serverLocation), type }))
+  return readVersions(reader.client(), coordinators.addresses, nodes)
 }
 
 /** Groups the differences, and keeps all of them. */
