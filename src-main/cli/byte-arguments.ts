@@ -3,6 +3,7 @@ import { hexToBytes } from '../shared/hex'
 import { SandboxError } from '../shared/sandbox-error'
 import { storeKeyText } from '../shared/store-key'
 import { beginningOf, textOfBytes } from '../shared/visible-text'
+import { expectNoDocuments } from '../client/document-indexes'
 import type { TableKeys } from '../client/cluster-client'
 import type { CatalogueTable } from '../inspection/catalogue'
 import type { CommandWorld, Output } from './command'
@@ -97,6 +98,7 @@ export async function keyWords(
     return { encode: (key) => key, decode: (key) => key, keys: undefined, table: undefined }
   }
   const table = await find(reader, name, options.text('schema'), signal)
+  expectNoDocuments(table)
   const keys = reader.client().tables.keys(table)
   return { encode: (key) => keys.encode(key), decode: (key) => keys.decode(key) ?? key, keys, table }
 }

@@ -2,7 +2,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import { DEFAULT_SCHEMA } from '../shared/table-description'
 import type { VectorTable } from '../client/cluster-client'
 import type { CatalogueTable } from '../inspection/catalogue'
-import { managedBySql } from '../inspection/catalogue'
+import { expectChangeable } from '../inspection/catalogue'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import { unlessInterrupted } from './command'
 import type { ParsedOptions } from './options'
@@ -43,10 +43,10 @@ export async function findTableToChange(...search: Search): Promise<CatalogueTab
   return exact
 }
 
-/** As {@link findTableToChange}. @throws SandboxError INVALID_ARGUMENT for a table of the SQL layer */
+/** As {@link findTableToChange}. @throws SandboxError INVALID_ARGUMENT as {@link expectChangeable} */
 export async function findOwnTable(...search: Search): Promise<CatalogueTable> {
   const table = await findTableToChange(...search)
-  if (table.source !== 'coordinator') throw managedBySql(table)
+  expectChangeable(table)
   return table
 }
 
@@ -78,6 +78,13 @@ export async function vectorTableOption(reader: TableReader, options: ParsedOpti
 const isNamed = (name: string, schema: string | undefined) => (table: Pick<CatalogueTable, 'schema' | 'name'>) =>
   schema === undefined ? fullName(table) === name || shortName(table) === name : fullName(table) === `${schema}.${name}`
 
+const endsWithName = (table: CatalogueTable, wanted: string): boolean =>
+  ['.', '/'].some((separator) =>
+    fullName(table)
+      .toUpperCase()
+      .endsWith(separator + wanted.toUpperCase()),
+  )
+
 /** @returns with `missing`, the error if none of them will do */
 async function tablesNamed(...[reader, name, schema, signal]: Search) {
   const catalogue = await unlessInterrupted(reader.catalogue(), signal)
@@ -89,7 +96,9 @@ async function tablesNamed(...[reader, name, schema, signal]: Search) {
   }
   const named = (inCase: (text: string) => string) =>
     all.filter((table) => {
-      const names = schema === undefined ? [fullName(table), table.name] : [fullName(table)]
+      // A table of another tenant is only found with the name of the tenant.
+      const names =
+        schema === undefined && table.tenant === undefined ? [fullName(table), table.name] : [fullName(table)]
       return names.map(inCase).includes(inCase(wanted))
     })
   const inSameCase = named((text) => text)
@@ -97,6 +106,7 @@ async function tablesNamed(...[reader, name, schema, signal]: Search) {
   let advice = 'See "table list".'
   const meant = [
     ...similar,
+    ...(similar.length > 0 ? [] : all.filter((table) => table.tenant !== undefined && endsWithName(table, wanted))),
     ...catalogue.vectorTables.filter((table) => table.name.toUpperCase() === name.toUpperCase()),
   ]
   if (meant.length > 0) advice = `Did you mean ${meant.map(shortName).join(' or ')}?`

@@ -156,7 +156,9 @@ async function expectNoTable(reader: ClusterReader, region: RegionEntry): Promis
   const listed = names.table(indexId) ?? names.table(tableId)
   const table = listed ?? names.vectorTables.find((each) => each.indexId === indexId)
   if (table !== undefined) {
-    const tool = (listed?.source ?? 'coordinator') === 'coordinator' ? '"table drop"' : 'SQL'
+    const isForeign = table.tenant !== undefined || listed?.isDocumentIndex === true
+    const ownTool = isForeign ? 'the program that created it' : '"table drop"'
+    const tool = (listed?.source ?? 'coordinator') === 'coordinator' ? ownTool : 'SQL'
     throw refused(
       `Region ${String(regionId)} belongs to the table ${fullName(table)}, which could no longer store keys in that range`,
       `Drop the whole table with ${tool}, or add --force`,
@@ -165,7 +167,7 @@ async function expectNoTable(reader: ClusterReader, region: RegionEntry): Promis
   if (indexId !== 0 || tableId !== 0) {
     const owner = indexId === 0 ? `table with the id ${String(tableId)}` : `index with the id ${String(indexId)}`
     throw refused(
-      `Region ${String(regionId)} belongs to the ${owner}, which this program cannot list. It may be a document index, or belong to another tenant`,
+      `Region ${String(regionId)} belongs to the ${owner}, which this program cannot list`,
       'To drop the region with its data, add --force',
     )
   }

@@ -6,6 +6,7 @@ import { inBatches } from '../shared/row-files/row-batches'
 import { rowWriter } from '../shared/row-files/write-rows'
 import { isUnreadable } from '../shared/rows/cells'
 import { printableLine } from '../shared/visible-text'
+import { expectNoDocuments } from '../client/document-indexes'
 import type { RefusedRow } from '../inspection/import-rows'
 import { importRows } from '../inspection/import-rows'
 import { importVectors } from '../inspection/import-vectors'
@@ -50,6 +51,7 @@ Vectors are exported as JSON lines.`,
       const vectors = await vectorTableToRead(reader, name, 'needed', options, world)
       if (vectors !== undefined) return exportVectors(client, vectors, options, world)
       const table = await findTable(reader, name, options.text('schema'), world.signal)
+      expectNoDocuments(table)
       expectColumns(table, 'Try again later.')
       const file = path === undefined ? undefined : await world.openWriter(path)
       const write = async (text: string) => (file ?? world.output).write(new TextEncoder().encode(text))

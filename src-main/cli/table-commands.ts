@@ -29,7 +29,7 @@ import { distributionCells, distributionJson, readTableRanges } from './table-re
 import { textOrderNote } from './table-rows'
 import { indexSummary, readVectorTable, vectorTableJson, vectorTableText } from './vector-tables'
 
-const nameDetails = 'NAME can also be SCHEMA.NAME.'
+const nameDetails = 'NAME can also be SCHEMA.NAME. For a table of another tenant, it is TENANT/SCHEMA.NAME.'
 
 const createCommand: Command = {
   details: `Without --column a table has the columns key and value. If you interrupt the wait, the cluster still
@@ -139,19 +139,21 @@ const listCommand: Command = {
         table.name,
         String(table.definition.tablePartition?.partitions.length ?? 0),
         String(table.definition.replica),
+        ...(table.isDocumentIndex === true ? ['document index'] : []),
       ])
       const vectorTables = catalogue.vectorTables.filter((table) => schema === undefined || table.schema === schema)
       for (const table of vectorTables) {
         const counts = [table.partitions.length, table.replicas].map(String)
         rows.push([String(table.indexId), table.schema, table.name, ...counts, indexSummary(table.index)])
       }
+      const lastHeading = tables.some(({ isDocumentIndex }) => isDocumentIndex) ? 'INDEX' : 'VECTORS'
       const headings = [
         'ID',
         'SCHEMA',
         'NAME',
         'PARTITIONS',
         'REPLICAS',
-        ...(vectorTables.length > 0 ? ['VECTORS'] : []),
+        ...(vectorTables.length > 0 || lastHeading === 'INDEX' ? [lastHeading] : []),
       ]
       const json = {
         tables: [...tables.map((table) => tableJson(table)), ...vectorTables.map((table) => vectorTableJson(table))],
@@ -225,6 +227,8 @@ function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) 
     name: table.name,
     schema: table.schema,
     schemaId: String(table.schemaId),
+    ...(table.tenant !== undefined && { tenant: table.tenant }),
+    ...(table.isDocumentIndex === true && { documentIndex: true }),
     replicas: definition.replica,
     engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
     partitionStrategy: strategyName(definition.tablePartition?.strategy),
@@ -270,7 +274,7 @@ function tableText(
   return [
     `${printableLine(fullName(table))} (${String(table.tableId)}), ${counted(definition.replica, 'replica')}, partitioned by ${strategyName(definition.tablePartition?.strategy)}`,
     '',
-    textTable(['COLUMN', 'TYPE', 'KEY', ''], columns),
+    table.isDocumentIndex === true ? 'This is a document index.' : textTable(['COLUMN', 'TYPE', 'KEY', ''], columns),
     '',
     ...(indexes.length === 0 ? [] : [indexesText(indexes), '']),
     textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'START', 'END'], rows),

@@ -1,9 +1,10 @@
 // Shared by the clients for tables and for vector tables.
 import { Budget } from '../shared/budget'
+import { ALL_TENANTS } from '../shared/model/region'
 import { Slots } from '../shared/queues'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
-import { errnoOf } from '../rpc/dingo-error'
+import { errnoOf, isUnknownMethod } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { DingoCommonId, RangeDistribution, Schema } from '../rpc/generated/dingodb/meta_pb'
 import { EntityType, MetaService, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
@@ -15,10 +16,17 @@ import type { DeletionOptions } from './region-deletions'
 import { awaitDeletion } from './region-deletions'
 import { addressOf } from './region-route'
 import { commonId } from './table-description'
+import type { SchemaName, Tenant } from './tenants'
+import { schemaNamer } from './tenants'
 
-export interface NamedSchema {
+export interface NamedSchema extends SchemaName {
   readonly id: number
-  readonly name: string
+}
+
+/** A schema as the coordinators list it. */
+export interface ClusterSchema extends NamedSchema {
+  /** Whether it has vector tables or document indexes. */
+  readonly hasIndexes: boolean
 }
 
 export interface RegionProgress {
@@ -39,30 +47,39 @@ export const creationTimeoutMs = (partitions: number): number =>
 export const schemaIdOf = (schemaId: number): DingoCommonId =>
   commonId(EntityType.SCHEMA, ReservedSchemaIds.ROOT_SCHEMA, schemaId)
 
-/** All schemas, with ROOT. */
-export async function readSchemas(core: ClientCore, deadline: Deadline): Promise<Schema[]> {
-  const request = { schemaId: schemaIdOf(ReservedSchemaIds.ROOT_SCHEMA) }
-  return (await core.ask(MetaService.method.getSchemas, request, deadline)).schemas
+/** The schemas of all tenants, with ROOT. */
+export async function readSchemas(core: ClientCore, deadline: Deadline): Promise<ClusterSchema[]> {
+  const request = { schemaId: schemaIdOf(ReservedSchemaIds.ROOT_SCHEMA), tenantId: ALL_TENANTS }
+  const { schemas } = await core.ask(MetaService.method.getSchemas, request, deadline)
+  const nameOf = schemaNamer(schemas.some(({ tenantId }) => tenantId !== 0n) ? await readTenants(core, deadline) : [])
+  return schemas.map((schema) => clusterSchemaOf(schema, nameOf(Number(schema.tenantId), schema.name)))
 }
 
-/** @throws SandboxError CLIENT_NOT_FOUND */
-export async function schemaNamed(core: ClientCore, name: string, deadline: Deadline): Promise<NamedSchema> {
-  return namedSchemaOf(await readSchema(core, name, deadline))
+async function readTenants(core: ClientCore, deadline: Deadline): Promise<Tenant[]> {
+  try {
+    const { tenants } = await core.ask(MetaService.method.getTenants, {}, deadline)
+    return tenants.map(({ id, name }) => ({ tenantId: Number(id), name }))
+  } catch (thrown) {
+    // Their ids then serve as names.
+    if (isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED')) return []
+    throw thrown
+  }
 }
 
-async function readSchema(core: ClientCore, name: string, deadline: Deadline): Promise<Schema> {
+/** Finds a schema of the default tenant. @throws SandboxError CLIENT_NOT_FOUND */
+export async function schemaNamed(core: ClientCore, name: string, deadline: Deadline): Promise<ClusterSchema> {
   const schema = await absentAs(Errno.ESCHEMA_NOT_FOUND, async () => {
     return (await core.ask(MetaService.method.getSchemaByName, { schemaName: name }, deadline)).schema
   })
-  if (schema?.id !== undefined) return schema
-  throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noSchema', { schema: name }), {
-    details: { schema: name },
-  })
+  if (schema?.id !== undefined) return clusterSchemaOf(schema, { name: schema.name })
+  const words = text(name.includes('/') ? 'tableErrors.schemaOfTenant' : 'tableErrors.noSchema', { schema: name })
+  throw new SandboxError('CLIENT_NOT_FOUND', words, { details: { schema: name } })
 }
 
-const namedSchemaOf = ({ id, name }: Schema): NamedSchema => ({
+const clusterSchemaOf = ({ id, indexIds }: Schema, name: SchemaName): ClusterSchema => ({
+  ...name,
   id: toNumber(id?.entityId ?? 0n, 'The id of a schema'),
-  name,
+  hasIndexes: indexIds.length > 0,
 })
 
 /**
@@ -74,7 +91,7 @@ export async function listInSchemas<Item>(
   core: ClientCore,
   options: OperationOptions & { readonly schema?: string | undefined },
   list: (schema: NamedSchema, deadline: Deadline) => Promise<ReadonlyArray<Item | undefined>>,
-  mayHaveAny: (schema: Schema) => boolean = () => true,
+  mayHaveAny: (schema: ClusterSchema) => boolean = () => true,
 ): Promise<Item[]> {
   const budget = new Budget('tables')
   const deadline = core.deadline({ budget, ...options })
@@ -82,11 +99,10 @@ export async function listInSchemas<Item>(
   const schemas =
     options.schema === undefined
       ? await readSchemas(core, deadline)
-      : [await readSchema(core, options.schema, deadline)]
+      : [await schemaNamed(core, options.schema, deadline)]
   const lists = await Promise.all(
     schemas
       .filter(mayHaveAny)
-      .map(namedSchemaOf)
       .filter((schema) => schema.id !== (ReservedSchemaIds.ROOT_SCHEMA as number))
       .map((schema) =>
         slots.run(() => {

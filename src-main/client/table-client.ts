@@ -4,14 +4,14 @@ import { checkTable, DEFAULT_SCHEMA, invalidTable, partitionCountOf } from '../s
 import { text } from '../shared/words/text'
 import { dingoError, errnoOf } from '../rpc/dingo-error'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
-import type { RangeDistribution, Schema, TableDefinition } from '../rpc/generated/dingodb/meta_pb'
+import type { RangeDistribution, TableDefinition } from '../rpc/generated/dingodb/meta_pb'
 import { EntityType, MetaService, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
 import { toNumber } from '../rpc/int64'
 import type { ClientCore } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { replicasToCreate, requireServedEngine } from './region-client'
 import { DELETION_TIMEOUT_MS } from './region-deletions'
-import type { DropTableOptions, NamedSchema, RegionProgress } from './table-calls'
+import type { ClusterSchema, DropTableOptions, NamedSchema, RegionProgress } from './table-calls'
 import {
   absentAs,
   awaitTable,
@@ -23,14 +23,20 @@ import {
   schemaNamed,
 } from './table-calls'
 import { commonId, createTablesRequest, layoutOf, PARTITION_PREFIX_LENGTH, TableKeys } from './table-description'
+import { expectDefaultTenant } from './tenants'
 
 /** A table with its whole definition, as the coordinators keep it. */
 export interface DefinedTable {
   readonly tableId: number
   readonly name: string
   readonly schemaId: number
+  /** `TENANT/SCHEMA` if it has a `tenant`. */
   readonly schema: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
   readonly definition: TableDefinition
+  /** Set for a document index that the coordinators list. Only its regions can be read. */
+  readonly isDocumentIndex?: boolean
 }
 
 /** `timeoutMs` includes the wait; default 30,000. */
@@ -58,7 +64,7 @@ export class TableClient {
     this.#core = core
   }
 
-  async schemas(options: OperationOptions = {}): Promise<Schema[]> {
+  async schemas(options: OperationOptions = {}): Promise<ClusterSchema[]> {
     return readSchemas(this.#core, this.#core.deadline(options))
   }
 
@@ -134,6 +140,7 @@ export class TableClient {
   ): Promise<void> {
     const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
     const table = typeof which === 'string' ? await this.#named(which, options.schema, deadline) : which
+    expectDefaultTenant(table)
     const calls = { read: () => this.#regions(table, deadline), drop: () => this.#drop(table, deadline) }
     await dropAndAwaitTable(this.#core, deadline, calls, options) // @stage client.result:DropTable
   }
@@ -172,6 +179,11 @@ export class TableClient {
   }
 
   async #regions(table: DefinedTable, deadline: Deadline): Promise<RangeDistribution[]> {
+    if (table.isDocumentIndex === true) {
+      const indexId = commonId(EntityType.INDEX, table.schemaId, table.tableId)
+      const { indexRange } = await this.#core.ask(MetaService.method.getIndexRange, { indexId }, deadline)
+      return indexRange?.rangeDistribution ?? []
+    }
     const request = { tableId: tableIdOf(table.schemaId, table.tableId) }
     const { tableRange } = await this.#core.ask(MetaService.method.getTableRange, request, deadline)
     return tableRange?.rangeDistribution ?? []
@@ -206,6 +218,7 @@ function asTable(
     name: definition.name,
     schemaId: schema.id,
     schema: schema.name,
+    tenant: schema.tenant,
     definition,
   }
 }

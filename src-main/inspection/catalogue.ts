@@ -5,17 +5,22 @@ import type { RowFormat } from '../shared/rows/row-columns'
 import { rowFormatOf } from '../shared/rows/row-columns'
 import { TimeZone } from '../shared/rows/time-zone'
 import { isTransactionalKey } from '../shared/store-key'
+import { tableLabel } from '../shared/table-label'
 import { text } from '../shared/words/text'
 import type { Region, RegionEntry } from '../shared/model/region'
 import type { KeyRange } from '../shared/model/key-range'
-import type { Schema } from '../rpc/generated/dingodb/meta_pb'
 import { TableDefinitionSchema } from '../rpc/generated/dingodb/meta_pb'
 import { messageOf } from '../rpc/messages/plain'
 import { keyRangeOf, wireRangeOf } from '../rpc/messages/region'
 import { indexParameterMessage } from '../rpc/messages/vector-index'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
+import { expectNoDocuments } from '../client/document-indexes'
 import { PASSING_ERRORS } from '../client/region-creations'
+import type { NamedSchema } from '../client/table-calls'
 import type { DefinedTable } from '../client/table-client'
+import type { SchemaName } from '../client/tenants'
+import { expectDefaultTenant } from '../client/tenants'
+import type { ListedIndexes } from '../client/vectors/vector-client'
 import type { VectorTable } from '../client/vectors/vector-table'
 import { vectorTableOfDefinition } from '../client/vectors/vector-table'
 import { isKeyValueTable, rowColumnsOf } from '../client/table-description'
@@ -40,17 +45,16 @@ export interface TablePartition {
   readonly range: KeyRange
 }
 
-export interface ListedSchema {
+export interface ListedSchema extends SchemaName {
   readonly schemaId: number
-  readonly name: string
 }
 
-export const listedSchemaOf = ({ id, name }: Schema): ListedSchema => ({ schemaId: Number(id?.entityId ?? 0n), name })
+export const listedSchemaOf = ({ id, name, tenant }: NamedSchema): ListedSchema => ({ schemaId: id, name, tenant })
 
 /** All tables of a cluster. */
 export interface Catalogue extends TableNames {
   readonly schemas: readonly ListedSchema[]
-  /** All tables, without their indexes. */
+  /** All tables without their indexes, and the coordinators' document indexes. */
   readonly tables: readonly CatalogueTable[]
   /** The coordinators' vector tables. They are not among `tables`, because they have neither SQL rows nor key-value pairs. */
   readonly vectorTables: readonly VectorTable[]
@@ -87,7 +91,8 @@ export function catalogueOf(
   const withRows = (table: DefinedTable, source: TableSource, indexes: readonly CatalogueTable[]): CatalogueTable => {
     const vectors = vectorTableOfDefinition(table)
     const isUnknown = source === 'regions' || vectors !== undefined || isKeyValueTable(table.definition)
-    const rows = isUnknown ? undefined : rowFormatOf(rowColumnsOf(table.definition), zone)
+    const rows =
+      isUnknown || table.isDocumentIndex === true ? undefined : rowFormatOf(rowColumnsOf(table.definition), zone)
     const partitions = (table.definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
       partitionId: Number(id?.entityId ?? 0n),
       range: keyRangeOf(range),
@@ -119,13 +124,19 @@ export function catalogueOf(
   }
 }
 
+/** Returns the {@link tableLabel} of a table or index; undefined if the catalogue lacks it. */
+export function labelOfTable(names: Pick<Catalogue, 'table'>, tableId: number): string | undefined {
+  const table = names.table(tableId)
+  return table && tableLabel(table)
+}
+
 /** In the form of other tables, and of the SQL layer's vector indexes. */
 export function definedVectorTable(table: VectorTable): DefinedTable {
-  const { indexId: tableId, name, schemaId, schema, replicas: replica } = table
+  const { indexId: tableId, name, schemaId, schema, tenant, replicas: replica } = table
   const tablePartition = { partitions: table.partitions.map(partitionMessage) }
   const definition = messageOf(TableDefinitionSchema, { name, replica, tablePartition })
   definition.indexParameter = indexParameterMessage(table.index)
-  return { tableId, name, schemaId, schema, definition }
+  return { tableId, name, schemaId, schema, tenant, definition }
 }
 
 const partitionMessage = ({ partitionId, range }: TablePartition) => ({
@@ -134,12 +145,12 @@ const partitionMessage = ({ partitionId, range }: TablePartition) => ({
 })
 
 /** None if the cluster refuses the call, or was saved by a version that did not make it. @throws if it does not answer */
-export async function readVectorTables(client: ClusterClient, options: OperationOptions): Promise<VectorTable[]> {
+export async function readListedIndexes(client: ClusterClient, options: OperationOptions): Promise<ListedIndexes> {
   try {
-    return await client.vectors.list(options)
+    return await client.vectors.listWithDocuments(options)
   } catch (thrown) {
     if (PASSING_ERRORS.has(SandboxError.from(thrown).code)) throw thrown
-    return []
+    return { vectorTables: [], documentIndexes: [] }
   }
 }
 
@@ -214,8 +225,19 @@ export function vectorIndexesOfRegions(regions: readonly Region[], { vectorTable
   )
 }
 
-/** INVALID_ARGUMENT: changes beside the SQL layer would damage its indexes and its list of tables. */
-export function managedBySql({ schema, name, tableId }: CatalogueTable): SandboxError {
+/**
+ * Refuses changes to tables of the SQL layer, to those of other tenants, and to document indexes.
+ *
+ * @throws SandboxError INVALID_ARGUMENT
+ */
+export function expectChangeable(table: CatalogueTable): void {
+  if (table.source !== 'coordinator') throw managedBySql(table)
+  expectDefaultTenant(table)
+  expectNoDocuments(table)
+}
+
+/** Changes beside the SQL layer would damage its indexes and its list of tables. */
+function managedBySql({ schema, name, tableId }: CatalogueTable): SandboxError {
   return new SandboxError('INVALID_ARGUMENT', text('tableErrors.ofSqlLayer', { schema, table: name }), {
     advice: text('advice.useSql'),
     details: { tableId },

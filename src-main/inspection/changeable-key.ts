@@ -3,7 +3,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey, partitionIdOf } from '../shared/store-key'
 import { text } from '../shared/words/text'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
-import { managedBySql, mayHaveSqlLayer } from './catalogue'
+import { expectChangeable, mayHaveSqlLayer } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import { ownTableIdOf } from './region-map'
 
@@ -37,7 +37,7 @@ export async function checkMayChange(
       })
     }
   }
-  if (table.source !== 'coordinator') throw managedBySql(table)
+  expectChangeable(table)
 }
 
 /** 0 if no region has the key, or if its region belongs to no table. */

@@ -12,7 +12,7 @@ import { refreshIndexes } from './ask-indexes'
 import type { LeaderAnswers } from './ask-leaders'
 import { askLeaders, haveSameProblems, withElected } from './ask-leaders'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
-import { catalogueOf, isOfSqlVectors, listedSchemaOf, readVectorTables, vectorIndexesOfRegions } from './catalogue'
+import { catalogueOf, isOfSqlVectors, listedSchemaOf, readListedIndexes, vectorIndexesOfRegions } from './catalogue'
 import type { StoreReport } from './report-reducer'
 import { readStores } from './read-stores'
 import { ReportReducer } from './report-reducer'
@@ -329,10 +329,12 @@ export class ClusterReader {
       listing,
       this.#readSqlTables(client, listing),
     ])
+    const indexes = schemas.some(({ hasIndexes }) => hasIndexes) ? await readListedIndexes(client, options) : undefined
+    const listed = [...tables, ...(indexes?.documentIndexes ?? [])]
     const own: TableList = {
       schemas: schemas.map(listedSchemaOf),
-      tables: tables.map((table) => ({ ...table, source: 'coordinator', indexes: [] })),
-      vectorTables: schemas.some(({ indexIds }) => indexIds.length > 0) ? await readVectorTables(client, options) : [],
+      tables: listed.map((table) => ({ ...table, source: 'coordinator', indexes: [] })),
+      vectorTables: indexes?.vectorTables ?? [],
     }
     const hasSqlTables = sql.list.tables.length > 0
     const timeZone = this.#remote()?.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'

@@ -7,7 +7,7 @@ import { MOST_SHOWN_REGIONS } from '../shared/table-stages'
 import type { ClusterClient, VectorTableDescription } from '../client/cluster-client'
 import type { CreateTableOptions } from '../client/table-client'
 import { exampleTable, writeExampleRows } from './example-table'
-import { definedVectorTable, managedBySql } from './catalogue'
+import { definedVectorTable, expectChangeable } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import { regionKeys } from './region-keys'
 import type { JobDescription, JobProgress } from './table-jobs'
@@ -142,7 +142,7 @@ export class ClusterTableViews {
     const client = this.#reader.client()
     const writer = this.#client()
     const table = await this.#reader.freshTable(tableId)
-    if (table.source !== 'coordinator') throw managedBySql(table)
+    expectChangeable(table)
     const regions = (await readTableRegions(client, table))
       .map(({ entry }) => entry)
       .sort((one, other) => one.id - other.id)

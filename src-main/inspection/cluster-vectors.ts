@@ -14,7 +14,7 @@ import { ensureColourTable } from '../client/vectors/colour-table'
 import { firstVectors } from '../client/vectors/vector-pages'
 import type { WatchOptions } from '../client/vectors/watch-search'
 import { areScalarsSafe, neverExpires } from '../client/vectors/vector-reads'
-import { managedBySql } from './catalogue'
+import { expectChangeable } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import { timeRequest } from './time-request'
 import type { SearchSubject, SimilarVectors, TimedVectorRow, VectorPage, WaitingForRegion } from './vector-answers'
@@ -181,7 +181,7 @@ export class ClusterVectors {
 
   async #toChange(tableId: number, needsScalars: boolean): Promise<VectorTable> {
     const listed = await this.#listed(tableId)
-    if (listed.source !== 'coordinator') throw managedBySql(listed)
+    expectChangeable(listed)
     if (!needsScalars || listed.vectors.withoutScalars !== true) return listed.vectors
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.losesScalars', { table: listed.name }))
   }

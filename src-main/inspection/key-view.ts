@@ -3,6 +3,7 @@ import { cellText } from '../shared/rows/cells'
 import { decodeKeyPrefix, decodeRowKey } from '../shared/rows/decode-row'
 import type { RowFormat } from '../shared/rows/row-columns'
 import { PARTITION_AT, partitionIdOf, USER_KEY_AT } from '../shared/store-key'
+import { tableLabel } from '../shared/table-label'
 import { VECTOR_KEY_BYTES, vectorIdOf } from '../shared/vector-key'
 import { textOfBytes } from '../shared/visible-text'
 
@@ -44,6 +45,7 @@ interface NamedTable {
   readonly tableId: number
   readonly name: string
   readonly schema?: string | undefined
+  readonly tenant?: string | undefined
   /** Undefined for a key-value table. */
   readonly rows?: RowFormat | undefined
   readonly source?: TableSource | undefined
@@ -78,10 +80,11 @@ export function keyViewOf(bytes: Uint8Array, tables: TableNames): KeyView {
   ]
   if (userText !== '') parts.push(part('user', USER_KEY_AT, bytes.length, userText))
   // Otherwise the borders of all partitions would look the same.
-  const name = (table ?? vectors)?.name
+  const tableName = table && tableLabel(table)
+  const name = tableName ?? vectors?.name
   const path = userText === '' || name === undefined ? `${namespace}/${String(partitionId)}` : name
   const text = userText === '' ? path : `${path}/${userText}`
-  return { bytes, text, parts, tableId: table?.tableId, tableName: table?.name }
+  return { bytes, text, parts, tableId: table?.tableId, tableName }
 }
 
 /** The id. In `vector_scalar_key_speed_up`, the name of a scalar value follows: `7 colour`. */

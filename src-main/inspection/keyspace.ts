@@ -18,7 +18,7 @@ import type { TableKeys } from '../client/table-description'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../client/table-description'
 import { keyOfVector } from '../client/vectors/vector-table'
 import type { CatalogueTable } from './catalogue'
-import { managedBySql } from './catalogue'
+import { expectChangeable } from './catalogue'
 import { checkMayChange } from './changeable-key'
 import type { ClusterReader } from './cluster-reader'
 import type { RowFilePart } from './export-rows'
@@ -169,7 +169,7 @@ export class ClusterKeyspaceViews {
    */
   async encodeRow(tableId: number, cells: ReadonlyArray<Cell | undefined>, replaced?: KeyValue) {
     const table = await tableOf(tableId, this.#reader)
-    if (table.source !== 'coordinator') throw managedBySql(table)
+    expectChangeable(table)
     const { definition } = table
     const schemaVersion = definition.version
     if (replaced !== undefined) {
@@ -211,7 +211,7 @@ export class ClusterKeyspaceViews {
     options: ImportOptions,
   ) {
     const table = await tableOf(tableId, this.#reader)
-    if (table.source !== 'coordinator') throw managedBySql(table)
+    expectChangeable(table)
     const refused = await importRows(this.#client(), await this.#reader.catalogue(), table, rows, options)
     return refused.map(({ line, error }) => ({ line, error: error.serialize() }))
   }

@@ -12,6 +12,7 @@ import { isSameEpoch } from '../shared/model/epoch'
 import { formatLocation } from '../client/region-route'
 import { newestIndex, reportedIndex } from './ask-indexes'
 import type { LeaderAnswers } from './ask-leaders'
+import { labelOfTable } from './catalogue'
 import type { ClusterMaps, ClusterReader } from './cluster-reader'
 import { isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
 import type { ReplicaRaft } from './replica-raft'
@@ -125,8 +126,8 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
   return {
     entry,
     status,
-    tableName: maps.names.table(listedTableIdOf(entry))?.name ?? tableNameIn(entry.name),
-    ownTableName: maps.names.table(ownTableIdOf(entry))?.name ?? tableNameIn(entry.name),
+    tableName: labelOfTable(maps.names, listedTableIdOf(entry)) ?? tableNameIn(entry.name),
+    ownTableName: labelOfTable(maps.names, ownTableIdOf(entry)) ?? tableNameIn(entry.name),
     leaderStoreId,
     storeIds,
     learnerStoreIds,

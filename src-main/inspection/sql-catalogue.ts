@@ -6,6 +6,8 @@ import { bytesToHex } from '../shared/hex'
 import type { KeyRange } from '../shared/model/key-range'
 import { TableDefinitionWithIdSchema } from '../rpc/generated/dingodb/meta_pb'
 import type { DefinedTable } from '../client/table-client'
+import type { Tenant } from '../client/tenants'
+import { schemaNamer } from '../client/tenants'
 import type { ListedTable, TableList } from './catalogue'
 import { decodeCatalogueKey, DEFINITIONS, SCHEMA_VERSIONS } from './sql-catalogue-keys'
 import type { TransactionalScans } from './scan-pairs'
@@ -15,11 +17,6 @@ export interface SqlCatalogue extends TableList {
   readonly tenants: readonly Tenant[]
   /** Entries that could not be read. */
   readonly unreadableEntries: number
-}
-
-export interface Tenant {
-  readonly tenantId: number
-  readonly name: string
 }
 
 const PAGE_SIZE = 1_000
@@ -118,25 +115,27 @@ export function decodeSqlCatalogue(pairs: readonly KeyValue[]): SqlCatalogue {
     }
   }
   const indexesOf = groupBy(indexes, ({ parentId }) => parentId)
-  /** Tenants can have schemas of the same name. */
-  const schemaName = (schemaId: number): string => {
+  const tenantList = [...tenants].map(([tenantId, name]) => ({ tenantId, name }))
+  const nameOf = schemaNamer(tenantList)
+  const schemaName = (schemaId: number) => {
     const { tenantId, name } = schemas.get(schemaId) ?? { tenantId: 0, name: String(schemaId) }
-    return tenantId === 0 ? name : `${tenants.get(tenantId) ?? String(tenantId)}/${name}`
+    return nameOf(tenantId, name)
   }
   return {
-    tenants: [...tenants].map(([tenantId, name]) => ({ tenantId, name })),
+    tenants: tenantList,
     schemas: [...new Set([...schemas.keys(), ...tables.map(({ schemaId }) => schemaId)])].map((schemaId) => ({
       schemaId,
-      name: schemaName(schemaId),
+      ...schemaName(schemaId),
     })),
     tables: tables.map((table): ListedTable => {
-      const schema = schemaName(table.schemaId)
+      const { name: schema, tenant } = schemaName(table.schemaId)
       const own = indexesOf.get(table.tableId) ?? []
       return {
         ...table,
         schema,
+        tenant,
         source: 'sql',
-        indexes: own.map((index) => ({ ...index, schemaId: table.schemaId, schema })),
+        indexes: own.map((index) => ({ ...index, schemaId: table.schemaId, schema, tenant })),
       }
     }),
     unreadableEntries,

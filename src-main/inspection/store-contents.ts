@@ -3,6 +3,7 @@ import { regionOf } from '../rpc/messages/region'
 import type { Region } from '../shared/model/region'
 import type { ReplicaStateName } from '../shared/model/replica'
 import type { Catalogue } from './catalogue'
+import { labelOfTable } from './catalogue'
 import type { ClusterReader } from './cluster-reader'
 import type { EngineCallView } from './engine-call'
 import { engineCallView } from './engine-call'
@@ -84,7 +85,7 @@ function regionInStore(held: HeldRegion, names: Catalogue): readonly RegionInSto
   const view = {
     id: region.id,
     storeEngine: region.storeEngine,
-    tableName: names.table(listedTableIdOf(region))?.name,
+    tableName: labelOfTable(names, listedTableIdOf(region)),
     keys: regionKeys(region, names.table(region.vectorIndex ? ownTableIdOf(region) : region.tableId)),
     // Both ends have the same version.
     state: held.state as ReplicaStateName,

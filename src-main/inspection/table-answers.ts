@@ -8,6 +8,8 @@ import type { MeasuredSize } from '../shared/model/mapped-region'
 export interface SchemaNode {
   readonly schemaId: number
   readonly name: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
   /** In the order of their names. */
   readonly tables: TableNode[]
 }
@@ -16,10 +18,13 @@ export interface SchemaNode {
 export interface TableNode {
   readonly tableId: number
   readonly name: string
+  /** `TENANT/SCHEMA` if it has a `tenant`. */
   readonly schema: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
   readonly source: TableSource
   /** `key-value`: keys and values have no columns. `unknown`: the definition cannot be read. */
-  readonly rowFormat: 'columns' | 'key-value' | 'vectors' | 'unknown'
+  readonly rowFormat: 'columns' | 'key-value' | 'vectors' | 'documents' | 'unknown'
   /** Set if `rowFormat` is `vectors`. */
   readonly vectorIndex?: VectorIndexDefinition | undefined
   /** Indexes can be read like tables. */

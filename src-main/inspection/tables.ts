@@ -29,7 +29,6 @@ import { codecForNewRows, createTablesRequest, rowColumnsOf, storageEngineName }
 import type { TableKeys } from '../client/table-description'
 import { partitionRange } from '../client/table-description'
 import type { Catalogue, CatalogueTable } from './catalogue'
-import { listedSchemaOf } from './catalogue'
 import type { TableNames, TableSource } from './key-view'
 import { boundaryText, keyViewOf, NO_TABLES } from './key-view'
 import { messageJson } from './plain-message'
@@ -85,7 +84,7 @@ export function tableTree({ schemas, tables, vectorTables, table }: Catalogue): 
   const tablesBySchema = groupBy([...tables, ...withVectors], ({ schema }) => schema)
   // The coordinators and the SQL layer have schemas of the same names.
   return [...groupBy(schemas, ({ name }) => name)]
-    .map(([name, [schema]]) => ({ schemaId: schema?.schemaId ?? 0, name }))
+    .map(([name, [schema]]) => ({ schemaId: schema?.schemaId ?? 0, name, tenant: schema?.tenant }))
     .filter(({ schemaId }) => schemaId !== (ReservedSchemaIds.ROOT_SCHEMA as number))
     .sort((left, right) => left.schemaId - right.schemaId)
     .map((schema) => ({
@@ -100,6 +99,8 @@ const tableNode = ({
   tableId,
   name,
   schema,
+  tenant,
+  isDocumentIndex,
   definition,
   source,
   rows,
@@ -109,8 +110,9 @@ const tableNode = ({
   tableId,
   name,
   schema,
+  tenant,
   source,
-  rowFormat: vectors === undefined ? rowFormatName(source, rows) : 'vectors',
+  rowFormat: vectors === undefined ? rowFormatName(source, rows, isDocumentIndex) : 'vectors',
   ...(vectors && { vectorIndex: vectors.index }),
   indexes: indexes.map((index) => ({ tableId: index.tableId, name: index.name })),
   partitions: definition.tablePartition?.partitions.length ?? 0,
@@ -120,7 +122,12 @@ const tableNode = ({
   isOfLesson: definition.comment === LESSON_TABLE || (vectors !== undefined && isLessonColourTable(vectors)),
 })
 
-function rowFormatName(source: TableSource, rows: RowFormat | undefined): TableNode['rowFormat'] {
+function rowFormatName(
+  source: TableSource,
+  rows: RowFormat | undefined,
+  isDocumentIndex = false,
+): TableNode['rowFormat'] {
+  if (isDocumentIndex) return 'documents'
   if (rows !== undefined) return 'columns'
   return source === 'regions' ? 'unknown' : 'key-value'
 }
@@ -254,7 +261,11 @@ export async function readTableRegions(
     const regionIds = ranges.map(({ id }) => Number(id?.entityId ?? 0n))
     return await readRegionsById(client, regionIds, options)
   } catch (thrown) {
-    if (errnoOf(thrown) === (table.vectors ? Errno.EINDEX_NOT_FOUND : Errno.ETABLE_NOT_FOUND)) return []
+    if (
+      errnoOf(thrown) ===
+      (table.vectors !== undefined || table.isDocumentIndex === true ? Errno.EINDEX_NOT_FOUND : Errno.ETABLE_NOT_FOUND)
+    )
+      return []
     throw thrown
   }
 }
@@ -314,13 +325,14 @@ export async function previewTable(client: ClusterClient, description: TableDesc
   const stores = allStores.filter(
     ({ state, inState, type }) => type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && inState === 'STORE_IN',
   ).length
-  const schemaId = schemas.map(listedSchemaOf).find((each) => each.name === schema)?.schemaId ?? 0
+  const listed = schemas.find((each) => each.name === schema && each.tenant === undefined)
+  const schemaId = listed?.id ?? 0
   const replicas = description.replicas ?? usualReplicas
 
   const ownProblems = checkTable(description)
   const isWrong = (field: string) => ownProblems.some(({ path }) => path === field)
   const problems: TableProblem[] = []
-  const hasIndexes = schemas.some((each) => each.name === schema && each.indexIds.length > 0)
+  const hasIndexes = listed?.hasIndexes ?? false
   const vectors =
     hasIndexes && name !== '' ? await client.vectors.table(name, { schema }).catch(undefinedIfMissing) : undefined
   if ((known ?? vectors) !== undefined && !isWrong('name'))

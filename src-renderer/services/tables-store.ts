@@ -10,7 +10,8 @@ import { useSessionStore } from './session-store'
 import { useTableJobsStore } from './table-jobs-store'
 
 const systemSchemas: ReadonlySet<string> = new Set(['META', 'MYSQL', 'INFORMATION_SCHEMA'])
-const placeOf = ({ schema, name }: TableNode) => `${systemSchemas.has(schema) ? 1 : 0} ${schema} ${name}`
+const placeOf = ({ schema, name, tenant }: TableNode) =>
+  `${systemSchemas.has(schema) ? 2 : Number(tenant !== undefined)} ${schema} ${name}`
 
 export const useTablesStore = defineStore('tables', () => {
   const client = useApiClient()
@@ -24,13 +25,19 @@ export const useTablesStore = defineStore('tables', () => {
   const treeRequest = new LatestRequest()
   const detailRequest = new LatestRequest()
 
-  /** By schema and name, those of the system last. */
+  /** By schema and name: first those of the default tenant, and those of the system last. */
   const tables = computed<readonly TableNode[]>(() => {
     const ordered = (schemas.value ?? []).flatMap((schema) =>
       schema.tables.map((table) => ({ table, place: placeOf(table) })),
     )
     return ordered.sort((one, other) => (one.place < other.place ? -1 : 1)).map(({ table }) => table)
   })
+  /** Those that this program may change. Examples look for their table here, by its name. */
+  const changeable = computed(() =>
+    tables.value.filter(
+      ({ source, tenant, rowFormat }) => source === 'coordinator' && tenant === undefined && rowFormat !== 'documents',
+    ),
+  )
   const tablesById = computed(() => new Map(tables.value.map((table) => [table.tableId, table])))
 
   /** Keeps the old data while loading. */
@@ -97,6 +104,7 @@ export const useTablesStore = defineStore('tables', () => {
   return {
     schemas,
     tables,
+    changeable,
     tablesById,
     error,
     completeness,

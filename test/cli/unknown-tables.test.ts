@@ -11,7 +11,7 @@ const rangeOf = (start: string, end: string) => ({
   end: new Uint8Array(Buffer.from(end, 'base64')),
 })
 
-// As QueryRegion of DingoDB (dc8c439c) has described them. GetSchemas leaves out the schemas of other tenants.
+// As QueryRegion of DingoDB (dc8c439c) has described them. Here the coordinators do not list them.
 const ofOtherTenant = {
   id: 80_018,
   name: 'T_38237141_ORDERS_part_60030[80018]',

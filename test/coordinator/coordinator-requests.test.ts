@@ -156,6 +156,19 @@ describe('what a request must be', () => {
     expect(schemas.map(({ name }) => name)).toEqual(['ROOT', 'META', 'DINGO', 'MYSQL', 'INFORMATION_SCHEMA'])
   })
 
+  it('schemas of the same name in two tenants', async () => {
+    const created = []
+    for (const tenantId of [7n, 8n]) created.push(await cluster.call(meta.createSchema, { schemaName: 'A', tenantId }))
+    const tenantsWithIt = async (tenantId: bigint) => {
+      const { schemas } = await cluster.call(meta.getSchemas, { tenantId })
+      return schemas.filter(({ name }) => name === 'A').map((schema) => schema.tenantId)
+    }
+    expect([await tenantsWithIt(0n), await tenantsWithIt(8n), await tenantsWithIt(-1n)]).toEqual([[], [8n], [7n, 8n]])
+    expect(await cluster.errno(meta.getSchemaByName, { schemaName: 'A' })).toBe('ESCHEMA_NOT_FOUND')
+    expect(await cluster.call(meta.getSchemaByName, { schemaName: 'A', tenantId: 8n })).toMatchObject({ schema: { tenantId: 8n } })
+    for (const { schema } of created) await cluster.call(meta.dropSchema, { schemaId: schema?.id ?? {} })
+  })
+
   it('tables', async () => {
     expect(await cluster.errno(meta.getTable, {})).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(meta.getTableRange, { tableId: UNKNOWN })).toBe('ETABLE_NOT_FOUND')

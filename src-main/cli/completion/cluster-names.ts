@@ -53,7 +53,10 @@ async function tableNames(reader: TableReader, { typed, options }: NameQuestion)
     if (schema !== undefined) return table.schema === schema ? [{ word: table.name, description }] : []
     return [{ word: typed.includes('.') ? fullName(table) : shortName(table), description }]
   }
-  return [...tables.flatMap(named('table')), ...vectorTables.flatMap(named('vector table'))]
+  return [
+    ...tables.flatMap((table) => named(table.isDocumentIndex === true ? 'document index' : 'table')(table)),
+    ...vectorTables.flatMap(named('vector table')),
+  ]
 }
 
 /** After a region, only the nodes of the role that can have it. */

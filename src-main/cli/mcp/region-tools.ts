@@ -63,8 +63,11 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
       withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const { maps, regions } = await readRegions(reader, world.output)
         const wanted = table?.toLowerCase() ?? ''
-        const nameOf = ({ tableName, entry }: RegionFacts) =>
-          tableName && [maps.names.table(ownTableIdOf(entry))?.schema, tableName].filter(Boolean).join('.')
+        const nameOf = ({ tableName, entry }: RegionFacts) => {
+          const listed = maps.names.table(ownTableIdOf(entry))
+          // The name of a table of another tenant already has its schema.
+          return tableName && listed && listed.tenant === undefined ? `${listed.schema}.${tableName}` : tableName
+        }
         const isWanted = (facts: RegionFacts) =>
           (nameOf(facts) ?? '').toLowerCase().includes(wanted) &&
           (store === undefined || facts.storeIds.includes(store))

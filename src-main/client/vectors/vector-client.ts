@@ -17,6 +17,7 @@ import { scalarDataMessage, vectorRowMessage, vectorRowOf } from '../../rpc/mess
 import { isAnswerTooLarge, RowsPerRead } from '../call-sizes'
 import type { ClientCore } from '../client-core'
 import type { Deadline, OperationOptions } from '../deadline'
+import { documentIndexOf } from '../document-indexes'
 import { InspectionClient, isSandboxVersion } from '../inspection-client'
 import type { CallForItems } from '../kv-client'
 import { forEachRegion, requestTtl } from '../kv-client'
@@ -32,8 +33,9 @@ import {
   schemaIdOf,
   schemaNamed,
 } from '../table-calls'
-import type { CreateTableOptions } from '../table-client'
+import type { CreateTableOptions, DefinedTable } from '../table-client'
 import { commonId } from '../table-description'
+import { expectDefaultTenant } from '../tenants'
 import type { NearestOptions, VectorIdBounds, VectorListOptions } from './vector-reads'
 import { countVectors, omittedParts, scanVectors, searchVectors, vectorsPerCall } from './vector-reads'
 import type { VectorTable, VectorTableDescription } from './vector-table'
@@ -85,16 +87,25 @@ export class VectorClient {
 
   /** Those that the coordinators list; DingoDB's SQL layer keeps its own. */
   async list(options: InSchema = {}): Promise<VectorTable[]> {
-    return listInSchemas(
+    return (await this.listWithDocuments(options)).vectorTables
+  }
+
+  /** As {@link list}, with the document indexes, which the coordinators return in the same answers. */
+  async listWithDocuments(options: InSchema = {}): Promise<ListedIndexes> {
+    const listed = await listInSchemas(
       this.#core,
       options,
       async (schema, deadline) => {
         const request = { schemaId: schemaIdOf(schema.id) }
         const { indexDefinitionWithIds } = await this.#core.ask(MetaService.method.getIndexes, request, deadline)
-        return indexDefinitionWithIds.map((found) => vectorTableOf(schema, found))
+        return indexDefinitionWithIds.map((found) => ({ schema, found }))
       },
-      ({ indexIds }) => indexIds.length > 0,
+      ({ hasIndexes }) => hasIndexes,
     )
+    return {
+      vectorTables: listed.flatMap(({ schema, found }) => vectorTableOf(schema, found) ?? []),
+      documentIndexes: listed.flatMap(({ schema, found }) => documentIndexOf(schema, found) ?? []),
+    }
   }
 
   /** @throws SandboxError CLIENT_NOT_FOUND */
@@ -105,6 +116,7 @@ export class VectorClient {
 
   /** Works like `TableClient.drop`: without `wait`, the cluster deletes the regions afterwards. */
   async drop(table: VectorTable, options: DropTableOptions = {}): Promise<void> {
+    expectDefaultTenant(table)
     const deadline = this.#core.deadline(options, options.wait === true ? DELETION_TIMEOUT_MS : undefined)
     // The first attempt may have dropped it.
     const drop = () =>
@@ -138,6 +150,7 @@ export class VectorClient {
    * @throws SandboxError INVALID_ARGUMENT
    */
   async put(table: VectorTable, rows: readonly VectorRow[], options: OperationOptions = {}): Promise<void> {
+    expectDefaultTenant(table)
     const ids = new Set<bigint>()
     const items = rows.map((row) => {
       const { id, expiresAtMs } = row
@@ -207,6 +220,7 @@ export class VectorClient {
 
   /** @returns for each id, whether it had a vector. That can be wrong after a retry with `retryUnknown`. */
   async delete(table: VectorTable, ids: readonly bigint[], options: OperationOptions = {}): Promise<boolean[]> {
+    expectDefaultTenant(table)
     const existed = new Set<bigint>()
     await this.#inRegions(table, itemsOf(ids), options, async (take, key, deadline) => {
       let sent: bigint[] = []
@@ -304,6 +318,12 @@ export class VectorClient {
       return vectorTableOf(schema, answer.indexDefinitionWithId)
     })
   }
+}
+
+/** The indexes that the coordinators list. */
+export interface ListedIndexes {
+  readonly vectorTables: VectorTable[]
+  readonly documentIndexes: DefinedTable[]
 }
 
 /** @throws SandboxError INVALID_ARGUMENT if no request can hold the row */

@@ -42,6 +42,8 @@ export interface VectorTable {
   readonly name: string
   readonly schemaId: number
   readonly schema: string
+  /** Undefined for the default tenant. */
+  readonly tenant?: string | undefined
   readonly replicas: number
   readonly index: VectorIndexDefinition
   /** By their first ids. */
@@ -66,18 +68,19 @@ export function vectorTableOf(schema: NamedSchema, found: IndexDefinitionWithId 
     name: definition.name,
     schemaId: schema.id,
     schema: schema.name,
+    tenant: schema.tenant,
     definition: { ...definition, tablePartition: definition.indexPartition },
   })
 }
 
 /** The SQL layer defines its vector indexes like tables. Undefined for a table without vectors. */
 export function vectorTableOfDefinition(
-  table: Pick<VectorTable, 'name' | 'schemaId' | 'schema'> & {
+  table: Pick<VectorTable, 'name' | 'schemaId' | 'schema' | 'tenant'> & {
     readonly tableId: number
     readonly definition: Pick<TableDefinition, 'indexParameter' | 'tablePartition' | 'replica'>
   },
 ): VectorTable | undefined {
-  const { tableId: indexId, name, schemaId, schema, definition } = table
+  const { tableId: indexId, name, schemaId, schema, tenant, definition } = table
   const index = vectorIndexOf(definition.indexParameter)
   if (index === undefined) return undefined
   const partitions = (definition.tablePartition?.partitions ?? []).map(({ id, range }) => ({
@@ -85,7 +88,7 @@ export function vectorTableOfDefinition(
     range: keyRangeOf(range),
   }))
   partitions.sort((left, right) => Number(firstIdOf(left) - firstIdOf(right)))
-  return { indexId, name, schemaId, schema, replicas: definition.replica, index, partitions }
+  return { indexId, name, schemaId, schema, tenant, replicas: definition.replica, index, partitions }
 }
 
 const firstIdOf = ({ range }: VectorPartition): bigint => vectorIdOf(range.start)

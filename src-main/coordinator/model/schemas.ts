@@ -20,9 +20,9 @@ const RESERVED: readonly Schema[] = [
   [ReservedSchemaIds.INFORMATION_SCHEMA, 'INFORMATION_SCHEMA'] as const,
 ].map(([id, name]) => ({ id, name, tenantId: 0 }))
 
-/** All schemas, the reserved ones first. */
-export function listSchemas(view: MetaView): readonly Schema[] {
-  return [...RESERVED, ...view.list(schemas)]
+/** The schemas of a tenant, or of all for a negative id. The reserved ones come first. */
+export function listSchemas(view: MetaView, tenantId: number): readonly Schema[] {
+  return [...RESERVED, ...view.list(schemas)].filter((schema) => tenantId < 0 || schema.tenantId === tenantId)
 }
 
 /** @throws SandboxError DINGODB_ERROR ESCHEMA_NOT_FOUND */
@@ -45,9 +45,9 @@ export function requireTableSchema(view: MetaView, schemaId: number): Schema {
 }
 
 /** @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_NOT_FOUND */
-export function requireSchemaByName(view: MetaView, name: string): Schema {
+export function requireSchemaByName(view: MetaView, tenantId: number, name: string): Schema {
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no schema.')
-  const schema = listSchemas(view).find((candidate) => candidate.name === name)
+  const schema = listSchemas(view, tenantId).find((candidate) => candidate.name === name)
   if (schema !== undefined) return schema
   throw dingoError(Errno.ESCHEMA_NOT_FOUND, text('tableErrors.noSchemaNamed', { schema: name }))
 }
@@ -62,7 +62,7 @@ export function createSchema(draft: MetaDraft, parentId: number, wanted: Schema)
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A schema can only be created in the ROOT schema, id 0.')
   }
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.noSchemaName'))
-  if (listSchemas(draft).some((schema) => schema.name === name)) {
+  if (listSchemas(draft, wanted.tenantId).some((schema) => schema.name === name)) {
     throw dingoError(Errno.ESCHEMA_EXISTS, text('tableErrors.schemaExists', { schema: name }))
   }
   const schema = { ...wanted, id: chooseSchemaId(draft, wanted.id) }

@@ -1,3 +1,4 @@
+import { ALL_TENANTS } from '../../shared/model/region'
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { clone } from '@bufbuild/protobuf'
 import { assert } from '../../shared/assert'
@@ -164,7 +165,7 @@ function namedIndex(view: MetaView, indexId: DingoCommonId | undefined) {
 /** For indexes, DingoDB answers an unknown schema with EILLEGAL_PARAMTETERS. */
 function schemaToChange(view: MetaView, schemaId: number): Schema {
   const isRoot = schemaId === (ReservedSchemaIds.ROOT_SCHEMA as number)
-  const schema = listSchemas(view).find(({ id }) => id === schemaId)
+  const schema = listSchemas(view, ALL_TENANTS).find(({ id }) => id === schemaId)
   if (schema !== undefined && !isRoot) return schema
   const refused = isRoot ? text('tableErrors.rootSchema') : text('tableErrors.noSchema', { schema: schemaId })
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, refused)

@@ -44,9 +44,9 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
       return request.getMemoryInfo ? { memoryInfo: memoryInfoOf(machine) } : {}
     },
 
-    getSchemas() {
+    getSchemas(request) {
       return service().control.read((state) => ({
-        schemas: listSchemas(state).map((schema) => schemaMessage(state, schema)),
+        schemas: listSchemas(state, requestFields(request).tenantId).map((schema) => schemaMessage(state, schema)),
       }))
     },
 
@@ -58,7 +58,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     getSchemaByName(request) {
       return service().control.read((state) => ({
-        schema: schemaMessage(state, requireSchemaByName(state, request.schemaName)),
+        schema: schemaMessage(state, requireSchemaByName(state, requestFields(request).tenantId, request.schemaName)),
       }))
     },
 

@@ -20,7 +20,7 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import { isTransactionalKey } from '../../shared/store-key'
 import type { Catalogue } from '../catalogue'
-import { readVectorTables } from '../catalogue'
+import { readListedIndexes } from '../catalogue'
 import { readRegionsOfStore } from '../compare-cluster'
 import { ClusterReader, MAX_REGIONS_IN_ONE_ANSWER } from '../cluster-reader'
 import { COORDINATOR_GROUP } from '../overview'
@@ -172,7 +172,9 @@ async function readCoordinators(client: ClusterClient, options: { readonly signa
   await inspection.jobs({ ...options, finished: true })
   await inspection.jobs(options)
   for (const table of await tables.list(options)) await tables.regions(table, options)
-  for (const table of await readVectorTables(client, options)) await client.vectors.regions(table, options)
+  const { vectorTables, documentIndexes } = await readListedIndexes(client, options)
+  for (const index of documentIndexes) await tables.regions(index, options)
+  for (const table of vectorTables) await client.vectors.regions(table, options)
   await inParallel(coordinatorMap?.coordinators ?? [], async ({ location }) => {
     const node = inspection.node(formatLocation(location))
     const first = { ...options, timeoutMs: FIRST_TIMEOUT_MS }

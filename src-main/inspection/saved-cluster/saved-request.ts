@@ -27,8 +27,10 @@ export function savedRequest<Input extends DescMessage>(
   const isOfCoordinators = method.parent === CoordinatorService || method.parent === MetaService
   const fields = request as Readonly<Record<string, unknown>>
   const ids = selectors.flatMap((name) => (fields[name] as bigint | readonly bigint[] | undefined) ?? [])
+  // Files of earlier versions have the schemas of the default tenant, under a request without a tenant.
+  const tenant = method.name === 'GetSchemas' ? { tenantId: 0n } : {}
   // Without a type name, protobuf completes the fields of the copy.
-  const whole: unknown = { ...fields, $typeName: undefined, regionIds: [], jobId: 0n }
+  const whole: unknown = { ...fields, ...tenant, $typeName: undefined, regionIds: [], jobId: 0n }
   return {
     node: isOfCoordinators ? '' : address,
     method: methodName(method),

@@ -5,6 +5,7 @@ import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bytesToHex } from '../../../src-main/shared/hex'
 import { rangeContains } from '../../../src-main/shared/model/key-range'
+import { tableLabel } from '../../../src-main/shared/table-label'
 import { useKeyLineStore } from '../../services/key-line-store'
 import { useOverviewStore } from '../../services/overview-store'
 import { useRowStore } from '../../services/row-store'
@@ -68,9 +69,10 @@ const regions = useRegions(() => tableId.value)
 /** Indexes are only in the detail. */
 const node = computed(() => regions.detail.value?.table ?? tables.tablesById.get(tableId.value ?? 0))
 const { table: vectors, isExpected: hasVectors, ...ofVectors } = useVectorTable(tableId, node, regions)
+const hasDocuments = computed(() => node.value?.rowFormat === 'documents')
 const listed = computed(() => (table.value === 'new' ? undefined : table.value))
 const list = useRowList(
-  () => (hasVectors.value ? undefined : listed.value),
+  () => (hasVectors.value || hasDocuments.value ? undefined : listed.value),
   () => regions.segments.value,
 )
 const rowsView = useTemplateRef<InstanceType<typeof RowsView>>('rowsView')
@@ -88,12 +90,17 @@ const { keysToDelete, isAskingToDelete, countToDelete, remove, removeSelected, c
 })
 
 const canWrite = computed(() => session.view?.capabilities.write === true)
-const isOfSqlLayer = computed(() => node.value !== undefined && node.value.source !== 'coordinator')
-const canChangeTable = computed(() => canWrite.value && !isOfSqlLayer.value)
+const whyReadOnly = computed(() => {
+  const { source = 'coordinator', tenant } = node.value ?? {}
+  if (hasDocuments.value) return t('data.ofDocuments')
+  if (source !== 'coordinator') return t('data.managedBySql')
+  return tenant === undefined ? undefined : t('data.ofTenant', { tenant })
+})
+const canChangeTable = computed(() => canWrite.value && whyReadOnly.value === undefined)
 const canChangeRow = computed(() => canChangeTable.value && !(row.shown && isOfSql(row.shown.key)))
 const hasColumns = computed(() => node.value?.rowFormat === 'columns')
 const rowTable = computed(() => rows.tables.get(tableId.value ?? 0))
-const name = computed(() => (table.value === 'all' ? t('data.allKeys') : (node.value?.name ?? '')))
+const name = computed(() => (table.value === 'all' ? t('data.allKeys') : node.value ? tableLabel(node.value) : ''))
 /** The URL may be old, or another client deleted the table. */
 const isGone = computed(() => tableId.value !== undefined && tables.detailError?.code === 'CLIENT_NOT_FOUND')
 const error = computed(() => list.error.value ?? line.error ?? tables.error)
@@ -102,7 +109,7 @@ const regionOfKey = computed(() => {
   const selected = key.value
   return selected && line.segments.find((segment) => rangeContains(boundsOf(segment), selected))?.regionId
 })
-const { canBeLocked, views, view } = useDataViews(address, regions, hasVectors)
+const { canBeLocked, views, view } = useDataViews(address, regions, hasVectors, hasDocuments)
 
 const showsRows = computed(() => listed.value !== undefined && view.value === 'rows' && !isGone.value)
 /** Columns need the width while no row is selected. */
@@ -199,7 +206,7 @@ watch(view, (shown) => shown === 'rows' && !hasVectors.value && reload(), { flus
 const newTable = () => void openTable('new')
 provideDataCommands({
   canWrite,
-  isOfSqlLayer,
+  whyReadOnly,
   selection,
   canUndo,
   add,
@@ -267,7 +274,7 @@ provideDataCommands({
           :is-estimate="counted?.isExact === false"
           :views
         />
-        <p v-if="isOfSqlLayer" class="note">{{ t('data.managedBySql') }}</p>
+        <p v-if="whyReadOnly" class="note">{{ whyReadOnly }}</p>
         <ErrorCard v-if="error" :error :retry="() => (load(), list.read())" />
         <VectorTableViews
           v-if="vectors"

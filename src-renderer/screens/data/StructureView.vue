@@ -10,11 +10,12 @@ import ColumnTable from './ColumnTable.vue'
 import DeleteTableDialog from './DeleteTableDialog.vue'
 import PartitionGrid from './PartitionGrid.vue'
 
-/** The slot replaces the columns, for a vector table. */
+/** The slot describes a vector table, which has no columns. */
 const { detail, canWrite } = defineProps<{ detail: TableDetail; canWrite: boolean }>()
 const emit = defineEmits<{ deleted: [] }>()
 
 const { t, locale } = useI18n()
+const hasKeys = computed(() => detail.table.rowFormat !== 'vectors' && detail.table.rowFormat !== 'documents')
 const isDeleting = ref(false)
 const engine = computed(() => {
   const { engine: name } = detail.table
@@ -37,12 +38,12 @@ const facts = computed(() => {
     <slot />
     <section>
       <h3>{{ t('data.structure.partitions') }}</h3>
-      <p v-if="!$slots['default']" class="quiet">
+      <p v-if="hasKeys" class="quiet">
         {{ t(`data.structure.spread.${detail.strategy}`, { count: detail.table.partitions }) }}
       </p>
       <PartitionGrid :partitions="detail.partitions" />
     </section>
-    <section v-if="!$slots['default']">
+    <section v-if="hasKeys">
       <h3>{{ t('newTable.form.columns') }}</h3>
       <ColumnTable :columns="detail.columns" />
     </section>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { tableLabel } from '../../../src-main/shared/table-label'
 import { useColourExample } from '../../services/colour-example'
 import { runAction } from '../../services/commands/run-command'
 import { useTablesStore } from '../../services/tables-store'
@@ -19,7 +20,11 @@ const { isSuggested, open } = useColourExample()
 const items = computed<MenuItem[]>(() => {
   const run = () => void runAction(t('vectorData.tryColours'), open)
   return [
-    ...tables.tables.map(({ tableId: id, name: label }) => ({ id: String(id), label, run: () => void openTable(id) })),
+    ...tables.tables.map((table) => ({
+      id: String(table.tableId),
+      label: tableLabel(table),
+      run: () => void openTable(table.tableId),
+    })),
     { id: 'all', label: t('data.allKeys'), separated: true, run: () => void openTable('all') },
     ...(isSuggested.value ? [{ id: 'colours', label: t('vectorData.coloursLink'), run }] : []),
   ]

@@ -31,7 +31,9 @@ const jobs = useTableJobsStore()
 const countOf = useJobCount()
 const { isSuggested, isCreating, open } = useColourExample()
 
-const hasSchemas = computed(() => tables.tables.some(({ schema }) => schema !== tables.tables[0]?.schema))
+const hasSchemas = computed(() =>
+  tables.tables.some(({ schema, tenant }) => tenant !== undefined || schema !== tables.tables[0]?.schema),
+)
 const items = computed(() =>
   tables.tables.map(({ tableId, name, schema }, place) => {
     const known = tableId === selected ? counted : undefined

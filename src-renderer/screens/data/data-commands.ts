@@ -8,8 +8,8 @@ import type { RowSelection } from './use-row-selection'
 
 interface DataActions {
   readonly canWrite: Readonly<Ref<boolean>>
-  /** The SQL layer manages the open table. */
-  readonly isOfSqlLayer: Readonly<Ref<boolean>>
+  /** Why the open table cannot be changed; undefined if it can. */
+  readonly whyReadOnly: Readonly<Ref<string | undefined>>
   readonly selection: RowSelection
   readonly canUndo: Readonly<Ref<boolean>>
   readonly add: () => Promise<void>
@@ -24,10 +24,10 @@ interface DataActions {
 export function provideDataCommands(actions: DataActions): void {
   const { t, locale } = useI18n()
   const session = useSessionStore()
-  const { canWrite, isOfSqlLayer, selection } = actions
+  const { canWrite, whyReadOnly, selection } = actions
   const count = () => selection.rows.value.length
   const refusal = () => (canWrite.value ? undefined : t('data.readOnly'))
-  const refusalOfTable = () => refusal() ?? (isOfSqlLayer.value ? t('data.managedBySql') : undefined)
+  const refusalOfTable = () => refusal() ?? whyReadOnly.value
   function refusalOfSelection(): string | undefined {
     if (count() === 0) return t(selection.marked.value.size > 0 ? 'data.notListed' : 'data.selectFirst')
     return selection.rows.value.some(({ key }) => isOfSql(key)) ? t('data.managedBySql') : undefined

@@ -12,19 +12,24 @@ export function useDataViews(
   address: ReturnType<typeof useDataAddress>,
   regions: Regions,
   hasVectors: Readonly<Ref<boolean>>,
+  hasDocuments: Readonly<Ref<boolean>>,
 ) {
   const { t } = useI18n()
   const session = useSessionStore()
   /** A saved cluster has no locks. */
   const canBeLocked = ({ startKey }: KeySegment) => !session.isSaved && isTransactionalKeyView(startKey)
   const views = computed(() => {
+    if (hasDocuments.value) return [{ value: 'structure' as const, label: t('data.view.structure') }]
     const offered: DataView[] = hasVectors.value ? ['rows', 'search'] : ['rows']
     if (typeof address.table.value === 'number') offered.push('structure')
     if (!hasVectors.value && regions.segments.value.some(canBeLocked)) offered.push('locks')
     return offered.map((value) => ({ value, label: t(`data.view.${value}`) }))
   })
   const view = computed({
-    get: () => (address.view.value === 'search' && !hasVectors.value ? 'rows' : address.view.value),
+    get: () => {
+      if (hasDocuments.value) return 'structure'
+      return address.view.value === 'search' && !hasVectors.value ? 'rows' : address.view.value
+    },
     set: (next) => void address.change({ view: next === 'rows' ? undefined : next }),
   })
   return { canBeLocked, views, view }

@@ -31,6 +31,7 @@ import type { FakeDingoDB } from './fake-dingodb'
 import { clusterStateOf } from './cluster-state'
 import { jobHandlers } from './fake-jobs'
 import { FakeNode, raftStatusOf } from './fake-node'
+import { entityIdOf, listedIndexMessage, listedTableMessage } from './fake-tenants'
 import { recordedDefinitions, recordedSchemas, recordedVariables } from './recorded-data'
 import type { FakeRegion } from './regions'
 import { asMapped } from './regions'
@@ -242,21 +243,33 @@ export class FakeCoordinator extends FakeNode {
     const describe = ({ id, name }: { readonly id: number; readonly name: string }) => ({ id: schemaId(id), name })
     const tablesOf = (id: DingoCommonId | undefined) =>
       definitions.filter(({ tableId }) => tableId?.parentEntityId === id?.entityId)
+    const listedIn = (id: Pick<DingoCommonId, 'entityId'> | undefined, isTable: boolean) =>
+      cluster.listing.entities.filter(
+        (each) => each.schemaId === Number(id?.entityId) && (each.kind === 'table') === isTable,
+      )
+    const schemasOf = (tenantId: bigint) =>
+      [...schemas.map((schema) => ({ ...schema, tenantId: 0 })), ...cluster.listing.schemas]
+        .filter((schema) => tenantId < 0n || schema.tenantId === Number(tenantId))
+        .map((schema) => ({
+          ...describe(schema),
+          tenantId: BigInt(schema.tenantId),
+          indexIds: listedIn(schemaId(schema.id), false).map(entityIdOf),
+        }))
     this.serve(MetaService, {
       hello: () => ({}),
-      getSchemas: () => {
+      getSchemas: ({ tenantId }) => {
         this.#requireLeader('meta')
-        return { schemas: schemas.map(describe) }
+        return { schemas: schemasOf(tenantId) }
       },
-      getSchemaByName: ({ schemaName }) => {
+      getSchemaByName: ({ schemaName, tenantId }) => {
         this.#requireLeader('meta')
-        const schema = schemas.find(({ name }) => name === schemaName)
+        const schema = schemasOf(tenantId).find(({ name }) => name === schemaName)
         if (schema === undefined) throw dingoError(Errno.ESCHEMA_NOT_FOUND, 'Schema not found.')
-        return { schema: describe(schema) }
+        return { schema }
       },
       getTablesBySchema: ({ schemaId: id }) => {
         this.#requireLeader('meta')
-        return { tableDefinitionWithIds: tablesOf(id) }
+        return { tableDefinitionWithIds: [...tablesOf(id), ...listedIn(id, true).map(listedTableMessage)] }
       },
       getTableByName: ({ schemaId: id, tableName }) => {
         this.#requireLeader('meta')
@@ -274,10 +287,32 @@ export class FakeCoordinator extends FakeNode {
             }),
         },
       }),
+      getIndexes: ({ schemaId: id }) => {
+        this.#requireLeader('meta')
+        return { indexDefinitionWithIds: listedIn(id, false).map(listedIndexMessage) }
+      },
+      getIndexRange: ({ indexId }) => ({
+        indexRange: {
+          rangeDistribution: this.#regions()
+            .filter((region) => region.indexId === Number(indexId?.entityId))
+            .map((region) => {
+              const { regionId, ...located } = this.#locate(region)
+              return { id: { entityType: EntityType.REGION, entityId: regionId }, ...located }
+            }),
+        },
+      }),
       getTenants: () => {
         this.#requireLeader('meta')
         const atMs = BigInt(cluster.createdAtMs)
-        return { tenants: [{ id: 0n, name: 'root', createTimestamp: atMs, updateTimestamp: atMs }] }
+        const tenants = [{ id: 0, name: 'root' }, ...cluster.listing.tenants]
+        return {
+          tenants: tenants.map(({ id, name }) => ({
+            id: BigInt(id),
+            name,
+            createTimestamp: atMs,
+            updateTimestamp: atMs,
+          })),
+        }
       },
       tsoService: ({ opType }) => {
         this.#requireLeader('tso')

@@ -24,6 +24,7 @@ import { fakeIndexParameter, fakeVectorRegion } from './fake-indexes'
 import type { FakeNode } from './fake-node'
 import { WebAndGrpcPort } from './web-and-grpc-port'
 import { epochOf, FakeStore } from './fake-store'
+import type { FakeListing } from './fake-tenants'
 import { openRecordedData } from './recorded-data'
 import type { FakeLoad } from './fake-load'
 import type { FakeRegion, RegionPlace } from './regions'
@@ -79,6 +80,7 @@ export class FakeDingoDB {
   readonly leaders: Record<CoordinatorDuty, number>
   /** Those with a `finishTime` are in the archive. */
   readonly jobs: Array<MessageInitShape<typeof JobSchema>> = []
+  readonly listing: FakeListing = { tenants: [], schemas: [], entities: [] }
   /** What reads have left behind. Safe reads leave `maxAccessTs` at 1 and no open streams. */
   readonly effects = { maxAccessTs: 0n, openStreams: 0 }
   /** The reason that an operator has given for making the cluster read-only. */

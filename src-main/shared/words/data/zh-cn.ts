@@ -23,6 +23,8 @@ export const zhCN: Texts<typeof en> = {
   allLocks: '全部锁',
   locked: '该行已被事务锁定。',
   showLocks: '查看锁',
+  ofTenant: '该表属于租户 {tenant}，在这里只能读取。',
+  ofDocuments: '这是文档索引。这里可以查看它的 Region，但不能查看文档。',
   managedBySql: '该表由 DingoDB 的 SQL 层管理，请用 SQL 修改。',
   incomplete: {
     unread: '无法读取 SQL 层的表清单，可能缺少部分表或列：{why}',

@@ -35,9 +35,13 @@ export const en = {
   secretVersions: 'The versions of {key} cannot be read: the store would write the passwords in them to its log.',
   cannotExpire: 'Rows of transactions cannot expire.',
   ofSqlLayer: "DingoDB's SQL layer manages the table {schema}.{table}.",
+  ofTenant:
+    'The table {schema}.{table} belongs to the tenant {tenant}. This program changes only tables of the default tenant.',
+  schemaOfTenant:
+    'The default tenant has no schema {schema}. This program creates tables only in schemas of the default tenant.',
+  ofDocuments: '{table} is a document index. This program shows its regions, but cannot read or change it.',
   keyOfSqlLayer: "This key belongs to DingoDB's SQL layer.",
-  keyOfUnlisted:
-    'This key belongs to the table or index with the id {table}, which this program cannot list. It may be a document index, or belong to another tenant.',
+  keyOfUnlisted: 'This key belongs to the table or index with the id {table}, which this program cannot list.',
   notLocked: 'No transaction has locked {key}.',
   lockedSince: 'Another transaction has locked {key} since.',
   valueRemoved: 'The old value of {key} cannot be restored, because the store has already removed it.',

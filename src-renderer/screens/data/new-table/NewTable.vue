@@ -56,7 +56,7 @@ const others = computed(() =>
   otherProblems(t, store.problems, (path) => /^(name|schema|replicas|partitions|columns(\..*)?)$/.test(path)),
 )
 const schemas = computed(() => {
-  const names = tables.schemas?.map(({ name }) => name) ?? []
+  const names = tables.schemas?.filter(({ tenant }) => tenant === undefined).map(({ name }) => name) ?? []
   return [...new Set([store.form.schema, ...names])].map((value) => ({ value, label: value }))
 })
 const isMoreOpen = ref(false)

@@ -44,7 +44,8 @@ export function useWriteThere(view: InsideView) {
     const name = `try_${engine}_${view.name.value.toLowerCase()}`
     const description = { name, engine, replicas: 1, storeId: view.storeId.value }
     await tables.load()
-    const tableId = tables.tables.find((table) => table.name === name)?.tableId ?? (await creation.create(description))
+    const tableId =
+      tables.changeable.find((table) => table.name === name)?.tableId ?? (await creation.create(description))
     // The phases of the first step depend on the engine of the new region.
     await overview.load()
     return tableId

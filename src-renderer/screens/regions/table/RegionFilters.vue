@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { tableLabel } from '../../../../src-main/shared/table-label'
 import type { RegionConcern } from '../../../../src-main/shared/region-choices'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useTablesStore } from '../../../services/tables-store'
@@ -27,7 +28,7 @@ const textField = useTemplateRef('textField')
 
 const tableOptions = computed(() => [
   { value: '', label: t('regions.filters.allTables') },
-  ...tables.tables.map(({ tableId, name }) => ({ value: String(tableId), label: `${name} · ${tableId}` })),
+  ...tables.tables.map((table) => ({ value: String(table.tableId), label: `${tableLabel(table)} · ${table.tableId}` })),
   ...unknownChoice(choices.tableId, tables.tablesById),
 ])
 const knownStores = useStoreOptions()
