@@ -19,6 +19,9 @@ import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/proto
 import { Budget, MEBIBYTE } from '../shared/budget'
 import { SandboxError } from '../shared/sandbox-error'
 import { epochMessage, wireRangeOf } from '../rpc/messages/region'
+import type { RunningBackup } from '../shared/cluster-conditions'
+import type { SwitchName } from '../shared/switches'
+import { QUERY_VALUE, switchFlags } from '../shared/switches'
 import type { Job } from '../shared/model/job'
 import type { Region } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
@@ -208,6 +211,36 @@ export class NodeInspection {
   coordinatorMap(onlyAsLeader: boolean, options: OperationOptions = {}): Promise<GetCoordinatorMapResponse> {
     const request = { getCoordinatorMap: onlyAsLeader }
     return this.#call(CoordinatorService.method.getCoordinatorMap, request, ofSmallAnswer(options))
+  }
+
+  /**
+   * Reads which automatic work this node has switched off, without changing it. Undefined if its answer has no values, as before
+   * DingoDB 4.0.0. With `isLogged`, the node has written the question to its log as an error.
+   */
+  async switches(role: 'coordinator' | 'store' | 'index', options: OperationOptions = {}) {
+    const names: readonly SwitchName[] =
+      role === 'coordinator' ? ['balanceLeaders', 'balanceRegions'] : ['split', 'merge']
+    const request = { controlConfigVariable: names.map((name) => ({ name: switchFlags[name], value: QUERY_VALUE })) }
+    const service = role === 'index' ? IndexService : StoreService
+    const { controlConfigVariable: answers } =
+      role === 'coordinator'
+        ? await this.#call(CoordinatorService.method.controlConfig, request, ofSmallAnswer(options))
+        : await this.#call(service.method.controlConfig, request, ofSmallAnswer(options))
+    const valueOf = (name: SwitchName) => answers.find((answer) => answer.name === switchFlags[name])?.value
+    if (!names.some((name) => valueOf(name) === 'true' || valueOf(name) === 'false')) return undefined
+    return {
+      off: names.filter((name) => valueOf(name) === 'false'),
+      isLogged: answers.some(({ isErrorOccurred }) => isErrorOccurred),
+    }
+  }
+
+  /** Reads the backup or restore that DingoDB's tool has registered with this coordinator. */
+  async backupState(options: OperationOptions = {}): Promise<RunningBackup | 'none'> {
+    const { registerBackupStatus, registerRestoreStatus } = CoordinatorService.method
+    const backup = await this.#call(registerBackupStatus, {}, ofSmallAnswer(options))
+    if (backup.isBackingUp) return { kind: 'backup', name: backup.backupName }
+    const restore = await this.#call(registerRestoreStatus, {}, ofSmallAnswer(options))
+    return restore.isRestoring ? { kind: 'restore', name: restore.restoreName } : 'none'
   }
 
   async regionInfo(regionIds: readonly number[], options: OperationOptions = {}): Promise<StoreRegion[]> {

@@ -4,6 +4,7 @@ import type { Store } from '../shared/model/store'
 import type { FoundConditions } from './read-conditions'
 import { SAFE_POINT_STUCK_MS } from './read-conditions'
 import { HEARTBEAT_LATE_MS } from './read-stores'
+import { SwitchReader } from './read-switches'
 import type { FactsOfMaps } from './region-facts'
 
 /** `seenSinceMs` is the wall time of the first overview that had it. */
@@ -43,6 +44,7 @@ interface Answered extends Omit<LastAnswer, 'hasHeartbeats'> {
 
 /** Compares each overview of a remote cluster with the earlier ones. */
 export class ClusterMemory {
+  readonly switches = new SwitchReader()
   #conditions = new Map<ConditionKind, SeenCondition>()
   #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
   #stores = new Map<number, Answered>()

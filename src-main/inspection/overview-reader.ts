@@ -44,7 +44,7 @@ export class OverviewReader {
     const [known, checks, found] = await Promise.all([
       factsOfMaps(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, memory.returnedStores(maps.stores), signal),
-      isRemote ? readConditions(client, maps, signal) : undefined,
+      isRemote ? readConditions(client, maps, signal, memory.switches) : undefined,
     ])
     const { nowMs } = this.#reader
     const remembered =

@@ -6,6 +6,7 @@ import type { ConditionKind } from '../shared/words/problems'
 import { SandboxError } from '../shared/sandbox-error'
 import { TIMESTAMP_EPOCH_MS, timestampWallMs } from '../shared/timestamp'
 import type { ClusterMaps } from './cluster-reader'
+import { readBackupState, SwitchReader } from './read-switches'
 
 /** A safe point that does not move for this long is stuck. DingoDB's SQL layer advances it every ten minutes. */
 export const SAFE_POINT_STUCK_MS = 3_600_000
@@ -27,22 +28,34 @@ export interface FoundConditions {
 
 /**
  * Asks the coordinators whether the cluster accepts writes, hands out timestamps and collects garbage: three small calls.
+ * Also finds automatic work that is switched off, and the backup that explains it.
  *
+ * @param switches keeps its answers for a while
  * @throws SandboxError CANCELLED, CLIENT_CLOSED
  */
 export async function readConditions(
   client: ClusterClient,
-  maps: Pick<ClusterMaps, 'coordinators' | 'stores' | 'reports'>,
+  maps: Pick<ClusterMaps, 'coordinators' | 'stores' | 'reports' | 'takenAtMs'>,
   signal?: AbortSignal,
+  switches = new SwitchReader(),
 ): Promise<FoundConditions> {
   const options = { signal, timeoutMs: TIMEOUT_MS }
-  const [state, timestamps, garbage] = await Promise.all([
+  const [state, timestamps, garbage, off] = await Promise.all([
     client.inspection.clusterState(options).catch(unanswered),
     checkTimestamps(client, maps, options).catch(unanswered),
     checkGarbage(client, newestHeartbeatMs(maps), options).catch(unanswered),
+    switches.read(client, maps, signal),
   ])
+  const ofGarbage = garbage?.found ?? []
+  const mayBeBackup = off.length > 0 || ofGarbage.some(({ kind }) => kind === 'gc-stopped')
+  const backup = mayBeBackup ? await readBackupState(client, maps, signal) : 'unknown'
   return {
-    conditions: [...(state ? readOnlyConditions(state, maps) : []), ...(timestamps ?? []), ...(garbage?.found ?? [])],
+    conditions: [
+      ...(state ? readOnlyConditions(state, maps) : []),
+      ...(timestamps ?? []),
+      ...ofGarbage.map((each) => (each.kind === 'gc-stopped' ? { ...each, backup } : each)),
+      ...(off.length > 0 ? [{ kind: 'switched-off', switches: off, backup } as const] : []),
+    ],
     unknown: [
       ...(state ? [] : (['read-only', 'forced-read-only'] as const)),
       ...(timestamps ? [] : (['timestamps-stalled'] as const)),

@@ -1,4 +1,5 @@
 import { compareBytes, keyAfter, noBytes } from '../shared/bytes'
+import { QUERY_VALUE, switchFlags } from '../shared/switches'
 import { ClusterRole } from './generated/dingodb/common_pb'
 import { DebugType } from './generated/dingodb/debug_pb'
 import { TsoOpType } from './generated/dingodb/meta_pb'
@@ -34,6 +35,7 @@ export interface ConditionalRequest {
   readonly needHoldIfAbsent?: boolean
   readonly type?: DebugType
   readonly useScalarFilter?: boolean
+  readonly controlConfigVariable?: ReadonlyArray<{ readonly name?: string; readonly value?: string }>
   readonly parameter?: { readonly search?: { readonly value?: { readonly efSearch?: number } } }
 }
 
@@ -155,3 +157,10 @@ export const withoutEfSearch: ReadCondition = (request, { mayChange }) =>
   mayChange === true || (request.parameter?.search?.value?.efSearch ?? 0) === 0
     ? request
     : 'Its efSearch would stay set for the searches of all other clients. Leave it out.'
+
+/** Whether a ControlConfig only asks for the settings whose code has been checked in each version (docs/security.md). */
+export function onlyQueriesSwitches({ controlConfigVariable = [] }: ConditionalRequest): boolean {
+  const known: readonly string[] = Object.values(switchFlags)
+  const isQuery = controlConfigVariable.every(({ name = '', value }) => value === QUERY_VALUE && known.includes(name))
+  return isQuery && controlConfigVariable.length > 0
+}

@@ -1,4 +1,4 @@
-import type { ReadCondition } from './read-conditions'
+import type { ConditionalRequest, ReadCondition } from './read-conditions'
 import {
   always,
   atNodeWithRegions,
@@ -7,6 +7,7 @@ import {
   ofCurrentTimestamp,
   ofFirstKeys,
   ofOneKey,
+  onlyQueriesSwitches,
   scanAtPastTimestamp,
   scanLocks,
   withLimit,
@@ -24,6 +25,8 @@ export interface ReadingMethods {
   readonly reads: readonly string[]
   /** Cheap and without side effects if the request meets the condition. */
   readonly readsIf?: Readonly<Record<string, ReadCondition>>
+  /** Methods for changes, which only read if the request passes the test. */
+  readonly queries?: Readonly<Record<string, (request: ConditionalRequest) => boolean>>
   /** Expensive: only if the user asks, and the request meets the condition. */
   readonly onRequest?: Readonly<Record<string, ReadCondition>>
   /** Never sent, for the reason given. */
@@ -44,6 +47,8 @@ const transactionReads = {
   TxnScanLock: scanLocks,
 }
 
+const switchQueries = { ControlConfig: onlyQueriesSwitches }
+
 const leavesWatch = 'The cluster would keep a watch for this client. Read the data again instead.'
 const logsEverything = 'The coordinator would write the whole result to its log. Use the methods that list tables.'
 const readsEverything = 'It reads a whole index. Use the methods that read pages or metrics.'
@@ -55,6 +60,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
       Hello GetMemoryInfo KvGet KvBatchGet
       KvScanContinue KvScanRelease KvScanContinueV2 KvScanReleaseV2`),
     readsIf: { KvScanBegin: withoutCoprocessor, KvScanBeginV2: withoutCoprocessor, ...transactionReads },
+    queries: switchQueries,
     onRequest: { TxnDump: ofOneKey },
   },
   'dingodb.pb.coordinator.CoordinatorService': {
@@ -65,6 +71,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
       QueryRegion ScanRegions
       RegisterBackupStatus RegisterRestoreStatus`),
     readsIf: { Hello: withoutMemoryInfo, GetJobList: inArchivePages },
+    queries: switchQueries,
     onRequest: { GetMemoryInfo: always },
     refused: { GetExecutorUserMap: 'It returns secrets of the executors. Use GetExecutorMap.' },
   },
@@ -104,6 +111,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
       Hello GetMemoryInfo
       VectorBatchQuery VectorGetBorderId VectorGetRegionMetrics VectorStatus VectorCountMemory`),
     readsIf: { VectorScanQuery: withoutScalarFilter, ...transactionReads },
+    queries: switchQueries,
     onRequest: { VectorSearch: withoutEfSearch, VectorCount: always, TxnDump: ofOneKey },
     refused: {
       VectorSearchDebug: 'It is as expensive as a search. Use VectorSearch.',

@@ -8,10 +8,11 @@ export type GuardDecision<Request> =
   /** `request` may differ from the one that was asked about, for example by a lower limit. */
   { readonly isAllowed: true; readonly request: Request } | { readonly isAllowed: false; readonly reason: Text }
 
-/** Whether a method is not known to only read. @param method as for {@link guardRequest} */
-export function mayWrite(method: string): boolean {
+/** Whether a request is not known to only read. @param method as for {@link guardRequest} */
+export function mayWrite(method: string, request: object): boolean {
   const [service, name] = partsOf(method)
-  const { reads = [], readsIf = {}, onRequest = {} } = methodsByService.get(service) ?? {}
+  const { reads = [], readsIf = {}, onRequest = {}, queries } = methodsByService.get(service) ?? {}
+  if (queries?.[name]?.(request) === true) return false
   return !reads.includes(name) && readsIf[name] === undefined && onRequest[name] === undefined
 }
 
@@ -36,6 +37,7 @@ export function guardRequest<Request extends object>(
     ({ isAllowed: false, reason: text('requestErrors.notSent', { method: name, reason }) }) as const
   const methods = methodsByService.get(service)
   if (methods?.reads.includes(name) === true) return { isAllowed: true, request }
+  if (methods?.queries?.[name]?.(request) === true) return { isAllowed: true, request }
   const refusal = methods?.refused?.[name]
   if (refusal !== undefined) return refuse(refusal)
   const costly = methods?.onRequest?.[name]

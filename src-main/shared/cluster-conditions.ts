@@ -1,6 +1,7 @@
 import type { CoordinatorOutage } from './coordinator-outage'
 import { outageWords } from './coordinator-outage'
 import type { NodeFaultKind } from './model/node-fault'
+import type { SwitchName } from './switches'
 import type { Sentences, Text } from './words/text'
 import { text } from './words/text'
 
@@ -22,6 +23,24 @@ export interface NodeFaultCondition {
   }>
 }
 
+/** A backup or restore of DingoDB's tool. While it runs, garbage collection and all automatic work are off. */
+export interface RunningBackup {
+  readonly kind: 'backup' | 'restore'
+  readonly name: string
+}
+
+/** It is `none` only if all coordinators have said so. */
+export type BackupState = RunningBackup | 'none' | 'unknown'
+
+/** Automatic work that is switched off on at least one node. */
+export interface SwitchedOff {
+  readonly name: SwitchName
+  /** The first three: ids of stores, or addresses of coordinators. */
+  readonly nodes: readonly string[]
+  /** The number of nodes. */
+  readonly count: number
+}
+
 /** A state of the whole cluster in which nodes and regions look healthy, and something is wrong. Times are wall times in ms. */
 export type ClusterCondition =
   | NodeFaultCondition
@@ -31,7 +50,8 @@ export type ClusterCondition =
   | { readonly kind: 'forced-read-only'; readonly reason: string }
   /** `lastMs` is undefined if they have no leader. */
   | { readonly kind: 'timestamps-stalled'; readonly lastMs: number | undefined }
-  | { readonly kind: 'gc-stopped' }
+  | { readonly kind: 'gc-stopped'; readonly backup?: BackupState }
+  | { readonly kind: 'switched-off'; readonly switches: readonly SwitchedOff[]; readonly backup?: BackupState }
   | { readonly kind: 'safe-point-stuck'; readonly safePointMs: number }
 
 /** How serious each condition is. With an error, requests fail. */
@@ -45,6 +65,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'forced-read-only': 'error',
   'timestamps-stalled': 'error',
   'gc-stopped': 'warning',
+  'switched-off': 'warning',
   'safe-point-stuck': 'warning',
 }
 
@@ -65,7 +86,8 @@ export interface ConditionFormats {
 const MOST_STORES = 3
 
 /** Describes a condition, its effects, and what to do. For Overview, `doctor` and `status`. */
-export function conditionWords(condition: ClusterCondition, { time, list }: ConditionFormats): ConditionWords {
+export function conditionWords(condition: ClusterCondition, formats: ConditionFormats): ConditionWords {
+  const { time, list } = formats
   switch (condition.kind) {
     case 'node-damaged':
     case 'node-failed':
@@ -94,11 +116,9 @@ export function conditionWords(condition: ClusterCondition, { time, list }: Cond
       }
     }
     case 'gc-stopped':
-      return {
-        title: text('conditions.gc.stopped'),
-        effect: text('conditions.gc.effect'),
-        advice: text('conditions.gc.start'),
-      }
+      return gcStoppedWords(condition.backup ?? 'unknown')
+    case 'switched-off':
+      return switchedOffWords(condition.switches, condition.backup ?? 'unknown', formats)
     case 'safe-point-stuck':
       return {
         title: text('conditions.gc.stuck'),
@@ -106,6 +126,48 @@ export function conditionWords(condition: ClusterCondition, { time, list }: Cond
         advice: text('conditions.gc.advance'),
       }
   }
+}
+
+function gcStoppedWords(backup: BackupState): ConditionWords {
+  const effect = text('conditions.gc.effect')
+  if (typeof backup === 'object') {
+    const title = text(`conditions.gc.during.${backup.kind}`, { name: backup.name })
+    return { title, effect, advice: waitFor(backup) }
+  }
+  const advice = text(backup === 'none' ? 'conditions.gc.startNow' : 'conditions.gc.start')
+  return { title: text('conditions.gc.stopped'), effect, advice }
+}
+
+const waitFor = ({ kind, name }: RunningBackup): Text => text(`conditions.backup.wait.${kind}`, { name })
+
+const splitsOrMerges = ({ name }: SwitchedOff): boolean => name === 'split' || name === 'merge'
+
+function switchedOffWords(
+  switches: readonly SwitchedOff[],
+  backup: BackupState,
+  { list }: ConditionFormats,
+): ConditionWords {
+  const names = switches.map(({ name }) => text(`conditions.switches.name.${name}`))
+  const places = switches.map(({ name, nodes, count }): Text => {
+    const named = count > nodes.length ? `${nodes.join(', ')} …` : list(nodes)
+    const work = text(`conditions.switches.name.${name}`)
+    return { id: 'conditions.switches.offOn', parameters: { work, nodes: named, count } }
+  })
+  const effects = switches.map(({ name }) => text(`conditions.switches.effect.${name}`))
+  const title: Text = { id: 'conditions.switches.title', parameters: { work: joined(names), count: names.length } }
+  const effect = [...effects, ...places]
+  if (typeof backup === 'object') return { title, effect, advice: waitFor(backup) }
+  const advice = [text(`conditions.backup.${backup}`)]
+  if (switches.some(splitsOrMerges)) advice.push(text('conditions.switches.startSplits'))
+  if (!switches.every(splitsOrMerges)) advice.push(text('conditions.switches.startBalancing'))
+  return { title, effect, advice }
+}
+
+/** Such as "a, b and c", in the reader's language. */
+function joined([first, ...others]: readonly Text[]): Text | string {
+  if (first === undefined || others.length === 0) return first ?? ''
+  const rest = joined(others)
+  return text(others.length === 1 ? 'conditions.switches.and' : 'conditions.switches.comma', { first, rest })
 }
 
 function faultWords({ kind, nodes }: NodeFaultCondition, list: ConditionFormats['list']): ConditionWords {

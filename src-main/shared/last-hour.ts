@@ -18,6 +18,7 @@ export const failureKinds = [
   'store-unreachable',
   'gc-stopped',
   'safe-point-stuck',
+  'switched-off',
 ] as const
 /** The most notable first. Saved clusters contain these names. */
 export const changeKinds = [

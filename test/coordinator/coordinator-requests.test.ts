@@ -165,7 +165,9 @@ describe('what a request must be', () => {
     }
     expect([await tenantsWithIt(0n), await tenantsWithIt(8n), await tenantsWithIt(-1n)]).toEqual([[], [8n], [7n, 8n]])
     expect(await cluster.errno(meta.getSchemaByName, { schemaName: 'A' })).toBe('ESCHEMA_NOT_FOUND')
-    expect(await cluster.call(meta.getSchemaByName, { schemaName: 'A', tenantId: 8n })).toMatchObject({ schema: { tenantId: 8n } })
+    expect(await cluster.call(meta.getSchemaByName, { schemaName: 'A', tenantId: 8n })).toMatchObject({
+      schema: { tenantId: 8n },
+    })
     for (const { schema } of created) await cluster.call(meta.dropSchema, { schemaId: schema?.id ?? {} })
   })
 

@@ -18,6 +18,7 @@ import { file_dingodb_store } from '../../src-main/rpc/generated/dingodb/store_p
 import { file_dingodb_stream } from '../../src-main/rpc/generated/dingodb/stream_pb'
 import { file_dingodb_version } from '../../src-main/rpc/generated/dingodb/version_pb'
 import { projectDirectory } from '../support/capabilities'
+import { laterTables } from './later-tables'
 import { vectorTables } from './vector-tables'
 import { readWireTables } from './wire-tables'
 
@@ -75,7 +76,9 @@ const COMPARED_ELSEWHERE: ReadonlySet<string> = new Set([
 
 const isThere = references.every(existsSync)
 const [general = '', transactions = '', vectors] = isThere ? references.map((path) => readFileSync(path, 'utf8')) : []
-const packages = readWireTables([general, transactions, vectors === undefined ? '' : vectorTables(vectors)].join('\n'))
+const packages = readWireTables(
+  [general, transactions, vectors === undefined ? '' : vectorTables(vectors), laterTables].join('\n'),
+)
 
 describe('the protocol is what the tables of the reference say', () => {
   if (!isThere) {

@@ -3,7 +3,7 @@ import { ScalarType } from '@bufbuild/protobuf'
 import type { Clock } from '../../env'
 import { inSlices } from '../../env/in-slices'
 import type { Range } from '../../rpc/generated/dingodb/common_pb'
-import { RangeSchema } from '../../rpc/generated/dingodb/common_pb'
+import { ControlConfigVariableSchema, RangeSchema } from '../../rpc/generated/dingodb/common_pb'
 import { noBytes } from '../../shared/bytes'
 import type { KeyOrder } from './key-order'
 
@@ -14,7 +14,7 @@ const WITHOUT_KEYS: ReadonlySet<string> = new Set(
   `name key columns origin_keys origin_with_keys raw_cf_names txn_cf_names host peer_id leader_peer_id resource_tag
   sql_type element_type charset collate table_type row_format kind client_type status event
   create_time finish_time update_time begin_time time
-  read_only_reason cluster_read_only_reason cluster_force_read_only_reason
+  backup_name restore_name read_only_reason cluster_read_only_reason cluster_force_read_only_reason
   git_commit_hash git_tag_name git_commit_time major_version minor_version dingo_build_type dingo_contrib_build_type`.split(
     /\s+/,
   ),
@@ -57,6 +57,8 @@ interface Inner {
 /** @returns the messages in the message */
 function clearFields(schema: DescMessage, message: Message, order: KeyOrder | undefined): readonly Inner[] {
   delete message.$unknown
+  // Its value is true or false.
+  if (schema === ControlConfigVariableSchema) return []
   if (schema === RangeSchema) {
     const range = message as Range
     if (order !== undefined) {

@@ -27,6 +27,8 @@ import { COORDINATOR_GROUP } from '../overview'
 import { scanPairs } from '../scan-pairs'
 import { readCataloguePairs } from '../sql-catalogue'
 import { DEFINITIONS, decodeCatalogueKey, SCHEMA_VERSIONS } from '../sql-catalogue-keys'
+import { coordinatorListOf } from '../coordinator-list'
+import { readBackupState, SwitchReader } from '../read-switches'
 import { readRegionMap } from '../region-map'
 import { AnswerRecorder } from './answer-recorder'
 import { KeyOrder } from './key-order'
@@ -160,13 +162,18 @@ function checkWanted(signal: AbortSignal | undefined): void {
 /** Makes all calls that screens and commands make. */
 async function readCoordinators(client: ClusterClient, options: { readonly signal: AbortSignal | undefined }) {
   const { inspection, tables } = client
-  const { coordinatorMap } = await inspection.coordinatorMap(options)
+  const listed = await inspection.coordinatorMap(options)
   const stores = await inspection.stores(options)
   const regions = (await inspection.regionMap(options))?.regions ?? []
   await inspection.regionCount(options)
   // Old releases lack them.
   const soon = { ...options, timeoutMs: FIRST_TIMEOUT_MS }
   await Promise.allSettled([inspection.clusterState(soon), inspection.safePoint(soon)])
+  const nodes = { coordinators: coordinatorListOf(listed), stores, takenAtMs: 0 }
+  await Promise.all([
+    new SwitchReader().read(client, nodes, options.signal),
+    readBackupState(client, nodes, options.signal),
+  ])
   const storeIds = regions.length <= MAX_REGIONS_IN_ONE_ANSWER ? [undefined] : stores.map(({ id }) => id)
   for (const storeId of storeIds) await inspection.storeMetrics(storeId, options)
   await inspection.jobs({ ...options, finished: true })
@@ -175,7 +182,7 @@ async function readCoordinators(client: ClusterClient, options: { readonly signa
   const { vectorTables, documentIndexes } = await readListedIndexes(client, options)
   for (const index of documentIndexes) await tables.regions(index, options)
   for (const table of vectorTables) await client.vectors.regions(table, options)
-  await inParallel(coordinatorMap?.coordinators ?? [], async ({ location }) => {
+  await inParallel(listed.coordinatorMap?.coordinators ?? [], async ({ location }) => {
     const node = inspection.node(formatLocation(location))
     const first = { ...options, timeoutMs: FIRST_TIMEOUT_MS }
     await Promise.allSettled([node.nodeInfo(first), node.raftStatus([COORDINATOR_GROUP], first)])

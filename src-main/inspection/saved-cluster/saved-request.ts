@@ -8,6 +8,9 @@ import { bytesToHex } from '../../shared/hex'
 /** Select elements of a list, which is saved as a whole. */
 const selectors = ['regionIds', 'jobId'] as const
 
+/** Each coordinator has its own answer to these. */
+const ofEachCoordinator = ['ControlConfig', 'RegisterBackupStatus', 'RegisterRestoreStatus']
+
 export interface SavedRequest {
   /** Empty for the coordinators: each client asks the one that leads. */
   readonly node: string
@@ -24,7 +27,8 @@ export function savedRequest<Input extends DescMessage>(
   method: DescMethodUnary<Input>,
   request: MessageInitShape<Input>,
 ): SavedRequest {
-  const isOfCoordinators = method.parent === CoordinatorService || method.parent === MetaService
+  const isOfCoordinators =
+    (method.parent === CoordinatorService || method.parent === MetaService) && !ofEachCoordinator.includes(method.name)
   const fields = request as Readonly<Record<string, unknown>>
   const ids = selectors.flatMap((name) => (fields[name] as bigint | readonly bigint[] | undefined) ?? [])
   // Files of earlier versions have the schemas of the default tenant, under a request without a tenant.

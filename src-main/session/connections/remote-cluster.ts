@@ -248,7 +248,7 @@ export class RemoteCluster implements ShownCluster {
             throw nodeUnavailable(address, methodName(method), false, reason, this.#error)
           }
           const isConfidential = this.#route.hasSecrets && needsSecret(method.parent)
-          if (isConfidential || mayWrite(`${method.parent.typeName}.${method.name}`)) {
+          if (isConfidential || mayWrite(`${method.parent.typeName}.${method.name}`, request)) {
             const announced = options?.announcedAddress ?? address
             return this.#checked.call({ address, announced }, method, request, options)
           }

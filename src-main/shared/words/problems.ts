@@ -30,6 +30,7 @@ export type ConditionKind =
   | 'timestamps-stalled'
   | 'gc-stopped'
   | 'safe-point-stuck'
+  | 'switched-off'
 export type RegionProblem = DifferenceKind | RegionConcern
 export type ProblemKind = RegionProblem | NodeProblem
 
@@ -328,7 +329,7 @@ const seriousness: readonly string[] = [
   ...Object.keys(en).flatMap((kind) => {
     const before: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {
       'region-on-no-store': ['timestamps-stalled'],
-      'old-locks': ['node-errors', 'node-restored', 'gc-stopped', 'safe-point-stuck'],
+      'old-locks': ['node-errors', 'node-restored', 'gc-stopped', 'safe-point-stuck', 'switched-off'],
     }
     return [...(before[kind] ?? []), kind]
   }),

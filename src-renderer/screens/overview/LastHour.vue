@@ -32,7 +32,7 @@ const LEAST_PX = 8
 /** Of the labels; wide letters. Chinese characters count twice. */
 const CHARACTER_PX = 6.6
 /** Requests still work, or another failure is the cause. */
-const paleKinds: ReadonlyArray<HourEvent['kind']> = ['no-leader', 'gc-stopped', 'safe-point-stuck']
+const paleKinds: ReadonlyArray<HourEvent['kind']> = ['no-leader', 'gc-stopped', 'safe-point-stuck', 'switched-off']
 
 const fromMs = computed(() => props.hour.untilMs - HOUR_MS)
 const plotPx = computed(() => width.value || 760)

@@ -10,11 +10,14 @@
 //   --defects          one store is silent, one region has no leader, and replicas disagree with the coordinators
 //   --vectors          three index nodes, and a region whose index has lost a vector
 //   --documents        a document node, and the region of a document index
+//   --tenants          a second tenant with a table; with --documents, the coordinators list the document index
+//   --backup           a backup is running, which has switched off garbage collection, splits, merges and balancing
 //   --load SECONDS     the logs of some regions grow, and the stores report them at this interval (DingoDB: 18)
 //   --trouble NAME     one of troubles.ts, such as disk-nearly-full
 //   --after SECONDS    when the trouble begins (default: 0)
 import { parseArgs } from 'node:util'
 import { FakeDingoDB } from './fake-dingodb'
+import { addRecordedTenant } from './fake-tenants'
 import { VECTOR_REGION_ID } from './fake-indexes'
 import { skewedLoad } from './fake-load'
 import type { Release } from './releases'
@@ -38,6 +41,8 @@ export async function main(args: readonly string[]): Promise<number> {
       after: { type: 'string', default: '0' },
       vectors: { type: 'boolean', default: false },
       documents: { type: 'boolean', default: false },
+      tenants: { type: 'boolean', default: false },
+      backup: { type: 'boolean', default: false },
       defects: { type: 'boolean', default: false },
     },
   })
@@ -57,6 +62,8 @@ export async function main(args: readonly string[]): Promise<number> {
   for (const node of cluster.nodes) node.delayMs = Number(values.delay)
   const index = cluster.regions.get(VECTOR_REGION_ID)?.index
   if (index !== undefined) index.stored += 1
+  if (values.tenants) addRecordedTenant(cluster)
+  if (values.backup) beginBackup(cluster)
   if (values.defects) addDefects(cluster)
   console.log(`coordinators: ${cluster.coordinators.map(({ address }) => address).join(',')}`)
   console.log(`stores: ${cluster.stores.map(({ address }) => address).join(',')}`)
@@ -104,4 +111,10 @@ export function addDefects(cluster: FakeDingoDB): void {
     second?.differences.set(extra.id, {})
   }
   if (third !== undefined) third.behaviour = 'silent'
+}
+
+function beginBackup(cluster: FakeDingoDB): void {
+  cluster.garbageCollection.isStopped = true
+  for (const { switches } of cluster.nodes) switches.switchOff()
+  cluster.coordinators[0]!.running = { kind: 'backup', name: 'nightly-1' }
 }

@@ -59,6 +59,8 @@ const typeOfRole: Readonly<Partial<Record<ClusterRole, StoreType>>> = {
 export class FakeCoordinator extends FakeNode {
   /** As a follower, answers with the maps of an earlier time instead of naming the leader. */
   answersStale = false
+  /** Only the coordinator that DingoDB's tool has called knows it, even if it is a follower. */
+  running: { readonly kind: 'backup' | 'restore'; readonly name: string } | undefined
   readonly #cluster: FakeDingoDB
 
   constructor(cluster: FakeDingoDB, fields: ConstructorParameters<typeof FakeNode>[1]) {
@@ -225,6 +227,11 @@ export class FakeCoordinator extends FakeNode {
       ...jobHandlers(cluster, () => {
         this.#requireLeader('meta')
       }),
+      controlConfig: this.switches.controlConfig,
+      registerBackupStatus: () =>
+        this.running?.kind === 'backup' ? { isBackingUp: true, backupName: this.running.name } : {},
+      registerRestoreStatus: () =>
+        this.running?.kind === 'restore' ? { isRestoring: true, restoreName: this.running.name } : {},
       getGCSafePoint: () => {
         this.#requireLeader('meta')
         const { isStopped, safePoint = cluster.timestamp() - (600_000n << 18n) } = cluster.garbageCollection

@@ -12,6 +12,7 @@ import { ServiceRegistry } from '../../../src-main/rpc/service-registry'
 import { formatHostPort } from '../../../src-main/shared/host-port'
 import type { FakePage } from './brpc-metrics-page'
 import { brpcMetricsOf } from './brpc-metrics-page'
+import { FakeSwitches } from './fake-switches'
 import type { Release } from './releases'
 import { hasMethod } from './releases'
 
@@ -45,6 +46,7 @@ export class FakeNode {
   identity: { readonly id: number; readonly role: ClusterRole }
   /** Answers instead of its own, by the name of the method, such as `TxnScan`. */
   readonly answers: Record<string, Handler> = {}
+  readonly switches: FakeSwitches = new FakeSwitches(this)
   /** Methods, such as `dingodb.pb.store.StoreService/TxnScan`, in the order of the calls. */
   readonly calls: string[] = []
   callsInFlight = 0

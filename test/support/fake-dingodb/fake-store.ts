@@ -53,10 +53,12 @@ export class FakeStore extends FakeNode {
     this.#serveDebug()
     const transactions = transactionalReads(cluster, this)
     const hello = () => ({ versionInfo: versionInfoOf(this.release) })
+    const { controlConfig } = this.switches
     // Each kind of node has only its own service.
-    if (this.role === ClusterRole.INDEX) this.serve(IndexService, { hello, ...transactions, ...indexCounts(this) })
+    if (this.role === ClusterRole.INDEX)
+      this.serve(IndexService, { hello, controlConfig, ...transactions, ...indexCounts(this) })
     else if (this.role === ClusterRole.DOCUMENT) this.serve(DocumentService, { hello, ...transactions })
-    else this.serve(StoreService, { hello, ...rawReads(cluster, this), ...transactions })
+    else this.serve(StoreService, { hello, controlConfig, ...rawReads(cluster, this), ...transactions })
   }
 
   /** Wall time. The stores do not send them at the same time. */

@@ -32,6 +32,7 @@ export function versionInfoOf(release: Release, commits = 0): MessageInitShape<t
 const addedIn: ReadonlyArray<readonly [Release, readonly string[]]> = [
   ['1.0.0', ['CreateIds', 'DumpRegion']],
   ['3.0.0', ['GetJobList', 'CleanJobList', 'GetStoreOwnMetrics', 'BalanceRegion', 'ControlConfig']],
+  ['3.0.0', ['RegisterBackupStatus', 'RegisterRestoreStatus']],
   ['3.1.0', ['DumpRegionMemoryLock']],
 ]
 

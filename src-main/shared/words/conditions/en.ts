@@ -70,7 +70,42 @@ export const en = {
     advice:
       'Timestamps have a Raft group of their own. Check that a majority of the coordinators are running and can reach each other, and that their disks and clocks work.',
   },
+  backup: {
+    none: 'No backup or restore is running.',
+    unknown: 'First check that no backup or restore is running.',
+    wait: {
+      backup: 'Wait until the backup “{name}” has finished. It then switches on what it has switched off.',
+      restore: 'Wait until the restore “{name}” has finished. It then switches on what it has switched off.',
+    },
+  },
+  switches: {
+    title: 'Automatic {work} is switched off | Automatic {work} are switched off',
+    name: {
+      split: 'splitting',
+      merge: 'merging',
+      balanceLeaders: 'balancing of leaders',
+      balanceRegions: 'balancing of replicas',
+    },
+    and: '{first} and {rest}',
+    comma: '{first}, {rest}',
+    effect: {
+      split: 'Regions grow without limit.',
+      merge: 'Small regions accumulate.',
+      balanceLeaders: 'A few stores can get most requests.',
+      balanceRegions: 'Stores can fill up unevenly.',
+    },
+    offOn: 'Automatic {work} is off on {count} node: {nodes}. | Automatic {work} is off on {count} nodes: {nodes}.',
+    startSplits:
+      "To switch splitting and merging on, use the method EnableSplitAndMerge of DingoDB's tool dingodb_br. If a node has started with them off, change its configuration and restart it.",
+    startBalancing: "To switch balancing on, use the method EnableBalance of DingoDB's tool dingodb_br.",
+  },
   gc: {
+    during: {
+      backup: 'Garbage collection is switched off while the backup “{name}” is running',
+      restore: 'Garbage collection is switched off while the restore “{name}” is running',
+    },
+    startNow:
+      "No backup or restore is running. Switch it on with DingoDB's own tool: dingodb_cli UpdateGCSafePoint --gc_flag start",
     stopped: 'Garbage collection is switched off',
     stuck: 'Garbage collection has made no progress for more than an hour',
     safePoint: 'Its safe point stays at {time}.',

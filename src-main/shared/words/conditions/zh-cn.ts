@@ -67,7 +67,37 @@ export const zhCN: Messages['conditions'] = {
     effect: '新事务会等待或失败，其他写入也可能如此。',
     advice: '时间戳由单独的 Raft 组管理。请确认过半数的 Coordinator 在运行且能互相访问，并检查它们的磁盘和时钟。',
   },
+  backup: {
+    none: '当前没有正在进行的备份或恢复。',
+    unknown: '请先确认没有正在进行的备份或恢复。',
+    wait: {
+      backup: '请等待备份“{name}”结束。结束后，它会重新开启被它关闭的功能。',
+      restore: '请等待恢复“{name}”结束。结束后，它会重新开启被它关闭的功能。',
+    },
+  },
+  switches: {
+    title: '自动{work}已关闭',
+    name: { split: '分裂', merge: '合并', balanceLeaders: '均衡 Leader', balanceRegions: '均衡副本' },
+    and: '{first} 和{rest}',
+    comma: '{first}、{rest}',
+    effect: {
+      split: 'Region 会无限增长。',
+      merge: '小 Region 会越积越多。',
+      balanceLeaders: '大部分请求可能集中到少数 Store 上。',
+      balanceRegions: '各 Store 的数据量可能不均。',
+    },
+    offOn: '{count} 个节点关闭了自动{work}：{nodes}。',
+    startSplits:
+      '要开启分裂和合并，请使用 DingoDB 工具 dingodb_br 的 EnableSplitAndMerge 方法。如果节点启动时就已关闭它们，请修改其配置并重启。',
+    startBalancing: '要开启均衡，请使用 DingoDB 工具 dingodb_br 的 EnableBalance 方法。',
+  },
   gc: {
+    during: {
+      backup: '备份“{name}”正在进行，垃圾回收已关闭',
+      restore: '恢复“{name}”正在进行，垃圾回收已关闭',
+    },
+    startNow:
+      '当前没有正在进行的备份或恢复。请用 DingoDB 自带的工具开启：dingodb_cli UpdateGCSafePoint --gc_flag start',
     stopped: '垃圾回收已关闭',
     stuck: '垃圾回收已超过一小时没有进展',
     safePoint: '其 safe point 停在 {time}。',

@@ -153,6 +153,7 @@ export const en = {
       'store-stopped': 'Store {subject} stopped answering',
       'store-unreachable': 'Store {subject} cannot be reached from here',
       'gc-stopped': 'Garbage collection is switched off',
+      'switched-off': 'Splitting, merging or balancing is switched off',
       'safe-point-stuck': 'Garbage collection is stuck',
     },
     changes: {

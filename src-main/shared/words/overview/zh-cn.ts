@@ -152,6 +152,7 @@ export const zhCN: Texts<typeof en> = {
       'store-stopped': 'Store {subject} 停止了应答',
       'store-unreachable': '从这里无法访问 Store {subject}',
       'gc-stopped': '垃圾回收已关闭',
+      'switched-off': '分裂、合并或均衡已关闭',
       'safe-point-stuck': '垃圾回收没有进展',
     },
     changes: {

@@ -1,0 +1,13 @@
+/** The settings of DingoDB that switch automatic work on and off, by their names in ControlConfig. */
+export const switchFlags = {
+  split: 'FLAGS_region_enable_auto_split',
+  merge: 'FLAGS_region_enable_auto_merge',
+  balanceLeaders: 'FLAGS_enable_balance_leader',
+  balanceRegions: 'FLAGS_enable_balance_region',
+} as const
+
+/** Automatic work that an operator, a backup or a restore can switch off. */
+export type SwitchName = keyof typeof switchFlags
+
+/** With this value, ControlConfig changes nothing in any version of DingoDB. docs/security.md has the evidence. */
+export const QUERY_VALUE = 'query'

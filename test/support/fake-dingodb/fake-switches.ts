@@ -1,0 +1,48 @@
+import type { ControlConfigVariable } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import { ClusterRole } from '../../../src-main/rpc/generated/dingodb/common_pb'
+import type { Release } from './releases'
+import { isBefore } from './releases'
+
+const ofCoordinators = ['FLAGS_enable_balance_leader', 'FLAGS_enable_balance_region']
+const ofStores = ['FLAGS_region_enable_auto_split', 'FLAGS_region_enable_auto_merge']
+
+/** The settings that ControlConfig changes. Each node has its own, as in DingoDB. */
+export class FakeSwitches {
+  /** The names of those that are off. */
+  readonly off = new Set<string>()
+  /** As the main branch since April 2026. Earlier versions take "query" for an invalid value. */
+  knowsQuery = false
+  /** The number of errors that the node has written to its log. */
+  loggedErrors = 0
+  readonly #node: { readonly role: ClusterRole; readonly release: Release }
+
+  constructor(node: { readonly role: ClusterRole; readonly release: Release }) {
+    this.#node = node
+  }
+
+  get #names(): readonly string[] {
+    return this.#node.role === ClusterRole.COORDINATOR ? ofCoordinators : ofStores
+  }
+
+  /** As DingoDB's tool does before a backup. */
+  switchOff(): void {
+    for (const name of this.#names) this.off.add(name)
+  }
+
+  readonly controlConfig = (request: { readonly controlConfigVariable: readonly ControlConfigVariable[] }) => ({
+    controlConfigVariable: request.controlConfigVariable.map(({ name, value }) => this.#answer(name, value)),
+  })
+
+  #answer(name: string, value: string) {
+    const isKnown = this.#names.includes(name)
+    const current = String(!this.off.has(name))
+    if (isKnown && value === 'query' && this.knowsQuery) return { name, value: current }
+    if (isKnown && (value === 'true' || value === 'false')) {
+      if (value === 'true') this.off.delete(name)
+      else this.off.add(name)
+      return { name, value, isAlreadySet: value === current }
+    }
+    this.loggedErrors += 1
+    return { name, value: isKnown && !isBefore(this.#node.release, '4.0.0') ? current : value, isErrorOccurred: true }
+  }
+}
