@@ -12,9 +12,10 @@ const KEY_OF_ACME = '72000000000000ea7e01'
 const KEY_OF_DOCUMENTS = '72000000000000ea8201'
 
 /** The tenants 7 and 8 have the same schema and table. Only `acme` has INVOICES and the vector table FACES. */
-async function setUp({ secondTenant = 'beta' } = {}) {
+async function setUp({ secondTenant = 'beta', saves = false } = {}) {
   const { clock } = simulatedEnv({ seed: 1 })
-  const cluster = await FakeDingoDB.open({ clock, moment: 'end', withDocuments: true })
+  // Saving compresses in another thread, which a simulated clock does not wait for.
+  const cluster = await FakeDingoDB.open({ ...(!saves && { clock }), moment: 'end', withDocuments: true })
   onTestFinished(() => cluster.close())
   addRecordedTenant(cluster)
   cluster.listing.tenants.push({ id: 8, name: secondTenant })
@@ -24,7 +25,10 @@ async function setUp({ secondTenant = 'beta' } = {}) {
   addEntity(cluster, { kind: 'vectors', name: 'FACES', schemaId: 902, id: 61_004, regionId: 81_004 })
   const line = new CommandLine()
   line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
-  const run = (command: string) => clock.finish(line.run(...command.split(' ')))
+  const run = (command: string) => {
+ const running = line.run(...command.split(' '))
+ return saves ? running : clock.finish(running)
+}
   const changes = () =>
     cluster.nodes.flatMap(({ calls }) => calls).filter((call) => /Drop|Create|Put|Delete|VectorAdd|Split/.test(call))
   const client = cluster.client({ readOnly: false })
@@ -63,7 +67,7 @@ describe('tables of other tenants, and document indexes', () => {
   })
 
   it('are in a saved cluster', async () => {
-    const { run } = await setUp()
+    const { run } = await setUp({ saves: true })
     expect((await run('snapshot save saved.dingo')).status).toBe(0)
     expect((await run('table show beta/ACME.ORDERS --saved saved.dingo')).stdout).toContain('81000')
     expect((await run('table show docs3 --saved saved.dingo')).stdout).toContain('80020')
