@@ -160,6 +160,12 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./region-change-commands')).regionChangeCommands.transfer,
   },
   {
+    path: ['region', 'rebuild-index'],
+    words: 'REGION',
+    summary: 'build the vector index of a region again from its stored vectors',
+    load: async () => (await import('./rebuild-index-command')).rebuildIndexCommand,
+  },
+  {
     path: ['region', 'compare'],
     words: '[ID]',
     summary: 'compare what the coordinators and the stores say about regions',

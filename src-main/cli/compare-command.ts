@@ -1,7 +1,7 @@
 import { counted } from '../shared/counted'
 import type { RegionDifference } from '../shared/region-differences'
 import { differencesAsCsv } from '../shared/differences-csv'
-import { differenceKinds, filterDifferences } from '../shared/region-differences'
+import { differenceKinds, filterDifferences, storeSays } from '../shared/region-differences'
 import { english, text } from '../shared/words/text'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import type { ClusterComparison } from '../inspection/compare-cluster'
@@ -100,7 +100,7 @@ function differencesText(differences: readonly RegionDifference[], isComplete: b
     each.tableName ?? '',
     idText(each.storeId),
     each.coordinators,
-    each.store,
+    storeSays(each),
   ])
   return textTable(['SEVERITY', 'PROBLEM', 'REGION', 'TABLE', 'STORE', 'COORDINATORS SAY', 'STORE SAYS'], rows)
 }

@@ -2,12 +2,15 @@ import type { ClusterClient } from '../client/cluster-client'
 import type { Catalogue } from '../inspection/catalogue'
 import { mayHaveSqlLayer } from '../inspection/catalogue'
 import type { ClusterReader } from '../inspection/cluster-reader'
+import { examineIndex } from '../inspection/count-vectors'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../inspection/orphan-regions'
 import type { RegionFacts } from '../inspection/region-facts'
 import { vectorIdRange } from '../inspection/region-keys'
 import { isPlanned, ownTableIdOf } from '../inspection/region-map'
-import { indexSummaryText } from '../shared/index-summary'
-import { english } from '../shared/words/text'
+import type { IndexSummary } from '../shared/index-summary'
+import { indexSummaryText, invalidVectorsText } from '../shared/index-summary'
+import { regionConcerns } from '../shared/region-choices'
+import { english, text } from '../shared/words/text'
 import { epochText } from '../shared/model/epoch'
 import type { Region, RegionEntry } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
@@ -77,7 +80,10 @@ const showCommand: Command = {
       }
       const found = regions.find(({ entry }) => entry.id === regionId)
       if (found === undefined) throw regionNotFound(regionId)
-      return printResult(world, options, regionJson(found), () => regionText(found, maps.names))
+      const { index, isUncounted } = await examineIndex(client, found, maps, world.signal)
+      if (isUncounted) world.output.note(english(text('indexState.uncounted', { count: 1 })))
+      const facts = withIndex(found, index)
+      return printResult(world, options, regionJson(facts), () => regionText(facts, maps.names))
     })
   },
 }
@@ -200,7 +206,8 @@ export async function findRegion(client: ClusterClient, regionId: number, signal
   }
 }
 
-function regionNotFound(regionId: number, cause?: SandboxError): SandboxError {
+/** CLIENT_NOT_FOUND, saying how to list the regions. */
+export function regionNotFound(regionId: number, cause?: SandboxError): SandboxError {
   const message = `The cluster has no region ${String(regionId)}. See "region list".`
   return new SandboxError('CLIENT_NOT_FOUND', message, { details: { regionId }, cause })
 }
@@ -219,10 +226,19 @@ function endsOf(region: Region, names: Catalogue): readonly [start: string, end:
   return [`id ${from || '1'}`, to === '' ? 'the end' : `id ${to}`]
 }
 
-function indexLines({ index }: RegionFacts): readonly string[] {
+function withIndex(facts: RegionFacts, index: IndexSummary | undefined): RegionFacts {
+  const problem = index?.state === 'incomplete' ? 'index-incomplete' : undefined
+  const concerns = regionConcerns.filter((concern) => concern === problem || facts.concerns.includes(concern))
+  return { ...facts, index, concerns }
+}
+
+function indexLines({ entry, index }: RegionFacts): readonly string[] {
   if (index === undefined) return []
   const reason = index.failure === undefined ? [] : [`Reason: ${printableLine(index.failure)}`]
-  return [`Index: ${english(indexSummaryText(index))}`, ...reason]
+  const cause = index.invalidIds === undefined ? [] : [english(invalidVectorsText(index.invalidIds))]
+  const isBroken = index.state === 'incomplete' || index.state.endsWith('failed')
+  const advice = isBroken ? [`To rebuild it: dingo-sandbox region rebuild-index ${String(entry.id)}`] : []
+  return [`Index: ${english(indexSummaryText(index))}`, ...reason, ...cause, ...advice]
 }
 
 function regionText(facts: RegionFacts, names: Catalogue): string {

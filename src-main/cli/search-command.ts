@@ -9,6 +9,9 @@ import { shortFloat } from '../shared/short-float'
 import { SandboxError } from '../shared/sandbox-error'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import { MOST_NEAREST } from '../client/vectors/vector-reads'
+import type { ClusterReader } from '../inspection/cluster-reader'
+import { unanswered } from '../inspection/read-conditions'
+import { readRegionFacts } from '../inspection/region-facts'
 import type { Command } from './command'
 import { exitStatus, jsonLine } from './command'
 import { requireOwnCluster, withClient } from './connection'
@@ -87,6 +90,7 @@ export const searchCommand: Command = {
           where: readFilter(table, options),
         }),
       )
+      if (found.length === 0 && !options.flag('exact')) await expectFilledIndexes(reader, table)
       const isApproximate = !options.flag('exact') && !isExactIndex(table.index)
       const rows = found.map(
         ({ id, distance, scalars }) => [String(id), String(shortFloat(distance)), scalarCellsJson(scalars)] as const,
@@ -112,6 +116,16 @@ async function rowOf(client: ClusterClient, table: VectorTable, id: bigint, sign
   if (row !== undefined) return row
   const message = `${shortName(table)} has no vector ${String(id)}. Find its ids with "scan".`
   throw new SandboxError('CLIENT_NOT_FOUND', message, { details: { id: String(id) } })
+}
+
+/** DingoDB answers from an index that has lost all its vectors as from an empty table. @throws SandboxError DINGODB_ERROR */
+async function expectFilledIndexes(reader: ClusterReader, table: VectorTable): Promise<void> {
+  const { facts = [] } = (await readRegionFacts(reader).catch(unanswered)) ?? {}
+  const emptied = facts.find(({ entry, index }) => entry.indexId === table.indexId && index?.state === 'incomplete')
+  if (emptied === undefined) return
+  const regionId = emptied.entry.id
+  const message = `Region ${String(regionId)} of ${shortName(table)} has vectors, but its index is empty, so searches find none. Run "region rebuild-index ${String(regionId)}".`
+  throw new SandboxError('DINGODB_ERROR', message, { details: { regionId } })
 }
 
 function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells {

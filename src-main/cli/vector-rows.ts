@@ -1,5 +1,6 @@
 // What put, get, delete and scan do with a vector table.
 import { counted } from '../shared/counted'
+import { invalidVectorsText } from '../shared/index-summary'
 import type { VectorRow } from '../shared/model/vector-row'
 import {
   parseVectorId,
@@ -9,6 +10,7 @@ import {
   vectorValuesJson,
 } from '../shared/row-files/vector-json'
 import { printableLine } from '../shared/visible-text'
+import { english, text } from '../shared/words/text'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
 import type { CommandWorld } from './command'
 import { exitStatus, jsonLine, WRITE_CHARACTERS } from './command'
@@ -53,7 +55,10 @@ export async function getVector(...[client, table, options, { output, signal }]:
   const [row] = await client.vectors.get(table, [id], { signal })
   if (row !== undefined) {
     const json = vectorRowJson(row)
-    await output.write(options.flag('json') ? `{"id":"${String(id)}","found":true,"row":${json}}\n` : `${json}\n`)
+    if (row.hasBadDimension === true && !options.flag('json')) output.note(english(invalidVectorsText([String(id)])))
+    await output.write(
+      options.flag('json') ? `{"id":"${String(id)}","found":true,"row":${json}${markJson(row)}}\n` : `${json}\n`,
+    )
     return exitStatus.ok
   }
   if (options.flag('json')) await output.write(jsonLine({ id, found: false }))
@@ -96,11 +101,14 @@ export async function listVectors(limit: number, ...[client, table, options, { o
   return exitStatus.ok
 }
 
+const markJson = ({ hasBadDimension }: VectorRow): string => (hasBadDimension === true ? ',"hasBadDimension":true' : '')
+
 function vectorLine(row: VectorRow, options: ParsedOptions): string {
   const { id, values, scalars } = row
   if (options.flag('keys')) return options.flag('json') ? jsonLine({ row: { id } }) : `${String(id)}\n`
-  if (options.flag('json')) return `{"row":${vectorRowJson(row)}}\n`
+  if (options.flag('json')) return `{"row":${vectorRowJson(row)}${markJson(row)}}\n`
   const more = values.length > SHOWN_NUMBERS ? `,… (${counted(values.length, 'number')})]` : ']'
   const shown = vectorValuesJson(values.subarray(0, SHOWN_NUMBERS)).replace(']', more)
-  return `${String(id)}\t${shown}\t${printableLine(scalarCellsJson(scalars))}\n`
+  const mark = row.hasBadDimension === true ? ` (${english(text('indexState.invalidMark'))})` : ''
+  return `${String(id)}\t${shown}${mark}\t${printableLine(scalarCellsJson(scalars))}\n`
 }

@@ -53,6 +53,9 @@ import type {
 import { InspectionService } from '../rpc/generated/sandbox/inspection_pb'
 import type { NodeIdentity } from '../rpc/messages/node-identity'
 import { nodeIdentityOf } from '../rpc/messages/node-identity'
+import { vectorRowOf } from '../rpc/messages/vector-row'
+import type { VectorRow } from '../shared/model/vector-row'
+import { vectorIdsOf } from '../shared/vector-key'
 import { askForRegionsIn } from './regions-in-range'
 import { ALL_TENANTS } from '../shared/model/region'
 import { DocumentService } from '../rpc/generated/dingodb/document_pb'
@@ -276,10 +279,37 @@ export class NodeInspection {
     return this.#call(DebugService.method.dumpRegion, request, options)
   }
 
-  /** How many vectors the index of the leader has, without deleted ones. */
-  async indexedVectors(region: Region, options: OperationOptions = {}): Promise<number> {
+  /** How many vectors the index of the leader has, without deleted ones, and whether its disk has any. */
+  async indexedVectors(
+    region: Region,
+    options: OperationOptions = {},
+  ): Promise<{ readonly count: number; readonly hasStored: boolean }> {
     const { metrics } = await this.#call(IndexService.method.vectorGetRegionMetrics, requestTo(region), options)
-    return metrics === undefined ? 0 : Number(metrics.currentCount - metrics.deletedCount)
+    const { currentCount = 0n, deletedCount = 0n, minId = 0n } = metrics ?? {}
+    return { count: Number(currentCount - deletedCount), hasStored: minId > 0n }
+  }
+
+  /** A page of the leader's stored vectors, without scalar values, because reading those can crash a DingoDB node. */
+  async scanVectors(
+    region: Region,
+    fromId: bigint,
+    limit: number,
+    options: OperationOptions = {},
+  ): Promise<VectorRow[]> {
+    const request = {
+      ...requestTo(region),
+      vectorIdStart: fromId,
+      vectorIdEnd: vectorIdsOf(region.range).end - 1n,
+      maxScanCount: limit,
+      withoutScalarData: true,
+      withoutTableData: true,
+    }
+    return (await this.#call(IndexService.method.vectorScanQuery, request, options)).vectors.map(vectorRowOf)
+  }
+
+  /** Starts a new build of the region's vector index on this store, and does not wait for it. A read-only client refuses. */
+  async rebuildIndex(regionId: number, options: OperationOptions = {}): Promise<void> {
+    await this.#call(DebugService.method.triggerRebuildVectorIndex, { vectorIndexId: regionId }, options)
   }
 
   /** The leader reads all keys of the region to count them. A read-only client needs `isRequested`. */

@@ -51,20 +51,38 @@ export async function askIndexes(
   for (const region of regions) {
     const entry = ready.get(region.id)
     const index = entry === undefined ? await whyNotListed(node, region, options) : listedIndex(entry, region)
-    if (index !== undefined) indexes.set(region.id, index)
+    if (index === undefined) continue
+    const isEmptied = index.count === 0 && (await lacksAllVectors(node, region, options))
+    indexes.set(region.id, isEmptied ? { state: 'incomplete', count: 0 } : index)
   }
   return indexes
 }
 
 /** After a split or merge, a DingoDB store answers with the index of another region or epoch, whose count is not the region's. */
 function listedIndex(entry: DebugResponse_VectorIndexMetricsEntry, { epoch, vectorIndex }: Region): IndexSummary {
+  // A saved cluster with hidden keys has no comments.
   const isOld = entry.entries.some(
-    (part) => part.comment !== 'own index' || Number(part.epoch?.version ?? 0n) < epoch.version,
+    (part) => !['own index', ''].includes(part.comment) || Number(part.epoch?.version ?? 0n) < epoch.version,
   )
-  if (isOld) return { state: 'rebuilding' }
+  if (isOld || entry.entries.length > 1) return { state: 'rebuilding' }
   // These keep no vectors in memory.
   const isCounted = vectorIndex?.type !== 'bruteforce' && vectorIndex?.type !== 'diskann'
   return { state: 'ready', count: isCounted ? Number(entry.keyCount - entry.deletedKeyCount) : undefined }
+}
+
+/** Asks twice, because the first vector of a region reaches the disk a moment before it reaches the index. */
+async function lacksAllVectors(node: NodeInspection, region: Region, options: OperationOptions): Promise<boolean> {
+  const isEmptied = async () => {
+    const { count, hasStored } = await node.indexedVectors(region, options)
+    return count === 0 && hasStored
+  }
+  try {
+    return (await isEmptied()) && (await isEmptied())
+  } catch (thrown) {
+    // The store no longer leads, or the region has changed.
+    if (errnoOf(thrown) !== undefined) return false
+    throw thrown
+  }
 }
 
 async function whyNotListed(
@@ -87,13 +105,13 @@ async function whyNotListed(
 export function newestIndex(asked: IndexSummary | undefined, reported: IndexSummary | undefined) {
   if (asked === undefined) return reported
   const hasFailed = reported?.failure === undefined && reported?.state.endsWith('failed') === true
-  if (!hasFailed || asked.state === 'absent') return asked
+  if (!hasFailed || asked.state === 'absent' || asked.state === 'incomplete') return asked
   return { state: indexAnswers(asked) ? 'rebuild-failed' : 'failed' } satisfies IndexSummary
 }
 
 /**
  * Asks the leaders of up to 16 vector regions, because reports lag: by seconds from our stores, and by up to a minute from
- * DingoDB's. A remote leader is only asked if its report does not say "ready". Never rejects.
+ * DingoDB's. If there are more, it asks first where the report does not say "ready", then where it counts no vectors. Never rejects.
  */
 export async function refreshIndexes(
   { inspection }: Pick<ClusterClient, 'inspection'>,
@@ -105,8 +123,10 @@ export async function refreshIndexes(
   isRemote: boolean,
 ): Promise<IndexSummaries> {
   const all = maps.regions.filter(({ entry }) => entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL')
-  const isDoubtful = (region: MappedRegion) => reportedIndex(region, maps.reports)?.state !== 'ready'
-  const wanted = isRemote || all.length > MOST_REFRESHED ? all.filter(isDoubtful).slice(0, MOST_REFRESHED) : all
+  const reported = (region: MappedRegion) => reportedIndex(region, maps.reports)
+  const unready = all.filter((region) => reported(region)?.state !== 'ready')
+  const uncounted = all.filter((region) => reported(region)?.state === 'ready' && reported(region)?.count === undefined)
+  const wanted = all.length > MOST_REFRESHED ? [...unready, ...uncounted].slice(0, MOST_REFRESHED) : all
   const options = { timeoutMs: isRemote ? REMOTE_TIMEOUT_MS : LOCAL_TIMEOUT_MS }
   const indexes = new Map<number, IndexSummary>()
   await Promise.allSettled(

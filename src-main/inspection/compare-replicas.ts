@@ -29,7 +29,7 @@ const severities: Readonly<Record<DifferenceKind, RegionDifference['severity']>>
   'other-range': 'error',
   'index-failed': 'error',
   'index-not-ready': 'error',
-  'index-incomplete': 'warning',
+  'index-incomplete': 'error',
   'apply-lag': 'warning',
   'replication-lag': 'warning',
   'other-state': 'warning',

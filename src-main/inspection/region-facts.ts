@@ -2,8 +2,10 @@ import { compareBytes } from '../shared/bytes'
 import type { Clock } from '../env'
 import { sortInSlices, inSlices } from '../env/in-slices'
 import type { IndexSummary } from '../shared/index-summary'
+import { indexProblemOf } from '../shared/index-summary'
 import type { Voter } from '../shared/words/problems'
 import type { RegionConcern } from '../shared/region-choices'
+import { noConcerns } from '../shared/region-choices'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { Region } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
@@ -90,7 +92,7 @@ export function factsInKeyOrder(
 async function readFacts(maps: ClusterMaps, clock: Pick<Clock, 'atEndOfTurn'>): Promise<FactsOfMaps> {
   const normalStores = runningStoreIds(maps.stores)
   const facts: RegionFacts[] = []
-  const concerns = { 'no-leader': 0, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 }
+  const concerns = noConcerns()
   const shares = new Map<number, StoreShare>(maps.stores.map(({ id }) => [id, { copies: 0, leaders: 0, firstLed: [] }]))
   await inSlices(maps.regions, clock, (region) => {
     if (isPlanned(region.entry)) return
@@ -114,8 +116,13 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
   const { storeIds, learnerStoreIds } = storesOf(entry.peers)
   const figures = maps.reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader
   const leaderStoreId = runningLeader(region, normalStores, maps.leaders)
+  const index = entry.vectorIndex && indexOf(region, leaderStoreId !== undefined, maps)
+  // That an index is not ready may be old news in a report.
+  const isIndexKnown = index?.state === 'failed' || maps.askedIndexes?.has(entry.id) === true
+  const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
   const concerns: RegionConcern[] = []
   if (maps.takenAtMs - entry.createdAtMs >= SETTLED_AFTER_MS) {
+    if (indexProblem !== undefined) concerns.push(indexProblem)
     if (leaderStoreId === undefined) concerns.push('no-leader')
     else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, normalStores, figures?.raft)) {
       concerns.push('degraded')
@@ -132,7 +139,7 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
     storeIds,
     learnerStoreIds,
     figures,
-    index: entry.vectorIndex && indexOf(region, leaderStoreId !== undefined, maps),
+    index,
     concerns: concerns.length === 0 ? NO_CONCERNS : concerns,
   }
 }

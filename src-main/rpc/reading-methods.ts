@@ -36,6 +36,8 @@ export interface ReadingMethods {
    * because some calls end the process of the wrong kind.
    */
   readonly changes?: readonly string[]
+  /** More such changes, which are sent only if the request meets the condition. */
+  readonly changesIf?: Readonly<Record<string, ReadCondition>>
 }
 
 const names = (text: string): readonly string[] => text.trim().split(/\s+/)
@@ -105,6 +107,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
     readsIf: { Debug: withoutCounting, DumpRegion: ofFirstKeys },
     refused: { ShowAffinity: 'It ends the process of a store.' },
     changes: ['TransferLeader'],
+    changesIf: { TriggerRebuildVectorIndex: atNodeWithRegions },
   },
   'dingodb.pb.index.IndexService': {
     reads: names(`
@@ -162,6 +165,7 @@ const methodsOfSomeNodes: readonly string[] = [
   'dingodb.pb.node.NodeService.GetRegionInfo',
   'dingodb.pb.node.NodeService.CheckVectorIndex',
   'dingodb.pb.debug.DebugService.DumpRegion',
+  'dingodb.pb.debug.DebugService.TriggerRebuildVectorIndex',
 ]
 
 /** By full name of the service. */

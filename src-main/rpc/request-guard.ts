@@ -44,7 +44,8 @@ export function guardRequest<Request extends object>(
   if (costly !== undefined && context.isRequested !== true) {
     return refuse('It is expensive for the cluster, so it is only sent if the user asks for it.')
   }
-  const condition = costly ?? methods?.readsIf?.[name]
+  const ofChange = context.mayChange === true ? methods?.changesIf?.[name] : undefined
+  const condition = costly ?? methods?.readsIf?.[name] ?? ofChange
   if (condition === undefined) {
     if (context.mayChange !== true) {
       return refuse(text('requestErrors.mayChange'))

@@ -1,5 +1,6 @@
 import { csvText } from './csv'
 import type { RegionDifference } from './region-differences'
+import { storeSays } from './region-differences'
 
 const columns = ['severity', 'problem', 'region', 'table', 'store', 'coordinators_say', 'store_says']
 
@@ -14,6 +15,6 @@ export const differencesAsCsv = (differences: readonly RegionDifference[]): stri
       each.tableName,
       each.storeId,
       each.coordinators,
-      each.store,
+      storeSays(each),
     ]),
   )

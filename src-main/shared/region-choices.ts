@@ -1,6 +1,24 @@
+/** Problems of a region's vector index. With each of them, searches fail or miss vectors. */
+export const indexConcerns = ['index-failed', 'index-not-ready', 'index-incomplete'] as const
+export type IndexConcern = (typeof indexConcerns)[number]
+
+/** Whether a kind of problem is one of {@link indexConcerns}. */
+export const isIndexConcern = (kind: string): kind is IndexConcern => indexConcerns.some((each) => each === kind)
+
 /** Problems of a region, the most serious first. */
-export const regionConcerns = ['no-leader', 'degraded', 'replication-lag', 'other-epoch'] as const
+export const regionConcerns = ['no-leader', ...indexConcerns, 'degraded', 'replication-lag', 'other-epoch'] as const
 export type RegionConcern = (typeof regionConcerns)[number]
+
+/** Returns a count of 0 regions for each problem. */
+export const noConcerns = (): Record<RegionConcern, number> => ({
+  'no-leader': 0,
+  'index-failed': 0,
+  'index-not-ready': 0,
+  'index-incomplete': 0,
+  degraded: 0,
+  'replication-lag': 0,
+  'other-epoch': 0,
+})
 
 export const regionSortFields = [
   'regionId',

@@ -48,7 +48,13 @@ export interface RegionDifference {
   readonly coordinators: string
   /** The store's value; for a lag, the number of entries. */
   readonly store: string
+  /** For an index that lacks vectors: the first ids of vectors whose field `dimension` is missing or wrong. */
+  readonly invalidIds?: readonly string[] | undefined
 }
+
+/** The store's value in DingoDB's terms, with the vectors that may be the cause. */
+export const storeSays = ({ store, invalidIds }: RegionDifference): string =>
+  invalidIds === undefined ? store : `${store}; bad dimension: id ${invalidIds.join(', ')}`
 
 /** All differences of one kind and severity. */
 export interface DifferenceGroup {

@@ -4,7 +4,7 @@ import { groupBy } from './collections'
 import type { CoordinatorOutage } from './coordinator-outage'
 import { outageOf } from './coordinator-outage'
 import type { RegionConcern } from './region-choices'
-import { regionConcerns } from './region-choices'
+import { isIndexConcern, regionConcerns } from './region-choices'
 import type { DifferenceGroup } from './region-differences'
 import type { SerializedSandboxError } from './sandbox-error'
 import type { ConditionKind, NodeProblem, RegionProblem } from './words/problems'
@@ -199,10 +199,16 @@ function ofRegions(evidence: Evidence): FoundProblem[] {
   const concerns = regionConcerns.filter((kind) => {
     if (kind === 'other-epoch' && epochsDifferForMs <= EPOCHS_DIFFER_MS) return false
     if (kind === 'no-leader' && areLeaderlessOnNoStore(evidence)) return false
+    // The comparison also counts stored vectors, and names a region for the advice.
+    const compared = groups.find((group) => group.kind === kind && group.severity === 'error')
+    if (isIndexConcern(kind) && (compared?.count ?? 0) >= overview.concerns[kind]) return false
     return overview.concerns[kind] > 0
   })
   const ofOverview = concerns.map((kind): FoundProblem => {
-    const isError = kind === 'no-leader' || groups.some((group) => group.kind === kind && group.severity === 'error')
+    const isError =
+      kind === 'no-leader' ||
+      isIndexConcern(kind) ||
+      groups.some((group) => group.kind === kind && group.severity === 'error')
     return { about: 'concern', kind, severity: isError ? 'error' : 'warning', count: overview.concerns[kind] }
   })
   const ofComparison = groups

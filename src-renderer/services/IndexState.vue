@@ -10,7 +10,7 @@ const { index } = defineProps<{ index: IndexSummary }>()
 
 const words = useIndexWords()
 const sign = computed(() => {
-  if (index.state === 'failed' || index.state === 'rebuild-failed' || index.state === 'not-ready') return 'alarm'
+  if (['failed', 'rebuild-failed', 'not-ready', 'incomplete'].includes(index.state)) return 'alarm'
   return indexAnswers(index) ? 'ok' : 'waiting'
 })
 </script>

@@ -32,12 +32,14 @@ export const useComparisonStore = defineStore('comparison', () => {
 
   /** Wall time of the overview for which the last automatic comparison began. */
   let beganAtMs = -Infinity
+  let hasCounts = false
 
   /** Keeps the last result until the next one, and after an error. */
   async function compare(options: { readonly onlyMap: boolean; readonly withCounts?: true }): Promise<void> {
     if (isRunning.value) return
     await latestRequest.load(client.inspection.compare.query(options), (answer) => {
       comparison.value = answer
+      hasCounts = options.withCounts === true
       lacksCounts.value = options.withCounts === undefined && answer.uncountedIndexes !== undefined
     })
   }
@@ -50,7 +52,7 @@ export const useComparisonStore = defineStore('comparison', () => {
     const isLarge = regionCount > MOST_REGIONS
     if (takenAtMs - beganAtMs < AUTOMATIC_INTERVAL_MS || (isLarge && comparison.value?.onlyMap === false)) return
     // It would not find them again.
-    if (comparison.value?.groups.some(({ kind }) => kind === 'index-incomplete') === true) return
+    if (hasCounts && comparison.value?.groups.some(({ kind }) => kind === 'index-incomplete') === true) return
     beganAtMs = takenAtMs
     await compare({ onlyMap: isLarge })
   }

@@ -1,5 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import type { FoundProblem } from '../../src-main/shared/verdict'
+import { isIndexConcern } from '../../src-main/shared/region-choices'
 import type { ConditionKind, ProblemKind, Voter } from '../../src-main/shared/words/problems'
 import { leaderlessAdvice } from '../../src-main/shared/words/problems'
 import { formatCount, formatList } from '../ui/format'
@@ -49,7 +50,7 @@ export function useProblemWords() {
       route: t(session.isSaved ? 'problem.place.routeOfSaved' : 'problem.place.route'),
       locks: t('problem.place.locks'),
       drop: t('problem.place.drop'),
-      region: place.regionId ?? '',
+      region: place.regionId ?? (isIndexConcern(kind) ? 'REGION' : ''),
       store: place.storeId ?? '',
     })
   }

@@ -105,6 +105,7 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['scan --table points'],
   ['search points --vector [1]'],
   ['search points --vector [1] --explain'],
+  ['region rebuild-index VECTORS'],
   ['table export points'],
   ['delete a --table pairs'],
   ['txn transfer.txt --table accounts --time'],
@@ -148,6 +149,10 @@ async function withIds(words: string): Promise<string> {
   if (words.includes('JOB')) {
     const [job] = await cluster.run(cluster.client.inspection.jobs({}))
     return words.replace('JOB', String(job?.id))
+  }
+  if (words.includes('VECTORS')) {
+    const regions = await cluster.run(cluster.client.regions.list())
+    return words.replace('VECTORS', String(regions.find(({ entry }) => entry.vectorIndex !== undefined)?.entry.id))
   }
   if (words.includes('LAST')) {
     const regions = await cluster.run(cluster.client.regions.list())

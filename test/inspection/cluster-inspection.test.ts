@@ -43,7 +43,15 @@ describe('inspection of a cluster', () => {
       [1, 2, 3].map((ordinal) => [ordinal, true, 'STORE_NORMAL']),
     )
     expect(overview.tiles.map(({ tableName }) => tableName).sort()).toEqual(['users', 'users', undefined])
-    expect(overview.concerns).toEqual({ 'no-leader': 0, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 })
+    expect(overview.concerns).toEqual({
+      'no-leader': 0,
+      degraded: 0,
+      'replication-lag': 0,
+      'other-epoch': 0,
+      'index-failed': 0,
+      'index-not-ready': 0,
+      'index-incomplete': 0,
+    })
   })
 
   it('lists regions, finds them by the name of their table, and groups them', async () => {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
 import { compareCluster } from '../../src-main/inspection/compare-cluster'
+import { OverviewReader } from '../../src-main/inspection/overview-reader'
 import { readRegionDetail } from '../../src-main/inspection/region-detail'
 import { readLogPage } from '../../src-main/inspection/raft-log'
 import {
@@ -44,6 +45,14 @@ it('shows and checks the index of a region through its life', async () => {
   expect((await detail()).row.index?.state).toBe('building')
   resume()
   await cluster.untilReady()
+  expect(events).toMatchObject([{ kind: 'building' }, { kind: 'built', count: 8 }])
+
+  events.length = 0
+  const { serverAddress } = (await cluster.run(new OverviewReader(newReader()).read())).stores.find(
+    ({ storeId }) => storeId === next,
+  )!
+  await cluster.run(client.inspection.node(serverAddress).rebuildIndex(regionId))
+  await cluster.pass(1_000)
   expect(events).toMatchObject([{ kind: 'building' }, { kind: 'built', count: 8 }])
 
   disturbBuilds(cluster.store(last), () => Promise.reject(new Error('no memory')))

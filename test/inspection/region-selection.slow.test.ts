@@ -145,7 +145,15 @@ describe('selectRegions', () => {
     const maps = mapsOf(sketches.length, (index) => ({ leader: 20_001, ...sketches[index] }))
     const { rows, concerns } = await pageOf(maps)
     expect(rows.map((row) => row.concerns)).toEqual([[], ['no-leader'], [], ['replication-lag'], ['other-epoch']])
-    expect(concerns).toEqual({ 'no-leader': 1, degraded: 0, 'replication-lag': 1, 'other-epoch': 1 })
+    expect(concerns).toEqual({
+      'no-leader': 1,
+      degraded: 0,
+      'replication-lag': 1,
+      'other-epoch': 1,
+      'index-failed': 0,
+      'index-not-ready': 0,
+      'index-incomplete': 0,
+    })
     const without = mapsOf(1, () => ({ leader: 20_001 }), [20_001])
     expect((await pageOf(without)).rows[0]?.concerns).toEqual(['no-leader'])
   })

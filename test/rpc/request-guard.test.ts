@@ -88,7 +88,16 @@ describe('the request guard', () => {
       .filter(({ parent }) => ['NodeService', 'DebugService'].includes(parent.name))
       .filter((method) => !rows.some((row) => row.method === nameOf(method) && row.kind.startsWith('reads')))
       .filter((method) => guardRequest(nameOf(method), create(method.input), context).isAllowed)
-    expect(sent.map(({ name }) => name)).toEqual(['TransferLeader'])
+    expect(sent.map(({ name }) => name)).toEqual(['TransferLeader', 'TriggerRebuildVectorIndex'])
+  })
+
+  it('rebuilds an index only after the user has allowed changes, and never sends that to a coordinator', () => {
+    const isAllowed = (mayChange: boolean, nodeRole: ClusterRole | undefined) =>
+      guardRequest('dingodb.pb.debug.DebugService.TriggerRebuildVectorIndex', {}, { mayChange, nodeRole }).isAllowed
+    expect(isAllowed(true, ClusterRole.INDEX)).toBe(true)
+    expect(isAllowed(false, ClusterRole.INDEX)).toBe(false)
+    expect(isAllowed(true, ClusterRole.COORDINATOR)).toBe(false)
+    expect(isAllowed(true, undefined)).toBe(false)
   })
 
   it('lets transactions take timestamps, but not change them, after the user has allowed changes', () => {

@@ -10,6 +10,7 @@ import { english, text } from '../../shared/words/text'
 import type { ConditionKind, ProblemKind, Voter } from '../../shared/words/problems'
 import { leaderlessAdvice, problemWords } from '../../shared/words/problems'
 import type { RegionDifference } from '../../shared/region-differences'
+import { storeSays } from '../../shared/region-differences'
 import type { FoundProblem } from '../../shared/verdict'
 
 /** A problem of the cluster, and what to do about it. */
@@ -105,13 +106,14 @@ export function doctorFindingText({ severity, message, details, advice }: Doctor
 }
 
 /** Such as `region 1055 (SHOP.ORDERS) on store 20001: 1-0, coordinators: 1-1`. */
-export function detailOf({ kind, regionId, tableName, storeId, coordinators, store }: RegionDifference): string {
+export function detailOf(difference: RegionDifference): string {
+  const { kind, regionId, tableName, storeId, coordinators, store } = difference
   const region = regionId === undefined ? '' : `region ${String(regionId)}`
   const table = tableName === undefined ? '' : region === '' ? tableName : ` (${tableName})`
   const place = `${region}${table}${storeId === undefined ? '' : ` on store ${String(storeId)}`}`
   if (kind === 'apply-lag' || kind === 'replication-lag')
     return `${place}: ${counted(Number(store), 'entry', 'entries')}`
-  if (kind.startsWith('index-')) return `${place}: ${store}`
+  if (kind.startsWith('index-')) return `${place}: ${storeSays(difference)}`
   if (kind === 'region-on-no-store') return `${place}: expected on ${coordinators}`
   if (kind === 'no-leader' && coordinators !== '') return `${place}: last led by ${coordinators.split(' ')[0] ?? ''}`
   if (storeId === undefined) return coordinators === '' ? place : `${place}: ${coordinators}`

@@ -36,6 +36,8 @@ const keylessParts: Partial<Record<DoctorFinding['problem'], RegExp>> = {
   'other-state': whole,
   'other-epoch': whole,
   'other-leader': whole,
+  'index-not-ready': whole,
+  'index-incomplete': /^.*?, index \d+(?:; bad dimension)?/,
   'old-locks': lockHolder,
   'locks-hold-gc': lockHolder,
   deadlock: /^transaction \d+ waits for \d+/,

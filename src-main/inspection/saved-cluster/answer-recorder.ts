@@ -33,6 +33,11 @@ export class AnswerRecorder {
     return [...this.#answers.values()]
   }
 
+  /** Removes the answer to a request, if there is one. */
+  forget(request: SavedRequest): void {
+    this.#answers.delete(savedKey(request))
+  }
+
   around(channels: RpcChannels): RpcChannels {
     return wrapChannels(channels, (channel) => (method, request, options) => {
       const call = channel.unary(method, request, options)

@@ -3,6 +3,7 @@ import { decodeMessage } from '../../rpc/decode-message'
 import type { ClusterClient } from '../../client/cluster-client'
 import { formatLocation } from '../../client/region-route'
 import type { Clock } from '../../env'
+import { RegionMapSchema } from '../../rpc/generated/dingodb/common_pb'
 import { DebugType } from '../../rpc/generated/dingodb/debug_pb'
 import { TableDefinitionWithIdSchema } from '../../rpc/generated/dingodb/meta_pb'
 import type { SavedRange } from '../../rpc/generated/sandbox/saved_cluster_pb'
@@ -29,13 +30,14 @@ import { readCataloguePairs } from '../sql-catalogue'
 import { DEFINITIONS, decodeCatalogueKey, SCHEMA_VERSIONS } from '../sql-catalogue-keys'
 import { coordinatorListOf } from '../coordinator-list'
 import { readBackupState, SwitchReader } from '../read-switches'
-import { readRegionMap } from '../region-map'
+import { readRegionMap, RegionMapConverter } from '../region-map'
 import { AnswerRecorder } from './answer-recorder'
 import { KeyOrder } from './key-order'
 import { pack } from './packed'
 import { removeDataNow } from './remove-data'
 import { MOST_FILE_BYTES } from './file-limit'
 import { encodeSavedCluster } from './saved-file'
+import { saveIndexes } from './save-indexes'
 import { savedHour } from './saved-hour'
 import { mayHavePasswords } from '../passwords'
 
@@ -101,14 +103,15 @@ export async function saveCluster(source: ClusterClient, clock: Clock, options: 
   const budget = new Budget('savedCluster', { bytes: MOST_FILE_BYTES - 64 * MEBIBYTE, entries: 1_000_000 })
   const recorder = new AnswerRecorder(clock, order, budget)
   const client = source.observed((channels) => recorder.around(channels))
-  const stores = await readCoordinators(client, { signal })
+  const { stores, withVectors } = await readCoordinators(client, { signal })
   // The rest of the answer has names of people.
   const versionTag = await source.inspection.versionTag({ signal }).catch(() => '')
   const sqlTimeZone = await source.transactionalReads.sqlTimeZone({ signal }).catch(() => undefined)
   const storeIds: number[] = []
   await inParallel(stores, async (store) => {
     onProgress(`store ${String(store.id)}`)
-    if (!(await readStore(client, store, signal))) storeIds.push(store.id)
+    const led = withVectors.filter(({ status }) => status.lastLeaderId === store.id).map(({ entry }) => entry)
+    if (!(await readStore(client, recorder, store, led, signal))) storeIds.push(store.id)
     budget.check()
   })
   checkWanted(signal)
@@ -187,19 +190,27 @@ async function readCoordinators(client: ClusterClient, options: { readonly signa
     const first = { ...options, timeoutMs: FIRST_TIMEOUT_MS }
     await Promise.allSettled([node.nodeInfo(first), node.raftStatus([COORDINATOR_GROUP], first)])
   })
-  return stores
+  const ofIndexes = regions.filter(({ definition }) => definition?.indexParameter !== undefined)
+  const withVectors = new RegionMapConverter()
+    .regionsOf(create(RegionMapSchema, { regions: ofIndexes }))
+    .filter(({ entry }) => entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL')
+  return { stores, withVectors }
 }
 
 /** Failures are part of the saved state. @returns whether the store answered */
 async function readStore(
-  { inspection }: ClusterClient,
+  client: ClusterClient,
+  recorder: AnswerRecorder,
   store: Store,
+  ledWithVectors: readonly Region[],
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const node = inspection.node(formatLocation(store.serverLocation))
+  const address = formatLocation(store.serverLocation)
+  const node = client.inspection.node(address)
   const options = { signal, timeoutMs: TIMEOUT_MS }
   try {
     await node.nodeInfo({ signal, timeoutMs: FIRST_TIMEOUT_MS })
+    await saveIndexes(client, recorder, address, ledWithVectors, options)
     await node.debug(DebugType.STORE_REGION_CHANGE_RECORD, [], options).catch(() => undefined)
     for (let attempt = 1; ; attempt += 1) {
       const { regionMetaStat } = await node.debug(DebugType.STORE_REGION_META_STAT, [], {

@@ -22,6 +22,7 @@ export function vectorRowOf({ id, vector, scalarData, tableData, sandbox }: Vect
     vector?.valueType === ValueType.UINT8
       ? Uint8Array.from(vector.binaryValues, (bytes) => bytes[0] ?? 0)
       : Float32Array.from(vector?.floatValues ?? [])
+  const dimension = values instanceof Uint8Array ? 8 * values.length : values.length
   const types: Array<readonly [string, ScalarTypeName]> = []
   const cells = Object.entries(scalarData?.scalarData ?? {}).map(([key, { fieldType, fields }]) => {
     const items = fields.flatMap(itemOfField)
@@ -33,6 +34,7 @@ export function vectorRowOf({ id, vector, scalarData, tableData, sandbox }: Vect
     id,
     values,
     scalars: Object.fromEntries(cells),
+    ...(values.length > 0 && vector?.dimension !== dimension && { hasBadDimension: true as const }),
     ...(types.length > 0 && { scalarTypes: Object.fromEntries(types) }),
     ...(sandbox > 0n && { expiresAtMs: Number(sandbox) }),
     ...(tableKey.length + tableValue.length > 0 && {

@@ -19,6 +19,8 @@ export interface VectorRow {
   readonly scalars?: ScalarCells | undefined
   /** Types that cannot be inferred from the scalar values, such as INT32 for a whole number. The schema of the index takes precedence. */
   readonly scalarTypes?: Readonly<Record<string, ScalarTypeName>> | undefined
+  /** Set if its stored field `dimension` is missing or wrong. DingoDB stores such a vector, and then builds an index that lacks others, too. */
+  readonly hasBadDimension?: true | undefined
   /** Wall time in whole ms; undefined for never. DingoDB's own nodes do not return it. */
   readonly expiresAtMs?: number | undefined
   /** DingoDB's `table_data`. Only if it was asked for, and is not empty. */

@@ -103,20 +103,21 @@ export const problemsZhCN = {
     title: '{count} 个 Region 未能构建向量索引',
     effect: '除非旧索引仍能应答，否则搜索和写入都会失败。',
     advice:
-      '请在 Store {store} 的日志中查找原因，并检查它的可用内存。本程序的 Store 会自动重试；对 DingoDB 的 Store，请调用 DebugService.TriggerRebuildVectorIndex，vector_index_id 为 {region}。',
+      '请在 leader 所在 Store 的日志中查找原因，并检查它的可用内存。然后运行“dingo-sandbox region rebuild-index {region}”。',
   },
   'index-not-ready': {
     label: '索引未就绪',
     title: '{count} 个 Region 的向量索引未就绪',
     effect: '在 leader 加载或构建好索引之前，搜索和写入都会失败。按 ID 读取不受影响。',
-    advice: '请稍等：更换 leader 后，大索引需要几分钟。如果一直如此，请查看 Store {store} 的日志。',
+    advice:
+      '请稍等：更换 leader 后，大索引需要几分钟。如果一直如此，请查看 leader 所在 Store 的日志，并运行“dingo-sandbox region rebuild-index {region}”。',
   },
   'index-incomplete': {
     label: '索引缺少向量',
     title: '{count} 个 Region 有向量不在索引中',
-    effect: '这些向量仍然存在，但搜索不到。DingoDB 4.0.0 在重启或更换 leader 时可能出现这种情况。',
+    effect: '这些向量仍然存在，但搜索不到。DingoDB 在重启或更换 leader 时可能出现这种情况。',
     advice:
-      '要找回它们，请在 Store {store} 上调用 DebugService.TriggerRebuildVectorIndex，vector_index_id 为 {region}。如果仍然缺失，说明某个已存储向量的 dimension 字段有误：请删除它，然后再次调用。',
+      '要找回它们，请运行“dingo-sandbox region rebuild-index {region}”。如果某个已存储向量的 dimension 字段缺失或有误，该命令会指出它：请删除该向量，然后再次运行。',
   },
   'apply-lag': {
     label: '有条目尚未应用',

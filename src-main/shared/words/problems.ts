@@ -172,7 +172,7 @@ const en = {
     title: '{count} region could not build its vector index | {count} regions could not build their vector indexes',
     effect: 'Searches and writes fail, unless an older index still answers.',
     advice:
-      'Look for the reason in the log of store {store}, and check its free memory. The stores of this program retry by themselves. On a DingoDB store, call DebugService.TriggerRebuildVectorIndex with vector_index_id {region}.',
+      'Look for the reason in the log of the leading store, and check its free memory. Then run "dingo-sandbox region rebuild-index {region}".',
   },
   'index-not-ready': {
     label: 'index not ready',
@@ -180,16 +180,15 @@ const en = {
       '{count} region has a vector index that is not ready | {count} regions have vector indexes that are not ready',
     effect: 'Searches and writes fail until the leader has loaded or built it. Reads by id work.',
     advice:
-      'Wait: a large index takes minutes after a leader change. If it stays that way, read the log of store {store}.',
+      'Wait: a large index takes minutes after a leader change. If it stays that way, read the log of the leading store, and run "dingo-sandbox region rebuild-index {region}".',
   },
   'index-incomplete': {
     label: 'index lacks vectors',
     title:
       '{count} region has vectors that are not in its index | {count} regions have vectors that are not in their indexes',
-    effect:
-      'They are stored, but searches do not find them. DingoDB 4.0.0 can lose them after a restart or a leader change.',
+    effect: 'They are stored, but searches do not find them. DingoDB can lose them after a restart or a leader change.',
     advice:
-      'To bring them back, call DebugService.TriggerRebuildVectorIndex on store {store}, with vector_index_id {region}. If they are still missing, a stored vector has a wrong dimension field: delete it, and call again.',
+      'To bring them back, run "dingo-sandbox region rebuild-index {region}". If a stored vector has a missing or wrong "dimension" field, the command names it: delete that vector, and run the command again.',
   },
   'apply-lag': {
     label: 'entries not applied',

@@ -26,6 +26,7 @@ import { toNumber } from '../../rpc/int64'
 import { definitionMessage } from '../../rpc/messages/region'
 import { noBytes } from '../../shared/bytes'
 import { intersectRanges } from '../../shared/model/key-range'
+import { text } from '../../shared/words/text'
 import type { RegionController } from '../controller/region-controller'
 import type { CoordinatorTimestampProvider } from '../coordinator-timestamp-provider'
 import type { GarbageCollector } from '../garbage-collector'
@@ -44,6 +45,7 @@ export interface InspectionContext extends Pick<
   'regions' | 'storage' | 'server' | 'report' | 'wake'
 > {
   readonly meta: { readonly changes: Pick<RegionChangeRecorder, 'list'> }
+  readonly vectorIndexes: Pick<StoreServiceContext['vectorIndexes'], 'find'>
   readonly controller: Pick<RegionController, 'commands'>
   readonly timestamps: Pick<CoordinatorTimestampProvider, 'metrics'>
   readonly garbage: Pick<GarbageCollector, 'figures' | 'removals'>
@@ -58,7 +60,7 @@ const MAX_DUMPED_VERSIONS = 1000
 const MAX_DUMPED_BYTES = 16 * 1024 * 1024
 
 /**
- * See debug.proto. Does not support thread pools, vector indexes, and changes of regions that bypass the coordinators.
+ * See debug.proto. Does not support thread pools, snapshots of vector indexes, and changes of regions that bypass the coordinators.
  */
 export function createDebugService(context: InspectionContext): ServiceHandlers<typeof DebugService> {
   const { regions, storage, rawEngine, wake } = context
@@ -91,6 +93,17 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
       const target = toNumber(peer?.storeId ?? 0n, 'The id of the store to lead')
       await wake(region)
       await storage.engineOf(region).transferLeader(region.id, target)
+      return {}
+    },
+
+    async triggerRebuildVectorIndex({ vectorIndexId }) {
+      const region = requireRegionById(regions, vectorIndexId)
+      if (region.vectorIndex === undefined) {
+        throw dingoError(Errno.EVECTOR_INDEX_NOT_FOUND, text('vectorRequests.noVectors', { region: region.id }))
+      }
+      await wake(region)
+      // A follower has no index, and builds a new one when it becomes the leader.
+      context.vectorIndexes.find(region.id)?.rebuild()
       return {}
     },
 

@@ -192,6 +192,14 @@ export class RegionIndex {
     this.#beginBuild()
   }
 
+  /** Builds again, also after a failure. The old index answers meanwhile. */
+  rebuild(): void {
+    this.followRange()
+    this.#failure = undefined
+    this.#beginBuild()
+    this.#context.report(this.#region.id)
+  }
+
   /** Drops the index. Resolves when no build reads the raw engine. */
   async end(): Promise<void> {
     this.#isEnded = true

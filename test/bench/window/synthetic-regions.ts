@@ -6,7 +6,15 @@ const STORE_IDS = [20001, 20002, 20003]
 const FIRST_REGION = 80_001
 const REGIONS_PER_TABLE = 500
 const TAKEN_AT_MS = 1_790_000_000_000
-const noConcerns = { 'no-leader': 0, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 }
+const noConcerns = {
+  'no-leader': 0,
+  degraded: 0,
+  'replication-lag': 0,
+  'other-epoch': 0,
+  'index-failed': 0,
+  'index-not-ready': 0,
+  'index-incomplete': 0,
+}
 
 export function syntheticRegions(count: number): {
   readonly overview: ClusterOverview

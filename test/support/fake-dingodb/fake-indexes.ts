@@ -1,6 +1,12 @@
+import type { Clock } from '../../../src-main/env'
 import { dingoError } from '../../../src-main/rpc/dingo-error'
 import { RegionType } from '../../../src-main/rpc/generated/dingodb/common_pb'
 import { Errno } from '../../../src-main/rpc/generated/dingodb/error_pb'
+import type {
+  VectorBatchQueryRequest,
+  VectorScanQueryRequest,
+  VectorSearchRequest,
+} from '../../../src-main/rpc/generated/dingodb/index_pb'
 import type { Context } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import { indexParameterMessage } from '../../../src-main/rpc/messages/vector-index'
 import { partitionRange } from '../../../src-main/client/table-description'
@@ -23,7 +29,15 @@ export interface FakeIndex {
   reported: 'ready' | 'empty' | 'dropped'
   /** The stores whose last build has failed. */
   failedOn: readonly number[]
+  /** The ids of stored vectors without the field `dimension`. Each build ends with an empty index while there is one. */
+  withoutDimension?: readonly number[]
+  /** The number of finished builds after the first. */
+  rebuilds?: number
 }
+
+/** The stored vectors have consecutive ids from this one on. */
+const FIRST_ID = 1
+const BUILD_MS = 3_000
 
 export const VECTOR_REGION_ID = 80_025
 
@@ -64,17 +78,23 @@ export const readyIndexesOf = (regions: readonly FakeRegion[], storeId: number) 
     const comments = index.state === 'shared' ? ['own index', 'share index'] : ['own index']
     return {
       id: BigInt(id),
+      version: BigInt(1 + (index.rebuilds ?? 0)),
       keyCount: index.state === 'shared' ? 0n : BigInt(index.indexed),
       deletedKeyCount: index.state === 'shared' ? 0n : BigInt(index.deleted),
       entries: comments.map((comment) => ({ comment, epoch: { confVersion: 1n, version: BigInt(version) } })),
     }
   })
 
+const storedVector = (index: FakeIndex | undefined, id: number) => ({
+  id: BigInt(id),
+  vector: { dimension: index?.withoutDimension?.includes(id) === true ? 0 : 2, floatValues: [id, 1] },
+})
+
 interface Request {
   readonly context?: Context | undefined
 }
 
-/** The methods of IndexService that count. */
+/** The methods of IndexService that count, list and search vectors. */
 export const indexCounts = (store: FakeStore) => ({
   vectorCount: ({ context }: Request) => ({ count: BigInt(store.regionFor(context, []).index?.stored ?? 0) }),
   vectorGetRegionMetrics({ context }: Request) {
@@ -83,6 +103,50 @@ export const indexCounts = (store: FakeStore) => ({
       throw dingoError(Errno.EVECTOR_INDEX_NOT_READY, `Vector index ${String(id)} not ready, please retry.`)
     }
     if (index.state === 'shared') return { metrics: {} }
-    return { metrics: { currentCount: BigInt(index.indexed), deletedCount: BigInt(index.deleted) } }
+    // The ids come from the disk, the counts from the index.
+    const ids = index.stored === 0 ? {} : { minId: BigInt(FIRST_ID), maxId: BigInt(FIRST_ID + index.stored - 1) }
+    return { metrics: { currentCount: BigInt(index.indexed), deletedCount: BigInt(index.deleted), ...ids } }
+  },
+  /** Finds the first vectors, whatever the query. */
+  vectorSearch({ context, parameter }: VectorSearchRequest) {
+    const { id, index } = store.regionFor(context, [])
+    if (index === undefined || index.state === 'not-ready') {
+      throw dingoError(Errno.EVECTOR_INDEX_NOT_READY, `Vector index ${String(id)} not ready, please retry.`)
+    }
+    const length = Math.min(parameter?.topN ?? 0, index.indexed - index.deleted)
+    const vectorWithDistances = Array.from({ length }, (_, at) => ({
+      vectorWithId: { id: BigInt(FIRST_ID + at) },
+      distance: at,
+    }))
+    return { batchResults: [{ vectorWithDistances }] }
+  },
+  vectorBatchQuery({ context, vectorIds }: VectorBatchQueryRequest) {
+    const { index } = store.regionFor(context, [])
+    const isStored = (id: number) => id >= FIRST_ID && id < FIRST_ID + (index?.stored ?? 0)
+    return { vectors: vectorIds.map(Number).map((id) => (isStored(id) ? storedVector(index, id) : {})) }
+  },
+  vectorScanQuery({ context, vectorIdStart, maxScanCount }: VectorScanQueryRequest) {
+    const { index } = store.regionFor(context, [])
+    if (vectorIdStart === 0n) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'Param vector_id_start is error')
+    const ids = Array.from({ length: index?.stored ?? 0 }, (_, at) => FIRST_ID + at).filter((id) => id >= vectorIdStart)
+    return { vectors: ids.slice(0, Number(maxScanCount)).map((id) => storedVector(index, id)) }
   },
 })
+
+/** Answers at once, also on a follower. The old index answers searches until the new one is built. */
+export function triggerRebuild(store: FakeStore, clock: Pick<Clock, 'setTimer'>, regionId: number): object {
+  const region = store.replicaOf(regionId)
+  if (region === undefined) throw dingoError(Errno.EREGION_NOT_FOUND, `Not found region ${String(regionId)}.`)
+  const { index } = region
+  if (index === undefined) {
+    throw dingoError(Errno.EVECTOR_INDEX_NOT_FOUND, `Not found vector index ${String(regionId)}.`)
+  }
+  clock.setTimer(BUILD_MS, () => {
+    if (region.leaderStoreId !== store.id || index.failedOn.includes(store.id)) return
+    index.indexed = (index.withoutDimension ?? []).length > 0 ? 0 : index.stored
+    index.deleted = 0
+    index.state = 'ready'
+    index.rebuilds = (index.rebuilds ?? 0) + 1
+  })
+  return {}
+}

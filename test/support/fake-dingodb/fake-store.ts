@@ -11,7 +11,7 @@ import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { rangeContains, rangeCovers } from '../../../src-main/shared/model/key-range'
 import { entriesOf, reportTimeOf } from './fake-load'
 import type { FakeDingoDB } from './fake-dingodb'
-import { indexCounts, indexReportOf, readyIndexesOf } from './fake-indexes'
+import { indexCounts, indexReportOf, readyIndexesOf, triggerRebuild } from './fake-indexes'
 import { APPLIED_INDEX, FakeNode, raftStatusOf } from './fake-node'
 import { rawReads } from './raw-reads'
 import type { FakeRegion } from './regions'
@@ -202,6 +202,8 @@ export class FakeStore extends FakeNode {
 
   #serveDebug(): void {
     this.serve(DebugService, {
+      triggerRebuildVectorIndex: ({ vectorIndexId }) =>
+        triggerRebuild(this, this.#cluster.clock, Number(vectorIndexId)),
       debug: ({ type, regionIds }) => {
         const regions = regionIds.length === 0 ? this.replicas : this.#select(regionIds, Errno.EREGION_NOT_FOUND).found
         switch (type) {

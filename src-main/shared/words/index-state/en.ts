@@ -6,6 +6,8 @@ export const en = {
     readyWith: 'ready, {vectors}',
     rebuilding: 'ready; a new one is being built',
     'rebuild-failed': 'ready, but the last build failed',
+    incomplete: 'empty: searches find none of the stored vectors',
+    incompleteWith: 'lacks vectors: searches find {indexed} of {stored}',
     building: 'being built',
     buildingWith: 'being built: {done} of {total}',
     'not-ready': 'not ready: searches fail',
@@ -37,6 +39,9 @@ export const en = {
     text: 'Every store has the vectors on its disk, because they came through the log. The index only makes searches fast, and only the leader answers them. So the leader builds the index in memory, and searches wait until that is done.',
   },
   title: 'Index',
+  invalidVectors:
+    'Vector {ids} has a missing or wrong "dimension" field, which breaks each build of the index. Delete it or write it again, then rebuild the index. | Vectors {ids} have a missing or wrong "dimension" field, which breaks each build of the index. Delete them or write them again, then rebuild the index.',
+  invalidMark: 'bad "dimension"',
   uncounted:
     'The vectors of {count} region were not counted, so its index may be missing some. Busy and very large regions are skipped. | The vectors of {count} regions were not counted, so their indexes may be missing some. Busy and very large regions are skipped.',
   search: 'Search in this table',

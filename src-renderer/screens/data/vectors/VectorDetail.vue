@@ -69,6 +69,9 @@ async function close(): Promise<void> {
       <ActionButton @click="findSimilar(row.id)"
         ><Search :size="15" aria-hidden="true" />{{ t('vectorData.rows.findSimilar') }}</ActionButton
       >
+      <p v-if="row.hasBadDimension" class="alarm" role="alert">
+        {{ t('indexState.invalidVectors', { ids: String(row.id) }, 1) }}
+      </p>
       <DefinitionTable :definitions />
       <div class="row spread">
         <h3 class="bold">{{ t('vectorData.vector') }}</h3>

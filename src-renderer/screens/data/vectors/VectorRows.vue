@@ -139,6 +139,10 @@ defineExpose({ read, lacksScalars: computed(() => store.lacksScalars) })
         <template v-if="isColourTable(table)" #cell-name="{ row }">
           <span class="row gap-2"><ColourSwatch :values="row.values" />{{ vectorNameOf(row) }}</span>
         </template>
+        <template #cell-vector="{ row }">
+          <span v-if="row.hasBadDimension" class="alarm">{{ t('indexState.invalidMark') }}&nbsp;</span>
+          {{ firstNumbersText(row.values) }}
+        </template>
       </DataGrid>
     </div>
     <LoadingNote v-else-if="!store.listError" :text="t('data.loading')" />

@@ -4,6 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isColourTable } from '../../../../src-main/shared/colour-vector'
 import { indexAnswers } from '../../../../src-main/shared/index-summary'
+import { useProblemWords } from '../../../services/problem-words'
 import { timesOfError } from '../../../../src-main/shared/request-times'
 import { isExactIndex } from '../../../../src-main/shared/model/vector-index'
 import ErrorCard from '../../../services/ErrorCard.vue'
@@ -67,6 +68,11 @@ const notes = computed(() => {
   ].reduce((first, second) => t('sentences', { first, second }))
 })
 const unready = computed(() => regions.segments.value.filter(({ index }) => index && !indexAnswers(index)))
+const incomplete = computed(() => unready.value.filter(({ index }) => index?.state === 'incomplete'))
+const problemWords = useProblemWords()
+const incompleteWords = computed(() =>
+  problemWords('index-incomplete', incomplete.value.length, { regionId: incomplete.value[0]?.regionId }),
+)
 
 /** Repeating a query does not change the address. */
 async function search(next: TypedSubject, most: number, how: 'push' | 'replace'): Promise<void> {
@@ -85,6 +91,11 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
   <div class="vector-search grow scroll">
     <div class="parts stack">
       <SearchForm :table :subject :count @search="search" @refuse="isRefused = true" />
+      <div v-if="incomplete.length > 0" class="waiting canvas stack gap-2" role="alert">
+        <p class="bold alarm">{{ incompleteWords.title }}</p>
+        <IndexList :regions :segments="incomplete" />
+        <p>{{ incompleteWords.text }}</p>
+      </div>
       <p v-if="isRefused" class="quiet">{{ t('vectorData.search.hint') }}</p>
       <p v-else-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">{{ words.reason(error) }}</p>
       <template v-else-if="error">

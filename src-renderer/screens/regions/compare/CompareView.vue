@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import type { DifferenceKind, RegionDifference } from '../../../../src-main/shared/region-differences'
 import { differencesAsCsv } from '../../../../src-main/shared/differences-csv'
-import { differenceKinds, filterDifferences } from '../../../../src-main/shared/region-differences'
+import { differenceKinds, filterDifferences, storeSays } from '../../../../src-main/shared/region-differences'
 import { provideCommands } from '../../../services/commands/command-registry'
 import { useComparisonStore } from '../../../services/comparison-store'
 import { entityWord } from '../../../services/entity'
@@ -133,7 +133,7 @@ const columns = computed<ReadonlyArray<GridColumn<RegionDifference>>>(() => [
     width: 170,
     grow: true,
     mono: true,
-    text: (row) => row.store || '–',
+    text: (row) => storeSays(row) || '–',
   },
 ])
 

@@ -1,7 +1,8 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionConcern } from '../../../../src-main/shared/region-choices'
-import { regionConcerns } from '../../../../src-main/shared/region-choices'
+import { isIndexConcern, regionConcerns } from '../../../../src-main/shared/region-choices'
 import { formatCount } from '../../../ui/format'
 
 /** Filters for concerns. A region is listed if it has any of the chosen ones. */
@@ -13,6 +14,10 @@ const { chosen, counts } = defineProps<{
 const emit = defineEmits<{ change: [concerns: readonly RegionConcern[]] }>()
 
 const { t, locale } = useI18n()
+/** Most clusters have no vectors. */
+const offered = computed(() =>
+  regionConcerns.filter((each) => !isIndexConcern(each) || chosen.includes(each) || (counts?.[each] ?? 0) > 0),
+)
 
 function toggle(concern: RegionConcern): void {
   emit(
@@ -25,11 +30,11 @@ function toggle(concern: RegionConcern): void {
 <template>
   <div class="flex gap-1 wrap" role="group" :aria-label="t('regions.filters.concerns')">
     <button
-      v-for="concern in regionConcerns"
+      v-for="concern in offered"
       :key="concern"
       class="inline-row gap-2 nowrap quiet"
       type="button"
-      :class="{ urgent: concern === 'no-leader' && (counts?.[concern] ?? 0) > 0 }"
+      :class="{ urgent: (concern === 'no-leader' || isIndexConcern(concern)) && (counts?.[concern] ?? 0) > 0 }"
       :aria-pressed="chosen.includes(concern)"
       :title="t(`problem.${concern}.effect`)"
       @click="toggle(concern)"

@@ -24,7 +24,15 @@ import { remoteSession } from '../../support/remote-session'
 const healthy: RemoteOverview = {
   takenAtMs: 1,
   regionCount: 3,
-  concerns: { 'no-leader': 0, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 },
+  concerns: {
+    'no-leader': 0,
+    degraded: 0,
+    'replication-lag': 0,
+    'other-epoch': 0,
+    'index-failed': 0,
+    'index-not-ready': 0,
+    'index-incomplete': 0,
+  },
   replicas: 3,
   leaderless: { tableNames: [], moreTables: 0, keyCount: 0 },
   degraded: { count: 0, replicasLeft: undefined, storeId: undefined },

@@ -18,7 +18,15 @@ beforeEach(() => {
   failure = undefined
   page = somePage(0, 200, 2, {
     rows: [someRegion(80001), someRegion(80002, { leaderStoreId: undefined, concerns: ['no-leader'] })],
-    concerns: { 'no-leader': 1, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 },
+    concerns: {
+      'no-leader': 1,
+      degraded: 0,
+      'replication-lag': 0,
+      'other-epoch': 0,
+      'index-failed': 0,
+      'index-not-ready': 0,
+      'index-incomplete': 0,
+    },
   })
   door.answers.set('inspection.regionRows', (query: RegionRowsQuery) => {
     queries.push(query)

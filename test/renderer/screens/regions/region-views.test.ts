@@ -56,7 +56,15 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): ClusterOverview {
     tiles: [{ ...tile, leaderStoreId, concerns: [] }],
     conditions: [],
     leaderless: undefined,
-    concerns: { 'no-leader': 0, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 },
+    concerns: {
+      'no-leader': 0,
+      degraded: 0,
+      'replication-lag': 0,
+      'other-epoch': 0,
+      'index-failed': 0,
+      'index-not-ready': 0,
+      'index-incomplete': 0,
+    },
     error: undefined,
   }
 }

@@ -59,7 +59,15 @@ export function somePage(
     total,
     all: total,
     groups: [],
-    concerns: { 'no-leader': 0, degraded: 0, 'replication-lag': 0, 'other-epoch': 0 },
+    concerns: {
+      'no-leader': 0,
+      degraded: 0,
+      'replication-lag': 0,
+      'other-epoch': 0,
+      'index-failed': 0,
+      'index-not-ready': 0,
+      'index-incomplete': 0,
+    },
     ...other,
   }
 }
