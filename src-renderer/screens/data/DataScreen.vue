@@ -253,7 +253,7 @@ provideDataCommands({
       >
     </template>
     <div class="data stack full-height" :class="{ narrow: isNarrow }">
-      <IncompleteTables class="whole-width" :shows-all-keys="table === 'all' && view === 'rows'" />
+      <IncompleteTables class="whole-width" />
       <TableMenu
         v-if="!isNarrow"
         :selected="table"

@@ -1,4 +1,6 @@
 import { useI18n } from 'vue-i18n'
+import { roleOfStore } from '../../../src-main/shared/model/store'
+import { useOverviewStore } from '../../services/overview-store'
 import type { RegionRows } from '../../services/rows-store'
 import { useRowsStore } from '../../services/rows-store'
 import { useSessionStore } from '../../services/session-store'
@@ -9,6 +11,7 @@ import type { Regions } from './use-regions'
 export function useRegionWords(regions: () => Regions) {
   const { t, locale } = useI18n()
   const rows = useRowsStore()
+  const overview = useOverviewStore()
   const session = useSessionStore()
 
   const segmentOf = ({ regionId }: RegionRows) => regions().segmentOf(regionId)
@@ -43,6 +46,9 @@ export function useRegionWords(regions: () => Regions) {
   }
 
   function countText(region: RegionRows): string {
+    const role = roleOfStore(overview.storesById.get(segmentOf(region)?.storeIds[0] ?? 0) ?? {})
+    if (role === 'index') return t('data.vectorsNotListed')
+    if (role === 'document') return t('data.documentsNotListed')
     const isRead = region.next === undefined
     const count = isRead ? region.rows.length : segmentOf(region)?.keyCount
     if (count === undefined) return ''

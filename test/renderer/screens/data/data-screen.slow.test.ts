@@ -8,10 +8,12 @@ import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
 import { runCommand } from '../../../../src-renderer/services/commands/run-command'
 import { useKeyLineStore } from '../../../../src-renderer/services/key-line-store'
 import { notice } from '../../../../src-renderer/services/notice'
+import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { screenInViewKey } from '../../../../src-renderer/services/screen-in-view'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { useTableJobsStore } from '../../../../src-renderer/services/table-jobs-store'
 import { discardQuestion } from '../../../../src-renderer/ui/unsaved-input'
+import { someOverview } from '../../support/cluster-scene'
 import { closedSession, apiError, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { keyBytes, pair, segment } from '../../support/key-views'
@@ -153,6 +155,19 @@ describe('data screen', () => {
     expect(keys()).toEqual(['ada', 'tony'])
     expect(screen.get('.row-list .region.stale').text()).toContain('No leader. Rows may be out of date.')
     expect(screen.findAll('.row.stale .key').map((cell) => cell.text())).toEqual(['ada'])
+  })
+
+  it('does not call the region of an index node empty', async () => {
+    keyspace.segments = [segment(100), { ...segment(300), storeIds: [20003] }]
+    await open('/data/all')
+    const overview = someOverview([])
+    const stores = overview.stores.map((store) => ({ ...store, storeId: 20003, type: 'NODE_TYPE_INDEX' }))
+    useOverviewStore(api.pinia).receive({ ...overview, stores })
+    await flushPromises()
+    expect(screen.findAll('.row-list .region .count').map((count) => count.text())).toEqual([
+      '1 row',
+      'vectors, not listed here',
+    ])
   })
 
   it('finds the table of a key in the URL', async () => {
