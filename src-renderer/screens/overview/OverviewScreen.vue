@@ -100,7 +100,7 @@ const facts = computed(() => {
   return t('overview.facts', {
     version,
     coordinators: counted('coordinators', overview.overview.coordinators.length),
-    stores: nodes.join(t('overview.factSeparator')),
+    stores: nodes.reduce((first, second) => t('overview.twoFacts', { first, second })),
     regions: counted('regions', (regions.value?.regionCount ?? 0) + (overview.overview.regionsLeftOut ?? 0)),
   })
 })

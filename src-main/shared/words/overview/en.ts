@@ -15,7 +15,7 @@ export const en = {
     silent: 'no answer',
     kind: { index: 'index node', document: 'document node' },
   },
-  factSeparator: ', ',
+  twoFacts: '{first}, {second}',
   indexNodeCount: '{count} index node | {count} index nodes',
   documentNodeCount: '{count} document node | {count} document nodes',
   storeCount: '{count} store | {count} stores',

@@ -18,7 +18,7 @@ export const zhCN: Texts<typeof en> = {
     silent: '无应答',
     kind: { index: '索引节点', document: '文档节点' },
   },
-  factSeparator: '，',
+  twoFacts: '{first}，{second}',
   indexNodeCount: '{count} 个索引节点',
   documentNodeCount: '{count} 个文档节点',
   storeCount: '{count} 个 Store',
