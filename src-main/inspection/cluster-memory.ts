@@ -29,6 +29,8 @@ export interface Remembered {
   readonly lastAnswers: ReadonlyMap<number, LastAnswer>
   /** `host:port` of the coordinator that was leading when it last answered, if it does not answer now. */
   readonly lostLeader: string | undefined
+  /** Whether `conditions` may be old or incomplete, because a call got no answer. */
+  readonly isStateUnknown?: boolean
 }
 
 /** The nodes that answer: coordinators by `host:port`, stores by id. */
@@ -69,6 +71,7 @@ export class ClusterMemory {
       conditions: this.#updateConditions(found, nowMs),
       lastAnswers: this.#updateStores(known, checks, nowMs),
       lostLeader: this.#lostLeader,
+      isStateUnknown: found.isStateUnknown,
     }
   }
 

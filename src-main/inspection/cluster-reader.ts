@@ -244,7 +244,7 @@ export class ClusterReader {
     const { leaders } = maps
     if (leaders === undefined || this.isSaved) return maps
     if (this.clock.monotonicMs() - (this.#confirmedAtMs.get(leaders) ?? -Infinity) < MAPS_TTL_MS) return maps
-    if (haveSameProblems(leaders, await this.#askLeaders(this.client(), maps.stores, maps.regions))) {
+    if (haveSameProblems(leaders, await this.askLeaders(this.client(), maps.stores, maps.regions))) {
       this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
       return maps
     }
@@ -253,7 +253,8 @@ export class ClusterReader {
     return this.maps()
   }
 
-  async #askLeaders(client: ClusterClient, stores: readonly Store[], regions: readonly MappedRegion[]) {
+  /** Asks the stores which of these regions they lead. Never rejects. */
+  async askLeaders(client: ClusterClient, stores: readonly Store[], regions: readonly MappedRegion[]) {
     const timeoutMs = this.isRemote ? REMOTE_LEADERS_TIMEOUT_MS : LEADERS_TIMEOUT_MS
     // A saved cluster would decode the Raft states of all replicas.
     const withFollowers = this.isRemote && !(this.isSaved && this.#isLarge(regions))
@@ -287,7 +288,7 @@ export class ClusterReader {
     // On a slow line, the others would wait for this answer, and time out.
     const mapped = await readRegionMap(client, { ...options, onLeftOut })
     const leaders =
-      this.isRemote || mapped.some(lacksLeader) ? await this.#askLeaders(client, stores, mapped) : undefined
+      this.isRemote || mapped.some(lacksLeader) ? await this.askLeaders(client, stores, mapped) : undefined
     const regions = leaders === undefined ? mapped : withElected(mapped, leaders)
     const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
     const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)

@@ -74,7 +74,7 @@ export class ClusterTableViews {
   async detail(tableId: number): Promise<TableDetail> {
     const client = this.#reader.client()
     const table = await this.#reader.freshTable(tableId)
-    return readTableDetail(client, table, await this.#reader.catalogue(), this.#reader.clock)
+    return readTableDetail(client, table, await this.#reader.catalogue(), this.#reader)
   }
 
   async preview(description: TableDescription): Promise<TablePreview> {

@@ -52,6 +52,8 @@ export interface ClusterOverview {
   readonly regionsLeftOut?: number | undefined
   /** Set if the reports of the stores were too large to read. */
   readonly areReportsLeftOut?: boolean | undefined
+  /** Set if the coordinators did not answer a question about writes, timestamps or garbage collection. */
+  readonly isStateUnknown?: boolean | undefined
 }
 
 /** A coordinator. Its term and indexes are undefined unless it reports its Raft group. */
@@ -238,6 +240,7 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
     error: sources.error,
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
     ...(maps.reports.tooLarge !== undefined && { areReportsLeftOut: true }),
+    ...(sources.remembered?.isStateUnknown === true && { isStateUnknown: true }),
   }
 }
 

@@ -22,6 +22,8 @@ export interface FoundConditions {
   readonly conditions: readonly ClusterCondition[]
   /** The coordinators did not answer about these. */
   readonly unknown: readonly ConditionKind[]
+  /** Whether a call got no answer at all, as opposed to one that the cluster does not support. */
+  readonly isStateUnknown: boolean
   /** Wall time in ms; undefined if there is none, or garbage collection is off. */
   readonly safePointMs: number | undefined
 }
@@ -40,10 +42,15 @@ export async function readConditions(
   switches = new SwitchReader(),
 ): Promise<FoundConditions> {
   const options = { signal, timeoutMs: TIMEOUT_MS }
+  const failures: unknown[] = []
+  const failed = (thrown: unknown): undefined => {
+    unanswered(thrown)
+    failures.push(thrown)
+  }
   const [state, timestamps, garbage, off] = await Promise.all([
-    client.inspection.clusterState(options).catch(unanswered),
-    checkTimestamps(client, maps, options).catch(unanswered),
-    checkGarbage(client, newestHeartbeatMs(maps), options).catch(unanswered),
+    client.inspection.clusterState(options).catch(failed),
+    checkTimestamps(client, maps, options).catch(failed),
+    checkGarbage(client, newestHeartbeatMs(maps), options).catch(failed),
     switches.read(client, maps, signal),
   ])
   const ofGarbage = garbage?.found ?? []
@@ -61,6 +68,7 @@ export async function readConditions(
       ...(timestamps ? [] : (['timestamps-stalled'] as const)),
       ...(garbage ? [] : (['gc-stopped', 'safe-point-stuck'] as const)),
     ],
+    isStateUnknown: !failures.every(isUnsupported),
     safePointMs: garbage?.safePointMs,
   }
 }
@@ -69,6 +77,10 @@ export async function readConditions(
 export function unanswered(thrown: unknown): undefined {
   if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
 }
+
+/** Old releases also refuse unknown operations of a call that they know. */
+const isUnsupported = (thrown: unknown): boolean =>
+  isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED') || SandboxError.is(thrown, 'DINGODB_ERROR')
 
 const shortened = (reason: string): string => reason.slice(0, LONGEST_REASON)
 

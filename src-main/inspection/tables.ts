@@ -17,7 +17,6 @@ import { describedRows } from '../shared/table-rows'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import { storeIdsOf } from '../shared/model/region'
 import type { KeyRange } from '../shared/model/key-range'
-import type { Clock } from '../env'
 import { errnoOf } from '../rpc/dingo-error'
 import { keyRangeOf } from '../rpc/messages/region'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
@@ -33,6 +32,7 @@ import type { TableNames, TableSource } from './key-view'
 import { boundaryText, keyViewOf, NO_TABLES } from './key-view'
 import { messageJson } from './plain-message'
 import { readStores, runningStoreIds } from './read-stores'
+import type { ClusterReader } from './cluster-reader'
 import { runningLeader } from './region-facts'
 import { vectorIdRange } from './region-keys'
 import type {
@@ -152,10 +152,13 @@ export async function readTableDetail(
   client: ClusterClient,
   table: CatalogueTable,
   names: TableNames,
-  clock: Clock,
+  reader: Pick<ClusterReader, 'clock' | 'isRemote' | 'askLeaders'>,
 ): Promise<TableDetail> {
+  const { clock } = reader
   const [regions, stores] = await Promise.all([readTableRegions(client, table), readStores(client, clock.wallTimeMs())])
   const running = runningStoreIds(stores)
+  const leaders = reader.isRemote ? await reader.askLeaders(client, stores, regions) : undefined
+  const leaderOf = (region: MappedRegion) => runningLeader(region, running, leaders)
   regions.sort((left, right) => compareBytes(left.entry.range.start, right.entry.range.start))
   const keys = client.tables.keys(table)
   return {
@@ -169,9 +172,9 @@ export async function readTableDetail(
       const userRange = (of: KeyRange) =>
         table.vectors ? vectorIdRange(of, table.partitions) : userRangeOf(keys, index, table.rows)
       // A split partition has several regions, a new one none.
-      if (own.length === 0) return [partitionView(partitionId, undefined, range, userRange(range), names, running)]
+      if (own.length === 0) return [partitionView(partitionId, undefined, range, userRange(range), names, leaderOf)]
       return own.map((region) =>
-        partitionView(partitionId, region, region.entry.range, userRange(region.entry.range), names, running),
+        partitionView(partitionId, region, region.entry.range, userRange(region.entry.range), names, leaderOf),
       )
     }),
     ...sizeOf(regions),
@@ -193,7 +196,7 @@ function partitionView(
   range: KeyRange,
   userRange: PartitionView['userRange'],
   names: TableNames,
-  running: ReadonlySet<number>,
+  leaderOf: (region: MappedRegion) => number | undefined,
 ): PartitionView {
   return {
     partitionId,
@@ -201,7 +204,7 @@ function partitionView(
     startKey: keyViewOf(range.start, names),
     endKey: keyViewOf(range.end, names),
     userRange,
-    leaderStoreId: region && runningLeader(region, running),
+    leaderStoreId: region && leaderOf(region),
     storeIds: region === undefined ? [] : storeIdsOf(region.entry),
     state: region?.entry.state,
     sizeBytes: region?.status.size?.sizeBytes,

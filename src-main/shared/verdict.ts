@@ -50,6 +50,7 @@ interface OverviewEvidence {
   readonly leaderless: { readonly regionId: number } | undefined
   readonly regionsLeftOut?: number | undefined
   readonly areReportsLeftOut?: boolean | undefined
+  readonly isStateUnknown?: boolean | undefined
 }
 
 interface StoreEvidence {
@@ -243,10 +244,14 @@ function ofVersions({ versions = [] }: Evidence): FoundProblem[] {
 }
 
 /** A cluster that could not be read completely must not look healthy. */
-function ofMissingEvidence({ overview, comparison }: Evidence): FoundProblem[] {
+function ofMissingEvidence(evidence: Evidence): FoundProblem[] {
+  const { overview, comparison } = evidence
+  // A problem of the coordinators explains it.
+  const isStateUnknown = overview.isStateUnknown === true && ofCoordinators(evidence).length === 0
   const areAnswersLeftOut = overview.areReportsLeftOut === true || comparison?.waitsError !== undefined
   return [
     ...ofCluster('regions-left-out', 'error', overview.regionsLeftOut ?? 0),
+    ...ofCluster('state-unknown', 'warning', isStateUnknown ? 1 : 0),
     ...ofCluster('answers-left-out', 'warning', areAnswersLeftOut ? 1 : 0),
     ...ofCluster('tables-unreadable', 'warning', comparison?.hasAllTables === false ? 1 : 0),
   ]

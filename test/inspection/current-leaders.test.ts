@@ -6,6 +6,7 @@ import { compareCluster } from '../../src-main/inspection/compare-cluster'
 import { OverviewReader } from '../../src-main/inspection/overview-reader'
 import { openSavedCluster } from '../../src-main/inspection/saved-cluster/open-saved-cluster'
 import { saveCluster } from '../../src-main/inspection/saved-cluster/save-cluster'
+import { readTableDetail } from '../../src-main/inspection/tables'
 import { dingoError } from '../../src-main/rpc/dingo-error'
 import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
 import { SimulatedCluster } from '../../src-main/simulation/cluster/simulated-cluster'
@@ -38,7 +39,7 @@ async function setUp(options: FakeDingoDBOptions = {}) {
   const concerns = async () => (await clock.finish(overviews.read())).concerns
   const ledBy = (storeId: number) =>
     [...cluster.regions.values()].filter(({ leaderStoreId }) => leaderStoreId === storeId).map(({ id }) => id)
-  return { clock, cluster, findings, leaderless, concerns, ledBy }
+  return { clock, cluster, client, reader, findings, leaderless, concerns, ledBy }
 }
 
 describe('the leaders of a DingoDB cluster', () => {
@@ -126,6 +127,15 @@ describe('the leaders of a DingoDB cluster', () => {
     expect(await findings('status')).toEqual([])
   })
 
+  it('are missing on the page of a table, too', async () => {
+    const { clock, cluster, client, reader } = await setUp()
+    const names = await clock.finish(reader.catalogue())
+    const orders = await clock.finish(reader.freshTable(cluster.region(1055).tableId))
+    await jumpIntoOutage(cluster, 'raft-ports-cut', 20)
+    const { partitions } = await clock.finish(readTableDetail(client, orders, names, reader))
+    expect(partitions.map(({ leaderStoreId }) => leaderStoreId)).toEqual([undefined, undefined, undefined])
+  })
+
   it('are reported if they are lost between the two looks of a comparison', async () => {
     const { cluster, leaderless } = await setUp()
     cluster.store(20_001).differences.set(1055, { version: 7 })
@@ -157,6 +167,12 @@ describe('the leaders of a DingoDB cluster', () => {
     const { concerns } = await new OverviewReader(reader).read()
     expect(concerns['no-leader']).toBe(cluster.regions.size)
   })
+})
+
+it('does not call a cluster healthy whose coordinators do not answer a question about its state', async () => {
+  const { cluster, findings } = await setUp()
+  for (const { answers } of cluster.coordinators) answers['GetGCSafePoint'] = () => new Promise(() => undefined)
+  expect(await findings('status')).toMatchObject([{ problem: 'state-unknown' }])
 })
 
 describe('the leaders of our own cluster, seen from another program', () => {

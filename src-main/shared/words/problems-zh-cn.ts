@@ -174,7 +174,7 @@ export const problemsZhCN = {
   'leaders-unconfirmed': {
     title: '{count} 个 Store 没有说明自己是哪些 Region 的 Leader',
     effect: '无法确定这些 Region 能否正常读写。',
-    advice: '请在该 Store 不那么繁忙时重试，并查看它的日志。',
+    advice: '请等该 Store 不太繁忙时重试，并查看它的日志。',
   },
   'store-not-compared': {
     title: '{count} 个 Store 中途停止了应答',
@@ -195,6 +195,11 @@ export const problemsZhCN = {
     title: '未能完整读取 SQL 层的表清单',
     effect: '可能漏掉了不属于任何 Region 的 key。',
     advice: '请确认保存此清单的 Store 可以访问。',
+  },
+  'state-unknown': {
+    title: 'Coordinator 没有应答部分集群状态查询',
+    effect: '无法确定集群是否接受写入、分配时间戳和回收垃圾。',
+    advice: '请等 Coordinator 不太繁忙时重试，并查看它们的日志。',
   },
   'answers-left-out': {
     title: 'Store 报告的数据超出了本程序的读取上限',

@@ -18,6 +18,7 @@ export type NodeProblem =
   | 'tables-unreadable'
   | 'regions-left-out'
   | 'answers-left-out'
+  | 'state-unknown'
   | 'deadlock'
   | 'old-locks'
   | 'locks-hold-gc'
@@ -284,6 +285,11 @@ const en = {
     title: "The SQL layer's list of tables could not be read completely",
     effect: 'Keys without a region may have been missed.',
     advice: 'Make sure that the stores with this list can be reached.',
+  },
+  'state-unknown': {
+    title: 'The coordinators do not answer all questions about the cluster',
+    effect: 'It is unknown whether it accepts writes, hands out timestamps and collects garbage.',
+    advice: 'Try again when the coordinators are less busy, and check their logs.',
   },
   'answers-left-out': {
     title: 'The stores report more than this program can read',
