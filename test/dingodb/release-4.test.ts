@@ -72,7 +72,12 @@ async function replay(state: string, { hello = 'Hello-normal', safePoint = `${st
     const replicas = Object.values(storeMetrics.find((each) => each.id === id)?.regionMetricsMap ?? {}).map(present)
     const asked = ({ regionIds }: { regionIds: bigint[] }) => replicas.filter((each) => regionIds.includes(each.id))
     Object.assign(store.answers, {
-      Debug: () => ({ regionMetaStat: { followerRegoinIds: replicas.map((each) => each.id) } }),
+      Debug: () => ({
+        regionMetaStat: {
+          leaderRegoinIds: replicas.filter((each) => each.leaderStoreId === id).map((each) => each.id),
+          followerRegoinIds: replicas.filter((each) => each.leaderStoreId !== id).map((each) => each.id),
+        },
+      }),
       GetRegionInfo: (request: { regionIds: bigint[] }) => ({
         regions: asked(request).map((each) => ({
           ...{ id: each.id, definition: each.regionDefinition },

@@ -140,6 +140,8 @@ it('shows the Raft group of the coordinators of DingoDB', async () => {
 
 it('asks each node of DingoDB only once for what only nodes of this program know', async () => {
   const { calls, reader, run } = await setUp()
+  await run(reader.maps())
+  calls.length = 0
   for (let looks = 0; looks < 3; looks += 1)
     expect((await run(readRegionDetail(reader, 1071))).replicas).toHaveLength(3)
   expect(calls.filter((call) => call.endsWith('InspectionService/GetRaftState'))).toHaveLength(3)
