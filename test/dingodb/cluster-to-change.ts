@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
 import { SimulatedClock } from '../../src-main/env/simulated'
 import { CommandLine } from '../cli/support'
@@ -9,17 +10,21 @@ export const CHANGED_REGION_ID = 1_055
 /** Opens a fake DingoDB with four stores and three index nodes in simulated time. `run` takes words separated by spaces. */
 export async function clusterToChange(moment: 'end' | 'killed' = 'end') {
   const clock = new SimulatedClock({ epochMs: Date.UTC(2027, 0, 5, 3) })
-  const cluster = await FakeDingoDB.open({ clock, stores: 4, withVectors: true, moment })
+  const cluster = await FakeDingoDB.open({ clock, stores: 4, withVectors: true, withWrites: true, moment })
   onTestFinished(() => cluster.close())
   const region = cluster.region(CHANGED_REGION_ID)
   region.storeIds = [20_001, 20_002, 20_003]
   region.leaderStoreId = 20_001
-  function run(command: string, options: { readonly interruptAfterMs?: number; readonly input?: string } = {}) {
+  async function run(command: string, options: { readonly interruptAfterMs?: number; readonly input?: string } = {}) {
     const line = new CommandLine()
     line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
     line.standardInput = new TextEncoder().encode(options.input ?? '')
     if (options.interruptAfterMs !== undefined) clock.setTimer(options.interruptAfterMs, () => line.interrupt.abort())
-    return clock.finish(line.run(...command.split(' ')))
+    let hasEnded = false
+    const outcome = line.run(...command.split(' ')).finally(() => (hasEnded = true))
+    // Node's streams, which read the input, do not run in simulated time.
+    while (!(await clock.runUntil(() => hasEnded, { timeMs: 3_600_000 }))) await setImmediate()
+    return outcome
   }
   return { clock, cluster, region, run }
 }

@@ -249,7 +249,9 @@ export class FakeCoordinator extends FakeNode {
     const schemaId = (id: number) => ({ entityType: EntityType.SCHEMA, parentEntityId: 0n, entityId: BigInt(id) })
     const describe = ({ id, name }: { readonly id: number; readonly name: string }) => ({ id: schemaId(id), name })
     const tablesOf = (id: DingoCommonId | undefined) =>
-      definitions.filter(({ tableId }) => tableId?.parentEntityId === id?.entityId)
+      [...definitions, ...(cluster.writes?.tables ?? [])].filter(
+        ({ tableId }) => tableId?.parentEntityId === id?.entityId,
+      )
     const listedIn = (id: Pick<DingoCommonId, 'entityId'> | undefined, isTable: boolean) =>
       cluster.listing.entities.filter(
         (each) => each.schemaId === Number(id?.entityId) && (each.kind === 'table') === isTable,
@@ -264,6 +266,7 @@ export class FakeCoordinator extends FakeNode {
         }))
     this.serve(MetaService, {
       hello: () => ({}),
+      ...cluster.writes?.metaHandlers(() => this.#requireLeader('meta')),
       getSchemas: ({ tenantId }) => {
         this.#requireLeader('meta')
         return { schemas: schemasOf(tenantId) }
@@ -323,6 +326,7 @@ export class FakeCoordinator extends FakeNode {
       },
       tsoService: ({ opType }) => {
         this.#requireLeader('tso')
+        if (opType === TsoOpType.OP_GEN_TSO && cluster.writes !== undefined) return cluster.writes.newTimestamp()
         if (opType !== TsoOpType.OP_QUERY_TSO_INFO)
           throw dingoError(Errno.ENOT_SUPPORT, 'This would change the cluster.')
         return this.#timestamps(cluster.timestamp())

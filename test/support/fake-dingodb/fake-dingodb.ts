@@ -25,6 +25,7 @@ import type { FakeNode } from './fake-node'
 import { WebAndGrpcPort } from './web-and-grpc-port'
 import { epochOf, FakeStore } from './fake-store'
 import type { FakeListing } from './fake-tenants'
+import { FakeWrites } from './fake-writes'
 import { openRecordedData } from './recorded-data'
 import type { FakeLoad } from './fake-load'
 import type { FakeRegion, RegionPlace } from './regions'
@@ -45,6 +46,8 @@ export interface FakeDingoDBOptions {
   readonly withVectors?: boolean
   /** Adds a document node as the last node, and the region of a document index on it. */
   readonly withDocuments?: boolean
+  /** Lets clients create tables and write rows. */
+  readonly withWrites?: boolean
   /** Empty regions in addition to the recorded ones. Default 0. */
   readonly extraRegions?: number
   /** All nodes announce it, for example `127.0.0.1` or `host.docker.internal`. Default: where they listen. */
@@ -68,7 +71,8 @@ const CATALOGUE_REGIONS = [1001, 1002]
 
 /**
  * A DingoDB cluster that only answers: with the data that DingoDB's SQL layer wrote, and with the peculiarities of real
- * clusters. Change the fields of nodes and regions at any time. It refuses all writes, except those of `fake-jobs.ts`.
+ * clusters. Change the fields of nodes and regions at any time. It changes regions (`fake-changes.ts`), but refuses
+ * other writes unless it has the option `withWrites`.
  */
 export class FakeDingoDB {
   readonly clock: Clock
@@ -91,6 +95,8 @@ export class FakeDingoDB {
   timestampsStalledAtMs: number | undefined
   /** Default: the logs do not grow. */
   load: FakeLoad | undefined
+  /** Only with the option `withWrites`. */
+  readonly writes: FakeWrites | undefined
   /** Only in large clusters. */
   readonly encoded: EncodedAnswers | undefined
   /** Wall time of the cluster. */
@@ -106,6 +112,7 @@ export class FakeDingoDB {
     const { release = '4.0.0', coordinators = 3, stores = 3, announcedHost } = options
     this.clock = options.clock ?? new RealClock()
     this.data = data
+    this.writes = options.withWrites === true ? new FakeWrites(this) : undefined
     this.#network = new LocalNetwork(this.clock)
     this.#overGrpc = options.overGrpc ?? false
     this.#webPages = options.webPages ?? false

@@ -51,6 +51,7 @@ export class FakeStore extends FakeNode {
     this.#cluster = cluster
     this.#serveStatus()
     this.#serveDebug()
+    this.#serveWrites()
     const transactions = transactionalReads(cluster, this)
     const hello = () => ({ versionInfo: versionInfoOf(this.release) })
     const { controlConfig } = this.switches
@@ -198,6 +199,13 @@ export class FakeStore extends FakeNode {
         return { entries, ...failure }
       },
     })
+  }
+
+  #serveWrites(): void {
+    const { writes } = this.#cluster
+    if (writes === undefined) return
+    if (this.role === ClusterRole.STORE) this.serve(StoreService, writes.storeHandlers(this))
+    if (this.role === ClusterRole.INDEX) this.serve(IndexService, writes.indexHandlers(this))
   }
 
   #serveDebug(): void {

@@ -1,0 +1,143 @@
+import { describe, expect, it } from 'vitest'
+import { commands } from '../../src-main/cli/command-list'
+import { ClusterReader } from '../../src-main/inspection/cluster-reader'
+import { ClusterRegionChanges } from '../../src-main/inspection/cluster-region-changes'
+import { ClusterScheduling } from '../../src-main/inspection/cluster-scheduling'
+import type { RegionJob } from '../../src-main/inspection/region-change'
+import { bytesToHex } from '../../src-main/shared/hex'
+import { VECTOR_REGION_ID } from '../support/fake-dingodb/fake-indexes'
+import { beginSplit } from '../support/fake-dingodb/fake-jobs'
+import { clusterToChange } from './cluster-to-change'
+
+/** In this order, each with a part of its output, and with its input. The ids are those that the fake gives out. */
+const working: ReadonlyArray<readonly [command: string, output: string, input?: string]> = [
+  ['table create pairs', 'Created'],
+  ['put a 1 --table pairs', ''],
+  ['table import pairs -', '2 rows', 'key,value\nm,2\nz,3\n'],
+  ['delete z --table pairs', ''],
+  ['region split m --table pairs', 'Region 90001 gets the keys before it'],
+  ['region transfer 90001 20002', 'leads region 90001'],
+  ['region merge 90001', 'Merged region 90001 into region 70002'],
+  ['region move 70002 --from 20001 --to 20004', 'has 3 replicas'],
+  ['region move 70002 --to 20001', 'has 4 replicas'],
+  ['region move 70002 --from 20003', 'has 3 replicas'],
+  ['scan --table pairs', 'a\t1\nm\t2\n'],
+  ['table drop pairs', 'Dropped'],
+  ['table create accounts --namespace x --partitions 2', 'Created'],
+  ['txn --table accounts', '', 'begin\nput ada 70\nput ben 30\ncommit\n'],
+  ['table import accounts -', '1 row', 'key,value\ncleo,5\n'],
+  ['get ada --table accounts', '70'],
+  ['table create points --vector 2', 'Created'],
+  ['table import points - --format json --replace', '1 row', '{"id":1,"vector":[1,2]}\n'],
+  ['delete 1 --table points', ''],
+  ['table drop points', 'Dropped'],
+  ['region create other r-other-a r-other-z', 'Created region 90002'],
+  ['region drop 90002', 'Dropped region 90002'],
+  ['lock resolve --hex LOCKED --yes', 'Its locks are removed'],
+  [`region rebuild-index ${String(VECTOR_REGION_ID)} --no-wait`, 'Rebuilding'],
+  ['jobs cancel 1098 --clean-up', 'Cancelled job 1098'],
+]
+
+const ONLY_OURS = 'works only with clusters that this program runs'
+
+const impossible: ReadonlyArray<readonly [command: string, said: string]> = [
+  ['drain 20001', 'DingoDB cannot drain a store, so nothing was changed'],
+  ['drain 20001 --undo', 'DingoDB cannot drain a store'],
+  ['schedulers off', ONLY_OURS],
+  ['schedulers --set FLAGS_raft_sync=false', ONLY_OURS],
+  ['store add', ONLY_OURS],
+  ['store remove 20004 --force', ONLY_OURS],
+  ['trace put a 1', ONLY_OURS],
+  ['trace get a', ONLY_OURS],
+  ['trace create traced', ONLY_OURS],
+  ['trace drop traced', ONLY_OURS],
+]
+
+describe('the commands that change a cluster, in DingoDB', () => {
+  it('are all tried here', async () => {
+    const tried = [...working, ...impossible].map(([command]) => `${command} `)
+    const missing: string[] = []
+    for (const listed of commands) {
+      const names = (await listed.load()).options.map(({ name }) => name)
+      // Only commands that read can open a saved cluster.
+      const isChanging = names.includes('coordinators') && names.includes('timeout') && !names.includes('saved')
+      const path = listed.path.join(' ')
+      if (isChanging && !tried.some((command) => command.startsWith(`${path} `))) missing.push(path)
+    }
+    // It changes only a file.
+    expect(missing).toEqual(['snapshot save'])
+  })
+
+  it('work', async () => {
+    const { cluster, run } = await clusterToChange('killed')
+    beginSplit(cluster)
+    const { stdout: locks } = await run('lock list --json')
+    const [, lockedKey = ''] = /"key": ?\{[^}]*"hex": ?"(\w+)"/.exec(locks) ?? []
+    for (const [command, output, input = ''] of working) {
+      const { status, stdout, stderr } = await run(command.replace('LOCKED', lockedKey), { input })
+      expect.soft(status, `${command}: ${stderr}`).toBe(0)
+      expect.soft(stdout + stderr, command).toContain(output)
+    }
+  })
+
+  it.each(impossible)('"%s" says that it cannot work there, and sends no change', async (command, said) => {
+    const { cluster, run } = await clusterToChange()
+    const { status, stderr } = await run(command)
+    expect(stderr).toContain(said)
+    expect(status).not.toBe(0)
+    expect(cluster.nodes.flatMap(({ calls }) => calls).filter((call) => !/\/(Get|Hello)\w*$/.test(call))).toEqual([])
+  })
+
+  it('explain what DingoDB refuses in sentences', async () => {
+    const { clock, cluster, region, run } = await clusterToChange()
+    const refuses = async (command: string, said: string) => {
+      expect.soft((await run(command)).stderr, command).toContain(said)
+    }
+    await run('table create pairs --partitions 2')
+    await refuses('table create pairs', 'already has a table of this name')
+    await refuses('region merge 70002 70003', 'they belong to different partitions')
+    await refuses('region merge 70002 70002', 'cannot be merged with itself')
+    await refuses('region create short r1 r2', 'at least 8 bytes')
+    await refuses(
+      `region create taken --hex ${bytesToHex(region.range.start)} ${bytesToHex(region.range.end)}`,
+      'overlaps',
+    )
+    await run('region move 70002 --to 20004 --no-wait')
+    await refuses('region move 70002 --from 20003', 'Another job is still changing the region')
+    await refuses('region drop 70002 --force', 'Another job is still changing the region')
+    await clock.advance(20_000)
+    await refuses('region merge 70002 70003', 'their replicas are on different stores')
+    await cluster.stop(cluster.store(20_003))
+    await clock.advance(70_000)
+    await refuses('region transfer 70002 20003', 'The store is offline')
+    await refuses('region split m --table pairs', 'needs a store that is offline')
+    await refuses('region create wide r-other-a r-other-z --replicas 4', 'too few running nodes')
+  })
+})
+
+describe('the actions of the window, in DingoDB', () => {
+  it('split, transfer, merge, add and remove, and refuse to drain', async () => {
+    const { clock, cluster, run } = await clusterToChange()
+    await run('table create pairs')
+    await run('table import pairs -', { input: 'key,value\na,1\nz,2\n' })
+    const client = cluster.client()
+    const reader = new ClusterReader(() => client, clock)
+    const changes = new ClusterRegionChanges(reader)
+    async function expectDone(begun: Promise<RegionJob>): Promise<void> {
+      const { jobId } = await clock.finish(begun)
+      await clock.advance(30_000)
+      expect(await clock.finish(changes.get(jobId))).toMatchObject({ isFinished: true, hasFailed: false })
+    }
+    await expectDone(changes.split(70_002, undefined))
+    await expectDone(changes.merge(90_001, 70_002))
+    await clock.finish(changes.transfer(70_002, 20_002, false))
+    await expectDone(changes.setStores(70_002, [20_001, 20_002, 20_003, 20_004]))
+    await expectDone(changes.setStores(70_002, [20_002, 20_003, 20_004]))
+    expect(cluster.region(70_002)).toMatchObject({
+      version: 3,
+      leaderStoreId: 20_002,
+      storeIds: [20_002, 20_003, 20_004],
+    })
+    await expect(clock.finish(new ClusterScheduling(reader).setLeaving(20_001, true))).rejects.toThrow('cannot drain')
+  })
+})
