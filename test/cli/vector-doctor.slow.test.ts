@@ -192,6 +192,7 @@ describe('an index that DingoDB calls ready, but that has none of the stored vec
       await clock.finish(ask('doctor')),
       await clock.finish(ask('overview')),
     ]
+    expect(answers[0]).toMatch(/index 0; bad dimension[^]*region rebuild-index 80025/)
     for (const answer of answers) {
       expect(answer).toContain('index-incomplete')
       expect(answer).not.toMatch(/agree|\b1100\b/)

@@ -118,8 +118,10 @@ function regionLines(problem: ProblemAbout<'concern' | 'difference'>, { known, c
     .map((each) => ({ regionId: each.regionId, storeId: each.storeId, detail: detailOf(each) }))
   if (problem.about === 'difference') return compared
   const byRegion = groupBy(compared, ({ regionId }) => regionId)
+  // The overview finds only empty indexes, but the comparison also those that lack some vectors.
+  const isOnlyCompared = (regionId: number) => problem.kind === 'index-incomplete' && byRegion.has(regionId)
   return known.facts
-    .filter(({ concerns }) => concerns.includes(problem.kind))
+    .filter(({ entry, concerns }) => concerns.includes(problem.kind) || isOnlyCompared(entry.id))
     .flatMap(({ entry, tableName }): readonly RegionLine[] => {
       const detail = `region ${String(entry.id)}${tableName ? ` (${tableName})` : ''}`
       return byRegion.get(entry.id) ?? [{ regionId: entry.id, storeId: undefined, detail }]

@@ -83,7 +83,8 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
 export const findingLine = ({ severity, problem, message }: DoctorFinding): string =>
   `${severity} ${problem}: ${oneLine(message)}`
 
-function findingLines(found: DoctorFinding, showsRows: boolean): readonly string[] {
+/** A finding with its details and advice. */
+export function findingLines(found: DoctorFinding, showsRows: boolean): readonly string[] {
   const { problem, advice, regionIds, storeIds } = found
   const keyless = keylessParts[problem]
   const details = showsRows ? found.details : [...new Set(found.details.flatMap((line) => keyless?.exec(line) ?? []))]

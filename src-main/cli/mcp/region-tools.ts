@@ -11,6 +11,7 @@ import { isUnknownMethod } from '../../rpc/dingo-error'
 import { groupBy, maxOf } from '../../shared/collections'
 import { counted } from '../../shared/counted'
 import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '../../shared/model/store'
+import { isIndexConcern } from '../../shared/region-choices'
 import { SandboxError } from '../../shared/sandbox-error'
 import { wallTimeText } from '../../shared/timestamp'
 import type { CommandWorld } from '../command'
@@ -21,7 +22,7 @@ import { readRegions } from '../read-regions'
 import { clusterErrorText, clusterLink, compactTable, marked } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool } from './assistant-tool'
-import { findingLine } from './doctor-tool'
+import { findingLine, findingLines } from './doctor-tool'
 
 /** The maximum length of each list in an overview. */
 const MOST_LISTED = 20
@@ -176,7 +177,7 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
     title: 'Compare the replicas of a region',
     description:
       'Asks each store of a region for its replica: Raft role, term, log positions, state, epoch, range and peers. Says where ' +
-      'they differ from each other or from the coordinators. It does not compare stored rows.',
+      'they differ from each other or from the coordinators. It does not compare stored rows, but checks that a vector index has all vectors.',
     input: { region },
     source: 'cluster',
     answer: (input, world) =>
@@ -189,7 +190,10 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
         const { row, replicas, differing } = detail
         const noun = await nodeNounOf(reader, row.regionId)
         const problems = [
-          ...ofRegion.map(findingLine),
+          // The table of replicas says nothing about an index.
+          ...ofRegion.flatMap((found) =>
+            isIndexConcern(found.problem) ? findingLines(found, showsRows) : findingLine(found),
+          ),
           ...(row.hasRaft && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
             ? ['No replica that answers is the leader.']
             : []),
