@@ -32,7 +32,10 @@ export async function isFoundInEngine([file, name, edits]: Defect, seconds: numb
   const engine = planted([file, name, edits], work)
   const longS = Math.ceil(seconds / SHARES)
   let usedMs = 0
-  for (const times of longS > LONGEST_DEFAULT_S ? [[], ['--time', String(longS)]] : [[]]) {
+  // A directory that is not synced can lose names only on the strict file system.
+  const searches = [[], ['--only', 'power-loss', '--file-system', 'strict']]
+  if (longS > LONGEST_DEFAULT_S) searches.push(['--time', String(longS)])
+  for (const times of searches) {
     const { failed, tookMs } = await firstFailure([engine, ...times], work)
     usedMs += tookMs
     const finding = failed?.findings[0]
