@@ -40,7 +40,7 @@ export function useExampleTable(): () => Promise<number> {
     await creation.untilOver(TABLE, isComing, TABLE_WITHIN_MS)
     await tables.load()
     if (tables.error !== undefined) throw new ReportedError(tables.error)
-    return tables.changeable.find(({ name }) => name === TABLE)?.tableId
+    return tables.ofDefaultTenant.find(({ name }) => name === TABLE)?.tableId
   }
 
   return async () => {

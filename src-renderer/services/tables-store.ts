@@ -32,11 +32,9 @@ export const useTablesStore = defineStore('tables', () => {
     )
     return ordered.sort((one, other) => (one.place < other.place ? -1 : 1)).map(({ table }) => table)
   })
-  /** Those that this program may change. Examples look for their table here, by its name. */
-  const changeable = computed(() =>
-    tables.value.filter(
-      ({ source, tenant, rowFormat }) => source === 'coordinator' && tenant === undefined && rowFormat !== 'documents',
-    ),
+  /** Without document indexes. Examples look for their table here, by its name. */
+  const ofDefaultTenant = computed(() =>
+    tables.value.filter(({ tenant, rowFormat }) => tenant === undefined && rowFormat !== 'documents'),
   )
   const tablesById = computed(() => new Map(tables.value.map((table) => [table.tableId, table])))
 
@@ -104,7 +102,7 @@ export const useTablesStore = defineStore('tables', () => {
   return {
     schemas,
     tables,
-    changeable,
+    ofDefaultTenant,
     tablesById,
     error,
     completeness,

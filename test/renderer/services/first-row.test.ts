@@ -77,6 +77,11 @@ describe('the example table', () => {
     expect(await findTable()).toBe(7)
   })
 
+  it('does not take the table of another tenant for the example table', async () => {
+    answerTables({ tableId: 5, name: 'people', schema: 'acme/DINGO', tenant: 'acme' }, { ...people, schema: 'shop' })
+    expect(await findTable()).toBe(7)
+  })
+
   it("creates the example table instead of writing to one of the user's", async () => {
     answerTables({ tableId: 5, name: 'orders' })
     api.answers.set('tables.create', () => ({ jobId: 'a' }))

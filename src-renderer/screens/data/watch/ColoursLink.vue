@@ -23,7 +23,7 @@ const isInView = useInView()
 const isCreating = ref(false)
 
 const existing = computed(() =>
-  tables.changeable.find(
+  tables.ofDefaultTenant.find(
     ({ name, vectorIndex: index }) => index && !name.startsWith(LESSON_COLOUR_TABLE) && isColourTable({ name, index }),
   ),
 )

@@ -45,7 +45,7 @@ export function useWriteThere(view: InsideView) {
     const description = { name, engine, replicas: 1, storeId: view.storeId.value }
     await tables.load()
     const tableId =
-      tables.changeable.find((table) => table.name === name)?.tableId ?? (await creation.create(description))
+      tables.ofDefaultTenant.find((table) => table.name === name)?.tableId ?? (await creation.create(description))
     // The phases of the first step depend on the engine of the new region.
     await overview.load()
     return tableId

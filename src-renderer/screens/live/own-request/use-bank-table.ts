@@ -31,7 +31,7 @@ export function useBankTable(): () => Promise<number | undefined> {
     if (tables.error !== undefined) throw new ReportedError(tables.error)
     for (let number = 1; ; number++) {
       const name = number === 1 ? NAME : `${NAME}_${String(number)}`
-      const known = tables.changeable.find((each) => each.name.toLowerCase() === name)
+      const known = tables.ofDefaultTenant.find((each) => each.name.toLowerCase() === name)
       const { table, partitions } = await client.tables.detail.query({
         tableId: known?.tableId ?? (await create(name)),
       })

@@ -19,7 +19,7 @@ export function useTableForms(isShown: () => boolean, shownTableId: () => number
   const deletedId = ref('')
   /** The table whose deletion the user is asked to confirm. */
   const confirming = shallowRef<TableNode>()
-  const deletable = computed(() => tables.changeable)
+  const deletable = computed(() => tables.ofDefaultTenant.filter(({ source }) => source === 'coordinator'))
   const options = computed(() => deletable.value.map(({ tableId, name }) => ({ value: String(tableId), label: name })))
 
   function freeName(): string {
