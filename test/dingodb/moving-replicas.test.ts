@@ -60,7 +60,7 @@ describe('"region move" in DingoDB', () => {
   it.each([
     [4_000, 'job 2000 continues to add a replica of region 1055 on store 20004, but the one on store 20003 stays'],
     [14_000, 'region 1055 has its new replica on store 20004, but the one on store 20003 has not been removed'],
-  ])('says where it stands when it is interrupted after %i ms, and how to finish', async (afterMs, state) => {
+  ])('says how far it got when it is interrupted after %i ms, and how to finish', async (afterMs, state) => {
     const { clock, region, run } = await clusterToChange()
     region.version = 2
     const { stderr } = await run(MOVE, { interruptAfterMs: afterMs })
@@ -86,7 +86,7 @@ describe('"region move" in DingoDB', () => {
     expect(region.storeIds).toContain(20_003)
   })
 
-  it('says where it stands when the removal is refused', async () => {
+  it('says how far it got when the removal is refused', async () => {
     const { clock, cluster, run } = await clusterToChange()
     clock.setTimer(1_000, () => {
       for (const { answers } of cluster.coordinators)
@@ -146,7 +146,7 @@ describe('moving a replica of DingoDB in the window', () => {
     expect(region.storeIds).toHaveLength(4)
   })
 
-  it('says where it stands if the connection becomes read-only', async () => {
+  it('says how far it got if the connection becomes read-only', async () => {
     const { client, untilFinished } = await begun()
     client.isReadOnly = true
     const { error = '', steps } = await untilFinished()
