@@ -151,13 +151,13 @@ describe('command doctor', () => {
     const { status, stdout } = await run('doctor')
     expect(status).toBe(5)
     expect(stdout).toMatchInlineSnapshot(`
-      "Error: 1 region has no leader. Reads and writes of these keys fail.
+      "Error: 1 store cannot be reached from here: 20003. The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.
+        20003 at 10.0.0.103:20003: sends heartbeats
+        What to do: If others reach it, give an address that works from here, or use a tunnel: --address or --ssh.
+
+      Error: 1 region has no leader. Reads and writes of these keys fail.
         region 1011 (MYSQL.GC_DELETE_RANGE)
         What to do: 2 of the 3 replicas of region 1011 answer, which is enough to elect a leader. Check whether they reach each other at their Raft addresses, and look into their logs: store 20001 (Raft address 10.0.0.101:20101) and store 20002 (Raft address 10.0.0.102:20102).
-
-      Error: 1 store cannot be reached from here: 20003. The coordinators have just received a heartbeat, but this program cannot read its replicas and rows.
-        20003 at 10.0.0.103:20003: last heartbeat 5 seconds ago
-        What to do: If others reach it, give an address that works from here, or use a tunnel: --address or --ssh.
 
       Error: 1 region has a missing replica. A store that should have one does not. Another failure can stop the region.
         region 1014 (MYSQL.DINGO_DDL_BACKFILL) on store 20001
@@ -180,8 +180,8 @@ describe('command doctor', () => {
     `)
     const { findings } = (await json('doctor')) as { findings: Array<{ severity: string; problem: string }> }
     expect(findings.map(({ severity, problem }) => [severity, problem])).toEqual([
-      ['error', 'no-leader'],
       ['error', 'store-not-reached'],
+      ['error', 'no-leader'],
       ['error', 'missing-replica'],
       ['error', 'other-range'],
       ['warning', 'other-epoch'],

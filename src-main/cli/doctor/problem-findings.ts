@@ -57,6 +57,8 @@ function ofStores(problem: ProblemAbout<'stores'>, { overview, comparison }: Exa
   const stateOf = ({ storeId, heartbeatAgeMs, freeBytes = 0, totalBytes = 1 }: StoreView) => {
     if (kind === 'disk-full') return `${String(Math.floor(100 * (1 - freeBytes / totalBytes)))} % full`
     if (kind === 'store-not-compared') return comparison?.unread.find((each) => each.storeId === storeId)?.error.message
+    // The list of stores is older than the calls that timed out, so the age would seem too high.
+    if (kind === 'store-not-reached') return 'sends heartbeats'
     if (heartbeatAgeMs === undefined) return 'never sent a heartbeat'
     return `last heartbeat ${counted(Math.round(heartbeatAgeMs / 1_000), 'second')} ago`
   }
