@@ -481,21 +481,18 @@ describe('commands for regions', () => {
           {
             "raft": null,
             "role": "VOTER",
-            "role": "store",
             "server": "store-0:1",
             "storeId": "20001",
           },
           {
             "raft": null,
             "role": "VOTER",
-            "role": "store",
             "server": "store-1:1",
             "storeId": "20002",
           },
           {
             "raft": null,
             "role": "VOTER",
-            "role": "store",
             "server": "store-2:1",
             "storeId": "20003",
           },
