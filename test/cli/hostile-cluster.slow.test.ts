@@ -25,8 +25,8 @@ it('reads 200,000 regions of a larger map, and reports the others in the overvie
   const client = cluster.client()
   const overviews = new OverviewReader(new ClusterReader(() => client, clock))
   expect(await clock.finish(overviews.read())).toMatchObject({ regionCount: MOST_REGIONS, regionsLeftOut: 1_300_000 })
-  const { stdout } = await run('doctor')
-  expect(stdout).toContain('1,300,000 regions were not read. This program reads at most 200,000 regions.')
+  const { stdout, stderr } = await run('doctor')
+  expect(stdout, stderr).toContain('1,300,000 regions were not read. This program reads at most 200,000 regions.')
   // The regions of these keys and replicas may be among the others.
   expect(stdout).not.toMatch(/belongs? to no region|unexpected replica/)
 })

@@ -194,5 +194,7 @@ export class RecordedCluster {
 /** Without the fields that clients choose. */
 function comparable(method: DescMethodUnary, request: Message): string {
   const copy = Object.assign(create(method.input), request, { requestInfo: undefined, scanId: undefined })
+  // The recorded cluster has only the default tenant.
+  if (method.name === 'GetSchemas') Object.assign(copy, { tenantId: 0n })
   return Buffer.from(toBinary(method.input, copy)).toString('base64')
 }
