@@ -122,12 +122,15 @@ function regionLines(problem: ProblemAbout<'concern' | 'difference'>, { known, c
   const byRegion = groupBy(compared, ({ regionId }) => regionId)
   // The overview finds only empty indexes, but the comparison also those that lack some vectors.
   const isOnlyCompared = (regionId: number) => problem.kind === 'index-incomplete' && byRegion.has(regionId)
-  return known.facts
-    .filter(({ entry, concerns }) => concerns.includes(problem.kind) || isOnlyCompared(entry.id))
-    .flatMap(({ entry, tableName }): readonly RegionLine[] => {
-      const detail = `region ${String(entry.id)}${tableName ? ` (${tableName})` : ''}`
-      return byRegion.get(entry.id) ?? [{ regionId: entry.id, storeId: undefined, detail }]
-    })
+  const affected = known.facts.filter(
+    ({ entry, concerns }) => concerns.includes(problem.kind) || isOnlyCompared(entry.id),
+  )
+  // A damaged map can have the same id many times.
+  const tableNames = new Map(affected.map(({ entry, tableName }) => [entry.id, tableName]))
+  return [...tableNames].flatMap(([regionId, tableName]): readonly RegionLine[] => {
+    const detail = `region ${String(regionId)}${tableName ? ` (${tableName})` : ''}`
+    return byRegion.get(regionId) ?? [{ regionId, storeId: undefined, detail }]
+  })
 }
 
 function clusterFacts(kind: NodeProblem, { overview, known, versions, comparison }: Examined): FindingFacts {
