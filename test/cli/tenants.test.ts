@@ -59,7 +59,7 @@ describe('tables of other tenants, and document indexes', () => {
     const nodes = tableTree(catalogue).flatMap(({ tables }) => tables)
     expect(nodes.find(({ tableId }) => tableId === 60_029)).toMatchObject({ schema: 'acme/ACME', tenant: 'acme' })
     expect(nodes.find(({ tableId }) => tableId === 60_033)).toMatchObject({ rowFormat: 'documents' })
-    const detail = await clock.finish(readTableDetail(client, catalogue.table(60_033)!, catalogue, clock))
+    const detail = await clock.finish(readTableDetail(client, catalogue.table(60_033)!, catalogue, reader))
     expect(detail.partitions).toMatchObject([{ regionId: 80_020 }])
     const { facts } = await clock.finish(readRegionFacts(reader))
     const nameOf = (regionId: number) => facts.find(({ entry }) => entry.id === regionId)?.tableName
