@@ -56,7 +56,7 @@ export const en = {
     regions: 'Show its {count} region | Show its {count} regions',
   },
   leaderless: {
-    tables: 'Reads and writes of some keys in {tables} fail.',
+    tables: 'Reads and writes of their keys in {tables} fail.',
     keys: 'Reads and writes of {keys} keys in {tables} fail.',
   },
   silent: {

@@ -58,7 +58,7 @@ export const zhCN: Texts<typeof en> = {
     regions: '查看它的 {count} 个 Region',
   },
   leaderless: {
-    tables: '{tables} 中部分 key 的读写会失败。',
+    tables: '{tables} 中这些 Region 的读写会失败。',
     keys: '{tables} 中 {keys} 个 key 的读写会失败。',
   },
   silent: {
