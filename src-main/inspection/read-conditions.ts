@@ -1,6 +1,7 @@
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
 import type { ClusterState } from '../rpc/generated/dingodb/coordinator_pb'
-import { isUnknownMethod } from '../rpc/dingo-error'
+import { errnoOf, isUnknownMethod } from '../rpc/dingo-error'
+import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { ClusterCondition, Shortage } from '../shared/cluster-conditions'
 import type { ConditionKind } from '../shared/words/problems'
 import { SandboxError } from '../shared/sandbox-error'
@@ -22,7 +23,7 @@ export interface FoundConditions {
   readonly conditions: readonly ClusterCondition[]
   /** The coordinators did not answer about these. */
   readonly unknown: readonly ConditionKind[]
-  /** Whether a call got no answer at all, as opposed to one that the cluster does not support. */
+  /** Whether a call has failed, although the cluster supports it. */
   readonly isStateUnknown: boolean
   /** Wall time in ms; undefined if there is none, or garbage collection is off. */
   readonly safePointMs: number | undefined
@@ -47,15 +48,16 @@ export async function readConditions(
     unanswered(thrown)
     failures.push(thrown)
   }
-  const [state, timestamps, garbage, off] = await Promise.all([
+  const [state, timestamps, garbage, lastOff] = await Promise.all([
     client.inspection.clusterState(options).catch(failed),
     checkTimestamps(client, maps, options).catch(failed),
     checkGarbage(client, newestHeartbeatMs(maps), options).catch(failed),
     switches.read(client, maps, signal),
   ])
   const ofGarbage = garbage?.found ?? []
-  const mayBeBackup = off.length > 0 || ofGarbage.some(({ kind }) => kind === 'gc-stopped')
+  const mayBeBackup = lastOff.length > 0 || ofGarbage.some(({ kind }) => kind === 'gc-stopped')
   const backup = mayBeBackup ? await readBackupState(client, maps, signal) : 'unknown'
+  const off = switches.forgetIfEnded(backup) ? await switches.read(client, maps, signal) : lastOff
   return {
     conditions: [
       ...(state ? readOnlyConditions(state, maps) : []),
@@ -78,9 +80,11 @@ export function unanswered(thrown: unknown): undefined {
   if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
 }
 
-/** Old releases also refuse unknown operations of a call that they know. */
+/** With these, old releases refuse unknown operations of a call that they know. */
+const unknownOperation: ReadonlySet<Errno | undefined> = new Set([Errno.ENOT_SUPPORT, Errno.EILLEGAL_PARAMTETERS])
+
 const isUnsupported = (thrown: unknown): boolean =>
-  isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED') || SandboxError.is(thrown, 'DINGODB_ERROR')
+  isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED') || unknownOperation.has(errnoOf(thrown))
 
 const shortened = (reason: string): string => reason.slice(0, LONGEST_REASON)
 

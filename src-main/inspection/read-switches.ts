@@ -21,7 +21,8 @@ type Nodes = Pick<ClusterMaps, 'coordinators' | 'stores' | 'takenAtMs'>
 interface NodeSwitches {
   /** The id of a store, or the address of a coordinator. */
   readonly node: string
-  readonly off: readonly SwitchName[]
+  /** Undefined if the node has not answered. */
+  readonly off: readonly SwitchName[] | undefined
 }
 
 /** Finds out which automatic work of a DingoDB cluster is switched off. Each node has its own settings. */
@@ -29,9 +30,12 @@ export class SwitchReader {
   #found: readonly SwitchedOff[] = []
   /** Wall time in ms. */
   #nextReadMs = -Infinity
+  /** The last answer of each node. */
+  #offByNode: ReadonlyMap<string, readonly SwitchName[]> = new Map()
+  #isBackupRunning = false
 
   /**
-   * Asks at most every 30 s. Leaves out nodes that do not answer, and returns nothing for a version that cannot say.
+   * Asks at most every 30 s. Keeps the last answer of a node that does not answer, and returns nothing for a version that cannot say.
    *
    * @throws SandboxError CANCELLED, CLIENT_CLOSED
    */
@@ -46,9 +50,20 @@ export class SwitchReader {
       return this.#found
     }
     const others = await askOthers(client, maps, options)
-    this.#found = switchedOff([{ node: leaderAddress, off: first.off }, ...others])
+    const answers: readonly NodeSwitches[] = [{ node: leaderAddress, off: first.off }, ...others]
+    this.#offByNode = new Map(answers.map(({ node, off }) => [node, off ?? this.#offByNode.get(node) ?? []]))
+    this.#found = switchedOff(this.#offByNode)
     this.#nextReadMs = maps.takenAtMs + (first.isLogged ? LOGGED_INTERVAL_MS : INTERVAL_MS)
     return this.#found
+  }
+
+  /** Returns whether a backup or restore has just ended. It has switched the work on again, so the next read asks at once. */
+  forgetIfEnded(backup: BackupState): boolean {
+    if (backup === 'unknown') return false
+    const hasEnded = this.#isBackupRunning && backup === 'none'
+    this.#isBackupRunning = backup !== 'none'
+    if (hasEnded) this.#nextReadMs = -Infinity
+    return hasEnded
   }
 }
 
@@ -69,7 +84,7 @@ async function askLeader({ inspection }: ClusterClient, address: string, options
 async function askOthers({ inspection }: ClusterClient, maps: Nodes, options: OperationOptions) {
   const ask = async (node: string, address: string, role: 'coordinator' | 'store' | 'index') => {
     const answer = await inspection.node(address).switches(role, options).catch(withoutAnswer)
-    return { node, off: answer?.off ?? [] }
+    return { node, off: answer?.off }
   }
   const { nodes, leaderAddress } = maps.coordinators
   const followers = nodes.filter(({ address }) => address !== leaderAddress)
@@ -82,9 +97,9 @@ async function askOthers({ inspection }: ClusterClient, maps: Nodes, options: Op
   ])
 }
 
-function switchedOff(answers: readonly NodeSwitches[]): SwitchedOff[] {
+function switchedOff(offByNode: ReadonlyMap<string, readonly SwitchName[]>): SwitchedOff[] {
   return (Object.keys(switchFlags) as SwitchName[]).flatMap((name) => {
-    const nodes = answers.filter(({ off }) => off.includes(name)).map(({ node }) => node)
+    const nodes = [...offByNode].filter(([, off]) => off.includes(name)).map(([node]) => node)
     return nodes.length === 0 ? [] : { name, nodes: nodes.sort().slice(0, MOST_NAMED_NODES), count: nodes.length }
   })
 }

@@ -13,7 +13,13 @@ const SPLIT = 'FLAGS_region_enable_auto_split'
 async function setUp(version: Release | 'main' = 'main', { saves = false } = {}) {
   const { clock } = simulatedEnv({ seed: 1 })
   const release = version === 'main' ? '4.0.0' : version
-  const cluster = await FakeDingoDB.open({ ...(!saves && { clock }), release, moment: 'end', withVectors: true, withDocuments: true })
+  const cluster = await FakeDingoDB.open({
+    ...(!saves && { clock }),
+    release,
+    moment: 'end',
+    withVectors: true,
+    withDocuments: true,
+  })
   onTestFinished(() => cluster.close())
   for (const { switches } of cluster.nodes) switches.knowsQuery = version === 'main'
   const line = new CommandLine()
@@ -28,6 +34,24 @@ async function setUp(version: Release | 'main' = 'main', { saves = false } = {})
   }
   const queries = () => cluster.nodes.flatMap(({ calls }) => calls).filter((call) => call.endsWith('/ControlConfig'))
   return { clock, cluster, run, switchOff, queries }
+}
+
+/** As Overview does it. */
+async function watch(version: Release | 'main') {
+  const parts = await setUp(version)
+  const { clock, cluster } = parts
+  const client = cluster.client()
+  const reader = new ClusterReader(
+    () => client,
+    clock,
+    () => ({ timeZone: undefined }),
+  )
+  const overviews = new OverviewReader(reader)
+  const conditionsAfter = async (ms: number) => {
+    await clock.finish(clock.sleep(ms))
+    return (await clock.finish(overviews.read())).conditions
+  }
+  return { ...parts, conditionsAfter }
 }
 
 describe('automatic work that is switched off', () => {
@@ -78,6 +102,25 @@ describe('automatic work that is switched off', () => {
     expect(queries()).toHaveLength(9)
     expect(await kindsAfter(50_000)).toEqual(afterOneMinute)
     expect(await kindsAfter(600_000)).toEqual([])
+  })
+
+  it('is no longer shown once the backup has ended, although 4.0.0 is seldom asked', async () => {
+    const { cluster, switchOff, conditionsAfter } = await watch('4.0.0')
+    switchOff()
+    cluster.coordinators[0]!.running = { kind: 'backup', name: 'nightly-1' }
+    expect(await conditionsAfter(0)).toMatchObject([{ kind: 'switched-off', backup: { name: 'nightly-1' } }])
+    for (const { switches } of cluster.nodes) switches.off.clear()
+    cluster.coordinators[0]!.running = undefined
+    expect(await conditionsAfter(10_000)).toEqual([])
+  })
+
+  it('is still shown if its store does not answer the next question', async () => {
+    const { cluster, conditionsAfter } = await watch('main')
+    const store = cluster.store(20_001)
+    store.switches.off.add(SPLIT)
+    expect(await conditionsAfter(0)).toMatchObject([{ kind: 'switched-off' }])
+    store.answers['ControlConfig'] = () => new Promise(() => undefined)
+    expect(await conditionsAfter(60_000)).toMatchObject([{ kind: 'switched-off' }])
   })
 })
 

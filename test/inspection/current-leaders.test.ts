@@ -175,6 +175,18 @@ it('does not call a cluster healthy whose coordinators do not answer a question 
   expect(await findings('status')).toMatchObject([{ problem: 'state-unknown' }])
 })
 
+it.each([
+  ['EINTERNAL', ['state-unknown']],
+  ['ENOT_SUPPORT', []],
+  ['EILLEGAL_PARAMTETERS', []],
+] as const)('reports coordinators that refuse a question about the state with %s as %j', async (errno, problems) => {
+  const { cluster, findings } = await setUp()
+  for (const { answers } of cluster.coordinators) {
+    answers['GetGCSafePoint'] = () => Promise.reject(dingoError(Errno[errno], 'Refused.'))
+  }
+  expect((await findings('status')).map(({ problem }) => problem)).toEqual(problems)
+})
+
 describe('the leaders of our own cluster, seen from another program', () => {
   async function ownCluster(engine?: 'rocks') {
     const options = {
