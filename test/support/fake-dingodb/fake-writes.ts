@@ -48,6 +48,8 @@ export class FakeWrites {
 
   /** Returns the answer to OP_GEN_TSO. */
   newTimestamp() {
+    const { coordinators } = this.#cluster
+    requireMajority(coordinators.filter(({ reachesPeers }) => !reachesPeers).length, coordinators.length)
     const now = this.#cluster.timestamp()
     this.#lastTimestamp = now > this.#lastTimestamp ? now : this.#lastTimestamp + 1n
     const physical = this.#lastTimestamp >> 18n
@@ -228,6 +230,7 @@ export class FakeWrites {
     if (keys.some(({ length }) => length === 0)) throw dingoError(Errno.EKEY_EMPTY, 'key is empty')
     if (keys.length > MOST_ITEMS) throw illegal(`keys size is too large, max=${String(MOST_ITEMS)}`)
     const region = store.regionFor(context, keys)
+    requireMajority(store.peersOutOfReach(region).length, region.storeIds.length)
     const { clusterIsReadOnly, clusterIsForceReadOnly } = clusterStateOf(this.#cluster)
     if (!clusterIsReadOnly && !clusterIsForceReadOnly) return region
     throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'cluster is set to read-only')
@@ -248,6 +251,11 @@ export class FakeWrites {
     await data.write(batch)
     return answer as TransactionAnswers[Kind]
   }
+}
+
+/** A leader that has not stepped down yet accepts a request, but cannot commit it. */
+function requireMajority(outOfReach: number, members: number): void {
+  if (outOfReach >= members / 2) throw dingoError(Errno.ERAFT_COMMITLOG, 'The entry was not committed.')
 }
 
 function requireSet(fields: Readonly<Record<string, bigint | { readonly length: number }>>): void {

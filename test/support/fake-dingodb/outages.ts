@@ -98,7 +98,7 @@ const noMajority: Timeline = {
   81: sendReports,
 }
 
-/** Outages of a cluster with three coordinators, three stores and vectors (`withVectors`). */
+/** Outages of a cluster with three coordinators and three stores. Those of indexes need `withVectors`. */
 export const outages = {
   'store-killed': { 0: (cluster) => kill(cluster, storesOf(cluster, 20_003)), ...failover },
   'store-suspended': {
@@ -183,27 +183,42 @@ export const outages = {
 
 export type Outage = keyof typeof outages
 
-/** The second of the last change, after which the cluster is healthy. */
-export const lastSecondOf = (outage: Outage): number => Number(Object.keys(outages[outage]).at(-1))
+/** The outage with its nodes repaired at an earlier second. The recovery takes as long as before. */
+export function repairedAt(outage: Outage, repairSecond: number): Timeline {
+  const changes = changesOf(outages[outage])
+  const usualSecond = changes.find(({ change }) => change === repairNodes)?.second ?? repairSecond
+  const timeline: Record<number, Change> = {}
+  for (const { second, change } of changes) {
+    if (second < repairSecond) timeline[second] = change
+    else if (second >= usualSecond) timeline[second - usualSecond + repairSecond] = change
+  }
+  return timeline
+}
+
+/** The changes of a timeline, the earliest first. */
+export const changesOf = (timeline: Timeline) =>
+  Object.entries(timeline).map(([second, change]) => ({ second: Number(second), change }))
 
 /**
  * Begins an outage now. Its later changes happen as the cluster's clock advances, also in the middle of a command.
  *
  * @param untilSecond later changes are left out, so that the cluster stays as it is at this second
  */
-export async function beginOutage(cluster: FakeDingoDB, outage: Outage, untilSecond = Infinity): Promise<void> {
-  const timeline: Timeline = outages[outage]
-  await timeline[0]?.(cluster)
-  for (const [second, change] of Object.entries(timeline)) {
-    if (second === '0' || Number(second) > untilSecond) continue
-    void cluster.clock.sleep(Number(second) * 1_000).then(() => change(cluster))
+export async function beginOutage(
+  cluster: FakeDingoDB,
+  outage: Outage | Timeline,
+  untilSecond = Infinity,
+): Promise<void> {
+  for (const { second, change } of changesOf(typeof outage === 'string' ? outages[outage] : outage)) {
+    if (second === 0) await change(cluster)
+    else if (second <= untilSecond) void cluster.clock.sleep(second * 1_000).then(() => change(cluster))
   }
 }
 
 /** Puts the cluster at once into its state at this second of an outage, and leaves it so. It needs no simulated clock. */
 export async function jumpIntoOutage(cluster: FakeDingoDB, outage: Outage, atSecond: number): Promise<void> {
-  for (const [second, change] of Object.entries<Change>(outages[outage])) {
-    if (Number(second) <= atSecond) await change(cluster)
+  for (const { second, change } of changesOf(outages[outage])) {
+    if (second <= atSecond) await change(cluster)
   }
   for (const node of cluster.nodes) {
     if (node.stoppedAtMs !== undefined) node.stoppedAtMs -= atSecond * 1_000
