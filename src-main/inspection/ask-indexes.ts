@@ -1,7 +1,7 @@
 import { Budget } from '../shared/budget'
 import { groupBy } from '../shared/collections'
 import type { IndexSummary } from '../shared/index-summary'
-import { indexAnswers } from '../shared/index-summary'
+import { indexAnswers, indexProblemOf } from '../shared/index-summary'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { Region } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
@@ -139,4 +139,12 @@ export async function refreshIndexes(
     }),
   )
   return indexes
+}
+
+/** Whether each index of the newer answers has the same problem as before, or none in both. */
+export function haveSameIndexProblems(before: IndexSummaries | undefined, now: IndexSummaries): boolean {
+  return [...now].every(([regionId, index]) => {
+    const earlier = before?.get(regionId)
+    return indexProblemOf(index) === (earlier && indexProblemOf(earlier))
+  })
 }

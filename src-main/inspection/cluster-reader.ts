@@ -8,7 +8,7 @@ import type { Clock } from '../env'
 import type { ClusterClient } from '../client/cluster-client'
 import type { DefinedTable } from '../client/table-client'
 import type { IndexSummaries } from './ask-indexes'
-import { refreshIndexes } from './ask-indexes'
+import { haveSameIndexProblems, refreshIndexes } from './ask-indexes'
 import type { LeaderAnswers } from './ask-leaders'
 import { askLeaders, haveSameProblems, withElected } from './ask-leaders'
 import type { Catalogue, CatalogueTable, TableList } from './catalogue'
@@ -237,14 +237,19 @@ export class ClusterReader {
   }
 
   /**
-   * Asks the stores again who leads, which costs much less than reading the maps. Use it for a verdict: the maps of a large cluster
-   * can be a minute old. Returns the same maps if the same regions have problems, and otherwise reads new ones.
+   * Asks the stores again who leads and whether their indexes work, which costs much less than reading the maps. Use it for a verdict:
+   * the maps of a large cluster can be a minute old. Returns the same maps if the same regions have problems, and otherwise
+   * reads new ones.
    */
   async withCurrentLeaders(maps: ClusterMaps): Promise<ClusterMaps> {
     const { leaders } = maps
     if (leaders === undefined || this.isSaved) return maps
     if (this.clock.monotonicMs() - (this.#confirmedAtMs.get(leaders) ?? -Infinity) < MAPS_TTL_MS) return maps
-    if (haveSameProblems(leaders, await this.askLeaders(this.client(), maps.stores, maps.regions))) {
+    const [leadersNow, indexesNow] = await Promise.all([
+      this.askLeaders(this.client(), maps.stores, maps.regions),
+      refreshIndexes(this.client(), maps, this.isRemote),
+    ])
+    if (haveSameProblems(leaders, leadersNow) && haveSameIndexProblems(maps.askedIndexes, indexesNow)) {
       this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
       return maps
     }
