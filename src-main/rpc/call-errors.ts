@@ -80,7 +80,7 @@ export function noCoordinatorLeader(last: SandboxError): SandboxError {
   const noLeader = [text('requestErrors.noCoordinatorLeader'), text('requestErrors.lastAnswer', { reason: last.words })]
   return new SandboxError('RPC_UNAVAILABLE', noLeader, {
     advice: text('advice.startCoordinators'),
-    details: { sent: false },
+    details: { sent: false, isLeaderless: true },
     cause: last,
   })
 }

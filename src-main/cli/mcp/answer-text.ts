@@ -63,7 +63,8 @@ export function clusterErrorText(thrown: unknown, showsRows: boolean): string {
   if (code === 'RPC_UNAUTHENTICATED') return `${code}: ${NEEDS_SECRET}`
   const isRefusal = code === 'INVALID_ARGUMENT' && text === undefined && cause === undefined
   const isOfFile = /^(?:DISK|SAVED_CLUSTER)_/.test(code)
-  const isOfCoordinators = outageOf(error) !== undefined || (code === 'RPC_UNAVAILABLE' && 'leader' in details)
+  const isOfLeader = code === 'RPC_UNAVAILABLE' && ('leader' in details || 'isLeaderless' in details)
+  const isOfCoordinators = outageOf(error) !== undefined || isOfLeader
   if (showsRows || isRefusal || isOfFile || isOfCoordinators || keylessCodes.has(code))
     return `${code}: ${oneLine(message)}`
   const errno = errnoOf(error)
