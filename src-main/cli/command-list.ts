@@ -162,7 +162,7 @@ export const commands: readonly ListedCommand[] = [
   {
     path: ['region', 'rebuild-index'],
     words: 'REGION',
-    summary: 'build the vector index of a region again from its stored vectors',
+    summary: 'rebuild the vector index of a region from its stored vectors',
     load: async () => (await import('./rebuild-index-command')).rebuildIndexCommand,
   },
   {

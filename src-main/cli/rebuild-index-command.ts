@@ -25,8 +25,8 @@ const BUILD_TIMEOUT_MS = 600_000
 
 /** The command `region rebuild-index`. */
 export const rebuildIndexCommand: Command = {
-  details: `The leader builds a new index beside the old one, which answers searches meanwhile. So it needs memory for both.
-The command waits up to ten minutes, then counts the vectors. The exit status is 5 if the build fails, or the new index lacks some.`,
+  details: `The leader builds a new index while the old one keeps answering searches, so it needs memory for both.
+The command waits up to ten minutes, then counts the vectors. The exit status is 5 if the build fails, or the new index lacks vectors.`,
   options: [{ name: 'no-wait', help: 'do not wait for the build; "region show" shows the index' }, ...writingOptions],
   async run(options, world) {
     const [word = ''] = options.expectWords('REGION')
@@ -36,7 +36,7 @@ The command waits up to ten minutes, then counts the vectors. The exit status is
       const { facts, maps } = await readRegion(reader, regionId)
       const name = `region ${String(regionId)}`
       if (facts.entry.vectorIndex === undefined) {
-        throw refused(`Region ${String(regionId)} has no vector index`, 'See the column INDEX of "region list"')
+        throw refused(`Region ${String(regionId)} has no vector index`, 'See the INDEX column of "region list"')
       }
       const node = leaderNodeOf(client, facts, maps)
       if (node === undefined) throw refused(`No store leads ${name}, and only a leader has an index`, 'Run "doctor"')
@@ -69,7 +69,7 @@ async function readRegion(reader: ClusterReader, regionId: number) {
   return { facts: found, maps }
 }
 
-/** Call it before the build starts. The result returns the index once the build has ended, and undefined until then. */
+/** Call it before the build starts. The returned function gives the index once the build has ended, and undefined until then. */
 async function watchBuilds(client: ClusterClient, node: NodeInspection, { entry }: RegionFacts, signal: AbortSignal) {
   // DingoDB does not report a running build, but gives each new index a higher version.
   const version = async () => {

@@ -96,7 +96,8 @@ In a vector table, START and END are ids.`,
         const onIndexRegion = ({ id, type }: RegionRoute) => {
           const content = type === 'INDEX_REGION' ? 'vectors' : 'documents'
           // With JSON, standard error is for errors.
-          if (!options.flag('json')) output.note(`Region ${String(id)} is left out: it has ${content}, not pairs.`)
+          if (!options.flag('json'))
+            output.note(`Region ${String(id)} is left out: it has ${content}, not key-value pairs.`)
         }
         const ranges = scanRanges(options, words, output)
         failures = await timer.run(() =>

@@ -59,7 +59,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, world: C
   const storeViews = new Map(overview.stores.map((view) => [view.storeId, view]))
   const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
   return {
-    /** As those of `doctor`, without what only a comparison of replicas and locks finds. */
+    /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
     findings,
     coordinators: overview.coordinators.map(({ serverAddress: address, isLeader, answers }) => ({
       address,

@@ -31,7 +31,7 @@ const reasons: ReadonlyArray<readonly [RegExp, Text]> = [
 ]
 
 /**
- * Replaces the condition from DingoDB's code, with which its coordinators refuse a change, by a sentence. The details keep the error
+ * Rewords a refusal by DingoDB's coordinators, which quotes their source code, as a plain sentence. The details keep the error
  * number, and the original as `errmsg`. Returns other errors unchanged.
  */
 export function explainRefusal(thrown: unknown): unknown {

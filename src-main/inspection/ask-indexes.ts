@@ -111,7 +111,7 @@ export function newestIndex(asked: IndexSummary | undefined, reported: IndexSumm
 
 /**
  * Asks the leaders of up to 16 vector regions, because reports lag: by seconds from our stores, and by up to a minute from
- * DingoDB's. If there are more, it asks first where the report does not say "ready", then where it counts no vectors. Never rejects.
+ * DingoDB's. If there are more, it begins with regions whose report does not say "ready", then those that report no vectors. Never rejects.
  */
 export async function refreshIndexes(
   { inspection }: Pick<ClusterClient, 'inspection'>,

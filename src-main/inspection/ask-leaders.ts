@@ -16,7 +16,7 @@ import type { FollowerView, StoreIdOfPeer } from './replica-raft'
 import { replicaRaftOf, storeIdLookup } from './replica-raft'
 import { contactStore } from './store-identity'
 
-/** The regions about which the stores say something else than the coordinators, by id. All others have the leader of the map. */
+/** The regions on which the stores disagree with the coordinators, by id. All others have the leader of the map. */
 export interface LeaderAnswers {
   /** The store that leads, if the coordinators name another one or none. */
   readonly elected: ReadonlyMap<number, number>
@@ -173,7 +173,7 @@ function linksOf(followers: StoreClaims['followers']): StoreClaims['links'] {
   return links
 }
 
-/** Without stores that answer neither this program nor the other stores: they are down, although no heartbeat is late yet. */
+/** Leaves out stores that answer neither this program nor the other stores: they are down, although no heartbeat is late yet. */
 function stillRunning(replies: ReadonlyMap<number, StoreReply>): ReadonlySet<number> {
   const isReached = new Map<number, boolean>()
   for (const reply of replies.values()) {

@@ -236,7 +236,7 @@ export function expectChangeable(table: CatalogueTable): void {
   expectNoDocuments(table)
 }
 
-/** Changes beside the SQL layer would damage its indexes and its list of tables. */
+/** Changes that bypass the SQL layer would damage its indexes and its list of tables. */
 function managedBySql({ schema, name, tableId }: CatalogueTable): SandboxError {
   return new SandboxError('INVALID_ARGUMENT', text('tableErrors.ofSqlLayer', { schema, table: name }), {
     advice: text('advice.useSql'),

@@ -32,7 +32,7 @@ const passingRefusals: ReadonlySet<Errno | undefined> = new Set([
 ])
 
 /**
- * Adds a replica, removes one, or both, so that the region has one on each of these stores. DingoDB needs two jobs for both: this
+ * Adds a replica, removes one, or both, so that the region has one on each of these stores. To do both, DingoDB needs two jobs: this
  * function waits for the first one even without `wait`, and then starts the second one.
  *
  * @returns the steps of the jobs before the last one
@@ -155,7 +155,7 @@ class PeerJobs {
     this.#options = { signal: options.signal, timeoutMs: options.timeoutMs }
   }
 
-  /** Asks until there is a job: DingoDB answers without an error and without a job while it lacks a report of a replica. */
+  /** Retries until there is a job: DingoDB answers without an error and without a job while it lacks a report of a replica. */
   async start(storeIds: readonly number[]): Promise<Job> {
     const { clock, regions } = this.#client
     const { signal } = this.#options

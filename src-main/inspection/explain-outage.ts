@@ -11,10 +11,10 @@ const TIMEOUT_MS = 2_000
 const MOST_ASKED = 16
 
 /**
- * After a call has failed, asks each coordinator by itself. If none leads, it returns an error that says who answers and what fails,
+ * After a call has failed, asks each coordinator directly. If none leads, it returns an error that says who answers and what fails,
  * and that `outageOf` understands. Otherwise it returns the error unchanged.
  *
- * @param members `host:port` of all coordinators, if they are known from an earlier time
+ * @param members `host:port` of all coordinators, if an earlier call has returned them
  * @throws SandboxError CANCELLED, CLIENT_CLOSED
  */
 export async function explainOutage(

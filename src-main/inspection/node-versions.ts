@@ -8,7 +8,7 @@ import { unanswered } from './read-conditions'
 
 const TIMEOUT_MS = 2_000
 
-/** @param tag `v4.0.0`, or of this program `dingodb-store-sandbox-v0.1.0` */
+/** @param tag `v4.0.0` for DingoDB, or `dingodb-store-sandbox-v0.1.0` for this program */
 export function versionOf(tag: string): string | undefined {
   const [, sandbox, version] = /^(dingodb-store-sandbox-)?v?(\d+\.\d+\S*)$/.exec(tag) ?? []
   if (version === undefined) return undefined
@@ -16,7 +16,7 @@ export function versionOf(tag: string): string | undefined {
 }
 
 /**
- * Asks nodes for their versions. Nodes that do not answer, or name none, are left out.
+ * Asks nodes for their versions. Nodes that do not answer, or report no version, are left out.
  *
  * @param coordinators their addresses, as `host:port`
  * @throws SandboxError CANCELLED, CLIENT_CLOSED

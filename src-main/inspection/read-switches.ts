@@ -13,7 +13,7 @@ const INTERVAL_MS = 30_000
 const LOGGED_INTERVAL_MS = 600_000
 const TIMEOUT_MS = 2_000
 const MOST_NAMED_NODES = 3
-/** In characters. Another machine chooses the name. */
+/** In characters. The name comes from the cluster, so it can have any length. */
 const LONGEST_NAME = 100
 
 type Nodes = Pick<ClusterMaps, 'coordinators' | 'stores' | 'takenAtMs'>
@@ -35,7 +35,7 @@ export class SwitchReader {
   #isBackupRunning = false
 
   /**
-   * Asks at most every 30 s. Keeps the last answer of a node that does not answer, and returns nothing for a version that cannot say.
+   * Asks at most every 30 s. Keeps the last answer of a node that does not answer. Returns nothing if the version does not report the settings.
    *
    * @throws SandboxError CANCELLED, CLIENT_CLOSED
    */
@@ -67,7 +67,7 @@ export class SwitchReader {
   }
 }
 
-/** One node is asked first, because versions that cannot say would only fill their logs. */
+/** One node is asked first, because versions that do not report the settings would only log errors. */
 async function askLeader({ inspection }: ClusterClient, address: string, options: OperationOptions) {
   const leader = inspection.node(address)
   // The schedulers of this program have other settings, which Scheduling shows.

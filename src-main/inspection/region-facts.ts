@@ -117,7 +117,7 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
   const figures = maps.reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.ofLeader
   const leaderStoreId = runningLeader(region, normalStores, maps.leaders)
   const index = entry.vectorIndex && indexOf(region, leaderStoreId !== undefined, maps)
-  // That an index is not ready may be old news in a report.
+  // A report that says "not ready" may be out of date.
   const isIndexKnown = index?.state === 'failed' || maps.askedIndexes?.has(entry.id) === true
   const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
   const concerns: RegionConcern[] = []
@@ -155,7 +155,7 @@ function indexOf(region: MappedRegion, hasLeader: boolean, { reports, askedIndex
  * The store that leads a region. Undefined if it or half of the voters do not run: coordinators then still name the last leader.
  *
  * @param running the ids of the stores that run
- * @param answers of the stores, which count more than the coordinators' map
+ * @param answers the stores' answers, which take precedence over the coordinators' map
  */
 export function runningLeader(
   { entry, status }: MappedRegion,

@@ -25,7 +25,7 @@ export interface ReadingMethods {
   readonly reads: readonly string[]
   /** Cheap and without side effects if the request meets the condition. */
   readonly readsIf?: Readonly<Record<string, ReadCondition>>
-  /** Methods for changes, which only read if the request passes the test. */
+  /** Methods that can make changes, but count as reads if the request passes the test. */
   readonly queries?: Readonly<Record<string, (request: ConditionalRequest) => boolean>>
   /** Expensive: only if the user asks, and the request meets the condition. */
   readonly onRequest?: Readonly<Record<string, ReadCondition>>

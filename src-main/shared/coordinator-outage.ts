@@ -7,7 +7,7 @@ export type CoordinatorOutage = Readonly<{
   kind: 'coordinator-outage'
   answering: readonly string[]
   silent: readonly string[]
-  /** Whether these are all coordinators. Followers of DingoDB do not name the others. */
+  /** Whether the list of coordinators is complete. Followers of DingoDB do not name the others. */
   knowsAll: boolean
   /** The coordinator that still says that it leads, although it reaches no majority. */
   claimant?: string

@@ -23,7 +23,7 @@ export interface Evidence {
   readonly epochsDifferForMs?: number
   /** The version of the coordinators, such as `DingoDB 4.0.0`; undefined if it is unknown. */
   readonly version: string | undefined
-  /** The version of each node that has named one. */
+  /** The version of each node that has reported one. */
   readonly versions?: readonly NodeVersion[] | undefined
 }
 
@@ -75,7 +75,7 @@ interface ComparisonEvidence {
   readonly waitsError?: object | undefined
 }
 
-/** An error means that requests fail, or may fail without a sign. */
+/** An error means that requests fail, or may fail silently. */
 export type ProblemSeverity = 'error' | 'warning'
 
 /** A problem without its words, which the window and the command line add. */
@@ -94,7 +94,7 @@ export type FoundProblem = {
   | { readonly about: 'cluster'; readonly kind: NodeProblem }
 )
 
-/** The share of a disk from which it counts as full. DingoDB refuses writes soon afterwards. */
+/** A disk counts as full when this fraction of it is used. DingoDB refuses writes soon afterwards. */
 export const FULL_DISK = 0.9
 /** The stores of this program preallocate log files, which may need this many bytes. */
 export const LOW_SPACE_BYTES = 64 * 1024 * 1024
@@ -149,7 +149,7 @@ function ofCoordinators({ overview, connectionError }: Evidence): FoundProblem[]
   return [{ about: 'coordinators', kind, severity: 'warning', count: silent.length, addresses }]
 }
 
-/** The leader has answered, if perhaps not at the address that it announces. */
+/** The leader has answered, though perhaps not at the address that it announces. */
 function lostMajority({ coordinators }: OverviewEvidence, claimant: string): CoordinatorOutage {
   const silent = coordinators.filter(({ answers, serverAddress }) => !answers && serverAddress !== claimant)
   return {

@@ -59,7 +59,7 @@ describe('automatic work that is switched off', () => {
     const { cluster, run, switchOff } = await setUp(version)
     switchOff()
     expect(await run('doctor')).toContain(
-      'Warning: Automatic splitting, merging, balancing of leaders and balancing of replicas are switched off',
+      'Warning: Automatic splitting, merging, leader balancing and replica balancing are switched off',
     )
     expect(cluster.nodes.every(({ switches }) => switches.off.size === 2)).toBe(true)
   })

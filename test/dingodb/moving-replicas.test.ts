@@ -58,7 +58,7 @@ describe('"region move" in DingoDB', () => {
   })
 
   it.each([
-    [4_000, 'job 2000 continues to add a replica of region 1055 on store 20004, but the one on store 20003 stays'],
+    [4_000, 'job 2000 is still adding a replica of region 1055 on store 20004, but the one on store 20003 stays'],
     [14_000, 'region 1055 has its new replica on store 20004, but the one on store 20003 has not been removed'],
   ])('says how far it got when it is interrupted after %i ms, and how to finish', async (afterMs, state) => {
     const { clock, region, run } = await clusterToChange()
@@ -82,7 +82,7 @@ describe('"region move" in DingoDB', () => {
     const { clock, cluster, region, run } = await clusterToChange()
     clock.setTimer(1_000, () => void cluster.stop(cluster.store(20_004)))
     const { stderr } = await run(`${MOVE} --timeout 20000`)
-    expect(stderr).toContain('job 2000 continues to add')
+    expect(stderr).toContain('job 2000 is still adding')
     expect(region.storeIds).toContain(20_003)
   })
 

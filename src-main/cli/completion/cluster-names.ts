@@ -59,7 +59,7 @@ async function tableNames(reader: TableReader, { typed, options }: NameQuestion)
   ]
 }
 
-/** After a region, only the nodes of the role that can have it. */
+/** If the line names a region, only the nodes whose role can host it. */
 async function storeNames(
   reader: TableReader,
   { kind, typed, region = '' }: NameQuestion,

@@ -10,8 +10,9 @@ import { compareRegions } from '../compare-command'
 import type { Examined } from './problem-findings'
 import { findingOf } from './problem-findings'
 
-/** Says what {@link glanceAtCluster} cannot find, so that its silence is not taken for health. */
-export const NOT_COMPARED = 'Only "doctor" also compares the replicas, and checks vector indexes and locks.'
+/** Says what {@link glanceAtCluster} does not check, so that a result without problems is not mistaken for a healthy cluster. */
+export const NOT_COMPARED =
+  'Only "doctor" compares the replicas, counts the vectors in indexes, and looks for old locks.'
 
 /** Reads what Overview reads every few seconds, without comparing replicas. @throws the errors of the client */
 export async function glanceAtCluster({ signal }: CommandWorld, reader: ClusterReader) {

@@ -39,7 +39,7 @@ export interface FindingFacts
   readonly named?: string | undefined
 }
 
-/** Puts a problem into the words of its kind. */
+/** Describes a problem with the standard sentences for its kind. */
 export function finding(
   { kind: problem, severity, count }: Exclude<FoundProblem, { readonly about: 'condition' }>,
   { lockedKey = 'KEY', named, ...facts }: FindingFacts,

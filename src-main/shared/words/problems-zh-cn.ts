@@ -41,7 +41,7 @@ export const problemsZhCN = {
   },
   'no-coordinator': {
     title: 'Coordinator 没有应答或没有 leader',
-    effect: '其余信息都是较早的状态。',
+    effect: '其余信息可能已过时。',
     advice: '请确认过半数的 Coordinator 正在运行，并且可以从本机访问。',
   },
   'disk-full': {
@@ -117,7 +117,7 @@ export const problemsZhCN = {
     title: '{count} 个 Region 有向量不在索引中',
     effect: '这些向量仍然存在，但搜索不到。DingoDB 在重启或更换 leader 时可能出现这种情况。',
     advice:
-      '要找回它们，请运行“dingo-sandbox region rebuild-index {region}”。如果某个已存储向量的 dimension 字段缺失或有误，该命令会指出它：请删除该向量，然后再次运行。',
+      '要把它们加入索引，请运行“dingo-sandbox region rebuild-index {region}”。如果某个已存储向量的 dimension 字段缺失或有误，该命令会指出它：请删除该向量，然后再次运行。',
   },
   'apply-lag': {
     label: '有条目尚未应用',
@@ -172,7 +172,7 @@ export const problemsZhCN = {
     advice: '如果其客户端已不存在，请结束该事务：{locks}。',
   },
   'leaders-unconfirmed': {
-    title: '{count} 个 Store 没有说明自己是哪些 Region 的 Leader',
+    title: '{count} 个 Store 没有说明自己是哪些 Region 的 leader',
     effect: '无法确定这些 Region 能否正常读写。',
     advice: '请等该 Store 不太繁忙时重试，并查看它的日志。',
   },

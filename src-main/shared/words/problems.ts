@@ -84,8 +84,8 @@ const replaceReplica =
 const en = {
   'no-coordinator': {
     title: 'The coordinators do not answer, or have no leader',
-    effect: 'All other information is from an earlier time.',
-    advice: 'Check that more than half of them run, and can be reached from here.',
+    effect: 'All other information may be out of date.',
+    advice: 'Check that more than half of them are running and can be reached from here.',
   },
   'store-offline': {
     title: '{count} store does not answer | {count} stores do not answer',
@@ -173,7 +173,7 @@ const en = {
     title: '{count} region could not build its vector index | {count} regions could not build their vector indexes',
     effect: 'Searches and writes fail, unless an older index still answers.',
     advice:
-      'Look for the reason in the log of the leading store, and check its free memory. Then run "dingo-sandbox region rebuild-index {region}".',
+      'Look for the reason in the log of the store that leads the region, and check its free memory. Then run "dingo-sandbox region rebuild-index {region}".',
   },
   'index-not-ready': {
     label: 'index not ready',
@@ -181,15 +181,16 @@ const en = {
       '{count} region has a vector index that is not ready | {count} regions have vector indexes that are not ready',
     effect: 'Searches and writes fail until the leader has loaded or built it. Reads by id work.',
     advice:
-      'Wait: a large index takes minutes after a leader change. If it stays that way, read the log of the leading store, and run "dingo-sandbox region rebuild-index {region}".',
+      'Wait: a large index takes minutes after a leader change. If it is still not ready, read the log of the store that leads the region, and run "dingo-sandbox region rebuild-index {region}".',
   },
   'index-incomplete': {
     label: 'index lacks vectors',
     title:
       '{count} region has vectors that are not in its index | {count} regions have vectors that are not in their indexes',
-    effect: 'They are stored, but searches do not find them. DingoDB can lose them after a restart or a leader change.',
+    effect:
+      'They are stored, but searches do not find them. DingoDB can lose vectors from an index after a restart or a leader change.',
     advice:
-      'To bring them back, run "dingo-sandbox region rebuild-index {region}". If a stored vector has a missing or wrong "dimension" field, the command names it: delete that vector, and run the command again.',
+      'To add them to the index, run "dingo-sandbox region rebuild-index {region}". If a stored vector has a missing or wrong "dimension" field, the command names it: delete that vector, and run the command again.',
   },
   'apply-lag': {
     label: 'entries not applied',
@@ -287,8 +288,8 @@ const en = {
     advice: 'Make sure that the stores with this list can be reached.',
   },
   'state-unknown': {
-    title: 'The coordinators do not answer all questions about the cluster',
-    effect: 'It is unknown whether it accepts writes, hands out timestamps and collects garbage.',
+    title: 'The coordinators did not answer some queries about the cluster',
+    effect: 'It is unknown whether the cluster accepts writes, hands out timestamps and collects garbage.',
     advice: 'Try again when the coordinators are less busy, and check their logs.',
   },
   'answers-left-out': {
@@ -306,7 +307,7 @@ const leaderless = {
     connect:
       '{answering} of the {count} replicas of region {region} answer, which is enough to elect a leader. Check whether they reach each other at their Raft addresses, and look into their logs: {stores}.',
     start:
-      'Only {answering} of the {count} replicas of region {region} answer; it needs more than half. Start the others, or repair their network: {stores}.',
+      'Region {region} needs more than half of its {count} replicas, but only {answering} can be reached. Start the others, or repair their network: {stores}.',
     store: 'store {store}',
     storeForRaft: 'store {store} (Raft address {address})',
   },

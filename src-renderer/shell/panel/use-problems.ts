@@ -48,7 +48,7 @@ export function useProblems() {
       found.push({ ...ofError(`node-${nodeId}`, lastError, { tone: 'alarm' }), title, address: entityAddress(entity) })
     }
     const now = overview.overview
-    // Of a remote cluster, the verdict says it.
+    // For a remote cluster, the verdict reports this.
     if (now?.error && session.remote === undefined)
       found.push(ofError('overview', now.error, { tone: 'alarm', address: '/live' }))
     // Of this computer.

@@ -53,13 +53,14 @@ export const en = {
     silent: '{nodes} does not answer. | {nodes} do not answer.',
     claimant: '{address} still says that it leads, but it cannot save any change.',
     effect:
-      'New transactions fail, because they get no timestamps, and so can other writes. Tables cannot be created, and regions cannot split or move.',
+      'New transactions fail because they get no timestamps. Other writes can fail, too. Tables cannot be created, and regions cannot split or move.',
     noLookups: 'Clients cannot look up regions.',
     ifDown: 'If all coordinators are down, new transactions fail, and clients cannot look up regions or create tables.',
     unknown: 'The current state of the stores and regions is unknown.',
-    start: 'Start or resume the coordinators that do not answer, and check their logs. More than half must run.',
-    connect: 'Check that more than half of the coordinators run, and reach each other at their Raft addresses.',
-    reach: 'Start the coordinators. If they run, check the addresses and the network from this machine.',
+    start: 'Start or resume the coordinators that do not answer, and check their logs. More than half must be running.',
+    connect:
+      'Check that more than half of the coordinators are running and can reach each other at their Raft addresses.',
+    reach: 'Start the coordinators. If they are running, check the addresses and the network from this machine.',
     nameAll: 'To see which ones are down, give the addresses of all coordinators.',
   },
   timestamps: {
@@ -74,8 +75,8 @@ export const en = {
     none: 'No backup or restore is running.',
     unknown: 'First check that no backup or restore is running.',
     wait: {
-      backup: 'Wait until the backup “{name}” has finished. It then switches on what it has switched off.',
-      restore: 'Wait until the restore “{name}” has finished. It then switches on what it has switched off.',
+      backup: 'Wait until the backup “{name}” has finished. It then switches this back on.',
+      restore: 'Wait until the restore “{name}” has finished. It then switches this back on.',
     },
   },
   switches: {
@@ -83,20 +84,20 @@ export const en = {
     name: {
       split: 'splitting',
       merge: 'merging',
-      balanceLeaders: 'balancing of leaders',
-      balanceRegions: 'balancing of replicas',
+      balanceLeaders: 'leader balancing',
+      balanceRegions: 'replica balancing',
     },
     and: '{first} and {rest}',
     comma: '{first}, {rest}',
     effect: {
       split: 'Regions grow without limit.',
       merge: 'Small regions accumulate.',
-      balanceLeaders: 'A few stores can get most requests.',
+      balanceLeaders: 'A few stores can end up with most of the requests.',
       balanceRegions: 'Stores can fill up unevenly.',
     },
     offOn: 'Automatic {work} is off on {count} node: {nodes}. | Automatic {work} is off on {count} nodes: {nodes}.',
     startSplits:
-      "To switch splitting and merging on, use the method EnableSplitAndMerge of DingoDB's tool dingodb_br. If a node has started with them off, change its configuration and restart it.",
+      "To switch splitting and merging on, use the method EnableSplitAndMerge of DingoDB's tool dingodb_br. If a node was started with them off, change its configuration and restart it.",
     startBalancing: "To switch balancing on, use the method EnableBalance of DingoDB's tool dingodb_br.",
   },
   gc: {
@@ -105,13 +106,13 @@ export const en = {
       restore: 'Garbage collection is switched off while the restore “{name}” is running',
     },
     startNow:
-      "No backup or restore is running. Switch it on with DingoDB's own tool: dingodb_cli UpdateGCSafePoint --gc_flag start",
+      "No backup or restore is running. Switch garbage collection on with DingoDB's own tool: dingodb_cli UpdateGCSafePoint --gc_flag start",
     stopped: 'Garbage collection is switched off',
     stuck: 'Garbage collection has made no progress for more than an hour',
     safePoint: 'Its safe point stays at {time}.',
     effect: 'Old versions of rows stay, so disks fill up and scans get slower.',
     start:
-      "If no backup or restore is running, switch it on with DingoDB's own tool: dingodb_cli UpdateGCSafePoint --gc_flag start",
+      "If no backup or restore is running, switch garbage collection on with DingoDB's own tool: dingodb_cli UpdateGCSafePoint --gc_flag start",
     advance:
       'The SQL layer advances the safe point. Check that an executor is running, that enable_safe_point_update is 1, and that no transaction has been open since then.',
   },

@@ -50,7 +50,7 @@ export const zhCN: Messages['conditions'] = {
     noAnswer: '没有任何 Coordinator 应答',
     answering: '{nodes} 有应答。',
     silent: '{nodes} 没有应答。',
-    claimant: '{address} 仍自称 leader，但无法保存任何变更。',
+    claimant: '{address} 仍自称是 leader，但无法保存任何变更。',
     effect: '新事务因拿不到时间戳而失败，其他写入也可能失败。无法创建表，Region 也无法分裂或迁移。',
     noLookups: '客户端无法查找 Region。',
     ifDown: '如果所有 Coordinator 都已停机，新事务会失败，客户端也无法查找 Region 或创建表。',
@@ -71,13 +71,13 @@ export const zhCN: Messages['conditions'] = {
     none: '当前没有正在进行的备份或恢复。',
     unknown: '请先确认没有正在进行的备份或恢复。',
     wait: {
-      backup: '请等待备份“{name}”结束。结束后，它会重新开启被它关闭的功能。',
-      restore: '请等待恢复“{name}”结束。结束后，它会重新开启被它关闭的功能。',
+      backup: '请等待备份“{name}”结束。结束后，它会重新开启这些功能。',
+      restore: '请等待恢复“{name}”结束。结束后，它会重新开启这些功能。',
     },
   },
   switches: {
     title: '自动{work}已关闭',
-    name: { split: '分裂', merge: '合并', balanceLeaders: '均衡 Leader', balanceRegions: '均衡副本' },
+    name: { split: '分裂', merge: '合并', balanceLeaders: '均衡 leader', balanceRegions: '均衡副本' },
     and: '{first} 和{rest}',
     comma: '{first}、{rest}',
     effect: {

@@ -37,7 +37,8 @@ export const change = {
     confirm: 'Merge',
   },
   move: {
-    twoJobs: 'DingoDB needs two jobs for this. Stay connected until it is done, or the region keeps both replicas.',
+    twoJobs:
+      'DingoDB needs two jobs for this. Stay connected until the move is done, or the region keeps both the old and the new replica.',
     title: 'Move a replica of region {region}',
     text: 'The new replica gets all data and a vote before the old one is deleted. Clients keep working.',
     confirm: 'Move',

@@ -40,7 +40,7 @@ export const change: Texts<typeof en> = {
     confirm: '合并',
   },
   move: {
-    twoJobs: 'DingoDB 需要两个任务来完成此操作。请保持连接直到完成，否则该 Region 会同时保留两个副本。',
+    twoJobs: 'DingoDB 需要两个任务来完成此操作。请保持连接直到完成，否则该 Region 会同时保留新旧两个副本。',
     title: '迁移 Region {region} 的副本',
     text: '新副本得到全部数据和投票权之后，旧副本才会被删除。客户端可以继续工作。',
     confirm: '迁移',

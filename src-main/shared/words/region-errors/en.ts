@@ -95,7 +95,7 @@ export const en = {
     otherJob: 'Another job is still changing the region. Wait until it has ended, or cancel it.',
     tooFewStores: 'DingoDB has too few running nodes for this many replicas. Start more, or ask for fewer replicas.',
     overlap: 'The range overlaps with that of another region. Choose another range.',
-    range: 'Both keys of the range need at least 8 bytes, and the same first one: r, t, w or x.',
+    range: 'Both keys of the range need at least 8 bytes, and must begin with the same byte: r, t, w or x.',
     nameTaken: 'The schema already has a table of this name.',
     tooSoon: 'The stores have not caught up with the last split or merge of the region. Try again later.',
     storeOffline: 'The store is offline. Start it, or choose another one.',
@@ -107,9 +107,9 @@ export const en = {
   },
   halfMoved: {
     mayAdd:
-      'The move has stopped: region {region} may still get a replica on store {to}, and keeps the one on store {from}.',
+      'The move has stopped: region {region} keeps its replica on store {from}, and may still get one on store {to}.',
     adding:
-      'The move has stopped halfway: job {job} continues to add a replica of region {region} on store {to}, but the one on store {from} stays.',
+      'The move has stopped halfway: job {job} is still adding a replica of region {region} on store {to}, but the one on store {from} stays.',
     added:
       'The move has stopped halfway: region {region} has its new replica on store {to}, but the one on store {from} has not been removed.',
   },

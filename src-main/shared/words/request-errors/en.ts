@@ -47,9 +47,9 @@ export const en = {
   noRegionForKey: 'No region contains the key {key}.',
   notOnStores: {
     index:
-      'Region {region} is on index nodes, which have vectors instead of key-value pairs and do not answer {method}. Use its vector table.',
+      'Region {region} is on index nodes, which store vectors instead of key-value pairs and do not answer {method}. Use its vector table.',
     document:
-      'Region {region} is on document nodes, which have documents instead of key-value pairs and do not answer {method}. Use a client of DingoDB.',
+      'Region {region} is on document nodes, which store documents instead of key-value pairs and do not answer {method}. Use one of DingoDB’s own clients.',
   },
   emptyCompared:
     "Compare-and-set cannot expect or set an empty value: in DingoDB's protocol, an empty value means none.",
