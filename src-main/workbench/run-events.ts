@@ -6,7 +6,7 @@ import type { FileSystem } from '../shared/file-systems'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
 import type { Text, TextValue } from '../shared/words/text'
-import type { EngineOutput } from './engine-output'
+import type { EngineOutput } from '../shared/engine-output'
 
 /** In the order in which they run: the first one finds most defects within a second, and explains them best. */
 export const runNames = [

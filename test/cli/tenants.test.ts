@@ -26,9 +26,9 @@ async function setUp({ secondTenant = 'beta', saves = false } = {}) {
   const line = new CommandLine()
   line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
   const run = (command: string) => {
- const running = line.run(...command.split(' '))
- return saves ? running : clock.finish(running)
-}
+    const running = line.run(...command.split(' '))
+    return saves ? running : clock.finish(running)
+  }
   const changes = () =>
     cluster.nodes.flatMap(({ calls }) => calls).filter((call) => /Drop|Create|Put|Delete|VectorAdd|Split/.test(call))
   const client = cluster.client({ readOnly: false })

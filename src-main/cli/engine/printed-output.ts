@@ -1,6 +1,6 @@
 import { english } from '../../shared/words/text'
-import type { EngineOutput } from '../../workbench/engine-output'
-import { isSameOperation } from '../../workbench/engine-output'
+import type { EngineOutput } from '../../shared/engine-output'
+import { isSameOperation } from '../../shared/engine-output'
 import type { Output } from '../command'
 
 /** Marks the lines that an engine has printed, to show them below an operation. */

@@ -1,17 +1,9 @@
-import { formatOperations, parseOperations } from '../../raw-engines/operations/operation-text'
 import { counted } from '../../shared/counted'
 import { exactTextOfFile } from '../../shared/file-kind'
 import { SandboxError } from '../../shared/sandbox-error'
 import { english } from '../../shared/words/text'
-import {
-  fileSystemOf,
-  fileTask,
-  hasOperations,
-  readFoundBy,
-  readSettings,
-  withSettingsLine,
-} from '../../workbench/finding-file'
-import { scansOfEverything } from '../../workbench/operations/outcome'
+import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
+import { countOperations, withFinalScans } from '../../workbench/operations/operations-text'
 import type { Finding, RunName, RunResult } from '../../workbench/run-events'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus } from '../command'
@@ -35,7 +27,7 @@ export const shrinkCommand: Command = {
       const engine = namedEngine(name, options)
       refuseUnusedSettings(options, [engine.spec])
       const text = exactTextOfFile(await world.readFile(file))
-      const all = parseOperations(text).operations.length
+      const all = countOperations(text)
       if (!hasOperations(text)) throw refused(`${file} has no operations to shorten`, 'Repeat it with "engine replay"')
       const run = readFoundBy(text)?.run ?? 'differential'
       const { shortest, result } = await shrink(world, engine, run, text)
@@ -97,15 +89,4 @@ async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, te
     if (shortest === undefined || !SandboxError.is(thrown, 'CANCELLED')) throw thrown
     return { shortest, result: undefined }
   }
-}
-
-/** `engine replay` also reads everything at the end. */
-function withFinalScans(text: string): string {
-  const { columnFamilies, operations } = parseOperations(text)
-  const scanned = formatOperations({
-    columnFamilies,
-    operations: [...operations, ...scansOfEverything(columnFamilies)],
-  })
-  const settings = readSettings(text)
-  return settings === undefined ? scanned : withSettingsLine(scanned, settings)
 }

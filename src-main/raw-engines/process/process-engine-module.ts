@@ -1,6 +1,6 @@
 import { noBytes } from '../../shared/bytes'
 import { nameOfCommand, withoutFolders } from '../../shared/command-name'
-import { capabilityFlags, capabilityLimits, unknownNames } from '../module/capability-names'
+import { capabilityFlags, capabilityLimits, unknownNames } from '../../shared/capability-names'
 import type { RenamedEngineModule } from '../module/engine-directory'
 import type { EngineWatcher } from '../module/engine-watcher'
 import type { EngineCapabilities, StorageEngine } from '../module/storage-engine'

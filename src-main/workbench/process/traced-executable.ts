@@ -8,7 +8,7 @@ import { processEngineModule } from '../../raw-engines/process/process-engine-mo
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { Outcome } from '../operations/outcome'
-import { TracedSession } from '../recording/traced-engine'
+import { TracedSession } from '../recording/traced-session'
 import type { TracedEngine, TracedRequest } from '../recording/traced-engine'
 
 /** A write beyond the limit of `limitFiles` then fails. Otherwise, a signal would end the process. */

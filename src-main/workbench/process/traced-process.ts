@@ -6,7 +6,7 @@ import { text } from '../../shared/words/text'
 import type { TextValue } from '../../shared/words/text'
 import type { EnginePlace } from '../operations/engine-place'
 import type { Outcome } from '../operations/outcome'
-import { TracedSession } from '../recording/traced-engine'
+import { TracedSession } from '../recording/traced-session'
 import type { TracedEngine, TracedRequest } from '../recording/traced-engine'
 import type { EngineJob } from './engine-job'
 

@@ -2,7 +2,7 @@ import type { EngineOperation, OperationList } from '../../raw-engines/operation
 import { formatAnswer, formatOperation } from '../../raw-engines/operations/operation-text'
 import { text } from '../../shared/words/text'
 import type { TextValue } from '../../shared/words/text'
-import type { EngineOutput } from '../engine-output'
+import type { EngineOutput } from '../../shared/engine-output'
 import { readContent } from '../operations/content'
 import type { Content } from '../operations/content'
 import { scansOfAll } from '../operations/draw-operations'

@@ -1,3 +1,4 @@
+import { concatBytes } from '../../shared/bytes'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import type { RunContext } from './run'
@@ -21,7 +22,7 @@ export function putInParts(
   const partBytes = Math.max(1, supports.limits.maxValueBytes)
   batch.put(key, value.subarray(0, partBytes))
   for (let start = partBytes; start < value.length; start += partBytes) {
-    batch.put(Uint8Array.of(...key, start >> 8, start & 0xff), value.subarray(start, start + partBytes))
+    batch.put(concatBytes(key, Uint8Array.of(start >> 8, start & 0xff)), value.subarray(start, start + partBytes))
   }
 }
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { capabilityFlags, capabilityLimits } from '../../../src-main/raw-engines/module/capability-names'
+import { capabilityFlags, capabilityLimits } from '../../../src-main/shared/capability-names'
 import type { TestedEngineView } from '../../../src-main/workbench/run-events'
 import { formatBytes } from '../../ui/format'
 import { useEngineWords } from './use-engine-words'

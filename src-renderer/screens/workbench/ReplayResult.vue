@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { EngineReplay } from '../../../src-main/session/workbench/operations-file'
-import { placeOutput, withOutputOnce } from '../../../src-main/workbench/engine-output'
+import { placeOutput, withOutputOnce } from '../../../src-main/shared/engine-output'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import { useEngineName } from './engine-name'
 import { useEngineWords } from './use-engine-words'

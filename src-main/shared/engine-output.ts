@@ -1,6 +1,6 @@
-import { outputExcerpt } from '../shared/output-excerpt'
-import { english } from '../shared/words/text'
-import type { TextValue } from '../shared/words/text'
+import { outputExcerpt } from './output-excerpt'
+import { english } from './words/text'
+import type { TextValue } from './words/text'
 
 /** Text that an engine has printed. */
 export interface EngineOutput {
