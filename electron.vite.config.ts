@@ -81,7 +81,13 @@ export default defineConfig({
           comments: { jsdoc: false },
           // Only local variables get short names, so stack traces and profiles stay readable. It saves 200 kB of the package.
           minify: {
-            compress: false,
+            // It also drops unused code.
+            compress: {
+              target: 'node18',
+              joinVars: false,
+              sequences: false,
+              keepNames: { function: true, class: true },
+            },
             mangle: { toplevel: false, keepNames: { function: true, class: true } },
             codegen: { removeWhitespace: false },
           },
