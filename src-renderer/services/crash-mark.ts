@@ -29,6 +29,11 @@ export class CrashMark {
     }
   }
 
+  /** Removes the mark of an earlier page, because the input is no longer the one that crashed it. */
+  forget(): void {
+    if (this.isLeft.value) this.set()()
+  }
+
   /** Keeps the mark set until the work has ended, also with an error. */
   async during<Result>(work: () => Promise<Result>): Promise<Result> {
     const remove = this.set()

@@ -27,6 +27,8 @@ function readWork(): CourseWork | undefined {
 export const useRaftCourseStore = defineStore('raft-course', () => {
   const work = shallowRef<CourseWork>(readWork() ?? { bodies: {}, done: [] })
 
+  const crashMark = markRaw(new CrashMark('course'))
+
   function change(changed: (before: CourseWork) => CourseWork): void {
     // Another tab may have saved other steps.
     const stored = readWork() ?? work.value
@@ -41,8 +43,12 @@ export const useRaftCourseStore = defineStore('raft-course', () => {
   return {
     work,
     /** It is set while the code is tested. */
-    crashMark: markRaw(new CrashMark('course')),
-    write: (bodies: CourseBodies) => change((before) => ({ ...before, bodies: { ...before.bodies, ...bodies } })),
+    crashMark,
+    write(bodies: CourseBodies): void {
+      // At once, and not when the test begins: the start of a cluster can create the screen anew in between.
+      crashMark.forget()
+      change((before) => ({ ...before, bodies: { ...before.bodies, ...bodies } }))
+    },
     setDone: (step: number, isDone: boolean) =>
       change((before) => ({
         ...before,

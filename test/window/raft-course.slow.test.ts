@@ -11,6 +11,9 @@ import { asWebsite, electron, inChromium } from './support/window-hosts'
 const patiently = { timeout: 60_000 }
 const headline = (page: Page, name: string) => page.getByRole('heading', { name }).waitFor(patiently)
 
+/** The start of the cluster creates each screen anew, which takes the focus from the editor. */
+const clusterRuns = (page: Page) => page.getByText('All stores running').waitFor(patiently)
+
 /** Replaces the part of the step, where the cursor is at first. */
 async function write(page: Page, code: string): Promise<void> {
   await page.getByRole('textbox', { name: 'Code of my-raft.mjs' }).evaluate(focusOnBusyPage)
@@ -41,6 +44,7 @@ describe('the course "Build your own Raft"', () => {
     const program = await asWebsite.start(context, '', [])
     context.onTestFinished(async () => void (await program.end()))
     const { page } = program
+    await clusterRuns(page)
     await page.getByRole('button', { name: 'Open the course' }).click()
     await page.getByRole('link', { name: 'Remember votes' }).click()
     await headline(page, 'Two nodes lead the same term')
@@ -64,6 +68,7 @@ describe('the course "Build your own Raft"', () => {
     await page.getByText('This line is given').waitFor()
     await headline(page, 'Step 7 is done')
     await page.reload()
+    await clusterRuns(page)
     await page.getByRole('link', { name: 'Done Vote for newer logs' }).waitFor()
     await page.getByText('const own = this.termAt').waitFor()
 
@@ -77,6 +82,7 @@ describe('the course "Build your own Raft"', () => {
     const next = await page.context().newPage()
     await next.goto(address)
     await headline(next, 'The last test did not finish')
+    await clusterRuns(next)
     await write(next, 'return true')
     await headline(next, 'A leader lacks a committed entry')
   })
