@@ -13,7 +13,7 @@ import { runSuite } from './run-suite'
 describe('the suite for clusters of DingoDB', () => {
   it.each([
     ['without problems', () => undefined, 'no problems'],
-    ['with defects', addDefects, 'no-leader, store-not-reached, missing-replica'],
+    ['with defects', addDefects, 'store-not-reached, no-leader, missing-replica'],
   ])('passes on a cluster %s, and changes nothing', async (_name, prepare, problems) => {
     const { clock, random } = simulatedEnv({ seed: 1 })
     const cluster = await FakeDingoDB.open({ clock })

@@ -67,7 +67,7 @@ describe('disk faults of an engine that accesses its files directly', () => {
     const { findings, notes } = await withFaults(executable({ mapped: 'yes' }))
     expect(findings).toEqual([])
     expect(notes).toEqual([
-      expect.stringMatching(/^Tried (\d+) of \1 faults/),
+      expect.stringMatching(/^Tried (\d+) of \1 system call faults/),
       expect.stringMatching(/^Not tested: the engine writes data\/index through mmap/),
     ])
   })
