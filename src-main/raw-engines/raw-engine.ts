@@ -133,7 +133,7 @@ export interface RawEngine extends RawReader {
   /** `default` first, then by name. */
   readonly columnFamilies: readonly string[]
   /**
-   * Calls back with each error of the storage library, whichever call, snapshot or iterator met it. The caller still gets
+   * Calls back with each error of the storage library, from any call, snapshot or iterator. The caller still gets
    * the error. Invalid input is not reported.
    *
    * @returns removes the listener

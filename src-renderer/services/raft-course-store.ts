@@ -45,7 +45,7 @@ export const useRaftCourseStore = defineStore('raft-course', () => {
     /** It is set while the code is tested. */
     crashMark,
     write(bodies: CourseBodies): void {
-      // At once, and not when the test begins: the start of a cluster can create the screen anew in between.
+      // At once, and not when the test begins: the start of a cluster can recreate the screen in between.
       crashMark.forget()
       change((before) => ({ ...before, bodies: { ...before.bodies, ...bodies } }))
     },

@@ -95,7 +95,7 @@ export class RecordedCluster {
             return create(method.output, { jobList } as unknown as MessageInitShape<typeof method.output>)
           }
           if (method.name === 'TsoService') {
-            // The recorded time would stand still.
+            // The recorded time would never advance.
             const answer = { systemTime: BigInt(this.clock.wallTimeMs() - TIMESTAMP_EPOCH_MS) }
             return create(method.output, answer as unknown as MessageInitShape<typeof method.output>)
           }
@@ -185,7 +185,7 @@ export class RecordedCluster {
       comparable(method, fromBinary(method.input, Buffer.from(call.request, 'base64'))) === wanted
     const same = this.#calls.filter(isSame)
     if (same.length > 0) return same.findLast(({ atMs }) => atMs <= nowMs) ?? same[0]
-    // A killed node answers nothing, whatever the request.
+    // A killed node answers no request.
     const newest = this.#calls.findLast((call) => call.node === node && call.atMs <= nowMs)
     return newest?.error?.code === UNAVAILABLE ? newest : this.#others.find(isSame)
   }

@@ -72,7 +72,7 @@ describe('the leaders of a DingoDB cluster', () => {
     expect(await concerns()).toMatchObject({ 'no-leader': cluster.regions.size - 1 })
   })
 
-  it('tell for all regions which store is cut off, from the Raft states of a few', async () => {
+  it('show for all regions which store is cut off, from the Raft states of a few', async () => {
     const { cluster, concerns, ledBy } = await setUp({ extraRegions: 300, withVectors: false })
     cluster.store(20_003).reachesPeers = false
     const { length } = ledBy(20_003)

@@ -1,4 +1,4 @@
-/** What the reference lacks, in its form. From coordinator.proto and index.proto of dingodb/dingo-store-proto. */
+/** Fields that the reference lacks, in its format. From coordinator.proto and index.proto of dingodb/dingo-store-proto. */
 export const laterTables = `
 ### 1.0 coordinator.proto
 | Message | |

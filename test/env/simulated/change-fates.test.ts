@@ -25,7 +25,7 @@ it.each([
   [{ writes: 'all', names: 'all' }, ['kept', 'kept', 'kept', 'kept', 'kept']],
   [{ writes: 'none', names: 'all' }, ['lost', 'kept', 'lost', 'kept', 'lost']],
   [{ writes: 'all', names: 'none' }, ['kept', 'lost', 'fileLost', 'lost', 'fileLost']],
-] as const)('tells what a crash with %o made of each unsynced change, in their order', async (loss, fates) => {
+] as const)('lists the fate of each unsynced change after a crash with %o, in order', async (loss, fates) => {
   const changes = ['write /log', 'create /table.new', 'write /table.new', 'rename /table.new', 'truncate /table.new']
   const copy = (await diskWithChanges()).fork({ random: new SeededRandom(2) })
   expect(lines(copy.crashAndExplain(loss))).toEqual(changes.map((change, at) => `${change}: ${String(fates[at])}`))

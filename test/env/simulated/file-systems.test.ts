@@ -118,7 +118,7 @@ describe.each(fileSystems)('a sector after a power loss on %s', (fileSystem) => 
     expect([...contents]).toEqual(['/a=', '/a=a', '/a=ab', '/a=abc'])
   })
 
-  it('has the earlier overwrites if it has a later one, whatever the other sectors have', async () => {
+  it('has the earlier overwrites if it has a later one, independently of other sectors', async () => {
     const remains = await remainsOf(fileSystem, async (disk) => {
       const file = await create(disk, '/a', '-'.repeat(1024))
       await disk.syncDirectory('/')
