@@ -5,6 +5,9 @@ import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { IndexSummary } from '../shared/index-summary'
+import type { ReplicaFields } from '../shared/region-metadata'
+import { compareBytes } from '../shared/bytes'
+import type { KeyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
 import type { Peer } from '../shared/model/peer'
 import { RegionState } from '../rpc/generated/dingodb/common_pb'
@@ -15,19 +18,21 @@ import { replicaStateMoves } from '../shared/model/replica'
 import type { ClusterClient } from '../client/cluster-client'
 import { formatLocation } from '../client/region-route'
 import { askIndexes, newestIndex } from './ask-indexes'
+import type { Catalogue } from './catalogue'
 import type { KeyView, TableNames } from './key-view'
 import { keyViewOf } from './key-view'
 import { enumName } from '../rpc/messages/enums'
 import type { RegionNeighbours } from './region-change'
 import { neighboursOf } from './region-change'
 import { readRegionFacts } from './region-facts'
+import type { RegionKeys } from './region-keys'
 import type { ReplicaChangeEvent } from './region-jobs'
 import { changesOf } from './region-jobs'
 import type { ClusterReader } from './cluster-reader'
 import type { ReplicaRaft, StoreIdOfPeer } from './replica-raft'
 import { replicaRaftOf, storeIdLookup } from './replica-raft'
 import type { RegionRow } from './region-row'
-import { regionRow } from './region-row'
+import { keysOfRegion, regionRow } from './region-row'
 import { replicaAnswerOf } from './replica-answer'
 
 /** Everything that the API returns for one region: the coordinators' entry, and the answer of each replica. */
@@ -59,6 +64,10 @@ export interface ReplicaView {
   readonly role: 'learner' | 'voter'
   /** Undefined if the store does not have the replica, or did not answer. */
   readonly fields: ReplicaFields | undefined
+  /** The replica's range in terms of the table's own keys. */
+  readonly keys?: RegionKeys
+  /** Whether its range reaches beyond that in the coordinators' entry, as it does before a split. */
+  readonly hasMoreKeys?: boolean
   /** Why the store gave no answer. It has 2 seconds. */
   readonly error: SerializedSandboxError | undefined
   /** Undefined if the store reports no Raft node for the region. */
@@ -79,25 +88,7 @@ export interface StateMachineView {
   readonly moves: Array<{ readonly from: string; readonly to: string }>
 }
 
-/** One column of the table that compares the coordinators with all replicas. Its cells are numbers and texts, so `===` works. */
-export interface ReplicaFields {
-  /** A `RegionState` in the coordinators, a `StoreRegionState` in a store. */
-  readonly state: string
-  readonly leaderStoreId: number | undefined
-  readonly name: string
-  /** The two parts of the epoch. */
-  readonly confVersion: number
-  readonly version: number
-  readonly startKey: string
-  readonly endKey: string
-  /** Store ids, such as `1001, 1002, 1003 (learner)`. */
-  readonly peers: string
-  readonly storeEngine: string
-  readonly rawEngine: string
-  /** 0 if the region belongs to no table. */
-  readonly tableId: number
-  readonly partitionId: number
-}
+export type { ReplicaFields }
 
 const REPLICA_TIMEOUT_MS = 2_000
 
@@ -154,7 +145,7 @@ async function inspectReplica(
   region: Region,
   { storeId, role }: Peer,
   address: string,
-  names: TableNames,
+  names: Catalogue,
   storeIdOf: StoreIdOfPeer,
   budget: Budget,
 ): Promise<{ readonly view: ReplicaView; readonly changes: ReplicaChangeEvent[] }> {
@@ -182,6 +173,8 @@ async function inspectReplica(
       storeId,
       role,
       fields: replica && fieldsOf(replica.region, replica.state, leaderStoreId, names),
+      keys: replica && keysOfRegion(replica.region, names),
+      hasMoreKeys: replica !== undefined && reachesBeyond(replica.region.range, region.range),
       error: regions.status === 'rejected' ? SandboxError.from(regions.reason).serialize() : undefined,
       raft,
       ...(region.vectorIndex && { index: valueOf(indexes)?.get(regionId) }),
@@ -192,6 +185,9 @@ async function inspectReplica(
     changes: changesOf(storeId, valueOf(debug)?.regionChangeRecord?.records ?? []),
   }
 }
+
+const reachesBeyond = (range: KeyRange, other: KeyRange): boolean =>
+  compareBytes(range.start, other.start) < 0 || compareBytes(range.end, other.end) > 0
 
 const valueOf = <Value>(settled: PromiseSettledResult<Value>): Value | undefined =>
   settled.status === 'fulfilled' ? settled.value : undefined

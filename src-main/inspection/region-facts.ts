@@ -5,6 +5,7 @@ import type { IndexSummary } from '../shared/index-summary'
 import { indexProblemOf } from '../shared/index-summary'
 import type { Voter } from '../shared/words/problems'
 import type { RegionConcern } from '../shared/region-choices'
+import { LAGGING_ENTRIES } from '../shared/region-metadata'
 import { noConcerns } from '../shared/region-choices'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { Region } from '../shared/model/region'
@@ -22,8 +23,6 @@ import { lagOf } from './replica-raft'
 import type { LeaderFigures } from './report-reducer'
 import { runningStoreIds } from './read-stores'
 
-/** A follower that lacks this many log entries is lagging, as in DingoDB's QueryRegionPeers. */
-export const LAGGING_ENTRIES = 1_000
 /** Until then, a new region normally has no leader, and replicas that are still being created. */
 const SETTLED_AFTER_MS = 10_000
 

@@ -1,5 +1,6 @@
 // The shape of a region in the API. CONTRIBUTING.md says how to add a column to Regions.
 import { bytesToHex } from '../shared/hex'
+import type { Region } from '../shared/model/region'
 import { usesRaft } from '../shared/model/region'
 import type { IndexSummary } from '../shared/index-summary'
 import type { Epoch } from '../shared/model/epoch'
@@ -130,7 +131,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     name: entry.name,
     state: entry.state,
     concerns: facts.concerns,
-    keys: regionKeys(entry, names.table(entry.vectorIndex ? ownTableIdOf(entry) : entry.tableId)),
+    keys: keysOfRegion(entry, names),
     tableId: listedTableIdOf(entry) || undefined,
     tableName: facts.tableName,
     leaderStoreId: facts.leaderStoreId,
@@ -142,3 +143,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     ...(index && { index }),
   }
 }
+
+/** Returns the range of a region in terms of its table's own keys. */
+export const keysOfRegion = (region: Region, names: Catalogue): RegionKeys =>
+  regionKeys(region, names.table(region.vectorIndex ? ownTableIdOf(region) : region.tableId))

@@ -1,12 +1,10 @@
 import type { RegionDetail, ReplicaFields } from '../../src-main/inspection/region-detail'
 import type { RegionProblem } from '../../src-main/shared/words/problems'
 import type { RegionDifference } from '../../src-main/shared/region-differences'
+import { isMissing } from '../../src-main/shared/region-metadata'
 import { useComparisonStore } from './comparison-store'
 
-type Replica = Pick<RegionDetail['replicas'][number], 'error'>
-
-/** Whether the store answers, but does not have the replica. */
-export const isMissing = ({ error }: Replica): boolean => error?.details['name'] === 'EREGION_NOT_FOUND'
+export { isMissing }
 
 const differ = (left: ReplicaFields, right: ReplicaFields, ...names: ReadonlyArray<keyof ReplicaFields>): boolean =>
   names.some((name) => left[name] !== right[name])

@@ -25,6 +25,7 @@ import { en as conditions } from './conditions/en'
 import { en as data } from './data/en'
 import { en as newTable } from './new-table/en'
 import { en as indexState } from './index-state/en'
+import { en as regionMetadata } from './region-metadata/en'
 import { en as violations } from './violations/en'
 import { en as raftBench } from './raft-bench/en'
 import { en as lab } from './lab/en'
@@ -62,6 +63,7 @@ export const programTexts = {
   data,
   newTable,
   indexState,
+  regionMetadata,
   violations,
   raftBench,
   lab,

@@ -54,6 +54,7 @@ import type { Messages } from './messages'
 import { zhCN as heatAdvice } from './heat-advice/zh-cn'
 import { zhCN as jobPicture } from './job-picture/zh-cn'
 import { glossary } from './glossary/zh-cn'
+import { zhCN as regionMetadata } from './region-metadata/zh-cn'
 import { zhCN as indexState } from './index-state/zh-cn'
 import { zhCN as inside } from './inside/zh-cn'
 import { zhCN as history } from './history/zh-cn'
@@ -150,6 +151,7 @@ export const zhCN: Messages = {
   vectorData,
   regions,
   indexState,
+  regionMetadata,
   history,
   inside,
   glossary,
