@@ -8,6 +8,7 @@ import { AddressMap, canBeMapped } from '../rpc/address-map'
 import type { ClusterClient } from '../client/cluster-client'
 import { ClusterReader } from '../inspection/cluster-reader'
 import { explainOutage } from '../inspection/explain-outage'
+import { versionOf } from '../inspection/node-versions'
 import { fingerprintOf, mayBeSame } from '../session/connections/cluster-fingerprint'
 import { openTunnel } from '../session/connections/cluster-route'
 import { isSandboxVersion } from '../client/inspection-client'
@@ -104,13 +105,18 @@ async function runWithClient<Result>(
       const asked =
         subject === 'table' && opened === undefined ? readNamedTable(client, options, ended.signal) : undefined
       // A coordinator that has sent the table needs no other test. Those before 0.8 cannot send it.
-      if (opened === undefined && !(asked && (await arrivesSoon(asked, client.clock))))
-        await contact(world, client, connection, tunnel)
+      const needsContact = opened === undefined && !(asked && (await arrivesSoon(asked, client.clock)))
+      const tag = needsContact ? await contact(world, client, connection, tunnel) : opened?.versionTag
       const named = asked && (await unlessInterrupted(asked, world.signal))
       if (saved !== undefined) await checkFingerprint(client, saved)
       // The reader would wait much longer for a leader, because its answers can be large.
       if (examines) await client.inspection.coordinatorMap({ signal: world.signal })
-      const remote = { timeZone: saved?.timeZone, savedAtMs: opened?.savedAtMs, readTimeoutMs: givenTimeoutMs(options) }
+      const remote = {
+        timeZone: saved?.timeZone,
+        savedAtMs: opened?.savedAtMs,
+        readTimeoutMs: givenTimeoutMs(options),
+        version: versionOf(tag ?? ''),
+      }
       const reader = new ClusterReader(
         () => client,
         client.clock,

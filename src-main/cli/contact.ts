@@ -32,6 +32,7 @@ export function arrivesSoon(answer: Promise<unknown>, clock: Clock): Promise<boo
  * Asks each coordinator once. A client would retry a wrong address until its timeout, and show a cluster that is too old
  * as empty.
  *
+ * @returns the version tag, which is empty if it is unknown
  * @throws SandboxError COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD, SSH_FAILED; the errors of the client
  */
 export async function contact(
@@ -39,7 +40,7 @@ export async function contact(
   client: ClusterClient,
   { addressMap, timeoutMs = TIMEOUT_MS }: ConnectionOptions,
   tunnel: Tunnel | undefined,
-): Promise<void> {
+): Promise<string> {
   const attempts = client.coordinators.map(async (address) => {
     try {
       return await client.inspection.node(address).versionTag('coordinator', { signal, timeoutMs })
@@ -49,5 +50,7 @@ export async function contact(
       throw await explainNoContact({ access, addressMap, tunnel, timeoutMs }, address, SandboxError.from(thrown))
     }
   })
-  if (isTooOld(await firstAnswer(attempts))) throw clusterTooOld(client.coordinators.join(', '))
+  const tag = await firstAnswer(attempts)
+  if (isTooOld(tag)) throw clusterTooOld(client.coordinators.join(', '))
+  return tag
 }

@@ -60,6 +60,7 @@ import { askForRegionsIn } from './regions-in-range'
 import { ALL_TENANTS } from '../shared/model/region'
 import { DocumentService } from '../rpc/generated/dingodb/document_pb'
 import type { StoreRole } from '../shared/model/store'
+import { NodeNames, ownNodeNames } from '../shared/node-names'
 
 const MAX_FINISHED_JOBS = 1_000
 
@@ -120,6 +121,12 @@ export class InspectionClient {
     const request = { isJustVersionInfo: true }
     const { versionInfo } = await this.#core.ask(CoordinatorService.method.hello, request, this.#core.deadline(options))
     return versionInfo?.gitTagName ?? ''
+  }
+
+  /** Returns how users call the nodes of this cluster. */
+  async nodeNames(options: OperationOptions = {}): Promise<NodeNames> {
+    if (isSandboxVersion(await this.versionTag(options))) return ownNodeNames
+    return new NodeNames(false, await this.stores(options))
   }
 
   /** Returns whether the stores have this engine. DingoDB would accept a region of MemEngine, but no store would create it. */

@@ -95,6 +95,8 @@ export interface RemoteFacts {
   readonly savedAtMs?: number | undefined
   /** The user's time limit for each read, in ms. It replaces the reader's own, which allow for large and distant clusters. */
   readonly readTimeoutMs?: number | undefined
+  /** Such as `DingoDB 4.0.0`; undefined if it is unknown. */
+  readonly version?: string | undefined
   /** Only for a simulated cluster, whose nodes are like those of this program. */
   readonly lab?: object | undefined
   /** Why it is not connected. */
@@ -135,6 +137,11 @@ export class ClusterReader {
   get isRemote(): boolean {
     const remote = this.#remote()
     return remote !== undefined && remote.lab === undefined
+  }
+
+  /** Whether this program has started the nodes, perhaps on another machine or before the cluster was saved. */
+  get hasOwnNodes(): boolean {
+    return !this.isRemote || this.#remote()?.version?.startsWith('DingoDB Store Sandbox') === true
   }
 
   /** Whether the connection to a remote cluster is lost. Cached maps can still be returned. */

@@ -38,7 +38,7 @@ export class OverviewReader {
   }
 
   async #read(client: ClusterClient, maps: ClusterMaps, error: SandboxError | undefined, signal?: AbortSignal) {
-    const { isRemote } = this.#reader
+    const { isRemote, hasOwnNodes } = this.#reader
     const memory = this.#memories.get(client) ?? new ClusterMemory()
     this.#memories.set(client, memory)
     const [known, checks, found] = await Promise.all([
@@ -49,7 +49,7 @@ export class OverviewReader {
     const { nowMs } = this.#reader
     const remembered =
       found && memory.update(known, checks, { ...found, conditions: [...found.conditions, ...checks.faults] }, nowMs)
-    const overview = overviewPicture({ known, checks, isRemote, nowMs, remembered, error: error?.serialize() })
+    const overview = overviewPicture({ known, checks, hasOwnNodes, nowMs, remembered, error: error?.serialize() })
     return { overview, known }
   }
 }

@@ -1,5 +1,6 @@
 import { Budget } from '../shared/budget'
-import { nodeNameOf, storeNumber } from '../shared/node-number'
+import { NodeNames } from '../shared/node-names'
+import { storeNumber } from '../shared/node-number'
 import type { RegionConcern } from '../shared/region-choices'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
@@ -34,6 +35,8 @@ export interface ClusterOverview {
   /** The `host:port` of a coordinator that says that it leads, but reaches no majority. DingoDB's do so for about a minute. */
   readonly leaderWithoutMajority?: string | undefined
   readonly stores: StoreView[]
+  /** False if the nodes are those of DingoDB, which users know by their ids. */
+  readonly hasOwnNodes?: boolean
   readonly regionCount: number
   /** Includes regions younger than 10 seconds, which may still elect their first leader. */
   readonly regionsWithLeader: number
@@ -204,7 +207,7 @@ export async function checkNodes(
 export interface OverviewSources {
   readonly known: FactsOfMaps
   readonly checks: NodeChecks
-  readonly isRemote: boolean
+  readonly hasOwnNodes: boolean
   /** Undefined for a local or simulated cluster. */
   readonly remembered?: Remembered | undefined
   /** Wall time. */
@@ -225,6 +228,7 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
     coordinators,
     ...(leaderWithoutMajority !== undefined && { leaderWithoutMajority }),
     stores: storeViews(sources),
+    ...(!sources.hasOwnNodes && { hasOwnNodes: false }),
     regionCount: facts.length,
     regionsWithLeader: facts.length - concerns['no-leader'],
     tableCount: maps.names.tables.length + maps.names.vectorTables.length,
@@ -292,21 +296,20 @@ function leadingCoordinator({ coordinators }: NodeChecks): number | undefined {
   return leader?.nodeId
 }
 
-/** Whether this program has started the store, perhaps on another machine or before the cluster was saved. */
-const isOwnStore = (storeId: number): boolean => nodeNameOf(storeId).startsWith('store-')
-
-function storeViews({ known, checks, isRemote, nowMs, remembered }: OverviewSources): StoreView[] {
+function storeViews({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewSources): StoreView[] {
+  const names = new NodeNames(hasOwnNodes)
   const { maps, shares } = known
   const unconfirmed = new Set(maps.leaders?.unconfirmed.values())
   return maps.stores.map((store, position) => {
     const storeId = store.id
     const own = maps.reports.get(storeId)?.own
     const totalBytes = measured(own?.systemTotalCapacity)
-    const ordinal = isRemote ? position + 1 : storeNumber(storeId)
+    const name = names.short(storeId)
+    const ordinal = name === String(storeId) ? position + 1 : storeNumber(storeId)
     return {
       storeId,
       ordinal,
-      name: isRemote && !isOwnStore(storeId) ? String(storeId) : `S${String(storeNumber(storeId))}`,
+      name,
       serverAddress: formatLocation(store.serverLocation),
       raftAddress: formatLocation(store.raftLocation),
       state: store.state,

@@ -1,9 +1,9 @@
 import type { ClusterOverview } from '../../src-main/inspection/overview'
-import { nodeNameOf } from '../../src-main/shared/node-number'
+import { nodeNamesOf } from '../../src-main/shared/node-names'
 import { entityLabel } from './entity-label'
 
 /**
- * `S1`, `C2`, or the id if unknown.
+ * Returns `S1` or `C2`, or the id of a store of DingoDB.
  *
  * @returns undefined for the client (0), whose name is translated
  */
@@ -12,9 +12,5 @@ export function nodeLabel(nodeId: number, overview: ClusterOverview | undefined)
   if (overview?.coordinators.some((coordinator) => coordinator.nodeId === nodeId) === true) {
     return entityLabel({ kind: 'coordinator', nodeId }, overview)
   }
-  const isStore = overview?.stores.some(({ storeId }) => storeId === nodeId) === true
-  if (isStore) return entityLabel({ kind: 'store', storeId: nodeId }, overview)
-  // It has been removed from the cluster, or is still joining it.
-  const [, number] = /^store-(\d+)$/.exec(nodeNameOf(nodeId)) ?? []
-  return number === undefined ? String(nodeId) : `S${number}`
+  return overview?.stores.find(({ storeId }) => storeId === nodeId)?.name ?? nodeNamesOf(overview).short(nodeId)
 }

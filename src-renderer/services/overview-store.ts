@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import type { ClusterOverview, StoreView } from '../../src-main/inspection/overview'
+import { nodeNamesOf } from '../../src-main/shared/node-names'
 import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 
@@ -13,8 +14,9 @@ export const useOverviewStore = defineStore('overview', () => {
   const storesById = computed(
     () => new Map<number, StoreView>(overview.value?.stores.map((store) => [store.storeId, store])),
   )
-  /** `S1`, or the id in a remote cluster or for an unknown store. */
-  const storeName = (storeId: number): string => storesById.value.get(storeId)?.name ?? String(storeId)
+  const names = computed(() => nodeNamesOf(overview.value))
+  /** `S1`, or the id in a cluster of DingoDB. */
+  const storeName = (storeId: number): string => storesById.value.get(storeId)?.name ?? names.value.short(storeId)
   /** The stores that can have a replica of a region with these stores: those of the same type. */
   function storesLike([first = 0]: readonly number[]) {
     const wanted = storesById.value.get(first)?.type
@@ -41,6 +43,7 @@ export const useOverviewStore = defineStore('overview', () => {
     error: latestRequest.error,
     epochsDifferSinceMs,
     storesById,
+    names,
     storeName,
     storesLike,
     receive,

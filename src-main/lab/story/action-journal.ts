@@ -3,12 +3,13 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { LEADER_OF, valuesOf } from '../../shared/statements'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
+import { shortNodeName } from '../../shared/node-number'
 import { regions } from '../../coordinator/meta/meta-table'
 import type { Action } from '../../simulation/cluster/actions'
 import type { KeyValueAnswer } from '../../simulation/cluster/key-value-workload'
 import type { Replay } from '../../simulation/cluster/replay'
 import type { LeadersThen } from './action-sentences'
-import { commaList, shortNodeName, shownWord } from './story-words'
+import { commaList, shownWord } from './story-words'
 
 const MOST_ROWS = 3
 /** How many values of a list are shown. Transactions append to its end. */

@@ -2,6 +2,7 @@ import type { Survival } from '../../env/simulated/crash-options'
 import { argumentNames, LEADER_OF } from '../../shared/statements'
 import type { Text, TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
+import { shortNodeName } from '../../shared/node-number'
 import type { Action, ActionForm, messageFates, Performers, TransactionShape } from '../../simulation/cluster/actions'
 import { typedValuesOf } from '../../simulation/cluster/actions'
 import type { StopMoment } from '../../simulation/cluster/client-process'
@@ -9,7 +10,7 @@ import type { MessageKind } from '../../simulation/cluster/message-kind'
 import type { NetworkSettings } from '../../simulation/cluster/run-settings'
 import { changeSettings } from '../../simulation/cluster/run-settings'
 import { networkChanges } from './setting-sentences'
-import { commaList, shortNodeName, shownTime, shownWord, threeDigits } from './story-words'
+import { commaList, shownTime, shownWord, threeDigits } from './story-words'
 
 /** The roles of nodes when an action began. */
 export interface LeadersThen {

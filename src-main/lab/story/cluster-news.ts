@@ -1,10 +1,11 @@
 import { valuesOf } from '../../shared/statements'
 import { text } from '../../shared/words/text'
+import { shortNodeName } from '../../shared/node-number'
 import type { RunAction } from '../../simulation/cluster/run-file'
 import type { StorySentence } from '../lab-view'
 import type { RecordedCluster, RegionRecording } from '../recording'
 import type { ActionJournal } from './action-journal'
-import { commaList, shortNodeName, shownTime } from './story-words'
+import { commaList, shownTime } from './story-words'
 
 /** Long enough for locks, leases and old versions to expire. */
 const LONG_MS = 10_000

@@ -4,11 +4,12 @@ import { nodeOfMember } from '../../shared/member-id'
 import type { Text, TextId, TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import { resultOfEntry } from '../../shared/lab-rules'
+import { shortNodeName } from '../../shared/node-number'
 import type { RunAction } from '../../simulation/cluster/run-file'
 import type { LabViolation, StorySentence } from '../lab-view'
 import type { RecordedReplica } from '../recording'
 import type { ActionEnd } from './action-journal'
-import { shortNodeName, shownWord } from './story-words'
+import { shownWord } from './story-words'
 
 /** An action with its number, from 1. */
 export interface NumberedAction extends RunAction {

@@ -1,4 +1,3 @@
-import { nodeNameOf } from '../../shared/node-number'
 import { visibleText } from '../../shared/visible-text'
 import type { TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
@@ -11,10 +10,6 @@ export function shownWord(word: string): string {
   const isLong = characters.length > MOST_CHARACTERS
   return visibleText(isLong ? `${characters.slice(0, MOST_CHARACTERS).join('')}…` : word) || '""'
 }
-
-/** `S2` for `store-2` or its id, `C1` for `coordinator-1`. */
-export const shortNodeName = (node: string | number): string =>
-  (typeof node === 'number' ? nodeNameOf(node) : node).replace('store-', 'S').replace('coordinator-', 'C')
 
 /** Drops rounding errors, and digits that readers do not need. */
 export const threeDigits = (value: number): string =>
