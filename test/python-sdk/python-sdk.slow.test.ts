@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -44,24 +44,29 @@ it('answers baidu_std on a real store, but does not shut it down', async () => {
 async function createTableWithTypesOfJava(): Promise<void> {
   const env = realEnv()
   const channels = new GrpcChannels({ env })
-  onTestFinished(() => channels.close())
   const { vectors } = new ClusterClient({ ...env, channels, coordinators: cluster.ready.coordinators })
   const types = { small: 'INT16', float: 'FLOAT32', day: 'DATETIME', bytes: 'BYTES' } as const
   const scalarSchema = Object.entries(types).map(([key, type]) => ({ key, type, isSpedUp: false }))
-  const table = await vectors.create({ name: 'java', dimension: 2, scalarSchema })
   const scalars = { small: -3n, float: 0.5, day: '2026-12-26', bytes: Uint8Array.of(1) }
-  await vectors.put(table, [{ id: 1n, values: Float32Array.of(0, 0), scalars }])
+  try {
+    const table = await vectors.create({ name: 'java', dimension: 2, scalarSchema })
+    await vectors.put(table, [{ id: 1n, values: Float32Array.of(0, 0), scalars }])
+  } finally {
+    await channels.close()
+  }
 }
 
 describe.each(await withTheirCompilers([{ file: 'vector-calls.py', needs: 'dingosdk' }]))('$file', ({ file }) => {
+  // A hook has a time limit of its own, so a failure says whether our client or the SDK did not finish.
+  beforeAll(createTableWithTypesOfJava)
+
   it("creates, fills, searches, filters and drops indexes with DingoDB's Python SDK", async () => {
-    await createTableWithTypesOfJava()
-    const logs = await mkdtemp(join(tmpdir(), 'dingosdk-'))
-    onTestFinished(() => rm(logs, { recursive: true, force: true }))
+    const logs = mkdtempSync(join(tmpdir(), 'dingosdk-'))
+    onTestFinished(() => rmSync(logs, { recursive: true, force: true }))
     const { stdout } = await promisify(execFile)(
       pythonWithDingoSdk,
       [join(import.meta.dirname, file), cluster.ready.coordinators.join(',')],
-      { cwd: logs, env: { ...process.env, GLOG_log_dir: logs }, timeout: 50_000 },
+      { cwd: logs, env: { ...process.env, GLOG_log_dir: logs }, timeout: 50_000, killSignal: 'SIGKILL' },
     )
     expect(JSON.parse(stdout.trim().split('\n').at(-1) ?? '')).toEqual({
       'found by name': true,
