@@ -18,7 +18,7 @@ defineProps<{ items: readonly MenuItem[] }>()
     >
       <span>{{ item.label }}</span>
       <kbd v-if="item.keys" class="menu-keys">{{ item.keys }}</kbd>
-      <span v-if="item.disabledReason" class="menu-reason">{{ item.disabledReason }}</span>
+      <span v-if="item.disabledReason ?? item.note" class="menu-reason">{{ item.disabledReason ?? item.note }}</span>
     </DropdownMenuItem>
   </template>
 </template>

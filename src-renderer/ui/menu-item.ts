@@ -2,6 +2,8 @@ export interface MenuItem {
   readonly id: string
   readonly label: string
   readonly run: () => void
+  /** A second line that explains it. */
+  readonly note?: string | undefined
   /** Deletes or breaks something. */
   readonly danger?: boolean
   /** Why it is disabled. */

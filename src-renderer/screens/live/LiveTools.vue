@@ -1,13 +1,12 @@
 <script setup lang="ts">
-import { Gauge, HardDrive, Power, Unplug } from '@lucide/vue'
+import { HardDrive, Power, Unplug } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import AddStoreButton from '../../services/AddStoreButton.vue'
-import { useApiClient } from '../../services/api-client'
-import { runAction } from '../../services/commands/run-command'
 import { useNodeControlStore } from '../../services/node-control-store'
 import { useSessionStore } from '../../services/session-store'
 import { useStoreFaults } from '../../services/store-faults'
+import WriteLoadMenu from '../../services/WriteLoadMenu.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
 
@@ -31,7 +30,6 @@ const isSplitting = defineModel<boolean>('splitting', { required: true })
 const emit = defineEmits<{ isolate: [storeId: number] }>()
 
 const { t } = useI18n()
-const { writeLoad } = useApiClient()
 const session = useSessionStore()
 const control = useNodeControlStore()
 const { disk, repair } = useStoreFaults()
@@ -53,24 +51,6 @@ const splits = computed(() => [
   })),
 ])
 const disks = computed(() => running.value.map(({ storeId }) => disk(storeId)))
-const rate = computed(() => session.view?.writeLoad?.rate ?? 'off')
-const loadText = computed(() => t('live.loadIs', { rate: t(`live.load.${rate.value}`) }))
-const whyNoLoad = computed(() => {
-  if (hasVectors) return t('indexState.noLoad')
-  return tableId === undefined ? t('live.load.noTable') : undefined
-})
-const loads = computed(() =>
-  (['off', 'steady', 'maximum'] as const).map((choice) => ({
-    id: choice,
-    label: t(`live.load.${choice}`),
-    disabledReason: choice === 'off' ? undefined : whyNoLoad.value,
-    run: () =>
-      void runAction(t('live.tool.writeLoad'), async () => {
-        if (choice === 'off') await writeLoad.stop.mutate()
-        else if (tableId !== undefined) await writeLoad.start.mutate({ tableId, rate: choice })
-      }),
-  })),
-)
 </script>
 
 <template>
@@ -85,9 +65,7 @@ const loads = computed(() =>
       <HardDrive :size="15" aria-hidden="true" />{{ t('live.tool.slowDisk') }}
     </DropdownMenu>
     <hr />
-    <DropdownMenu :label="loadText" :items="loads">
-      <Gauge :size="15" aria-hidden="true" />{{ loadText }}
-    </DropdownMenu>
+    <WriteLoadMenu :table-id :refusal="hasVectors ? t('indexState.noLoad') : undefined" />
     <AddStoreButton class="add" quiet />
     <template v-if="session.view?.needsRepair">
       <hr />
@@ -114,6 +92,10 @@ const loads = computed(() =>
   padding: 0 10px;
   font-size: 12.5px;
   font-weight: 550;
+}
+
+.tools .write-load :deep(.menu-button:not(:hover, [data-state='open'])) {
+  background: none;
 }
 
 .tools :deep(svg) {
@@ -146,6 +128,7 @@ hr {
     gap: 0;
   }
 
+  .tools .write-load :deep(.menu-button),
   .tools :is(.add, .repair, :deep(.menu-button)) {
     padding: 0 6px;
   }

@@ -3,12 +3,13 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useSessionStore } from '../../services/session-store'
 import { useStoreFaults } from '../../services/store-faults'
+import { useWriteLoad } from '../../services/write-load'
+import WriteLoadMenu from '../../services/WriteLoadMenu.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import { onEscape } from '../../ui/escape'
 import { formatTime } from '../../ui/format'
-import SegmentedControl from '../../ui/SegmentedControl.vue'
 import ChartCard from './ChartCard.vue'
 import { totalsOf } from './cluster-totals'
 import { figuresOf } from './cost'
@@ -19,7 +20,6 @@ import type { WindowMinutes } from './sample-window'
 import TimeCursor from './TimeCursor.vue'
 import { useCostWords } from './use-cost-words'
 import { useShortfall } from './use-shortfall'
-import { useWriteLoad } from './use-write-load'
 
 /** The card "What did that cost?". */
 const { stores, minutes } = defineProps<{ stores: readonly StorePlace[]; minutes: WindowMinutes }>()
@@ -35,9 +35,6 @@ const shortfall = useShortfall()
 const session = useSessionStore()
 const { running, kill, disk, repair } = useStoreFaults()
 
-const loads = computed(() =>
-  (['off', 'steady', 'maximum'] as const).map((value) => ({ value, label: t(`metrics.load.${value}`) })),
-)
 const isEmpty = computed(() => {
   if (load.value !== 'off') return false
   const calls = samples.value.map((sample) => ((totalsOf(sample).callsPerSecond ?? 0) * sample.intervalMs) / 1000)
@@ -71,6 +68,7 @@ const about = computed(() => {
 <template>
   <EmptyState v-if="isEmpty" :title="t('metrics.empty')" :text="t('metrics.emptyText')">
     <ActionButton primary @click="load = 'steady'">{{ t('metrics.emptyAction') }}</ActionButton>
+    <WriteLoadMenu />
   </EmptyState>
   <div v-else class="cost column" @keydown.esc="showAll">
     <header class="flex wrap">
@@ -86,8 +84,7 @@ const about = computed(() => {
           {{ words.headline(cost, all) }}
         </h2>
       </div>
-      <span class="muted" aria-hidden="true">{{ t('metrics.load.title') }}</span>
-      <SegmentedControl v-model="load" :label="t('metrics.load.title')" :options="loads" />
+      <WriteLoadMenu />
     </header>
     <div class="figures flex wrap">
       <dl class="flex wrap">
@@ -128,14 +125,9 @@ header {
 }
 
 p,
-.muted,
 dt,
 small {
   color: var(--color-text-muted);
-}
-
-.muted {
-  line-height: 32px;
 }
 
 .back {

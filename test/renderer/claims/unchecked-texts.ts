@@ -57,7 +57,7 @@ export const onlyExplain = idsOf({
   'live.fact': 'stage node entry engineCalls',
   'live.message': 'actions deliver keep duplicate drop',
   'live.linkAction': 'cut repair',
-  'live.load': 'off steady maximum noTable',
+  'live.load': 'off steady maximum even hot-range hot-key append',
   'live.transaction': 'others',
   'live.action': 'kill restart start pause resume isolate makeLeader',
   'live.tool': 'kill split drawLine slowDisk writeLoad repairAll',

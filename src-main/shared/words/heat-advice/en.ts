@@ -56,13 +56,4 @@ export const en = {
   button: { split: 'Split …', transfer: 'Transfer …', move: 'Move …' },
   copy: 'Copy command',
   notOpened: 'The region could not be read',
-  load: {
-    title: 'Try a load',
-    hint: 'Writes and reads its own rows in the table people, and removes them afterwards.',
-    off: 'Off',
-    even: 'Even',
-    'hot-range': 'Hot range',
-    'hot-key': 'Hot key',
-    append: 'Append-only',
-  },
 }

@@ -56,13 +56,4 @@ export const zhCN: Texts<typeof en> = {
   button: { split: '分裂…', transfer: '更换 leader…', move: '迁移…' },
   copy: '复制命令',
   notOpened: '无法读取该 Region',
-  load: {
-    title: '试一种负载',
-    hint: '在表 people 中写入并读取专用的行，结束后删除这些行。',
-    off: '关闭',
-    even: '均匀',
-    'hot-range': '热点范围',
-    'hot-key': '热点 key',
-    append: '只追加',
-  },
 }

@@ -319,7 +319,15 @@ export const en = {
     repairAll: 'Repair everything',
   },
   loadIs: 'Write load: {rate}',
-  load: { off: 'off', steady: '100 per second', maximum: 'maximum', noTable: 'Choose a region of a table first.' },
+  load: {
+    off: 'Off',
+    steady: '100 per second',
+    maximum: 'Maximum',
+    even: 'Even',
+    'hot-range': 'Hot range',
+    'hot-key': 'Hot key',
+    append: 'Append-only',
+  },
   lesson: {
     number: 'Lesson {number} of {count}',
     see: 'See',

@@ -313,7 +313,15 @@ export const zhCN: Texts<typeof en> = {
     repairAll: '全部恢复',
   },
   loadIs: '写入压力：{rate}',
-  load: { off: '关闭', steady: '每秒 100 次', maximum: '最大', noTable: '请先选择某张表的 Region。' },
+  load: {
+    off: '关闭',
+    steady: '每秒 100 次',
+    maximum: '最大',
+    even: '均匀',
+    'hot-range': '热点范围',
+    'hot-key': '热点 key',
+    append: '只追加',
+  },
   lesson: {
     number: '第 {number} 课，共 {count} 课',
     see: '看',

@@ -54,7 +54,16 @@ export const en = {
     '60': 'Last hour, whole cluster',
   },
   sinceLoad: 'Since the write load started, whole cluster',
-  load: { title: 'Write load', off: 'Off', steady: '100 per second', maximum: 'Maximum' },
+  loadHint: 'The load writes its own rows, and removes them afterwards.',
+  loadOn: 'The load writes its own rows to the table {table}, and removes them afterwards.',
+  loadNote: {
+    steady: 'Writes a few keys in each region',
+    maximum: 'Writes as fast as the cluster answers',
+    even: 'Writes and reads all keys alike',
+    'hot-range': 'Most requests go to one range of keys',
+    'hot-key': 'Most requests go to one key',
+    append: 'Each new key comes after the last one',
+  },
   /** Why the steady load makes fewer writes. */
   fewer: {
     now: 'Only {writes} of {wanted} writes per second get through: each writer waits for its answer before it writes again. {cause}',

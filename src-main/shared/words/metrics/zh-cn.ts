@@ -50,7 +50,16 @@ export const zhCN: Texts<typeof en> = {
   window: { label: '时间范围', '1': '1 分钟', '5': '5 分钟', '60': '1 小时' },
   last: { '1': '最近 1 分钟，整个集群', '5': '最近 5 分钟，整个集群', '60': '最近 1 小时，整个集群' },
   sinceLoad: '从写入压力开始算起，整个集群',
-  load: { title: '写入压力', off: '关闭', steady: '每秒 100 次', maximum: '最大' },
+  loadHint: '写入压力只写专用的行，结束后会删除这些行。',
+  loadOn: '写入压力正在向表 {table} 写入专用的行，结束后会删除这些行。',
+  loadNote: {
+    steady: '在每个 Region 中写入少量 key',
+    maximum: '集群应答多快，就写多快',
+    even: '均匀地写入并读取所有 key',
+    'hot-range': '大部分请求集中在一段 key 范围',
+    'hot-key': '大部分请求集中在一个 key',
+    append: '每个新 key 都排在最后',
+  },
   fewer: {
     now: '目标是每秒 {wanted} 次写入，实际只完成 {writes} 次：每个写入方都要等到应答才会再次写入。{cause}',
     before: '平均值包含了写入较少的一段时间。现在是每秒 {writes} 次。',

@@ -6,6 +6,7 @@ import { UNKNOWN_HEAT } from '../../../../src-main/shared/model/heat-map'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { useHostNowMs } from '../../../services/host-age'
 import { useSessionStore } from '../../../services/session-store'
+import WriteLoadMenu from '../../../services/WriteLoadMenu.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
 import { formatAge } from '../../../ui/format'
@@ -14,7 +15,6 @@ import LoadingNote from '../../../ui/LoadingNote.vue'
 import SegmentedControl from '../../../ui/SegmentedControl.vue'
 import TableTwin from '../../../ui/TableTwin.vue'
 import HeatVerdict from '../heat-advice/HeatVerdict.vue'
-import LoadPatterns from '../heat-advice/LoadPatterns.vue'
 import { HeatLayout } from './heat-layout'
 import { HeatMoves } from './heat-moves'
 import { isHeatZoomed } from './heat-view'
@@ -77,7 +77,7 @@ const age = (ms: number) => formatAge(ms, locale.value)
     <header class="top">
       <div class="row wrap spread gap-2">
         <p class="quiet">{{ t('busyKeys.question') }}</p>
-        <LoadPatterns />
+        <WriteLoadMenu />
       </div>
       <HeatVerdict :map :is-zoomed="shownZoom.keys !== undefined" />
     </header>
@@ -113,7 +113,7 @@ const age = (ms: number) => formatAge(ms, locale.value)
               :title="t(`busyKeys.empty.${emptiness}.title`)"
               :text="t(`busyKeys.empty.${emptiness}.text`, { interval: age(map.intervalMs) })"
             >
-              <LoadPatterns v-if="emptiness === 'writes'" class="loads" />
+              <WriteLoadMenu v-if="emptiness === 'writes'" />
             </EmptyState>
           </HeatPicture>
           <HeatLegend :map :top />
@@ -169,10 +169,6 @@ const age = (ms: number) => formatAge(ms, locale.value)
   position: absolute;
   inset: 0;
   background: var(--color-canvas);
-}
-
-.loads {
-  justify-content: center;
 }
 
 @media (max-width: 959px) {

@@ -121,7 +121,7 @@ export const stageClaims = ofLive({
     const isOn = hasLoad(truth)
     const isOfLoad = ({ at, entries }: LiveTruth['run']['appends'][number]) =>
       Math.abs(at - truth.event) < 500 * MS && entries.some(({ kind, key }) => kind === 'put' && key?.includes('load-'))
-    return rate === 'off' ? !isOn : isOn && truth.run.appends.some(isOfLoad)
+    return rate === 'Off' ? !isOn : isOn && truth.run.appends.some(isOfLoad)
   },
 
   'live.lesson.number': ({ number, count, lesson }) => number === lesson && count === lessons.length,

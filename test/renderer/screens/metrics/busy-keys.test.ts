@@ -273,7 +273,7 @@ describe('heat map', () => {
 
   it('offers the loads while the cluster is idle', async () => {
     const { screen } = await open(someMap({ cells: Array.from({ length: 8 }, () => 0), most: 0 }))
-    expect(screen.get('.empty-state').text()).toContain('Hot key')
+    expect(screen.get('.empty-state').text()).toContain('Write load: Off')
   })
 
   it('names the busiest of many tables, and lets no labels overlap', () => {

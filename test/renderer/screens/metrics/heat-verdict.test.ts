@@ -5,7 +5,6 @@ import { h, KeepAlive, ref } from 'vue'
 import type { HeatMap, HeatTotals } from '../../../../src-main/shared/model/heat-map'
 import AdviceButton from '../../../../src-renderer/screens/metrics/heat-advice/AdviceButton.vue'
 import HeatVerdict from '../../../../src-renderer/screens/metrics/heat-advice/HeatVerdict.vue'
-import LoadPatterns from '../../../../src-renderer/screens/metrics/heat-advice/LoadPatterns.vue'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { peopleKeyHex, someHeatTotals } from '../../../support/some-heat-totals'
@@ -133,19 +132,4 @@ it('gives no advice for a load of the past', async () => {
 it('names the tables of more regions than the totals list', async () => {
   const totals = { ...hotRange, regionCount: 677, regionsWithHalf: 23, tablesWithHalf: ['orders'] }
   expect(await show(totals)).toContain('Half of all writes go to 23 of 677 regions: orders.')
-})
-
-it('starts and stops a pattern of the write load', async () => {
-  api.answers.set('tables.tree', () => [{ tables: [{ tableId: 7, name: 'people' }] }])
-  for (const name of ['tables.jobs', 'writeLoad.start', 'writeLoad.stop']) api.answers.set(name, () => [])
-  shown = mount(LoadPatterns, { global: { plugins: [api.plugin()] } })
-  useSessionStore(api.pinia).receive(someSession())
-  await shown.get('[value=hot-key]').setValue()
-  await flushPromises()
-  const input = { tableId: 7, rate: 'steady', pattern: 'hot-key' }
-  expect(api.calls.at(-1)).toEqual({ procedure: 'writeLoad.start', input })
-  useSessionStore(api.pinia).receive({ ...someSession(), writeLoad: input as never })
-  await flushPromises()
-  await shown.get('[value=off]').setValue()
-  expect(api.calls.at(-1)?.procedure).toBe('writeLoad.stop')
 })

@@ -107,7 +107,7 @@ describe('metrics screen', () => {
   it('kills a store, and repairs the cluster', async () => {
     for (const procedure of ['nodes.kill', 'nodes.repairAll']) door.answers.set(procedure, () => undefined)
     const screen = await open()
-    const [kill] = screen.getComponent(DropdownMenu).props('items')
+    const [kill] = screen.get('[role=toolbar]').getComponent(DropdownMenu).props('items')
     expect(kill?.label).toBe('Kill S1')
     kill?.run()
     useSessionStore().receive({ ...running, needsRepair: true })
