@@ -1,8 +1,11 @@
 import type { Sentences } from '../shared/words/text'
+import type { DecisionView } from '../shared/words/decisions'
 import type { Job } from '../shared/model/job'
 import { commandsOf } from '../shared/model/job'
 import type { CommandOf, CommandType } from '../shared/model/region-command'
 import { storeIdsOf } from '../shared/model/region'
+import { hexToBytes } from '../shared/hex'
+import type { UnplacedChange } from './heat-map/heat-marks'
 import type { TableNames } from './key-view'
 import { keyViewOf } from './key-view'
 import type { ClusterReader } from './cluster-reader'
@@ -16,11 +19,12 @@ export interface HistorySide {
   readonly storeIds: readonly number[]
 }
 
-/** The last 50 changes of a region, newest first. */
+/** Changes of regions, newest first. */
 export type RegionHistory = RegionHistoryEvent[]
 
 /** A change of a region, and the job that made it. */
 export interface RegionHistoryEvent extends Change {
+  /** 0 if the change had no job, or if the program only saw its result. */
   readonly jobId: number
   /** The region of the job's first command. */
   readonly regionId: number
@@ -30,6 +34,8 @@ export interface RegionHistoryEvent extends Change {
   readonly state: 'running' | 'done' | 'failed'
   /** Why the last failed attempt failed. */
   readonly error: Sentences | string | undefined
+  /** Set if a scheduler of this program made the change. */
+  readonly decision?: DecisionView | undefined
 }
 
 interface Change {
@@ -47,30 +53,46 @@ interface Change {
 export function historyOf(jobs: readonly Job[], regionId: number, names: TableNames): RegionHistory {
   /** The last job of each region that is part of this history. */
   const until = new Map([[regionId, Infinity]])
-  const newestFirst = [...jobs].sort((left, right) => right.id - left.id)
-  return newestFirst
-    .flatMap((job) => {
-      const jobId = job.id
-      const change = changeOf(job, names)
-      const concerned =
-        change === undefined ? [] : [...change.before.regionIds, ...change.after.regionIds, ...regionsOf(job)]
+  return changesOfJobs(jobs, names)
+    .filter(({ jobId, state, before, after, ...change }) => {
       const isKnown = (id: number) => jobId <= (until.get(id) ?? -1)
-      if (change === undefined || !concerned.some(isKnown)) return []
-      const isFinished = job.finishedAtMs !== undefined
-      const state = !isFinished ? 'running' : job.status === 'DONE' ? 'done' : 'failed'
-      for (const id of state === 'failed' ? [] : change.before.regionIds) if (!until.has(id)) until.set(id, jobId)
-      const event = {
-        jobId,
-        regionId: regionsOf(job)[0] ?? regionId,
-        atMs: job.createdAtMs || undefined,
-        state,
-      } as const
-      return [{ ...event, ...change, error: lastFailureOf(job) }]
+      if (![change.regionId, ...before.regionIds, ...after.regionIds].some(isKnown)) return false
+      for (const id of state === 'failed' ? [] : before.regionIds) if (!until.has(id)) until.set(id, jobId)
+      return true
     })
     .slice(0, MAX_EVENTS)
 }
 
-const regionsOf = (job: Job): readonly number[] => commandsOf(job).map(({ regionId }) => regionId)
+/** Returns the changes that jobs made to any region, newest first. */
+export function changesOfJobs(jobs: readonly Job[], names: TableNames): RegionHistory {
+  return jobs
+    .toSorted((left, right) => right.id - left.id)
+    .flatMap((job): RegionHistory => {
+      const change = changeOf(job, names)
+      const [first] = commandsOf(job)
+      if (change === undefined || first === undefined) return []
+      const state = job.finishedAtMs === undefined ? 'running' : job.status === 'DONE' ? 'done' : 'failed'
+      const atMs = job.createdAtMs || undefined
+      return [{ ...change, jobId: job.id, regionId: first.regionId, atMs, state, error: lastFailureOf(job) }]
+    })
+}
+
+/** Returns a change that had no job, or that the program noticed between two region maps. */
+export function changeWithoutJob(seen: UnplacedChange, names: TableNames): RegionHistoryEvent {
+  const { kind, regionId, atMs, toStoreId } = seen
+  const key = kind === 'split' && seen.key !== undefined ? hexToBytes(seen.key) : undefined
+  return {
+    kind: kind === 'transfer' ? 'leader' : kind,
+    jobId: 0,
+    regionId,
+    atMs,
+    state: 'done',
+    error: undefined,
+    before: storesSide([]),
+    after: storesSide(toStoreId === undefined ? [] : [toStoreId]),
+    ...(key && { key: keyViewOf(key, names).text }),
+  }
+}
 
 const regionsSide = (...regionIds: readonly number[]): HistorySide => ({ regionIds, storeIds: [] })
 const storesSide = (storeIds: Iterable<number>): HistorySide => ({

@@ -1,24 +1,17 @@
 import type { ClusterClient } from '../client/cluster-client'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import { MAX_REGIONS_IN_ONE_ANSWER } from '../inspection/cluster-reader'
-import type { OwnChanges } from '../inspection/heat-map/heat-marks'
 import type { HeatRecording, HeatView } from '../inspection/heat-map/heat-view'
 import type { HourRecorder } from '../inspection/last-hour/hour-recorder'
 import { readRegionFacts } from '../inspection/region-facts'
-import { plainOf } from '../rpc/messages/plain'
-import { maxOf, minOf } from '../shared/collections'
 import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '../shared/model/heat-map'
 import type { ClusterMetricsRecorder } from './cluster-metrics-recorder'
+import { RegionChanges } from './region-changes'
 
 const OWN_INTERVAL_MS = 1_000
 /** DingoDB's stores report their regions with every third heartbeat. */
 const REMOTE_INTERVAL_MS = 20_000
 const LARGE_INTERVAL_MS = 300_000
-/** Schedulers decide every five seconds. */
-const CHANGES_TTL_MS = 2_000
-const OUTDATED_MS = 10_000
-/** The coordinators keep the same number. */
-const MOST_CHANGES = 1_000
 
 export interface ClusterHeatParts {
   readonly reader: ClusterReader
@@ -26,33 +19,26 @@ export interface ClusterHeatParts {
   readonly lastHour: Pick<HourRecorder, 'logGrowth'>
 }
 
-interface KnownChanges extends Omit<OwnChanges, 'transfers'> {
-  readonly atMs: number
-  /** All jobs before this one have finished. */
-  readonly nextJobId: number
-}
-
-const NO_CHANGES: KnownChanges = { atMs: -Infinity, nextJobId: 0, decisions: [], jobs: [] }
-
 /**
  * The heat map of the open cluster. It makes no extra calls to a remote cluster.
  *
  * `map` and `spot` throw CLUSTER_NOT_RUNNING without a cluster, and the client's errors if its regions were never read.
  */
 export class ClusterHeat {
+  /** The changes of regions that the map marks. The list of events shows the same ones. */
+  readonly changes: RegionChanges
   readonly #parts: ClusterHeatParts
-  readonly #changes = new WeakMap<ClusterClient, KnownChanges>()
-  readonly #transfers = new WeakMap<ClusterClient, OwnChanges['transfers']>()
   readonly #views = new WeakMap<ClusterClient, HeatView>()
 
   constructor(parts: ClusterHeatParts) {
     this.#parts = parts
+    this.changes = new RegionChanges(parts.reader, parts.lastHour)
   }
 
   async map(window: HeatWindow): Promise<HeatMap> {
     const recording = await this.#recording()
     if (recording === undefined) return this.#emptyMap(window)
-    const changes = recording.source === 'own' ? await this.#readChanges() : recording.changes
+    const changes = recording.source === 'own' ? await this.changes.recent() : recording.changes
     return (await this.#view()).map({ ...recording, changes }, window)
   }
 
@@ -60,21 +46,6 @@ export class ClusterHeat {
   async spot(query: HeatSpotQuery): Promise<HeatSpot | undefined> {
     const recording = await this.#recording()
     return recording && (await this.#view()).spot(recording, query)
-  }
-
-  /** Marks a transfer that bypasses the coordinators. @throws the errors of `transfer` */
-  async markTransfer(regionId: number, toStoreId: number, transfer: Promise<void>): Promise<void> {
-    const { reader } = this.#parts
-    const client = reader.client()
-    await transfer
-    const made = {
-      kind: 'transfer',
-      atMs: reader.clock.wallTimeMs(),
-      regionId,
-      toStoreId,
-      decision: undefined,
-    } as const
-    this.#transfers.set(client, [...(this.#transfers.get(client) ?? []), made].slice(-MOST_CHANGES))
   }
 
   async #view(): Promise<HeatView> {
@@ -102,22 +73,6 @@ export class ClusterHeat {
     return { source: 'remote', measures, columns: history.columns, known, usualIntervalMs, changes }
   }
 
-  /** A page that keeps asking gets the last ones at once, so that its map moves on while the coordinators do not answer. */
-  async #readChanges(): Promise<OwnChanges> {
-    const { reader } = this.#parts
-    const [client, atMs] = [reader.client(), reader.clock.monotonicMs()]
-    const last = this.#changes.get(client) ?? NO_CHANGES
-    if (atMs - last.atMs >= CHANGES_TTL_MS) {
-      this.#changes.set(client, { ...last, atMs })
-      const reading = readOwnChanges(client, last)
-        .then((next) => this.#changes.set(client, { ...next, atMs }))
-        // The next map tries again.
-        .catch(() => undefined)
-      if (atMs - last.atMs > OUTDATED_MS) await reading
-    }
-    return { ...(this.#changes.get(client) ?? last), transfers: this.#transfers.get(client) ?? [] }
-  }
-
   /** Also for a remote cluster before its first overview. */
   #emptyMap({ measure, spanMs }: HeatWindow): HeatMap {
     const { isRemote, isSaved, nowMs } = this.#parts.reader
@@ -136,27 +91,5 @@ export class ClusterHeat {
       judged: { fromMs: nowMs - spanMs, toMs: nowMs, isCurrent: false, totals },
       around: { wider: undefined, above: undefined, below: undefined },
     }
-  }
-}
-
-/** Reads only the jobs that may have changed since the last time. */
-async function readOwnChanges(client: ClusterClient, last: KnownChanges): Promise<Omit<KnownChanges, 'atMs'>> {
-  const options = { timeoutMs: CHANGES_TTL_MS }
-  const [{ decisions }, jobs] = await Promise.all([
-    client.scheduling.read(options),
-    client.inspection.jobsFrom(last.nextJobId, options),
-  ])
-  const openIds = jobs.flatMap(({ id, finishedAtMs }) => (finishedAtMs === undefined ? id : []))
-  const earlier = last.jobs.filter(({ id }) => id < last.nextJobId)
-  return {
-    decisions: decisions.map((each) => plainOf(each)),
-    jobs: [...earlier, ...jobs.filter(({ status }) => status === 'DONE')].slice(-MOST_CHANGES),
-    nextJobId: minOf([
-      ...openIds,
-      maxOf(
-        jobs.map(({ id }) => id + 1),
-        last.nextJobId,
-      ),
-    ]),
   }
 }

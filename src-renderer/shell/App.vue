@@ -30,7 +30,7 @@ import { useLayoutStore } from './layout-store'
 import { useLastAddresses } from './last-addresses'
 import NewClusterDialog from './clusters/NewClusterDialog.vue'
 import BottomPanel from './panel/BottomPanel.vue'
-import { useClusterLogStore } from './panel/cluster-log-store'
+import { useSeenEventsStore } from '../services/events/seen-events-store'
 import OpenFile from './OpenFile.vue'
 import SavedClusters from './saved-clusters/SavedClusters.vue'
 import { screenOf } from './screens'
@@ -63,7 +63,7 @@ reportFailedActions()
 useLastAddresses()
 notifyOfFailures()
 // Records events before the list is open.
-useClusterLogStore()
+useSeenEventsStore()
 
 const title = useTitle()
 watch(

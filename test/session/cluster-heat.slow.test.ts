@@ -123,7 +123,7 @@ describe('the heat map of an own cluster', () => {
     const split = await marked(regions.planTransfer(childId, first, wait))
     expect(split.rows[split.marks[0]?.row ?? -1]?.label).toBe('t')
     await marked(regions.merge(childId, regionId, wait))
-    await marked(heat.markTransfer(regionId, second, regions.transferLeadership(regionId, second)))
+    await marked(heat.changes.recordTransfer(regionId, second, regions.transferLeadership(regionId, second)))
     const { marks } = await marked(regions.setStores(regionId, [leaderId!, second, free], wait))
     expect(marks.map((mark) => [mark.kind, mark.regionId, mark.toStoreId, mark.count, mark.decision])).toEqual([
       ['split', regionId, undefined, 1, undefined],

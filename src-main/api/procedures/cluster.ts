@@ -78,7 +78,7 @@ export const nodesRouter = router({
   makeLeader: procedure
     .input(node.extend({ regionId: id }))
     .mutation(({ ctx, input: { regionId, nodeId } }) =>
-      ctx.heat.markTransfer(
+      ctx.heat.changes.recordTransfer(
         regionId,
         nodeId,
         ctx.session.running().client.regions.transferLeadership(regionId, nodeId),

@@ -14,7 +14,6 @@ import { readSelectedLocks } from '../../inspection/locks'
 import { readLogEntry, readLogPage } from '../../inspection/raft-log'
 import { readRegionDetail } from '../../inspection/region-detail'
 import { readRegionFacts } from '../../inspection/region-facts'
-import { readRegionHistory } from '../../inspection/region-history'
 import { jobDetail } from '../../inspection/region-jobs'
 import { readRemoteOverview } from '../../inspection/remote-overview'
 import { readJob } from '../../inspection/read-job'
@@ -78,8 +77,8 @@ export const inspectionRouter = router({
     .input(z.strictObject({ regionId: id }))
     .query(({ ctx, input }) => readRegionDetail(ctx.reader, input.regionId)),
   regionHistory: procedure
-    .input(z.strictObject({ regionId: id }))
-    .query(({ ctx, input }) => readRegionHistory(ctx.reader, input.regionId)),
+    .input(z.strictObject({ regionId: id.optional() }))
+    .query(({ ctx, input }) => ctx.heat.changes.list(input.regionId)),
   /** Where the coordinators and the stores disagree. Takes ten seconds longer if they do. */
   compare: procedure
     .input(

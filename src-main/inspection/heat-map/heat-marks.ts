@@ -23,7 +23,7 @@ export interface UnplacedChange extends Omit<PlacedChange, 'key'> {
 /** The known changes of a cluster that this program runs. */
 export interface OwnChanges {
   readonly decisions: ReadonlyArray<Plain<Decision>>
-  /** Successful jobs, started by a scheduler or a user. */
+  /** Jobs that were started by a scheduler or a user. */
   readonly jobs: readonly Job[]
   /** Transfers that were requested directly from a leader, so they have no job. */
   readonly transfers: readonly UnplacedChange[]
@@ -42,6 +42,7 @@ export function placeOwnChanges(
     const key = kind === 'split' ? bytesToHex(made.splitKey) : byJob.get(made.id)?.key
     byJob.set(made.id, kind && { kind, atMs, key, regionId, toStoreId: toStoreId || undefined, decision })
   }
+  for (const { id, status, finishedAtMs } of jobs) if (finishedAtMs !== undefined && status !== 'DONE') byJob.delete(id)
   const changes = [...byJob.values(), ...transfers].filter((change) => change !== undefined)
   const starts = new Map(changes.length === 0 ? [] : axis.map(({ region, start }) => [region.entry.id, start]))
   const placed: PlacedChange[] = []

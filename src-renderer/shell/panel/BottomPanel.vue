@@ -2,6 +2,7 @@
 import { X } from '@lucide/vue'
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
+import EventList from '../../services/events/EventList.vue'
 import { useTableJobsStore } from '../../services/table-jobs-store'
 import IconButton from '../../ui/IconButton.vue'
 import TabStrip from '../../ui/TabStrip.vue'
@@ -9,8 +10,7 @@ import { useLayoutStore } from '../layout-store'
 import ProblemsList from './ProblemsList.vue'
 import { useProblems } from './use-problems'
 
-// Their grid is large, and the panel is closed at a first visit.
-const EventsList = defineAsyncComponent(() => import('./EventsList.vue'))
+// Its grid is large, and the panel is closed at a first visit.
 const JobsList = defineAsyncComponent(() => import('./JobsList.vue'))
 
 const { t } = useI18n()
@@ -34,7 +34,7 @@ const tabs = computed(() => [
       <IconButton :label="t('panel.close')" :icon="X" @click="layout.isPanelOpen = false" />
     </header>
     <div class="body clipped">
-      <EventsList v-if="layout.panelTab === 'events'" />
+      <EventList v-if="layout.panelTab === 'events'" class="events scroll full-height" />
       <ProblemsList v-else-if="layout.panelTab === 'problems'" :problems :is-checked />
       <JobsList v-else />
     </div>
@@ -60,6 +60,10 @@ header :deep(.tab-strip) {
 
 .body {
   min-height: 0;
+}
+
+.events {
+  padding: var(--space-1) 24px;
 }
 
 .body :deep(.panel-note) {

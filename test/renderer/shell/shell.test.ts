@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest'
 import App from '../../../src-renderer/shell/App.vue'
 import { findCommand, provideCommands } from '../../../src-renderer/services/commands/command-registry'
 import { runCommand } from '../../../src-renderer/services/commands/run-command'
-import { useClusterLogStore } from '../../../src-renderer/shell/panel/cluster-log-store'
+import { useSeenEventsStore } from '../../../src-renderer/services/events/seen-events-store'
 import { useConnectionStore } from '../../../src-renderer/services/connection-store'
 import { showHoverCard } from '../../../src-renderer/services/hover-card'
 import { notice } from '../../../src-renderer/services/notice'
@@ -288,26 +288,13 @@ describe('shell', () => {
     page.unmount()
   })
 
-  it('lists events of nodes, and who caused them', async () => {
-    const page = await open('/regions', running)
-    const [node] = running.nodes
-    useSessionStore().receive({ ...running, nodes: [{ ...node!, state: 'killed' }] })
-    expect(useClusterLogStore().events[0]).toMatchObject({
-      what: { kind: 'node', name: 'store-1', state: 'killed' },
-      tone: 'person',
-      entity: { kind: 'store', storeId: 20001 },
-    })
-    page.unmount()
-  })
-
   it('lists no events of an earlier cluster', async () => {
     const page = await open('/regions', running)
     const session = useSessionStore()
-    const kinds = () => useClusterLogStore().events.map(({ what }) => what.kind)
-    const [node] = running.nodes
-    session.receive({ ...running, nodes: [{ ...node!, state: 'killed' }] })
+    const kinds = () => useSeenEventsStore().events.map(({ what }) => what.kind)
+    session.receive({ ...running, phase: 'closing' })
     session.receive(closedSession)
-    expect(kinds()).toEqual(['phase', 'node'])
+    expect(kinds()).toEqual(['phase', 'phase'])
     session.receive(remoteSession())
     expect(kinds()).toEqual([])
     session.receive(closedSession)

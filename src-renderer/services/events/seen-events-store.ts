@@ -1,13 +1,13 @@
 import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
 import { maxOf } from '../../../src-main/shared/collections'
-import { useMetricsStore } from '../../services/metrics-store'
-import { useOverviewStore } from '../../services/overview-store'
-import { useSessionStore } from '../../services/session-store'
-import { STATES_BY_PERSON, isNewCluster, overviewEvents, sessionEvents } from './cluster-event'
-import type { PanelEvent } from './cluster-event'
+import { useMetricsStore } from '../metrics-store'
+import { useOverviewStore } from '../overview-store'
+import { useSessionStore } from '../session-store'
+import { isNewCluster, overviewEvents, sessionEvents, storeEvents } from './seen-events'
+import type { SeenEvent } from './seen-events'
 
-export interface LoggedEvent extends PanelEvent {
+export interface LoggedEvent extends SeenEvent {
   readonly number: number
   /** Server's wall time in ms; undefined if unknown. */
   readonly atMs: number | undefined
@@ -17,7 +17,7 @@ export interface LoggedEvent extends PanelEvent {
 const MAX_EVENTS = 500
 
 /** Events of the open cluster, or the last one. Derived from changes of session and overview, newest first. */
-export const useClusterLogStore = defineStore('clusterLog', () => {
+export const useSeenEventsStore = defineStore('seenEvents', () => {
   const session = useSessionStore()
   const overview = useOverviewStore()
   const metrics = useMetricsStore()
@@ -33,16 +33,22 @@ export const useClusterLogStore = defineStore('clusterLog', () => {
     return known.length === 0 ? undefined : maxOf(known)
   }
 
-  function add(happened: readonly PanelEvent[]): void {
+  function add(happened: readonly SeenEvent[]): void {
     if (happened.length === 0) return
     const atMs = latestTimeMs()
     const logged = happened.map((each) => ({ ...each, number: (lastNumber += 1), atMs }))
     events.value = [...logged.reverse(), ...events.value].slice(0, MAX_EVENTS)
   }
 
-  function isDown(id: number): boolean {
-    const node = session.view?.nodes.find(({ nodeId }) => nodeId === id)
-    return node !== undefined && STATES_BY_PERSON.includes(node.state)
+  /** The history of the program's own cluster has each node that stops or starts. */
+  function isNews({ what, entity }: SeenEvent): boolean {
+    if (entity?.kind !== 'store') return true
+    if (what.kind === 'storeAnswers') {
+      const last = events.value.find((each) => each.entity?.kind === 'store' && each.entity.storeId === entity.storeId)
+      return last?.what.kind === 'storeSilent'
+    }
+    const node = session.view?.nodes.find(({ nodeId }) => nodeId === entity.storeId)
+    return what.kind === 'storeJoined' || node?.state === 'running'
   }
 
   watch(
@@ -57,7 +63,8 @@ export const useClusterLogStore = defineStore('clusterLog', () => {
   watch(
     () => overview.overview,
     (now, before) => {
-      if (now !== undefined && before !== undefined) add(overviewEvents(before, now, isDown))
+      if (now === undefined || before === undefined) return
+      add(session.remote === undefined ? storeEvents(before, now).filter(isNews) : overviewEvents(before, now))
     },
     { flush: 'sync' },
   )

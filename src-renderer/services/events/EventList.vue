@@ -1,0 +1,162 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import ActionButton from '../../ui/ActionButton.vue'
+import { formatDateTime, formatDay } from '../../ui/format'
+import type { Entity } from '../entity'
+import EntityChip from '../EntityChip.vue'
+import { errorWords } from '../error-words'
+import { useOverviewStore } from '../overview-store'
+import { textWords } from '../text-words'
+import type { ListedEvent } from './list-events'
+import { COORDINATORS } from './list-events'
+import { useEventWords } from './event-words'
+import { useEvents } from './use-events'
+
+/** The events of the cluster, or those of one region, table or node, newest first. */
+const props = defineProps<{
+  regionId?: number | undefined
+  tableId?: number | undefined
+  nodeId?: number | undefined
+  /** Leaves out events after this wall time in ms. */
+  untilMs?: number | undefined
+  /** Shows only this many events, each on one line, and without links. */
+  latest?: number | undefined
+}>()
+
+const PAGE = 50
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const sentenceOf = useEventWords()
+const { events, error } = useEvents(() => props)
+const pages = ref(1)
+
+const past = computed(() => events.value.filter(({ atMs = 0 }) => atMs <= (props.untilMs ?? Infinity)))
+const shown = computed(() => past.value.slice(0, props.latest ?? pages.value * PAGE))
+const olderCount = computed(() => Math.min(PAGE, past.value.length - shown.value.length))
+
+const timeOf = (atMs: number | undefined) =>
+  atMs === undefined ? '–' : formatDay(atMs, overview.overview?.takenAtMs ?? atMs, locale.value)
+
+/** The region or node of an event, unless the whole list is about it. */
+function subjectOf({ regionIds, nodeIds }: ListedEvent): Entity | undefined {
+  const regionId = regionIds.find((id) => id !== COORDINATORS && id !== props.regionId)
+  if (regionId !== undefined && regionIds.length <= 2) return { kind: 'region', regionId }
+  const [nodeId, ...others] = nodeIds
+  if (nodeId === undefined || nodeId === props.nodeId || others.length > 0) return undefined
+  return overview.storesById.has(nodeId) ? { kind: 'store', storeId: nodeId } : coordinatorOf(nodeId)
+}
+
+const coordinatorOf = (nodeId: number): Entity | undefined =>
+  overview.overview?.coordinators.some((each) => each.nodeId === nodeId) ? { kind: 'coordinator', nodeId } : undefined
+
+const rows = computed(() =>
+  shown.value.map((event) => ({
+    event,
+    sentence: sentenceOf(event, props.regionId),
+    subject: subjectOf(event),
+    change: event.source === 'change' ? event.change : undefined,
+  })),
+)
+</script>
+
+<template>
+  <div class="event-list" :class="{ brief: latest !== undefined }">
+    <p v-if="error && latest === undefined" class="quiet" role="status">
+      {{ t('history.list.unread', { why: errorWords(t, error).what }) }}
+    </p>
+    <p v-else-if="rows.length === 0 && latest === undefined" class="quiet">{{ t('history.list.none') }}</p>
+    <ol :aria-label="t('history.list.title')">
+      <li v-for="{ event, sentence, subject, change } in rows" :key="event.id" :class="event.tone">
+        <time
+          class="numbers quiet"
+          :title="event.atMs === undefined ? undefined : formatDateTime(event.atMs, locale)"
+          >{{ timeOf(event.atMs) }}</time
+        >
+        <i aria-hidden="true" />
+        <span class="sentence" :class="{ 'one-line': latest !== undefined }" :title="latest ? sentence : undefined">
+          {{ sentence }}
+          <small v-if="change && change.state !== 'done'" class="quiet">
+            · {{ t(`history.list.${change.state}`) }}
+            <template v-if="change.error">· {{ textWords(t, change.error) }}</template>
+          </small>
+        </span>
+        <span v-if="latest === undefined" class="links row">
+          <EntityChip
+            v-if="change?.jobId"
+            :entity="{ kind: 'job', jobId: change.jobId }"
+            :label="t('history.list.job', { job: change.jobId })"
+          />
+          <EntityChip v-if="subject" :entity="subject" />
+        </span>
+      </li>
+    </ol>
+    <ActionButton v-if="olderCount > 0 && latest === undefined" quiet @click="pages += 1">{{
+      t('history.list.more', { count: olderCount }, olderCount)
+    }}</ActionButton>
+  </div>
+</template>
+
+<style scoped>
+p {
+  padding: var(--space-2) 0;
+}
+
+ol {
+  display: grid;
+  grid-template-columns: max-content 7px minmax(0, 1fr) max-content;
+  column-gap: var(--space-3);
+  max-width: 1040px;
+}
+
+li {
+  display: grid;
+  grid-column: 1 / -1;
+  grid-template-columns: subgrid;
+  align-items: start;
+  padding: 5px 0;
+  line-height: 20px;
+}
+
+li + li {
+  border-top: 1px solid var(--color-line);
+}
+
+i {
+  height: 7px;
+  margin-top: 7px;
+  border-radius: 50%;
+  background: var(--color-line-strong);
+}
+
+.sentence {
+  overflow-wrap: anywhere;
+}
+
+.links {
+  justify-content: end;
+  gap: var(--space-1);
+}
+
+.user {
+  color: var(--color-done-by-person);
+}
+
+.user i {
+  background: currentColor;
+}
+
+.alarm i {
+  background: var(--color-alarm);
+}
+
+.brief li {
+  padding: 2px 0;
+  border: 0;
+}
+
+.brief li + li:not(.user) {
+  color: var(--color-text-muted);
+}
+</style>

@@ -1,0 +1,150 @@
+import type { RegionHistoryEvent } from '../../../src-main/inspection/region-history'
+import type { HistoryEvent, RegionTerm } from '../../../src-main/session/cluster-history'
+import { groupBy } from '../../../src-main/shared/collections'
+import type { LoggedEvent } from './seen-events-store'
+
+/** The id under which the coordinators' own Raft group reports its elections. */
+export const COORDINATORS = 0
+/** An election this soon after a handover, a split or a creation is a part of it. */
+const CAUSED_WITHIN_MS = 10_000
+/** The page and the program notice a change of a remote cluster at different times. */
+const NOTICED_WITHIN_MS = 60_000
+
+/** Something that happened in the cluster. Lists, charts and the heat map all show these. */
+export type ListedEvent = EventSource & {
+  readonly id: string
+  /** Wall time in ms; undefined if unknown. */
+  readonly atMs: number | undefined
+  /** `user`: the user caused it. `alarm`: something failed. */
+  readonly tone: 'plain' | 'user' | 'alarm'
+  readonly nodeIds: readonly number[]
+  /** Empty for events of nodes and links, which concern every region. */
+  readonly regionIds: readonly number[]
+}
+
+type EventSource =
+  | { readonly source: 'history'; readonly history: HistoryEvent }
+  | { readonly source: 'change'; readonly change: RegionHistoryEvent }
+  | { readonly source: 'seen'; readonly seen: LoggedEvent }
+
+/** The inputs of {@link listEvents}. */
+export interface EventSources {
+  /** Faults and elections in the program's own cluster, oldest first. */
+  readonly history: readonly HistoryEvent[]
+  /** Splits, merges, moves and handovers, newest first. */
+  readonly changes: readonly RegionHistoryEvent[]
+  /** The events that the page has found itself, newest first. */
+  readonly seen: readonly LoggedEvent[]
+  /** In the program's own cluster, the user has asked for each change that no scheduler decided. */
+  readonly isOwnCluster: boolean
+}
+
+/** Returns one event for each thing that happened, newest first, even if several sources know of it. */
+export function listEvents({ history, changes, seen, isOwnCluster }: EventSources): ListedEvent[] {
+  const changesOf = changesByRegion(changes)
+  const events = [
+    ...foldElections(history, changesOf).map(historyEvent).reverse(),
+    ...changes.map((change) => changeEvent(change, isOwnCluster)),
+    ...seen.filter((each) => !isExplained(each, changesOf)).map(seenEvent),
+  ]
+  return events.sort((one, other) => (other.atMs ?? 0) - (one.atMs ?? 0))
+}
+
+/** Returns an election with only some of its regions. Other events stay as they are. */
+export function withRegions(event: ListedEvent, isWanted: (regionId: number) => boolean): ListedEvent {
+  if (event.source !== 'history') return event
+  return historyEvent({ ...event.history, regions: event.history.regions.filter(({ regionId }) => isWanted(regionId)) })
+}
+
+/** Returns the region that a change has created, if any. */
+export function newRegionOf({ kind, regionId, after }: RegionHistoryEvent): number | undefined {
+  if (kind === 'split') return after.regionIds[0]
+  return kind === 'create' ? regionId : undefined
+}
+
+type ChangesOf = (regionId: number) => readonly RegionHistoryEvent[]
+
+const regionsOf = ({ regionId, before, after }: RegionHistoryEvent) => [
+  ...new Set([regionId, ...before.regionIds, ...after.regionIds]),
+]
+
+function changesByRegion(changes: readonly RegionHistoryEvent[]): ChangesOf {
+  const pairs = changes.flatMap((change) => regionsOf(change).map((regionId) => ({ regionId, change })))
+  const groups = groupBy(pairs, ({ regionId }) => regionId)
+  return (regionId) =>
+    (groups.get(regionId) ?? []).map(({ change }) => change).filter(({ state }) => state !== 'failed')
+}
+
+/** Keeps only the last step of each election, and none of an election that is a part of a handover. */
+function foldElections(history: readonly HistoryEvent[], changesOf: ChangesOf): HistoryEvent[] {
+  const laterSteps = new Set<string>()
+  const folded: HistoryEvent[] = []
+  for (const event of history.toReversed()) {
+    const isHandover = ({ regionId }: RegionTerm) =>
+      changesOf(regionId).some(({ kind, atMs = 0, after }) => {
+        const isSoonAfter = event.atMs >= atMs && event.atMs - atMs < CAUSED_WITHIN_MS
+        return kind === 'leader' && isSoonAfter && after.storeIds.includes(event.nodeId ?? 0)
+      })
+    const isReplaced = ({ regionId }: RegionTerm) =>
+      laterSteps.has(`leader-elected ${regionId}`) || laterSteps.has(`${event.kind} ${regionId}`)
+    const regions = event.regions.filter((region) =>
+      event.kind === 'leader-elected' ? !isHandover(region) : !isReplaced(region),
+    )
+    for (const { regionId } of event.regions) laterSteps.add(`${event.kind} ${regionId}`)
+    if (regions.length > 0 || event.regions.length === 0) folded.push({ ...event, regions })
+  }
+  return folded.reverse()
+}
+
+const explainingKinds: Partial<Record<LoggedEvent['what']['kind'], ReadonlyArray<RegionHistoryEvent['kind']>>> = {
+  regionLeader: ['leader'],
+  regionMoved: ['move', 'add', 'remove'],
+  regionCreated: ['create', 'split'],
+  regionGone: ['delete', 'merge'],
+}
+
+function isExplained({ what, entity, atMs = 0 }: LoggedEvent, changesOf: ChangesOf): boolean {
+  if (entity?.kind !== 'region') return false
+  return changesOf(entity.regionId).some(
+    (change) =>
+      explainingKinds[what.kind]?.includes(change.kind) && Math.abs(atMs - (change.atMs ?? 0)) < NOTICED_WITHIN_MS,
+  )
+}
+
+function historyEvent(history: HistoryEvent): ListedEvent {
+  const { id, atMs, by, kind, nodeId, links, regions } = history
+  const hasFailed = kind === 'node-failed' || kind === 'leader-lost'
+  return {
+    source: 'history',
+    history,
+    id: `history-${id}`,
+    atMs,
+    tone: by === 'user' ? 'user' : hasFailed ? 'alarm' : 'plain',
+    nodeIds: nodeId === undefined ? links.flatMap(({ from, to }) => [from, to]) : [nodeId],
+    regionIds: regions.map(({ regionId }) => regionId),
+  }
+}
+
+function changeEvent(change: RegionHistoryEvent, isOwnCluster: boolean): ListedEvent {
+  const { jobId, regionId, atMs, kind, state, before, after, decision } = change
+  // Regions are created and deleted with their tables, also by the program itself.
+  const isByUser = isOwnCluster && decision === undefined && kind !== 'create' && kind !== 'delete'
+  return {
+    source: 'change',
+    change,
+    id: `change-${jobId}-${regionId}-${kind}-${atMs ?? 0}`,
+    atMs,
+    tone: state === 'failed' ? 'alarm' : isByUser ? 'user' : 'plain',
+    nodeIds: [...before.storeIds, ...after.storeIds],
+    regionIds: regionsOf(change),
+  }
+}
+
+function seenEvent(seen: LoggedEvent): ListedEvent {
+  const { number, atMs, tone, what, entity } = seen
+  const nodeIds = what.kind === 'regionLeader' ? [what.storeId] : []
+  if (entity?.kind === 'store') nodeIds.push(entity.storeId)
+  if (entity?.kind === 'coordinator') nodeIds.push(entity.nodeId)
+  const regionIds = entity?.kind === 'region' ? [entity.regionId] : []
+  return { source: 'seen', seen, id: `seen-${number}`, atMs, tone, nodeIds, regionIds }
+}

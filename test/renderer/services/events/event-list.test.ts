@@ -1,0 +1,107 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import { beforeEach, expect, it } from 'vitest'
+import type { RegionHistoryEvent } from '../../../../src-main/inspection/region-history'
+import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
+import EventList from '../../../../src-renderer/services/events/EventList.vue'
+import { useHistoryStore } from '../../../../src-renderer/services/history-store'
+import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { someOverview, someSession, someTile } from '../../support/cluster-scene'
+import { FakeApi } from '../../support/fake-api'
+import { someChange, someSplit } from '../../support/region-changes'
+
+let api: FakeApi
+let changes: RegionHistoryEvent[]
+beforeEach(() => {
+  api = new FakeApi()
+  changes = []
+  api.answers.set('inspection.regionHistory', () => changes)
+})
+
+const tiles = [someTile(80_001, { tableId: 1 }), someTile(80_002, { tableId: 2, storeIds: [20_002] })]
+
+async function open(history: ReadonlyArray<Partial<HistoryEvent>>, props = {}) {
+  const list = mount(EventList, { props, global: { plugins: [api.plugin()] } })
+  useSessionStore().receive(someSession())
+  useOverviewStore().receive(someOverview(tiles))
+  const usual = { by: 'cluster', kind: 'leader-elected', nodeId: 20_002, links: [], regions: [] } as const
+  for (const [at, event] of history.entries()) {
+    useHistoryStore().receive({ ...usual, id: at, atMs: 1000 * (at + 1), ...event })
+  }
+  await flushPromises()
+  return list
+}
+const sentences = (list: Awaited<ReturnType<typeof open>>) => list.findAll('.sentence').map((each) => each.text())
+const regions = (...ids: number[]) => ids.map((regionId) => ({ regionId, term: 3 }))
+const killed = { kind: 'node-killed', by: 'user', nodeId: 20_001 } as const
+
+it('lists faults, elections and changes of regions together, newest first', async () => {
+  changes = [someSplit(1500)]
+  const list = await open([killed, { regions: regions(80_001) }])
+  expect(sentences(list)).toEqual([
+    'S2 was elected leader of region 80001 in term 3',
+    'Region 80001 was split at people/m into 80003 and 80001, as you asked',
+    'You killed S1',
+  ])
+  expect(list.findAll('li.user')).toHaveLength(2)
+})
+
+it('shows only the last step of an election', async () => {
+  const lost = { kind: 'leader-lost', nodeId: 20_001, regions: regions(80_001, 80_002) } as const
+  const list = await open([lost, { kind: 'election-started', regions: regions(80_001) }, { regions: regions(80_001) }])
+  expect(sentences(list)).toEqual([
+    'S2 was elected leader of region 80001 in term 3',
+    'S1 no longer leads region 80002',
+  ])
+})
+
+it('shows a handover and its election as one event', async () => {
+  changes = [someChange({ kind: 'leader', jobId: 0, atMs: 900, after: { regionIds: [], storeIds: [20_002] } })]
+  const list = await open([{ regions: regions(80_001) }])
+  expect(sentences(list)).toEqual(['S2 became the leader of region 80001, as you asked'])
+})
+
+it.each([
+  [{ regionId: 80_001 }, ['S2 was elected leader of term 3', 'You killed S1']],
+  [{ tableId: 2 }, ['S2 was elected leader of region 80002 in term 3']],
+  [{ nodeId: 20_001 }, ['You killed S1']],
+  [{ untilMs: 1000 }, ['You killed S1']],
+  [{ latest: 1 }, ['S2 was elected leader of 2 regions']],
+])('selects the events for %o', async (props, expected) => {
+  expect(sentences(await open([killed, { regions: regions(80_001, 80_002) }], props))).toEqual(expected)
+})
+
+it('leaves out the faults from before a region was created', async () => {
+  changes = [someChange({ kind: 'create', atMs: 1500, after: { regionIds: [], storeIds: [20_001] } })]
+  expect(sentences(await open([killed], { regionId: 80_001 }))).toEqual(['Region 80001 was created on S1'])
+})
+
+it('does not say that a failed change was made', async () => {
+  changes = [{ ...someSplit(1500), state: 'failed', error: 'No leader.' }]
+  expect(sentences(await open([]))[0]).toMatch(/^Split region 80001 at people\/m\s+· failed\s+· No leader\.$/)
+})
+
+it('reads the changes again when the regions have changed, and not otherwise', async () => {
+  const list = await open([])
+  changes = [someSplit(1500)]
+  useOverviewStore().receive(someOverview(tiles))
+  await flushPromises()
+  expect(list.text()).toContain('Nothing has happened yet.')
+  useOverviewStore().receive(someOverview([...tiles, someTile(80_003)]))
+  await flushPromises()
+  expect(sentences(list)).toHaveLength(1)
+})
+
+it('says that changes may be missing if they cannot be read', async () => {
+  api.answers.delete('inspection.regionHistory')
+  const list = await open([killed])
+  expect(list.text()).toContain('Splits, merges and moves may be missing.')
+  expect(sentences(list)).toEqual(['You killed S1'])
+})
+
+it('shows older events on request', async () => {
+  const list = await open(Array.from({ length: 51 }, () => killed))
+  expect(list.get('button').text()).toBe('Show 1 older event')
+  await list.get('button').trigger('click')
+  expect(sentences(list)).toHaveLength(51)
+})
