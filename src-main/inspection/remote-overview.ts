@@ -1,7 +1,7 @@
 import type { Clock } from '../env'
 import { inSlices } from '../env/in-slices'
 import type { RegionConcern } from '../shared/region-choices'
-import { squareStates } from '../shared/region-choices'
+import { regionConcerns, squareStates } from '../shared/region-choices'
 import type { ClusterMaps } from './cluster-reader'
 import type { FactsOfMaps, RegionFacts } from './region-facts'
 import { factsInKeyOrder } from './region-facts'
@@ -136,7 +136,7 @@ async function squaresOfTables(
   const draw = (regions: readonly RegionFacts[]) => {
     for (const region of regions) {
       const state = stateOf(region)
-      if (regionIds[square] === 0 || state > (states[square] ?? 0)) {
+      if (regionIds[square] === 0 || rankOf(state) < rankOf(states[square] ?? 0)) {
         states[square] = state
         regionIds[square] = region.entry.id
       }
@@ -169,12 +169,14 @@ async function squaresOfTables(
 
 const nameOf = ({ ownTableName }: RegionFacts): string => ownTableName ?? ''
 
+/** The states as indexes of `squareStates`, the most serious first. */
+const byRank = [...regionConcerns, 'healthy']
+  .map((name) => squareStates.findIndex((state) => state === name))
+  .filter((state) => state >= 0)
+const rankOf = (state: number): number => byRank.indexOf(state)
+
 const stateOf = ({ concerns }: RegionFacts): number =>
-  concerns.includes('no-leader')
-    ? squareStates.indexOf('no-leader')
-    : concerns.includes('degraded')
-      ? squareStates.indexOf('degraded')
-      : squareStates.indexOf('healthy')
+  concerns.length === 0 ? 0 : (byRank.find((state) => concerns.some((concern) => concern === squareStates[state])) ?? 0)
 
 const MOST_NAMES = 3
 

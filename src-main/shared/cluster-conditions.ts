@@ -1,3 +1,4 @@
+import { groupBy } from './collections'
 import type { CoordinatorOutage } from './coordinator-outage'
 import { outageWords } from './coordinator-outage'
 import type { NodeFaultKind } from './model/node-fault'
@@ -148,10 +149,13 @@ function switchedOffWords(
   { list }: ConditionFormats,
 ): ConditionWords {
   const names = switches.map(({ name }) => text(`conditions.switches.name.${name}`))
-  const places = switches.map(({ name, nodes, count }): Text => {
+  const byNodes = groupBy(switches, ({ nodes, count }) => [count, ...nodes].join())
+  const places = Array.from(byNodes.values(), (same): Text => {
+    const { nodes = [], count = 0 } = same[0] ?? {}
     const named = count > nodes.length ? `${nodes.join(', ')} …` : list(nodes)
-    const work = text(`conditions.switches.name.${name}`)
-    return { id: 'conditions.switches.offOn', parameters: { work, nodes: named, count } }
+    const work = joined(same.map(({ name }) => text(`conditions.switches.name.${name}`)))
+    const id = same.length === 1 ? 'conditions.switches.offOn' : 'conditions.switches.severalOffOn'
+    return { id, parameters: { work, nodes: named, count } }
   })
   const effects = switches.map(({ name }) => text(`conditions.switches.effect.${name}`))
   const title: Text = { id: 'conditions.switches.title', parameters: { work: joined(names), count: names.length } }

@@ -38,5 +38,5 @@ export type RegionSortField = (typeof regionSortFields)[number]
 export const regionGroupings = ['none', 'table', 'leader'] as const
 export type RegionGrouping = (typeof regionGroupings)[number]
 
-/** States of the squares in the overview of a remote cluster, the worst last. */
-export const squareStates = ['healthy', 'degraded', 'no-leader'] as const
+/** States of the squares in the overview. {@link regionConcerns} says which is the worst. */
+export const squareStates = ['healthy', 'degraded', 'no-leader', ...indexConcerns, 'replication-lag'] as const

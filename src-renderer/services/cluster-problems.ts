@@ -3,6 +3,7 @@ import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterCondition } from '../../src-main/shared/cluster-conditions'
 import { conditionWords } from '../../src-main/shared/cluster-conditions'
+import type { TextValue } from '../../src-main/shared/words/text'
 import { text } from '../../src-main/shared/words/text'
 import type { NodeProblem } from '../../src-main/shared/words/problems'
 import type { RegionConcern } from '../../src-main/shared/region-choices'
@@ -21,6 +22,8 @@ import { textWords } from './text-words'
 
 /** More rows are not named in a problem. */
 const MOST_ROWS = 3
+/** More are shown as a list. */
+const MOST_SENTENCES = 4
 
 /** The verdict on the open cluster in the user's language, the most serious problem first. All screens show this list. */
 export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
@@ -71,12 +74,17 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     return { ...words, title: t('overview.degraded', { count: countWord(count), replicas }, count) }
   }
 
+  const linesOf = (said: TextValue): readonly string[] =>
+    typeof said !== 'object' || 'id' in said ? [textWords(t, said)] : said.flatMap(linesOf)
+
   function ofCondition(condition: ClusterCondition): ProblemTexts {
     const { title, effect, advice } = conditionWords(condition, { time: dateTime, list })
     const seen = overview.overview?.conditions.find(({ kind }) => kind === condition.kind)
     const isWatched = seen !== undefined && !session.isSaved && session.remote !== undefined
     const since = isWatched ? [text('conditions.seenSince', { time: formatTime(seen.seenSinceMs, locale.value) })] : []
-    return { title: textWords(t, title), effect: textWords(t, [...since, effect]), advice: textWords(t, advice) }
+    const words = { title: textWords(t, title), effect: textWords(t, [...since, effect]), advice: textWords(t, advice) }
+    const lines = { effect: linesOf([effect, ...since]), advice: linesOf(advice) }
+    return lines.effect.length + lines.advice.length > MOST_SENTENCES ? { ...words, lines } : words
   }
 
   function ofCluster(kind: NodeProblem, count: number): ProblemTexts {

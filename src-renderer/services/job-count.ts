@@ -5,7 +5,7 @@ import type { TableJob } from '../../src-main/inspection/tables'
 export function useJobCount(): (job: TableJob) => string {
   const { t } = useI18n()
   return ({ kind, ready, total, deletion }) => {
-    if (deletion === undefined) return t(`newTable.job.count.${kind}`, { ready, total })
+    if (deletion === undefined) return t(`newTable.job.count.${kind}`, { ready, total }, total)
     const { finishedStoreIds, storeIds, needed } = deletion
     const stores = storeIds.length
     return t('newTable.job.deletedOn', { finished: finishedStoreIds.length, count: stores, needed }, stores)

@@ -16,11 +16,13 @@ export interface ClusterProblem {
   readonly title: string
   readonly effect: string
   readonly advice?: string
+  /** The sentences of effect and advice, if they are too many for one paragraph. */
+  readonly lines?: { readonly effect: readonly string[]; readonly advice: readonly string[] }
   readonly link?: { readonly label: string; readonly address: string }
 }
 
 /** The texts of a problem. */
-export type ProblemTexts = Pick<ClusterProblem, 'title' | 'effect' | 'advice' | 'link'>
+export type ProblemTexts = Pick<ClusterProblem, 'title' | 'effect' | 'advice' | 'lines' | 'link'>
 
 /** An affected replica, which the advice names. */
 export interface ProblemPlace {

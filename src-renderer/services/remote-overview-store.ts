@@ -5,7 +5,7 @@ import { useApiClient } from './api-client'
 import { LatestRequest } from './latest-request'
 import { useSessionStore } from './session-store'
 
-/** The regions of a remote cluster as squares. */
+/** The regions of the open cluster as squares. */
 export const useRemoteOverviewStore = defineStore('remoteOverview', () => {
   const client = useApiClient()
   const session = useSessionStore()

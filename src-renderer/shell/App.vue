@@ -7,6 +7,8 @@ import FailureBoundary from '../services/FailureBoundary.vue'
 import { useConnectionStore } from '../services/connection-store'
 import { useSessionStore } from '../services/session-store'
 import { useClusterCommands } from '../screens/cluster/cluster-commands'
+import LinkDialog from '../screens/cluster/LinkDialog.vue'
+import RemoveStoreDialog from '../screens/cluster/RemoveStoreDialog.vue'
 import { afterPaint } from '../ui/after-paint'
 import DiscardDialog from './DiscardDialog.vue'
 import EntityHoverCard from './EntityHoverCard.vue'
@@ -93,6 +95,8 @@ watch(
     <EntityHoverCard />
     <SearchDialog v-model:open="isSearchOpen" />
     <NewClusterDialog v-model:open="isCreatingCluster" />
+    <LinkDialog />
+    <RemoveStoreDialog />
     <OpenFile />
     <SavedClusters />
     <HelpSheet v-model:open="isHelpOpen" />

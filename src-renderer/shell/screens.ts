@@ -24,7 +24,7 @@ export interface Screen {
   readonly needsCluster: boolean
   /** In the sidebar under "Tools". */
   readonly isTool?: boolean
-  /** Its shortcut is Ctrl and this digit. */
+  /** Its shortcut is Ctrl and this digit, unless an earlier screen of the open cluster has the same one. */
   readonly digit?: number
   /** Whether it can show the open cluster; otherwise it is not offered. Default: always. */
   readonly isFor?: (view: SessionView | undefined) => boolean
@@ -35,15 +35,9 @@ const isLab = (view: SessionView | undefined): boolean => view?.remote?.lab !== 
 
 /** In the order of the sidebar. */
 export const screens: readonly Screen[] = [
-  {
-    name: 'overview',
-    icon: LayoutDashboard,
-    needsCluster: true,
-    digit: 1,
-    isFor: (view) => !isOwn(view) && !isLab(view),
-  },
   { name: 'learn', icon: GraduationCap, needsCluster: false, digit: 1, isFor: isOwn },
   { name: 'live', icon: ClusterIcon, needsCluster: true, digit: 2, isFor: isOwn },
+  { name: 'overview', icon: LayoutDashboard, needsCluster: true, digit: 1, isFor: (view) => !isLab(view) },
   { name: 'data', icon: Table2, needsCluster: true, digit: 3 },
   { name: 'regions', icon: Grid3x3, needsCluster: true, digit: 4 },
   {

@@ -1,5 +1,6 @@
 import type { Clock } from '../../env'
 import type { Store } from '../../shared/model/store'
+import { roleOfStore } from '../../shared/model/store'
 import { Slots } from '../../shared/queues'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { Fingerprint } from './cluster-fingerprint'
@@ -82,6 +83,7 @@ export async function* testConnection(
         ...stepOf('stores', !isLast ? 'running' : problems.length === 0 ? 'done' : 'question'),
         tookMs: isLast ? clock.monotonicMs() - startedMs : undefined,
         count: stores.length,
+        ...(stores.some((each) => roleOfStore(each) !== 'store') && { hasOtherRoles: true }),
         answering: found.size - problems.length,
         problems,
       }

@@ -43,6 +43,8 @@ export interface ConnectionTestStep {
   readonly version: string | undefined
   /** `version`: number of coordinators. `stores`: number of stores. `regions`: number of regions. */
   readonly count: number | undefined
+  /** `stores`: set if index or document nodes are among them. */
+  readonly hasOtherRoles?: boolean
   /** `stores`: how many of them answer. */
   readonly answering: number | undefined
   /** `stores`: those that do not answer, or are not what the coordinators say. */

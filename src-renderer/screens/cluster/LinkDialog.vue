@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onActivated, onDeactivated, ref, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { useNodeControlStore } from '../../services/node-control-store'
@@ -11,11 +11,11 @@ import SelectField from '../../ui/SelectField.vue'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import { useUnsavedInput } from '../../ui/unsaved-input'
 import { allNodes } from './cluster-picture'
-import type { ClusterPicture } from './cluster-picture'
 import { allLinks, isCutAtAll, isLateAtAll } from './links'
+import { useClusterPicture } from './use-cluster-picture'
 
 /** The URL names the link: `link=20001-20002`. */
-const { picture } = defineProps<{ picture: ClusterPicture }>()
+const picture = useClusterPicture()
 
 /** Must match src-main/cluster/cluster-host.ts. */
 const MAX_DELAY_MS = 60_000
@@ -33,12 +33,8 @@ const wanted = computed(() => {
     ? undefined
     : { first: Number(first), second: second === undefined ? undefined : Number(second) }
 })
-/** Hidden tabs must not show their dialog. */
-const isInView = ref(true)
-onActivated(() => (isInView.value = true))
-onDeactivated(() => (isInView.value = false))
 const isOpen = computed({
-  get: () => isInView.value && wanted.value !== undefined && session.view?.capabilities.control === true,
+  get: () => wanted.value !== undefined && session.view?.capabilities.control === true,
   set: (open) => {
     if (!open) close()
   },
@@ -50,7 +46,7 @@ const way = ref<'both' | 'forth' | 'back'>('both')
 const delayMs = ref<number>()
 const isDelayTried = ref(false)
 const unsaved = useUnsavedInput(() => delayMs.value, isOpen)
-const nodes = computed(() => allNodes(picture))
+const nodes = computed(() => allNodes(picture.value))
 const nameOf = (nodeId: number | undefined) => nodes.value.find((node) => node.nodeId === nodeId)?.mark ?? ''
 
 watch(

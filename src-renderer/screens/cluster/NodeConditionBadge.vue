@@ -11,7 +11,7 @@ const { t } = useI18n()
 <template>
   <span class="condition inline-row quiet nowrap" :class="condition">
     <svg class="state-sign rigid" viewBox="0 0 12 12" aria-hidden="true">
-      <path v-if="condition === 'running'" class="filled" d="M3 1.5 10 6 3 10.5Z" />
+      <circle v-if="condition === 'running'" class="filled" cx="6" cy="6" r="2.5" />
       <path v-else-if="condition === 'paused'" d="M4 2.5v7M8 2.5v7" />
       <path v-else-if="condition === 'killed'" d="M2.5 2.5 9.5 9.5M9.5 2.5 2.5 9.5" />
       <path v-else-if="condition === 'stopped'" class="filled" d="M3 3h6v6H3Z" />
@@ -37,7 +37,7 @@ const { t } = useI18n()
 }
 
 .running svg {
-  color: var(--color-accent);
+  color: var(--color-text-muted);
 }
 
 .paused,
@@ -46,7 +46,8 @@ const { t } = useI18n()
   color: var(--color-done-by-person);
 }
 
-.failed {
+.failed,
+.silent {
   color: var(--color-alarm);
 }
 </style>

@@ -22,7 +22,7 @@ export function useClusterCommands(): void {
   const control = useNodeControlStore()
   const live = useLiveStore()
   const { inspectedNodeId, inspectedRegionId } = useInspection()
-  const { picture } = useClusterPicture()
+  const picture = useClusterPicture()
   const { openLink } = useNodeMenu()
 
   const node = computed(() => allNodes(picture.value).find(({ nodeId }) => nodeId === inspectedNodeId.value))

@@ -42,9 +42,6 @@ export type PictureNode = CoordinatorOfPicture | StoreOfPicture
 
 export type PictureRole = 'leader' | 'follower' | 'learner'
 
-/** The letters that mark a replica's role. They are the same in all languages. */
-export const ROLE_LETTERS: Readonly<Record<PictureRole, string>> = { leader: 'L', follower: 'F', learner: 'Lr' }
-
 /** The roles are by store id. */
 export interface PictureRegion {
   readonly tile: RegionTile
@@ -62,7 +59,6 @@ export interface ClusterPicture {
 export function clusterPicture(
   session: Pick<SessionView, 'nodes'>,
   overview: ClusterOverview | undefined,
-  tableId: number | undefined,
 ): ClusterPicture {
   const coordinatorViews = new Map(overview?.coordinators.map((view) => [view.nodeId, view]))
   const storeViews = new Map(overview?.stores.map((view) => [view.storeId, view]))
@@ -73,9 +69,7 @@ export function clusterPicture(
     stores: idsOf(session.nodes, 'store', storeViews).map(([nodeId, info], index) =>
       storeOf(nodeId, info, storeViews.get(nodeId), info ? storeNumber(nodeId) : index + 1, overview?.takenAtMs),
     ),
-    regions: (overview?.tiles ?? [])
-      .filter((tile) => tableId === undefined || tile.tableId === tableId)
-      .map((tile) => ({ tile, roles: rolesOf(tile) })),
+    regions: (overview?.tiles ?? []).map((tile) => ({ tile, roles: rolesOf(tile) })),
   }
 }
 

@@ -1,19 +1,13 @@
 import { computed } from 'vue'
-import { useRoute } from 'vue-router'
+import type { ComputedRef } from 'vue'
 import { useOverviewStore } from '../../services/overview-store'
 import { useSessionStore } from '../../services/session-store'
-import { idInAddress } from '../../services/address-number'
 import { clusterPicture } from './cluster-picture'
+import type { ClusterPicture } from './cluster-picture'
 
-/** The picture of the cluster, limited to the table that the URL names. */
-export function useClusterPicture() {
-  const route = useRoute()
+/** Returns the nodes and regions of the open cluster. */
+export function useClusterPicture(): ComputedRef<ClusterPicture> {
   const session = useSessionStore()
   const overviewStore = useOverviewStore()
-
-  const tableId = computed(() => idInAddress(route.query['table']))
-  const picture = computed(() =>
-    clusterPicture({ nodes: session.view?.nodes ?? [] }, overviewStore.overview, tableId.value),
-  )
-  return { picture, tableId }
+  return computed(() => clusterPicture({ nodes: session.view?.nodes ?? [] }, overviewStore.overview))
 }

@@ -1,12 +1,11 @@
 import { computed } from 'vue'
-import { useRoute, useRouter } from 'vue-router'
-import { entityAddress, entityWord, parseEntityWord } from '../../services/entity'
+import { useRoute } from 'vue-router'
+import { parseEntityWord } from '../../services/entity'
 import type { Entity } from '../../services/entity'
 
-/** Reads and changes the inspected entity in the URL. */
+/** Reads the inspected entity in the URL. */
 export function useInspection() {
   const route = useRoute()
-  const router = useRouter()
 
   const inspected = computed<Entity | undefined>(() => {
     const word = route.query['inspect']
@@ -19,13 +18,5 @@ export function useInspection() {
   })
   const inspectedRegionId = computed(() => (inspected.value?.kind === 'region' ? inspected.value.regionId : undefined))
 
-  function inspect(entity: Entity): void {
-    void router.push({ path: route.path, query: { ...route.query, inspect: entityWord(entity) } })
-  }
-
-  function openRegion(regionId: number): void {
-    void router.push(entityAddress({ kind: 'region', regionId }))
-  }
-
-  return { inspected, inspectedNodeId, inspectedRegionId, inspect, openRegion }
+  return { inspectedNodeId, inspectedRegionId }
 }

@@ -15,9 +15,8 @@ export function useNodeMenu() {
   const control = useNodeControlStore()
   const { drainItem, removeItem } = useRemoveStore()
 
-  function openLink(first: number, second?: number): void {
-    const link = second === undefined ? String(first) : `${first}-${second}`
-    void router.push({ path: '/live', query: { ...(route.name === 'live' ? route.query : {}), link } })
+  function openLink(nodeId: number): void {
+    void router.push({ path: route.path, query: { ...route.query, link: String(nodeId) } })
   }
 
   function healLinksOf(nodeId: number): void {

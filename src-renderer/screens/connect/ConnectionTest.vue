@@ -65,9 +65,10 @@ function title(name: TestStepName, step: ConnectionTestStep | undefined): string
   if (step === undefined) return t(`connect.step.${name}.waiting`)
   const { state, count = 0, answering = 0, version } = step
   if (state === 'failed') return step.error ? wordsOf(step.error).what : t(`connect.step.${name}.waiting`)
+  const nodes = step.hasOtherRoles ? 'nodes' : 'stores'
   if (state === 'running') {
     return name === 'stores' && answering > 0
-      ? t('connect.step.stores.progress', { answering: number(answering), count: number(count) })
+      ? t(`connect.step.${nodes}.progress`, { answering: number(answering), count: number(count) })
       : t(`connect.step.${name}.running`)
   }
   switch (name) {
@@ -79,8 +80,8 @@ function title(name: TestStepName, step: ConnectionTestStep | undefined): string
     case 'stores':
       if (step.count === undefined && state === 'question') return t('connect.step.stores.noLeader')
       return state === 'question'
-        ? t('connect.step.stores.question', { answering: number(answering), count: number(count) })
-        : t('connect.step.stores.done', { count: number(count) }, count)
+        ? t(`connect.step.${nodes}.question`, { answering: number(answering), count: number(count) }, count)
+        : t(`connect.step.${nodes}.done`, { count: number(count) }, count)
     case 'regions':
       return t('connect.step.regions.done', { count: number(count) }, count)
   }

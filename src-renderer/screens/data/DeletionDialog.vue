@@ -42,7 +42,7 @@ const stores = computed(() => {
           </li>
         </ul>
         <p v-if="job.deletion && job.total > 1">
-          {{ t('newTable.job.count.drop', { ready: job.ready, total: job.total }) }}
+          {{ t('newTable.job.count.drop', { ready: job.ready, total: job.total }, job.total) }}
         </p>
         <p class="quiet">
           {{ t(session.remote && !job.deletion ? 'data.deleteTable.onDingoDb' : 'data.deleteTable.rule') }}

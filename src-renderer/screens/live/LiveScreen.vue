@@ -23,7 +23,6 @@ import EmptyState from '../../ui/EmptyState.vue'
 import { onEscape } from '../../ui/escape'
 import type { MenuItem } from '../../ui/menu-item'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
-import WholeCluster from '../cluster/WholeCluster.vue'
 import TraceError from '../debugger/TraceError.vue'
 import { provideBreakpointCommand } from '../debugger/use-breakpoint'
 import { endSelectionAtNextStep, useSelectedStage } from '../debugger/use-selected-stage'
@@ -342,7 +341,6 @@ provideCommands([
       <EventLines v-else :lines="headline.lines.value" />
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
-    <WholeCluster v-if="!region.isEmpty.value && shownAs === 'cluster'" class="whole" />
     <template v-if="!isEmpty" #aside>
       <PartAside v-if="inside.selected" :part="inside.selected" />
       <LessonAside v-else-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow" />
@@ -450,10 +448,6 @@ provideCommands([
 
 .looking-back {
   padding: 10px 0 13px;
-}
-
-.whole {
-  padding: 0 26px 24px 24px;
 }
 
 .slow {

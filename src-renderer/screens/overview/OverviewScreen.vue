@@ -1,10 +1,9 @@
 <script setup lang="ts">
-import { Grid3x3, RefreshCw, Server, TriangleAlert } from '@lucide/vue'
+import { CircleCheck, Grid3x3, RefreshCw, Server, TriangleAlert, Unplug } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import type { ClusterProblem } from '../../services/problem-words'
-import { useClusterProblems } from '../../services/cluster-problems'
+import AddStoreButton from '../../services/AddStoreButton.vue'
 import { useComparisonStore } from '../../services/comparison-store'
 import { useDataAge } from '../../services/data-age'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
@@ -14,6 +13,7 @@ import { useOverviewStore } from '../../services/overview-store'
 import { useRemoteOverviewStore } from '../../services/remote-overview-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useSessionStore } from '../../services/session-store'
+import { useStoreFaults } from '../../services/store-faults'
 import ErrorCard from '../../services/ErrorCard.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import CopyButton from '../../ui/CopyButton.vue'
@@ -22,16 +22,24 @@ import { formatCount, formatDateTime, formatTime } from '../../ui/format'
 import IconButton from '../../ui/IconButton.vue'
 import { useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
+import { clusterPicture } from '../cluster/cluster-picture'
+import NodeFailures from '../cluster/NodeFailures.vue'
 import { useAffectedTables } from './affected-tables'
+import ConnectClient from './ConnectClient.vue'
 import LastHour from './LastHour.vue'
+import NodeTable from './NodeTable.vue'
+import RegionCards from './RegionCards.vue'
 import RegionMap from './RegionMap.vue'
-import StoreTable from './StoreTable.vue'
+import { useAttention } from './use-attention'
+import type { Attention } from './use-attention'
 import { useHealthHeadline } from './use-headline'
 import { useReport } from './use-report'
 import { roleOfStore } from '../../../src-main/shared/model/store'
 
-/** Whether a remote cluster is healthy, in five seconds, and what changed before it was not. */
+/** Whether a cluster is healthy, in five seconds, which nodes and regions it has, and how a client connects. */
 const MOST_TABLES = 5
+/** More regions are drawn as squares. */
+const MOST_CARDS = 12
 const { t, locale } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
@@ -44,14 +52,26 @@ const lastHour = useLastHourStore()
 const past = computed(() => lastHour.past)
 const returnToNow = onEscape(() => past.value !== undefined, lastHour.showNow)
 const regions = computed(() => store.regions)
+const isOwn = computed(() => session.remote === undefined)
+/** Our own nodes can be started again also while no coordinator answers. */
+const isReady = computed(() => isOwn.value || (regions.value !== undefined && overview.overview !== undefined))
+const picture = computed(() =>
+  clusterPicture({ nodes: session.view?.nodes ?? [] }, past.value?.overview ?? overview.overview),
+)
+const hasCards = computed(() => {
+  const count = overview.overview?.regionCount ?? 0
+  return isOwn.value && count > 0 && count <= MOST_CARDS
+})
+const { repair } = useStoreFaults()
 const affectedTables = useAffectedTables()
 const tables = computed(() =>
   store.regions ? affectedTables(store.regions, overview.overview?.tiles ?? [], comparison.kindsByRegion) : [],
 )
+const name = computed(() => session.remote?.name ?? session.view?.workspace?.name ?? t('overview.temporary'))
 const writeReport = useReport()
 const report = computed(() =>
   writeReport({
-    name: session.remote?.name ?? '',
+    name: name.value,
     headline: headline.value,
     facts: facts.value,
     problems: problems.value,
@@ -61,7 +81,7 @@ const report = computed(() =>
 const error = computed(() => store.error ?? overview.error)
 // A repeated request can return the same data.
 const age = useDataAge(() => store.regions?.takenAtMs)
-const problems = useClusterProblems()
+const problems = useAttention()
 const headline = useHealthHeadline(
   () => store.regions,
   () => problems.value,
@@ -82,14 +102,17 @@ const comparedLink = computed(() => {
   if (!isCompared.value) return t('overview.compared.start')
   return t(comparison.lacksCounts && !session.isSaved ? 'overview.compared.count' : 'overview.compared.show')
 })
-const iconOf = ({ about, tone }: ClusterProblem) =>
-  about === 'stores' || about === 'coordinators' ? Server : tone === 'alarm' ? TriangleAlert : Grid3x3
+function iconOf({ id, about, tone }: Attention) {
+  if (id === 'cut' || id === 'delayed') return Unplug
+  if (about === 'stores' || about === 'coordinators') return Server
+  return tone === 'alarm' ? TriangleAlert : Grid3x3
+}
 const facts = computed(() => {
   const counted = (
     what: 'coordinators' | 'storeCount' | 'indexNodeCount' | 'documentNodeCount' | 'regions',
     count: number,
   ) => t(`overview.${what}`, { count: formatCount(count, locale.value) }, count)
-  const version = session.remote?.version ?? 'DingoDB'
+  const version = isOwn.value ? name.value : (session.remote?.version ?? 'DingoDB')
   // The regions can arrive first.
   if (overview.overview === undefined) return version
   const roles = overview.overview.stores.map(roleOfStore)
@@ -101,7 +124,10 @@ const facts = computed(() => {
     version,
     coordinators: counted('coordinators', overview.overview.coordinators.length),
     stores: nodes.reduce((first, second) => t('overview.twoFacts', { first, second })),
-    regions: counted('regions', (regions.value?.regionCount ?? 0) + (overview.overview.regionsLeftOut ?? 0)),
+    regions: counted(
+      'regions',
+      (regions.value ?? overview.overview).regionCount + (overview.overview.regionsLeftOut ?? 0),
+    ),
   })
 })
 
@@ -120,13 +146,14 @@ function refresh(): void {
       <span v-if="session.remote?.savedAtMs !== undefined" class="age nowrap numbers">{{
         t('savedCluster.savedAt', { at: formatDateTime(session.remote.savedAtMs, locale) })
       }}</span>
+      <AddStoreButton v-else-if="isOwn" quiet />
       <template v-else>
         <span v-if="regions" class="age nowrap numbers">{{ t('overview.updated', { age }) }}</span>
         <IconButton :label="t('overview.refresh')" :icon="RefreshCw" :size="15" @click="refresh" />
       </template>
       <CopyButton v-if="regions" :text="report" :label="t('overview.report')" :done-label="t('action.copied')" />
     </template>
-    <template v-if="!regions || !overview.overview">
+    <template v-if="!isReady">
       <!-- After a reload, the rest takes long if the coordinators do not answer. -->
       <LastHour v-if="lastHour.hour?.events.length" :hour="lastHour.hour" />
       <ErrorCard v-if="error && !regions" :error="error" :retry="refresh" />
@@ -136,30 +163,51 @@ function refresh(): void {
       <header>
         <p>{{ facts }}</p>
         <h2 class="headline" aria-live="polite">{{ headline }}</h2>
+        <ActionButton v-if="session.view?.needsRepair" primary @click="repair">{{
+          t('live.tool.repairAll')
+        }}</ActionButton>
       </header>
+      <NodeFailures class="failures-of-nodes" />
       <LastHour v-if="lastHour.hour" :hour="lastHour.hour" />
       <p v-if="past" class="past row gap-2" @keydown.esc="returnToNow">
         {{ t('overview.hour.past', { time: formatTime(past.overview.takenAtMs, locale) }) }}
         <ActionButton @click="lastHour.showNow">{{ t('live.toNow') }}</ActionButton>
       </p>
-      <RegionMap v-if="regions.regionCount > 0" :regions="past?.regions ?? regions" :store-id="selectedStoreId" />
-      <StoreTable v-model:selected="selectedStoreId" :stores="(past?.overview ?? overview.overview).stores" />
+      <RegionCards v-if="hasCards" :picture :store-id="selectedStoreId" />
+      <RegionMap
+        v-else-if="regions && regions.regionCount > 0"
+        :regions="past?.regions ?? regions"
+        :store-id="selectedStoreId"
+      />
+      <ErrorCard v-if="isOwn && store.error && problems.length === 0" :error="store.error" :retry="refresh" />
+      <NodeTable v-model:selected="selectedStoreId" :picture />
     </template>
-    <template v-if="regions && overview.overview" #aside>
+    <template v-if="isReady" #aside>
       <h3>{{ t('overview.attention') }}</h3>
-      <p v-if="problems.length === 0 && comparison.comparison" class="nothing">{{ t('overview.nothing') }}</p>
+      <p v-if="problems.length === 0 && (isOwn ? regions : comparison.comparison)" class="nothing row gap-2">
+        <CircleCheck :size="15" aria-hidden="true" />{{ t('overview.nothing') }}
+      </p>
       <ul v-else>
         <li
           v-for="problem in problems"
           :key="problem.id"
           :data-problem="problem.id"
           class="stack"
-          :class="{ urgent: problem.tone === 'alarm' }"
+          :class="{ urgent: problem.tone === 'alarm', fault: problem.isFault }"
         >
           <component :is="iconOf(problem)" :size="15" aria-hidden="true" />
           <strong>{{ problem.title }}</strong>
-          <p class="quiet">{{ problem.effect }}</p>
-          <p v-if="problem.advice" class="advice quiet">{{ problem.advice }}</p>
+          <template v-if="problem.lines">
+            <p v-for="line in problem.lines.effect" :key="line" class="point quiet">{{ line }}</p>
+            <details>
+              <summary>{{ t('overview.whatToDo') }}</summary>
+              <p v-for="line in problem.lines.advice" :key="line" class="advice">{{ line }}</p>
+            </details>
+          </template>
+          <template v-else>
+            <p class="quiet">{{ problem.effect }}</p>
+            <p v-if="problem.advice" class="advice quiet">{{ problem.advice }}</p>
+          </template>
           <RouterLink v-if="problem.link" :to="problem.link.address">{{ problem.link.label }}</RouterLink>
         </li>
       </ul>
@@ -180,16 +228,20 @@ function refresh(): void {
           {{ t('overview.map.others', { count: tables.length - MOST_TABLES }, tables.length - MOST_TABLES) }}
         </p>
       </template>
-      <p class="compared">
+      <p v-if="!isOwn" class="compared">
         {{ compared }}
         <RouterLink v-if="!comparison.isRunning || isCompared" to="/regions?view=compare">{{
           comparedLink
         }}</RouterLink>
       </p>
-      <p v-if="!comparison.comparison?.oldLocks.length" class="compared">
+      <p v-if="!isOwn && !comparison.comparison?.oldLocks.length" class="compared">
         <template v-if="session.isSaved">{{ t('savedCluster.noLocks') }}</template>
         <RouterLink v-else to="/data/all?view=locks">{{ t('overview.locks') }}</RouterLink>
       </p>
+      <ConnectClient
+        v-if="!session.isSaved"
+        :addresses="picture.coordinators.map(({ serverAddress }) => serverAddress)"
+      />
     </template>
   </ScreenFrame>
 </template>
@@ -202,7 +254,23 @@ header p,
 }
 
 header {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) auto;
+  align-items: start;
+  column-gap: var(--space-4);
   padding-bottom: var(--space-4);
+}
+
+header p {
+  grid-column: 1 / -1;
+}
+
+.failures-of-nodes {
+  margin-bottom: var(--space-4);
+}
+
+.nothing {
+  padding-top: var(--space-2);
 }
 
 h3 {
@@ -231,11 +299,31 @@ li svg {
   color: var(--color-alarm);
 }
 
+.fault svg {
+  color: var(--color-done-by-person);
+}
+
+.point {
+  display: list-item;
+  margin-left: 14px;
+  list-style: disc;
+}
+
+summary {
+  color: var(--color-accent);
+  font-weight: 550;
+}
+
+details p {
+  margin-top: 6px;
+}
+
 strong {
   line-height: 19px;
 }
 
 li p,
+li details,
 li a {
   grid-column: 2;
   font-size: 12.5px;

@@ -4,7 +4,7 @@ import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { RemoteOverview, TableSquares } from '../../../src-main/inspection/remote-overview'
-import { squareStates } from '../../../src-main/shared/region-choices'
+import { isIndexConcern, squareStates } from '../../../src-main/shared/region-choices'
 import { useComparisonStore } from '../../services/comparison-store'
 import { useRowProblems } from '../../services/region-problems'
 import { formatCount, formatList } from '../../ui/format'
@@ -18,7 +18,7 @@ const { regions, storeId } = defineProps<{
 }>()
 
 /** The worst last. */
-const mapStates = ['healthy', 'degraded', 'differs', 'no-leader'] as const
+const mapStates = ['healthy', 'replication-lag', 'degraded', 'differs', 'no-leader'] as const
 type MapState = (typeof mapStates)[number]
 
 /** Of the pitch; the rest separates the squares. */
@@ -84,10 +84,16 @@ function tableNameAt(index: number): string {
   return (table.otherTables > 0 && regions.otherNames[index - first]) || nameOf(table)
 }
 
+function indexConcernsOf(state: number | undefined) {
+  const name = squareStates[state ?? 0] ?? 'healthy'
+  return isIndexConcern(name) ? [name] : []
+}
+
 /** By square. The replicas of a region can differ although all of them run. */
 const states = computed<readonly MapState[]>(() =>
   Array.from(regions.states, (state, at) => {
     const known = squareStates[state] ?? 'healthy'
+    if (isIndexConcern(known)) return 'differs'
     const differs = known !== 'no-leader' && comparison.kindsByRegion.has(regions.regionIds[at] ?? 0)
     return differs ? 'differs' : known
   }),
@@ -101,7 +107,8 @@ const degradedText = computed(() => {
 })
 /** Only the leader has an index, so its problems are no difference between replicas. */
 const differsText = computed(() => {
-  const kinds = [...comparison.kindsByRegion.values()].flatMap((each) => [...each])
+  const compared = [...comparison.kindsByRegion.values()].flatMap((each) => [...each])
+  const kinds = [...compared, ...Array.from(new Set(regions.states)).flatMap(indexConcernsOf)]
   const ofIndex = kinds.filter((kind) => kind.startsWith('index-')).length
   if (ofIndex === 0) return t('overview.map.differs')
   return t(ofIndex === kinds.length ? 'overview.map.indexProblem' : 'overview.map.differsOrIndex')
@@ -113,6 +120,9 @@ const legend = computed(() => {
       : t('overview.replicas', { count: regions.replicas }, regions.replicas)
   return [
     { state: 'healthy', text: all },
+    ...(states.value.includes('replication-lag')
+      ? [{ state: 'replication-lag', text: t('problem.replication-lag.label') }]
+      : []),
     ...(states.value.includes('degraded') ? [{ state: 'degraded', text: degradedText.value }] : []),
     ...(states.value.includes('differs') ? [{ state: 'differs', text: differsText.value }] : []),
     ...(states.value.includes('no-leader') ? [{ state: 'no-leader', text: t('overview.map.noLeader') }] : []),
@@ -126,7 +136,9 @@ const about = computed(() => {
   }
   const state = states.value[at] ?? 'healthy'
   const regionId = regions.regionIds[at] ?? 0
-  const problems = problemsOf({ regionId, concerns: [] }).map((kind) => t(`problem.${kind}.label`))
+  const problems = problemsOf({ regionId, concerns: indexConcernsOf(regions.states[at]) }).map((kind) =>
+    t(`problem.${kind}.label`),
+  )
   return t(regionsPerSquare === 1 ? `overview.map.region.${state}` : `overview.map.regions.${state}`, {
     region: regionId,
     table: tableNameAt(at),
@@ -168,6 +180,7 @@ function draw(): void {
   const accent = colour('--color-accent')
   const styles = [
     [colour('--color-term-1'), 1],
+    [accent, 0.3],
     [accent, 0.5],
     [colour('--color-alarm'), 0.45],
     [colour('--color-alarm'), 1],
@@ -308,6 +321,10 @@ figcaption i {
 
 .healthy {
   background: var(--color-term-1);
+}
+
+.replication-lag {
+  background: color-mix(in srgb, var(--color-accent) 30%, var(--color-canvas));
 }
 
 .degraded {

@@ -84,7 +84,8 @@ function squaresByTable(
       byName.set(name, table)
       const state = squareStates[states[square] ?? 0]
       const regionId = regionIds[square] ?? 0
-      const fails = state === 'no-leader' || failingKinds.some((kind) => differences.get(regionId)?.has(kind))
+      const fails =
+        state === 'no-leader' || failingKinds.some((kind) => kind === state || differences.get(regionId)?.has(kind))
       table.count += 1
       table.isAffected ||= fails || state !== 'healthy'
       if (fails) table.failingIds.push(regionId)

@@ -2,26 +2,30 @@ import { computed } from 'vue'
 import type { ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RemoteOverview } from '../../../src-main/inspection/remote-overview'
-import type { ClusterProblem } from '../../services/problem-words'
 import { useComparisonStore } from '../../services/comparison-store'
 import { useOverviewStore } from '../../services/overview-store'
+import { useSessionStore } from '../../services/session-store'
 import { formatCount } from '../../ui/format'
+import type { Attention } from './use-attention'
 
 const MOST_SENTENCES = 2
 
 /** Sums up whether a cluster is healthy. It begins with the first problem of the verdict. */
 export function useHealthHeadline(
   regions: () => RemoteOverview | undefined,
-  problems: () => readonly ClusterProblem[],
+  problems: () => readonly Attention[],
 ): ComputedRef<string> {
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
+  const session = useSessionStore()
   const comparison = useComparisonStore()
 
   function healthy({ regionCount, replicas, degraded }: RemoteOverview): string {
     if (regionCount === 0) return t('overview.noRegions')
     const count = formatCount(regionCount, locale.value)
-    if (degraded.count > 0 || replicas === undefined) return t('overview.allLed', { count }, regionCount)
+    // The coordinators notice a fault only after some seconds.
+    const hasFault = problems().some(({ isFault }) => isFault)
+    if (hasFault || degraded.count > 0 || replicas === undefined) return t('overview.allLed', { count }, regionCount)
     const replicasText = t(
       'overview.replicas',
       { count: t('regions.numbers').split(' ')[replicas - 1] ?? replicas },
@@ -32,19 +36,22 @@ export function useHealthHeadline(
 
   return computed(() => {
     const known = regions()
-    if (known === undefined) return ''
     const alarms = problems().filter(({ tone }) => tone === 'alarm')
-    const sentences = alarms.slice(0, MOST_SENTENCES).map(({ title }) => title)
+    const [first] = problems()
+    const cause = first?.isFault === true && alarms.length > 0 ? [first] : []
+    const sentences = [...cause, ...alarms].slice(0, MOST_SENTENCES).map(({ title }) => title)
     const stores = overview.overview?.stores ?? []
-    if (stores.length > 0 && stores.every(({ answers }) => !answers)) sentences.push(t('overview.onlyCoordinators'))
+    if (session.remote && stores.length > 0 && stores.every(({ answers }) => !answers))
+      sentences.push(t('overview.onlyCoordinators'))
     if (sentences.length === 0) {
-      const [note] = problems()
-      if (note !== undefined) sentences.push(note.title)
-      sentences.push(healthy(known))
+      if (first !== undefined) sentences.push(first.title)
+      if (known !== undefined) sentences.push(healthy(known))
       // The first comparison takes ten seconds if it finds something.
-      const isOpen = note === undefined && comparison.isRunning && comparison.comparison === undefined
-      if (isOpen && known.regionCount > 0) sentences.push(t('overview.stillComparing'))
+      const isOpen = first === undefined && comparison.isRunning && comparison.comparison === undefined
+      if (isOpen && (known?.regionCount ?? 0) > 0) sentences.push(t('overview.stillComparing'))
     }
-    return sentences.map((text) => t('overview.sentence', { text })).join(locale.value.startsWith('zh') ? '' : ' ')
+    return sentences
+      .map((text) => t('overview.sentence', { text: text.replace(/[.。]$/, '') }))
+      .join(locale.value.startsWith('zh') ? '' : ' ')
   })
 }

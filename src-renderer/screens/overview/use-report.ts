@@ -1,14 +1,14 @@
 import { useI18n } from 'vue-i18n'
 import { isFailure } from '../../../src-main/shared/last-hour'
-import type { ClusterProblem } from '../../services/problem-words'
 import type { AffectedTable } from './affected-tables'
+import type { Attention } from './use-attention'
 import { useHourRows } from './use-hour-rows'
 
 interface ReportParts {
   readonly name: string
   readonly headline: string
   readonly facts: string
-  readonly problems: readonly ClusterProblem[]
+  readonly problems: readonly Attention[]
   readonly tables: readonly AffectedTable[]
 }
 

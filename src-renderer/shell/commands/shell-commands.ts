@@ -79,7 +79,10 @@ function provideScreenCommands(t: Translate): void {
       id: `view.${name}`,
       title: () => t(`screen.${name}`),
       group: 'view',
-      ...(digit !== undefined && { keys: [`Ctrl+${digit}`] }),
+      get keys(): NonNullable<PageCommand['keys']> {
+        const owner = screens.find((each) => each.digit === digit && isScreenFor(each, session.view))
+        return digit !== undefined && owner === screen ? [`Ctrl+${digit}`] : []
+      },
       run: () => void router.push(lastAddressOf(name)),
     }
     provideCommands([command], () => isScreenFor(screen, session.view))

@@ -8,8 +8,7 @@ import { useSessionStore } from '../../services/session-store'
 import { errorWords } from '../../services/error-words'
 import type { Entity } from '../../services/entity'
 import { entityAddress } from '../../services/entity'
-import { formatBytes, formatList } from '../../ui/format'
-import { fullDisks } from './full-disks'
+import { useFullDiskWords } from '../../services/full-disks'
 
 export interface Problem {
   readonly id: string
@@ -26,11 +25,12 @@ export interface Problem {
 
 /** Current problems, then warnings, newest first. */
 export function useProblems() {
-  const { t, locale } = useI18n()
+  const { t } = useI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
   const comparison = useComparisonStore()
   const clusterProblems = useClusterProblems()
+  const diskWords = useFullDiskWords()
 
   function ofError(id: string, error: SerializedSandboxError, rest: Partial<Problem> & Pick<Problem, 'tone'>): Problem {
     const words = errorWords(t, error)
@@ -50,23 +50,16 @@ export function useProblems() {
     const now = overview.overview
     // For a remote cluster, the verdict reports this.
     if (now?.error && session.remote === undefined)
-      found.push(ofError('overview', now.error, { tone: 'alarm', address: '/live' }))
-    // Of this computer.
-    const full = session.remote === undefined ? fullDisks(now?.stores ?? []) : []
-    const [first] = full
-    if (first !== undefined) {
-      const disks = full.map(({ name, freeBytes, totalBytes }) => {
-        const [free, total] = [freeBytes, totalBytes].map((bytes) => formatBytes(bytes, locale.value))
-        return t('problem.disk.free', { store: name, free, total })
-      })
+      found.push(ofError('overview', now.error, { tone: 'alarm', address: '/overview' }))
+    const disk = session.remote === undefined ? diskWords() : undefined
+    if (disk !== undefined) {
+      const { storeId, ...words } = disk
       found.push({
+        ...words,
         id: 'disk',
         tone: 'alarm',
-        title: t('problem.disk.what', { stores: full.map(({ name }) => name).join(', ') }),
-        why: t('problem.disk.why', { disks: formatList(disks, locale.value) }),
-        next: t('problem.disk.next'),
         atMs: undefined,
-        address: entityAddress({ kind: 'store', storeId: first.storeId }),
+        address: entityAddress({ kind: 'store', storeId }),
       })
     }
     for (const { id, tone, title, effect, advice = '', link } of clusterProblems.value) {

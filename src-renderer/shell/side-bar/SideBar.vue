@@ -4,6 +4,7 @@ import { useEventListener } from '@vueuse/core'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRoute } from 'vue-router'
+import { roleOfStore, storeRoles } from '../../../src-main/shared/model/store'
 import { findCommand } from '../../services/commands/command-registry'
 import { showBinding } from '../../services/commands/key-binding'
 import { keyBindingsOf } from '../../services/commands/keyboard'
@@ -21,6 +22,12 @@ import { useProblems } from '../panel/use-problems'
 import { isScreenFor, screenOf, screens } from '../screens'
 import ClusterMenu from './ClusterMenu.vue'
 import SettingsMenu from './SettingsMenu.vue'
+
+const COUNT_TEXTS = {
+  store: 'overview.storeCount',
+  index: 'overview.indexNodeCount',
+  document: 'overview.documentNodeCount',
+} as const
 
 const { t } = useI18n()
 const route = useRoute()
@@ -48,9 +55,12 @@ const remoteState = computed(() => {
   if (session.remote?.state === 'reconnecting') return t('remote.reconnecting')
   const stores = overview.overview?.stores
   if (stores === undefined) return ''
-  const answering = stores.filter(({ answers }) => answers).length
-  if (answering < stores.length) {
-    return t(session.isSaved ? 'sideBar.storesAnswered' : 'sideBar.storesAnswer', { answering, all: stores.length })
+  for (const role of storeRoles) {
+    const nodes = stores.filter((store) => roleOfStore(store) === role)
+    const answering = nodes.filter(({ answers }) => answers).length
+    if (answering === nodes.length) continue
+    const all = t(COUNT_TEXTS[role], { count: nodes.length }, nodes.length)
+    return t(session.isSaved ? 'sideBar.storesAnswered' : 'sideBar.storesAnswer', { answering, all }, answering)
   }
   if (standingCount.value > 0) return t('sideBar.problems', standingCount.value)
   return t(session.isSaved ? 'sideBar.allAnswered' : 'sideBar.allAnswer')
@@ -60,7 +70,7 @@ const state = computed(() => {
   if (session.view?.phase !== 'running') return session.view === undefined ? '' : t(`sideBar.${session.view.phase}`)
   const stores = session.view.nodes.filter(({ role }) => role === 'store')
   const running = stores.filter((node) => node.state === 'running').length
-  if (running < stores.length) return t('sideBar.storesRunning', { running, all: stores.length })
+  if (running < stores.length) return t('sideBar.storesRunning', { running, all: stores.length }, stores.length)
   return standingCount.value > 0 ? t('sideBar.problems', standingCount.value) : t('sideBar.allRunning')
 })
 </script>

@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { defineComponent, h } from 'vue'
-import { fullDisks } from '../../../src-renderer/shell/panel/full-disks'
+import { fullDisks } from '../../../src-renderer/services/full-disks'
 import { useProblems } from '../../../src-renderer/shell/panel/use-problems'
 import { useOverviewStore } from '../../../src-renderer/services/overview-store'
 import { FakeApi } from '../support/fake-api'

@@ -96,6 +96,8 @@ export const en = {
       balanceRegions: 'Stores can fill up unevenly.',
     },
     offOn: 'Automatic {work} is off on {count} node: {nodes}. | Automatic {work} is off on {count} nodes: {nodes}.',
+    severalOffOn:
+      'Automatic {work} are off on {count} node: {nodes}. | Automatic {work} are off on {count} nodes: {nodes}.',
     startSplits:
       "To switch splitting and merging on, use the method EnableSplitAndMerge of DingoDB's tool dingodb_br. If a node was started with them off, change its configuration and restart it.",
     startBalancing: "To switch balancing on, use the method EnableBalance of DingoDB's tool dingodb_br.",

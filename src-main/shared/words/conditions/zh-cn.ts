@@ -87,6 +87,7 @@ export const zhCN: Messages['conditions'] = {
       balanceRegions: '各 Store 的数据量可能不均。',
     },
     offOn: '{count} 个节点关闭了自动{work}：{nodes}。',
+    severalOffOn: '{count} 个节点关闭了自动{work}：{nodes}。',
     startSplits:
       '要开启分裂和合并，请使用 DingoDB 工具 dingodb_br 的 EnableSplitAndMerge 方法。如果节点启动时就已关闭它们，请修改其配置并重启。',
     startBalancing: '要开启均衡，请使用 DingoDB 工具 dingodb_br 的 EnableBalance 方法。',

@@ -54,9 +54,14 @@ export const en = {
       waiting: 'Ask the stores',
       running: 'Asking the stores',
       progress: '{answering} of {count} stores answer so far',
-      question: '{answering} of {count} stores answer',
+      question: 'The only store does not answer | {answering} of {count} stores answer',
       noLeader: 'The list of stores cannot be read',
       done: 'The only store answers | All {count} stores answer',
+    },
+    nodes: {
+      progress: '{answering} of {count} nodes with data answer so far',
+      question: 'The only node with data does not answer | {answering} of {count} nodes with data answer',
+      done: 'The only node with data answers | All {count} nodes with data answer',
     },
     regions: {
       waiting: 'Read the number of regions',

@@ -57,6 +57,11 @@ export const zhCN: Texts<typeof en> = {
       noLeader: '无法读取 Store 列表',
       done: '全部 {count} 个 Store 有应答',
     },
+    nodes: {
+      progress: '目前 {answering}/{count} 个数据节点有应答',
+      question: '{answering}/{count} 个数据节点有应答',
+      done: '全部 {count} 个数据节点有应答',
+    },
     regions: { waiting: '读取 Region 数量', running: '正在读取 Region 数量', done: '{count} 个 Region' },
   },
   problem: {

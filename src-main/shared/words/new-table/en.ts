@@ -110,7 +110,10 @@ export const en = {
       failed: 'failed',
       givenUp: 'continues in the cluster',
     },
-    count: { create: '{ready} of {total} regions are ready', drop: '{ready} of {total} regions are deleted' },
+    count: {
+      create: '{ready} of {total} region is ready | {ready} of {total} regions are ready',
+      drop: '{ready} of {total} region is deleted | {ready} of {total} regions are deleted',
+    },
     deletedOn:
       'Deleted on {finished} of {count} store; needs {needed} | Deleted on {finished} of {count} stores; needs {needed}',
     noLeader: 'no leader',

@@ -116,7 +116,8 @@ export const en = {
   changeFailed: 'Region {region} was not changed: job {job} failed.',
   changeCancelled: 'Region {region} was not changed: job {job} was cancelled.',
   withoutLeader: 'Region {region} has no leader',
-  regionsWithLeader: '{ready} of {total} regions of table {table} have a leader',
+  regionsWithLeader:
+    'the region of table {table} has no leader | {ready} of {count} regions of table {table} have a leader',
   tableIncomplete: 'The table {table} is not complete',
   beingDeleted: {
     table: 'The table is being deleted: {progress}.',

@@ -47,7 +47,9 @@ async function giveUp(): Promise<void> {
           {{ t(`newTable.job.state.${job.state === 'given-up' ? 'givenUp' : job.state}`) }}
         </StatusBadge>
         <progress :max="Math.max(1, job.total)" :value="job.ready" :aria-label="title" />
-        <span class="mono">{{ t(`newTable.job.count.${job.kind}`, { ready: job.ready, total: job.total }) }}</span>
+        <span class="mono">{{
+          t(`newTable.job.count.${job.kind}`, { ready: job.ready, total: job.total }, job.total)
+        }}</span>
       </div>
       <ErrorCard v-if="error" :error />
       <ul v-if="job.regions.length > 0" class="stack">

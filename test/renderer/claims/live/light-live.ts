@@ -1,6 +1,5 @@
 import type { ComponentPublicInstance, VNodeChild } from 'vue'
 import { h, ref } from 'vue'
-import WholeCluster from '../../../../src-renderer/screens/cluster/WholeCluster.vue'
 import LessonRanges from '../../../../src-renderer/screens/live/LessonRanges.vue'
 import MomentBar from '../../../../src-renderer/screens/live/MomentBar.vue'
 import StoreCard from '../../../../src-renderer/screens/live/StoreCard.vue'
@@ -37,7 +36,7 @@ export class LightLive {
   constructor(render: () => VNodeChild) {
     this.light = new LightApp(render, {
       // They use no texts of Live, or repeat its headlines.
-      leftOut: [WholeCluster, LessonRanges, AddStoreButton],
+      leftOut: [LessonRanges, AddStoreButton],
       stubs: [
         [ContextMenu, openMenu],
         [DropdownMenu, openMenu],

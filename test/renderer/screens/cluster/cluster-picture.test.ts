@@ -7,40 +7,35 @@ describe('cluster picture', () => {
   it('removes the leader mark as soon as the session reports that the leader stopped', () => {
     const overview = someOverview([])
     const leaders = (session: ReturnType<typeof someSession>) =>
-      clusterPicture(session, overview, undefined).coordinators.filter(({ isLeader }) => isLeader)
+      clusterPicture(session, overview).coordinators.filter(({ isLeader }) => isLeader)
     expect(leaders(someSession()).map(({ mark }) => mark)).toEqual(['C2'])
     expect(leaders(someSession({ 22_002: 'killed' }))).toEqual([])
   })
 
   it('shows when a stopped store sent its last heartbeat', () => {
     const overview = someOverview([])
-    const [store] = clusterPicture(someSession({ 20_001: 'paused' }), overview, undefined).stores
+    const [store] = clusterPicture(someSession({ 20_001: 'paused' }), overview).stores
     expect(store).toMatchObject({ isStale: true, lastHeardMs: overview.takenAtMs - 400 })
   })
 
   it('shows nodes before the first overview, and nodes that this program does not run', () => {
-    expect(clusterPicture(someSession(), undefined, undefined).stores.map(({ mark }) => mark)).toEqual([
-      'S1',
-      'S2',
-      'S3',
-    ])
-    const foreign = clusterPicture({ nodes: [] }, someOverview([]), undefined)
+    expect(clusterPicture(someSession(), undefined).stores.map(({ mark }) => mark)).toEqual(['S1', 'S2', 'S3'])
+    const foreign = clusterPicture({ nodes: [] }, someOverview([]))
     expect(foreign.stores.map(({ condition }) => condition)).toEqual(['running', 'running', 'running'])
   })
 
-  it('lists the role of each replica, for all tables or for one', () => {
+  it('lists the role of each replica', () => {
     const overview = someOverview([
       someTile(1, { learnerStoreIds: [20_003] }),
       someTile(2, { tableId: 7, leaderStoreId: undefined }),
     ])
-    const [first, second] = clusterPicture(someSession(), overview, undefined).regions
+    const [first, second] = clusterPicture(someSession(), overview).regions
     expect([...(first?.roles ?? [])]).toEqual([
       [20_001, 'leader'],
       [20_002, 'follower'],
       [20_003, 'learner'],
     ])
     expect(new Set(second?.roles.values())).toEqual(new Set(['follower']))
-    expect(clusterPicture(someSession(), overview, 7).regions.map(({ tile }) => tile.regionId)).toEqual([2])
   })
 })
 

@@ -24,7 +24,7 @@ async function healItem(links: Partial<Pick<SessionView, 'cutLinks' | 'delayedLi
     { global: { plugins: [door.plugin()] } },
   )
   await useSessionStore().load()
-  const node = allNodes(clusterPicture(door.session, undefined, undefined)).find(({ nodeId }) => nodeId === STORE)
+  const node = allNodes(clusterPicture(door.session, undefined)).find(({ nodeId }) => nodeId === STORE)
   const item = menu?.itemsOf(node!).find(({ id }) => id === 'healNode')
   if (item?.disabledReason === undefined) item?.run()
   await flushPromises()

@@ -1,11 +1,11 @@
 import { flushPromises, mount } from '@vue/test-utils'
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { defineComponent, h } from 'vue'
 import type { ComparisonView } from '../../../../src-main/inspection/comparison-view'
 import type { LockedRow } from '../../../../src-main/inspection/locks'
 import type { OldLockHolder } from '../../../../src-main/inspection/old-locks'
-import type { RegionTile } from '../../../../src-main/inspection/region-row'
 import type { RemoteOverview } from '../../../../src-main/inspection/remote-overview'
+import { squareStates } from '../../../../src-main/shared/region-choices'
 import { layOutSquares, placeOf, squareAt } from '../../../../src-renderer/screens/overview/region-map-layout'
 import OverviewScreen from '../../../../src-renderer/screens/overview/OverviewScreen.vue'
 import { useProblems } from '../../../../src-renderer/shell/panel/use-problems'
@@ -14,7 +14,7 @@ import { useLastHourStore } from '../../../../src-renderer/services/last-hour-st
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { useRemoteOverviewStore } from '../../../../src-renderer/services/remote-overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
-import { someOverview } from '../../support/cluster-scene'
+import { someOverview, someSession, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
 import { someHourEvent } from '../../support/hour-event'
 import { keyBytes, keyView } from '../../support/key-views'
@@ -153,8 +153,8 @@ describe('screen Overview', () => {
     [[2, 0, 2], 1, 'keys whose hash modulo 3 is 0 and other keys'],
   ])('names the keys of all regions of a table that fail: %j, with %d known', async (states, knownCount, keys) => {
     const { api, page } = await open({ ...healthy, states: Uint8Array.from(states) })
-    const tiles = [0, 1, 2].map((hashPart) => ({ regionId: 81 + hashPart, keys: { hashPart, hashParts: 3 } }))
-    useOverviewStore(api.pinia).receive({ ...someOverview([]), tiles: tiles.slice(0, knownCount) as RegionTile[] })
+    const tiles = [0, 1, 2].map((hashPart) => someTile(81 + hashPart, { keys: { hashPart, hashParts: 3 } }))
+    useOverviewStore(api.pinia).receive({ ...someOverview([]), tiles: tiles.slice(0, knownCount) })
     await flushPromises()
     expect(page.get('.tables').text()).toBe(`orders${keys}fails`)
   })
@@ -278,7 +278,7 @@ describe('screen Overview', () => {
     const stores = overview.stores.map((store, at) => ({ ...store, ...types[at] }))
     useOverviewStore(api.pinia).receive({ ...overview, stores })
     await flushPromises()
-    const marks = page.findAll('tbody tr').map((row) => /(index|document) node/.exec(row.text())?.[0])
+    const marks = page.findAll('.stores tbody tr').map((row) => /(index|document) node/.exec(row.text())?.[0])
     expect(marks).toEqual([undefined, 'index node', 'document node'])
   })
 
@@ -299,7 +299,11 @@ describe('screen Overview', () => {
     const stores = overview.stores.map((store, at) => ({ ...store, answers: at !== 1 }))
     useOverviewStore(api.pinia).receive({ ...overview, stores })
     await flushPromises()
-    expect(page.findAll('tbody tr').map((row) => row.text().includes('no answer'))).toEqual([false, true, false])
+    expect(page.findAll('.stores tbody tr').map((row) => row.text().includes('Not answering'))).toEqual([
+      false,
+      true,
+      false,
+    ])
     expect(page.get('h2').text()).toBe('Store 20002 cannot be reached from here.')
     expect(page.get('aside').text()).toContain('“Edit this connection” in the menu of the cluster')
   })
@@ -377,6 +381,93 @@ describe('screen Overview', () => {
     await flushPromises()
     expect(api.router.currentRoute.value.path).toBe('/regions/82')
   })
+})
+
+describe('squares of regions with a problem', () => {
+  it('marks an index that lacks its vectors, also if no comparison has found it', async () => {
+    const states = Uint8Array.of(squareStates.indexOf('index-incomplete'), 0, 0)
+    const { page } = await open({ ...healthy, states })
+    expect(page.get('figcaption').text()).toContain('index problem')
+    expect(page.get('.tables').text()).toBe('ordersfails')
+  })
+})
+
+describe('Overview of our own cluster', () => {
+  const openOwn = (session = someSession()) => open(healthy, undefined, undefined, session)
+
+  it('lists all nodes with their addresses and menus, and the regions with their replicas', async () => {
+    const { api, page } = await openOwn()
+    useOverviewStore(api.pinia).receive(someOverview([someTile(81)]))
+    await flushPromises()
+    const addresses = page.findAll('.address').map((address) => address.text())
+    expect(addresses.toSorted()).toEqual(
+      someSession()
+        .nodes.map(({ serverAddress }) => serverAddress)
+        .toSorted(),
+    )
+    expect(page.findAll('[aria-label^="Actions for"]')).toHaveLength(6)
+    const replicas = page.findAll('a[href="/regions/81"] [role=img]').map((each) => each.attributes('title'))
+    expect(replicas).toEqual(['S1: leader', 'S2: follower', 'S3: follower'])
+    expect(page.text()).not.toContain('Comparing')
+  })
+
+  it('says how a client connects, or why it cannot', async () => {
+    expect((await openOwn()).page.get('.connect code').element.textContent).toBe(
+      'dingo-sandbox status --coordinators 127.0.0.1:22001,127.0.0.1:22002,127.0.0.1:22003',
+    )
+    delete document.documentElement.dataset['served']
+    onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
+    expect((await openOwn()).page.get('.connect').text()).toContain('other programs cannot reach it')
+  })
+
+  it('lists the faults that the user has caused, and repairs them', async () => {
+    const { api, page } = await openOwn({
+      ...someSession({ 20_002: 'killed' }),
+      cutLinks: [
+        { from: 20_001, to: 20_003 },
+        { from: 20_003, to: 20_001 },
+      ],
+      slowDisks: [{ nodeId: 20_001, delayMs: 500 }],
+      needsRepair: true,
+    })
+    expect(page.get('h2').text()).toBe('S2 was killed. All 3 regions have a leader.')
+    expect(page.findAll('aside li strong').map((title) => title.text())).toEqual([
+      'S2 was killed',
+      '1 link is cut',
+      'The disk of S1 is slow',
+    ])
+    api.answers.set('nodes.repairAll', () => undefined)
+    await page.get('.content header button').trigger('click')
+    await flushPromises()
+    expect(api.calls.at(-1)?.procedure).toBe('nodes.repairAll')
+  })
+
+  it('keeps the menus of the nodes while nothing is known about the regions', async () => {
+    const { api, page } = await openOwn(someSession({ 22_001: 'killed', 22_002: 'killed' }))
+    useRemoteOverviewStore(api.pinia).regions = undefined
+    await flushPromises()
+    expect(page.findAll('[aria-label^="Actions for"]')).toHaveLength(6)
+    expect(page.get('h2').text()).toBe('C1 and C2 were killed.')
+  })
+})
+
+it('shows switched-off work as a list, and names the same nodes once', async () => {
+  const { api, page } = await open(healthy)
+  const switches = (['split', 'merge'] as const).map((name) => ({ name, nodes: ['20001'], count: 1 }))
+  const conditions = [{ kind: 'switched-off', switches, seenSinceMs: 1 } as const]
+  useOverviewStore(api.pinia).receive({ ...someOverview([]), conditions })
+  await flushPromises()
+  expect(
+    page
+      .findAll('.point')
+      .slice(0, 3)
+      .map((point) => point.text()),
+  ).toEqual([
+    'Regions grow without limit.',
+    'Small regions accumulate.',
+    'Automatic splitting and merging are off on 1 node: 20001.',
+  ])
+  expect(page.get('aside details').text()).toContain('EnableSplitAndMerge')
 })
 
 describe('layout of the region map', () => {

@@ -1,0 +1,89 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { onWebsite } from '../../services/commands/platform'
+import { useSessionStore } from '../../services/session-store'
+import CopyButton from '../../ui/CopyButton.vue'
+import SegmentedControl from '../../ui/SegmentedControl.vue'
+
+/** Shows how another program reaches the cluster. */
+const { addresses } = defineProps<{
+  /** The `host:port` of each coordinator. */
+  addresses: readonly string[]
+}>()
+
+const { t } = useI18n()
+const session = useSessionStore()
+
+const clients = ['terminal', 'java', 'addresses'] as const
+const client = ref<(typeof clients)[number]>('terminal')
+const options = computed(() => clients.map((value) => ({ value, label: t(`overview.connect.${value}`) })))
+/** In parts, between which a line may break. */
+const code = computed(() => {
+  const list = addresses.join(',')
+  const lines = {
+    terminal: `dingo-sandbox status --coordinators ${list}`,
+    java: `new MetaServiceClient("${list}")`,
+    addresses: list,
+  }
+  return lines[client.value].split(/(?<=[, ])/)
+})
+</script>
+
+<template>
+  <section class="connect stack gap-2" :aria-label="t('overview.connect.title')">
+    <h3>{{ t('overview.connect.title') }}</h3>
+    <p v-if="onWebsite()" class="quiet">{{ t('overview.connect.inTab') }}</p>
+    <template v-else>
+      <p class="quiet">{{ t(session.remote ? 'overview.connect.remote' : 'overview.connect.own') }}</p>
+      <SegmentedControl v-model="client" class="clients" :label="t('overview.connect.title')" :options />
+      <div class="code canvas">
+        <code class="mono small">
+          <span v-for="(part, at) in code" :key="at">{{ part }}</span>
+        </code>
+        <CopyButton :text="code.join('')" :label="t('action.copy')" :done-label="t('action.copied')" />
+      </div>
+    </template>
+  </section>
+</template>
+
+<style scoped>
+.connect {
+  grid-template-columns: minmax(0, 1fr);
+  margin-top: var(--space-6);
+}
+
+h3 {
+  font-size: var(--text-large);
+  font-weight: 620;
+  line-height: 24px;
+}
+
+p {
+  font-size: 12.5px;
+  line-height: 18px;
+}
+
+.clients {
+  justify-self: start;
+}
+
+.code {
+  display: grid;
+  justify-items: end;
+  padding: 10px 4px 4px 12px;
+  border-radius: 10px;
+}
+
+code {
+  width: 100%;
+  user-select: text;
+}
+
+code span {
+  display: inline-block;
+  max-width: 100%;
+  overflow-wrap: anywhere;
+  white-space: pre-wrap;
+}
+</style>

@@ -1,0 +1,345 @@
+<script setup lang="ts">
+import { Crown, Ellipsis } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { maxOf } from '../../../src-main/shared/collections'
+import { roleOfStore } from '../../../src-main/shared/model/store'
+import { FULL_DISK } from '../../../src-main/shared/verdict'
+import EntityChip from '../../services/EntityChip.vue'
+import { useHeartbeatAge } from '../../services/heartbeat-age'
+import { useSessionStore } from '../../services/session-store'
+import DropdownMenu from '../../ui/DropdownMenu.vue'
+import { formatBytes, formatCount, formatTime } from '../../ui/format'
+import type { ClusterPicture, CoordinatorOfPicture, StoreOfPicture } from '../cluster/cluster-picture'
+import { nodeEntity } from '../cluster/node-entity'
+import NodeConditionBadge from '../cluster/NodeConditionBadge.vue'
+import { useNodeMenu } from '../cluster/use-node-menu'
+
+/** The stores and coordinators, with a menu for those of our own cluster. Arrow keys select a store, Enter shows its regions. */
+const { picture } = defineProps<{ picture: ClusterPicture }>()
+const selectedId = defineModel<number | undefined>('selected', { required: true })
+
+const { t, locale } = useI18n()
+const router = useRouter()
+const heartbeatAge = useHeartbeatAge()
+const session = useSessionStore()
+const { itemsOf } = useNodeMenu()
+const isOwn = computed(() => session.remote === undefined)
+const mostLeaders = computed(() =>
+  maxOf(
+    picture.stores.map(({ view }) => view?.leaderCount ?? 0),
+    1,
+  ),
+)
+const count = (value: number) => formatCount(value, locale.value)
+
+function heartbeatOf({ view, isStale, lastHeardMs }: StoreOfPicture): string {
+  if (view?.heartbeatAgeMs === undefined) return t('overview.stores.never')
+  // Without coordinators, the age would stand still.
+  if (isOwn.value && isStale && lastHeardMs !== undefined) return formatTime(lastHeardMs, locale.value)
+  return heartbeatAge(view.heartbeatAgeMs)
+}
+
+function rowOf(node: StoreOfPicture) {
+  const { freeBytes, totalBytes, leaderCount = 0, regionCount = 0 } = node.view ?? {}
+  const isNormal = node.view?.state === 'STORE_NORMAL' && !(isOwn.value && node.isStale)
+  const used = freeBytes === undefined || totalBytes === undefined ? undefined : 1 - freeBytes / totalBytes
+  // The coordinators still name it as the leader of its regions.
+  const leaders = isNormal ? leaderCount : 0
+  const [free, total] = [freeBytes, totalBytes].map((bytes) => formatBytes(bytes ?? 0, locale.value))
+  return {
+    node,
+    storeId: node.nodeId,
+    role: roleOfStore(node.view ?? {}),
+    isNormal,
+    leads: t('overview.stores.leadsOf', { leaders: count(leaders), count: count(regionCount) }, regionCount),
+    leadsPart: (90 * leaders) / mostLeaders.value,
+    used: used === undefined ? undefined : Math.round(100 * used),
+    free: used === undefined ? undefined : t('overview.stores.free', { free, total }),
+    isFull: (used ?? 0) >= FULL_DISK,
+    heartbeat: heartbeatOf(node),
+  }
+}
+
+function raftOf({ isStale, isLeader, view }: CoordinatorOfPicture): string {
+  if (isStale || view === undefined) return ''
+  const role = isLeader ? t('cluster.leader') : t('cluster.follower')
+  if (view.term === undefined) return role
+  return t('overview.twoFacts', { first: role, second: t('cluster.term', { term: view.term }) })
+}
+
+const rows = computed(() => picture.stores.map(rowOf))
+const raftTitle = (address: string) => (address === '' ? undefined : t('overview.stores.raft', { address }))
+const focusableId = computed(() => selectedId.value ?? rows.value[0]?.storeId)
+
+function toggle(storeId: number): void {
+  selectedId.value = storeId === selectedId.value ? undefined : storeId
+}
+
+function onKey(event: KeyboardEvent, at: number): void {
+  // The name and the menu have their own keys.
+  if (event.target !== event.currentTarget) return
+  const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: rows.value.length - 1 }[event.key]
+  if (event.key === 'Enter') {
+    void router.push({ path: '/regions', query: { view: 'table', store: rows.value[at]?.storeId } })
+  } else if (to === undefined || !(event.currentTarget instanceof HTMLElement)) return
+  else {
+    const next = event.currentTarget.parentElement?.children[Math.max(0, Math.min(rows.value.length - 1, to))]
+    selectedId.value = rows.value[Math.max(0, Math.min(rows.value.length - 1, to))]?.storeId
+    if (next instanceof HTMLElement) next.focus()
+  }
+  event.preventDefault()
+}
+</script>
+
+<template>
+  <div class="nodes stack" :class="{ own: isOwn }">
+    <table class="stores numbers full-width" role="grid" :aria-label="t('overview.stores.label')">
+      <thead>
+        <tr>
+          <th scope="col">{{ t('overview.stores.store') }}</th>
+          <th scope="col">{{ t('overview.stores.address') }}</th>
+          <th scope="col">{{ t('overview.stores.state') }}</th>
+          <th scope="col">{{ t('overview.stores.leads') }}</th>
+          <th scope="col" class="disk">{{ t('overview.stores.disk') }}</th>
+          <th scope="col" class="end last-heard">{{ t('overview.stores.heartbeat') }}</th>
+          <th v-if="isOwn" scope="col" class="actions"><span class="unseen">{{ t('cluster.actions') }}</span></th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr
+          v-for="(row, at) in rows"
+          :key="row.storeId"
+          :aria-selected="row.storeId === selectedId"
+          :class="{ selected: row.storeId === selectedId, offline: !isOwn && !row.isNormal }"
+          :tabindex="row.storeId === focusableId ? 0 : -1"
+          @click="toggle(row.storeId)"
+          @keydown="onKey($event, at)"
+        >
+          <td><EntityChip :entity="nodeEntity(row.node)" /></td>
+          <td :title="raftTitle(row.node.raftAddress)">
+            <span class="address mono">{{ row.node.serverAddress }}</span>
+            <span v-if="row.role !== 'store'" class="kind small quiet">{{
+              t(`overview.stores.kind.${row.role}`)
+            }}</span>
+          </td>
+          <td><NodeConditionBadge :condition="row.node.condition" /></td>
+          <td>
+            <span class="figure leads">{{ row.leads }}</span
+            ><span class="meter"><i :style="{ width: `${row.leadsPart}%` }" /></span>
+          </td>
+          <td :title="row.free">
+            <span v-if="row.used !== undefined && !row.isNormal" class="quiet">{{
+              t('overview.stores.was', { share: row.used })
+            }}</span>
+            <template v-else-if="row.used !== undefined">
+              <span class="figure" :class="{ full: row.isFull }">{{ row.used }} %</span
+              ><span class="meter"><i :style="{ width: `${row.used}%` }" /></span>
+            </template>
+            <span v-else class="quiet">{{ t(row.isNormal ? 'reported.notYet' : 'overview.stores.unknown') }}</span>
+          </td>
+          <td class="end heartbeat quiet">{{ row.heartbeat }}</td>
+          <td v-if="isOwn" class="end" @click.stop>
+            <DropdownMenu :label="t('cluster.menu', { node: row.node.name })" :items="itemsOf(row.node)">
+              <Ellipsis :size="16" aria-hidden="true" />
+            </DropdownMenu>
+          </td>
+        </tr>
+      </tbody>
+    </table>
+    <table class="coordinators numbers full-width" :aria-label="t('overview.stores.coordinator')">
+      <thead>
+        <tr>
+          <th scope="col">{{ t('overview.stores.coordinator') }}</th>
+          <th scope="col">{{ t('overview.stores.address') }}</th>
+          <th scope="col">{{ t('overview.stores.state') }}</th>
+          <th scope="col">{{ t('overview.stores.role') }}</th>
+          <th v-if="isOwn" scope="col" class="actions"><span class="unseen">{{ t('cluster.actions') }}</span></th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="node in picture.coordinators" :key="node.nodeId">
+          <td><EntityChip :entity="nodeEntity(node)" /></td>
+          <td :title="raftTitle(node.raftAddress)"><span class="address mono">{{ node.serverAddress }}</span></td>
+          <td><NodeConditionBadge :condition="node.condition" /></td>
+          <td :class="{ quiet: !node.isLeader }">
+            <span class="inline-row gap-2"
+              >{{ raftOf(node) }}<Crown v-if="node.isLeader" :size="13" aria-hidden="true"
+            /></span>
+          </td>
+          <td v-if="isOwn" class="end">
+            <DropdownMenu :label="t('cluster.menu', { node: node.name })" :items="itemsOf(node)">
+              <Ellipsis :size="16" aria-hidden="true" />
+            </DropdownMenu>
+          </td>
+        </tr>
+      </tbody>
+    </table>
+  </div>
+</template>
+
+<style scoped>
+.nodes {
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-4);
+  margin-top: var(--space-4);
+  overflow-x: auto;
+  container-type: inline-size;
+}
+
+table {
+  min-width: 720px;
+  border-spacing: 0;
+  border-collapse: separate;
+  table-layout: fixed;
+}
+
+th,
+td {
+  height: 32px;
+  padding: 0 8px;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
+
+th {
+  height: 26px;
+  color: var(--color-text-muted);
+  font-size: var(--text-small);
+  font-weight: 400;
+}
+
+th:nth-child(1) {
+  width: 92px;
+}
+
+th:nth-child(2) {
+  width: 224px;
+}
+
+.own th:nth-child(2) {
+  width: 160px;
+}
+
+th:nth-child(3) {
+  width: 124px;
+}
+
+.disk {
+  width: 120px;
+}
+
+.last-heard {
+  width: 116px;
+}
+
+.actions {
+  position: relative;
+  width: 36px;
+}
+
+td:first-child {
+  border-radius: 7px 0 0 7px;
+}
+
+td:last-child {
+  padding-right: 10px;
+  border-radius: 0 7px 7px 0;
+}
+
+.stores tbody tr:hover td {
+  background: var(--color-canvas);
+}
+
+.stores tbody .selected td,
+.stores tbody .selected:hover td {
+  background: var(--color-selected);
+}
+
+tr:focus-visible {
+  outline-offset: -2px;
+}
+
+.end {
+  text-align: end;
+}
+
+.address {
+  user-select: text;
+}
+
+.coordinators :deep(.chip) {
+  justify-content: center;
+  min-width: 26px;
+  border-color: var(--color-line-strong);
+  border-radius: 6px;
+  font: 650 max(11.5px, var(--text-least)) / 1 var(--font-ui);
+}
+
+.own td:last-child {
+  padding: 0 4px;
+}
+
+td :deep(.menu-button) {
+  vertical-align: middle;
+}
+
+.kind {
+  margin-left: var(--space-2);
+}
+
+.figure {
+  display: inline-block;
+  width: 46px;
+}
+
+.leads {
+  min-width: 112px;
+  width: auto;
+}
+
+.meter {
+  display: inline-block;
+  width: calc(100% - 58px);
+  max-width: 150px;
+  height: 6px;
+  overflow: hidden;
+  border-radius: 3px;
+  background: var(--color-hover);
+  vertical-align: middle;
+}
+
+.leads + .meter {
+  width: calc(100% - 120px);
+}
+
+.meter i {
+  display: block;
+  height: 100%;
+  border-radius: 3px;
+  background: var(--color-text-muted);
+}
+
+.full + .meter i {
+  background: var(--color-alarm);
+}
+
+.full,
+.offline .heartbeat {
+  color: var(--color-alarm);
+  font-weight: 600;
+}
+
+/* Figures without their bars. */
+@container (max-width: 820px) {
+  .meter {
+    display: none;
+  }
+
+  .disk {
+    width: 84px;
+  }
+}
+</style>

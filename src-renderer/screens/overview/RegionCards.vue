@@ -1,0 +1,155 @@
+<script setup lang="ts">
+import { Crown } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink } from 'vue-router'
+import { groupBy } from '../../../src-main/shared/collections'
+import { useRegionKeysText } from '../../services/region-keys-text'
+import StoreBadge from '../../services/StoreBadge.vue'
+import type { ClusterPicture, PictureRegion } from '../cluster/cluster-picture'
+
+/** The regions of a small cluster by table, each with its keys and its replicas. */
+const { picture, storeId } = defineProps<{
+  picture: ClusterPicture
+  /** The store whose regions are highlighted. */
+  storeId: number | undefined
+}>()
+
+const { t } = useI18n()
+const keysText = useRegionKeysText()
+
+function cardOf({ tile, roles }: PictureRegion) {
+  const replicas = picture.stores.flatMap(({ nodeId, mark, isStale }) => {
+    const role = roles.get(nodeId)
+    if (role === undefined) return []
+    const title = t('overview.replicaOn', { store: mark, role: t(`cluster.role.${role}`) })
+    return { nodeId, role, isStale, title }
+  })
+  return {
+    regionId: tile.regionId,
+    keys: tile.keys === undefined ? tile.name : keysText(tile.keys, 'sentence'),
+    problems: tile.concerns.map((concern) => t(`problem.${concern}.label`)).join(', '),
+    isElsewhere: storeId !== undefined && !roles.has(storeId),
+    replicas,
+  }
+}
+
+const tables = computed(() =>
+  Array.from(
+    groupBy(picture.regions, ({ tile }) => tile.tableId),
+    ([tableId, regions]) => ({
+      tableId,
+      name: regions[0]?.tile.tableName ?? t('overview.map.withoutTable'),
+      cards: regions.map(cardOf),
+    }),
+  ),
+)
+</script>
+
+<template>
+  <div class="regions canvas flex wrap">
+    <section v-for="{ tableId, name, cards } in tables" :key="tableId ?? 0" :aria-label="name">
+      <p class="one-line">
+        <strong>{{ name }}</strong>
+        <span class="quiet small">{{ t('overview.regions', { count: cards.length }, cards.length) }}</span>
+      </p>
+      <ul class="flex wrap gap-2">
+        <li v-for="card in cards" :key="card.regionId" :class="{ elsewhere: card.isElsewhere }">
+          <RouterLink :to="`/regions/${card.regionId}`" :class="{ troubled: card.problems }">
+            <span class="quiet small numbers">{{ t('overview.region', { region: String(card.regionId) }) }}</span>
+            <span class="keys medium one-line" :title="card.keys">{{ card.keys }}</span>
+            <span class="replicas row wrap">
+              <span
+                v-for="{ nodeId, role, isStale, title } in card.replicas"
+                :key="nodeId"
+                class="relative inline-row"
+                :class="[role, { stale: isStale }]"
+                role="img"
+                :aria-label="title"
+                :title
+              >
+                <Crown v-if="role === 'leader' && !isStale" :size="12" aria-hidden="true" />
+                <StoreBadge :store-id="nodeId" />
+              </span>
+            </span>
+            <span v-if="card.problems" class="problems small medium">{{ card.problems }}</span>
+          </RouterLink>
+        </li>
+      </ul>
+    </section>
+  </div>
+</template>
+
+<style scoped>
+.regions {
+  gap: var(--space-4) var(--space-6);
+  padding: 14px 16px 16px;
+}
+
+section {
+  max-width: 100%;
+}
+
+p {
+  margin-bottom: var(--space-2);
+}
+
+p span {
+  margin-left: var(--space-2);
+}
+
+a {
+  display: flex;
+  flex-direction: column;
+  width: 190px;
+  height: 100%;
+  padding: 10px 12px 12px;
+  border-radius: 10px;
+  background: var(--color-raised);
+  box-shadow: var(--shadow-card);
+  color: var(--color-text);
+  text-decoration: none;
+}
+
+a:hover {
+  box-shadow: 0 0 0 1.5px var(--color-accent);
+}
+
+.keys::first-letter {
+  text-transform: uppercase;
+}
+
+.replicas {
+  gap: 14px 6px;
+  margin-top: 16px;
+}
+
+.replicas svg {
+  position: absolute;
+  top: -13px;
+  left: calc(50% - 6px);
+}
+
+.stale :deep(.store-mark),
+.learner :deep(.store-mark) {
+  outline: 1.5px dashed var(--hue);
+  outline-offset: -1.5px;
+  background: none;
+  box-shadow: none;
+}
+
+.stale :deep(.store-mark) {
+  outline-color: var(--color-stale);
+  color: var(--color-text-muted);
+}
+
+.elsewhere a {
+  background: none;
+  box-shadow: none;
+}
+
+.problems {
+  margin-top: var(--space-2);
+  color: var(--color-alarm);
+}
+</style>

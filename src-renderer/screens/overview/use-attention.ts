@@ -1,0 +1,83 @@
+import { computed } from 'vue'
+import type { ComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { groupBy } from '../../../src-main/shared/collections'
+import { useClusterProblems } from '../../services/cluster-problems'
+import { errorWords } from '../../services/error-words'
+import { useFullDiskWords } from '../../services/full-disks'
+import { nodeLabel } from '../../services/node-label'
+import { useOverviewStore } from '../../services/overview-store'
+import type { ClusterProblem } from '../../services/problem-words'
+import { useSessionStore } from '../../services/session-store'
+import { formatDurationMs, formatList } from '../../ui/format'
+
+/** A problem of the verdict, or a fault of a cluster that this program runs. */
+export interface Attention extends Omit<ClusterProblem, 'kind'> {
+  /** Whether the user has caused it, and can repair it. */
+  readonly isFault?: boolean
+}
+
+/** Returns what needs attention. Causes come before their effects, so the user's faults are first. */
+export function useAttention(): ComputedRef<readonly Attention[]> {
+  const { t, locale } = useI18n()
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const problems = useClusterProblems()
+  const diskWords = useFullDiskWords()
+
+  const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? ''
+  const list = (names: readonly string[]) => formatList(names, locale.value)
+  const delay = (delayMs: number) => formatDurationMs(delayMs, locale.value)
+  const fault = (id: string, title: string, effect: string): Attention => ({
+    id,
+    tone: 'note',
+    about: 'stores',
+    title,
+    effect,
+    isFault: true,
+  })
+
+  function ofNodes(): readonly Attention[] {
+    const byState = groupBy(session.view?.nodes ?? [], ({ state }) => state)
+    return (['failed', 'killed', 'stopped', 'paused'] as const).flatMap((state) => {
+      const names = (byState.get(state) ?? []).map(({ nodeId }) => nameOf(nodeId))
+      if (names.length === 0) return []
+      const title = t(`overview.fault.${state}`, { nodes: list(names) }, names.length)
+      const found = fault(state, title, t('overview.fault.majority'))
+      return state === 'failed' ? { ...found, tone: 'alarm', isFault: false } : found
+    })
+  }
+
+  /** Counts both directions of a link as one if they have the same fault. */
+  function ofLinks(kind: 'cut' | 'delayed', ways: ReadonlyArray<{ from: number; to: number; delayMs?: number }>) {
+    const names = ways.flatMap(({ from, to, delayMs }) => {
+      const isBoth = ways.some((back) => back.from === to && back.to === from && back.delayMs === delayMs)
+      if (isBoth && from > to) return []
+      const link = `${nameOf(from)}\u00a0${isBoth ? '↔' : '→'}\u00a0${nameOf(to)}`
+      return delayMs === undefined ? link : `${link} (${delay(delayMs)})`
+    })
+    const count = names.length
+    return count === 0 ? [] : [fault(kind, t(`overview.fault.${kind}`, { count }, count), names.join(', '))]
+  }
+
+  function ofOwnCluster(): readonly Attention[] {
+    const { cutLinks = [], delayedLinks = [], slowDisks = [] } = session.view ?? {}
+    const found = [...ofNodes(), ...ofLinks('cut', cutLinks), ...ofLinks('delayed', delayedLinks)]
+    for (const { nodeId, delayMs } of slowDisks) {
+      const title = t('overview.fault.slowDisk', { node: nameOf(nodeId) })
+      found.push(fault(`disk-${nodeId}`, title, t('overview.fault.sync', { delay: delay(delayMs) })))
+    }
+    const error = overview.overview?.error ?? overview.error
+    if (error !== undefined) {
+      const { what, why, next } = errorWords(t, error)
+      found.push({ id: 'overview', tone: 'alarm', about: 'coordinators', title: what, effect: why, advice: next })
+    }
+    const disk = diskWords()
+    if (disk !== undefined) {
+      found.push({ id: 'disk', tone: 'alarm', about: 'stores', title: disk.title, effect: disk.why, advice: disk.next })
+    }
+    return found
+  }
+
+  return computed(() => (session.remote === undefined ? [...ofOwnCluster(), ...problems.value] : problems.value))
+}
