@@ -1,3 +1,5 @@
+import type { LessonChapter } from '../shared/lesson-chapters'
+import { lessonChapters } from '../shared/lesson-chapters'
 import { SandboxError } from '../shared/sandbox-error'
 import type { ArgumentRule, Statement } from '../shared/statements'
 import { parseStatement } from '../shared/statements'
@@ -128,6 +130,7 @@ export function parseLesson(lessonId: string, source: string): Lesson {
   let english: { readonly name: TextName; readonly text: string } | undefined
   let line = 0
   let lab: string | undefined
+  let chapter: LessonChapter | undefined
   let picture: LessonPicture = 'stores'
 
   for (const raw of source.split('\n')) {
@@ -144,7 +147,9 @@ export function parseLesson(lessonId: string, source: string): Lesson {
     const heading = lessonParts.find((each) => each === content)
     const [, example] = labLine.exec(content) ?? []
     const wanted = lessonPictures.find((each) => content === `picture ${each}`)
+    const named = lessonChapters.find((each) => content === `chapter ${each}`)
     if (setting !== undefined) numbers.set(setting, Number(value))
+    else if (named !== undefined) chapter = named
     else if (example !== undefined && part === undefined) [lab, picture] = [example, 'lab']
     else if (wanted !== undefined) picture = wanted
     else if (heading !== undefined) part = heading
@@ -152,9 +157,11 @@ export function parseLesson(lessonId: string, source: string): Lesson {
     else steps[part].push({ kind: 'statement', statement: readStatement(content) })
   }
   if (english !== undefined) throw untranslated(english.name)
+  if (chapter === undefined) throw syntaxError('"chapter" is missing; add a line such as "chapter store"')
   return {
     lessonId,
     number: numberOf('number'),
+    chapter,
     minutes: numberOf('minutes'),
     stores: lab === undefined ? numberOf('stores') : 0,
     lab,

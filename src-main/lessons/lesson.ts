@@ -1,4 +1,5 @@
 import type { LabPosition } from '../lab/lab-view'
+import type { LessonChapter } from '../shared/lesson-chapters'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 
 export interface LessonText {
@@ -67,6 +68,7 @@ export interface LessonSummary {
   readonly lessonId: string
   /** From 1. Lessons are listed in this order. */
   readonly number: number
+  readonly chapter: LessonChapter
   readonly title: LessonText
   /** One sentence. */
   readonly about: LessonText

@@ -17,7 +17,7 @@ describe('LessonRunner', () => {
     ])
     const { runner, cluster } = await Classroom.open(undefined, sources)
     const texts = { title: { en: 'Short', zh: '短' }, about: { en: 'About it.', zh: '关于它。' } }
-    const same = { minutes: 2, stores: 3, lab: undefined, picture: 'stores', ...texts }
+    const same = { chapter: 'store', minutes: 2, stores: 3, lab: undefined, picture: 'stores', ...texts }
     expect(await cluster.run(runner.list())).toEqual([
       { lessonId: 'b', number: 1, ...same },
       { lessonId: 'a', number: 2, ...same },

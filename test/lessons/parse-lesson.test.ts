@@ -33,6 +33,7 @@ describe('parseLesson', () => {
     ['a text in one language', 'say zh: 已写入。\n', '', '"say en: …" must be followed by "say zh: …"'],
     ['Chinese before English', 'say en: Written.\n', '', 'the English text comes first'],
     ['a missing number', 'minutes 2\n', '', '"minutes" is missing'],
+    ['a missing chapter', 'chapter store\n', '', '"chapter" is missing'],
     ['a missing title', 'title en: Short\ntitle zh: 短\n', '', '"title" is missing'],
     ['a part without a text', 'say en: Keep this.\nsay zh: 记住这一点。\n', '', 'the part "keep" must begin with'],
     ['two right answers', 'wrong en: {other}\nwrong zh:', 'right en: {other}\nright zh:', 'one right answer'],

@@ -1,5 +1,6 @@
 /** Contains each kind of line. */
 export const shortLesson = `number 1
+chapter store
 minutes 2
 stores 3
 title en: Short

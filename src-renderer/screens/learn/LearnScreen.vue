@@ -21,7 +21,6 @@ import { useSessionStore } from '../../services/session-store'
 import { useWorkspacesStore } from '../../services/workspaces-store'
 import ActionButton from '../../ui/ActionButton.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
-import CourseCard from './CourseCard.vue'
 import HeroPicture from './HeroPicture.vue'
 import LessonCards from './LessonCards.vue'
 import { useKillLeader } from './use-kill-leader'
@@ -156,7 +155,6 @@ const write = () => run(async () => router.push({ name: 'live', query: { trace: 
     <WhereItRuns v-if="isWebsite" />
     <ErrorCard v-if="error" class="error" :error="error" />
     <LessonCards :lessons="lessons.lessons" :next="next?.lessonId" @start="startLesson" />
-    <CourseCard />
   </ScreenFrame>
 </template>
 

@@ -2,8 +2,10 @@
 import { Check } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
 import type { LessonSummary } from '../../../src-main/lessons/lesson'
 import { labChallenges } from '../../../src-main/shared/lab-challenges'
+import { lessonChapters } from '../../../src-main/shared/lesson-chapters'
 import { useAddStoresText, useLessonText, useOpenChallenge } from '../../services/lessons'
 import { usePreferencesStore } from '../../services/preferences-store'
 import { useSessionStore } from '../../services/session-store'
@@ -18,15 +20,22 @@ const { lessons, next } = defineProps<{
 const emit = defineEmits<{ start: [lessonId: string] }>()
 
 /** The number of placeholders that are shown until the lessons are loaded. */
-const LESSONS = 22
+const LESSONS = 5
 
 const { t } = useI18n()
+const router = useRouter()
 const session = useSessionStore()
 const preferences = usePreferencesStore()
 
 const textOf = useLessonText()
 const isDone = (lessonId: string) => preferences.finishedLessons.includes(lessonId)
-const doneCount = computed(() => lessons.filter(({ lessonId }) => isDone(lessonId)).length)
+const progressOf = (some: readonly LessonSummary[]) =>
+  t('learn.doneOf', { done: some.filter(({ lessonId }) => isDone(lessonId)).length, all: some.length })
+const chapters = computed(() =>
+  lessonChapters
+    .map((id) => ({ id, lessons: lessons.filter(({ chapter }) => chapter === id) }))
+    .filter((chapter) => chapter.lessons.length > 0),
+)
 /** Lessons in the Lab bring their own cluster. */
 const isReady = ({ lab }: LessonSummary) => session.isRunning || lab !== undefined
 const addStoresText = useAddStoresText()
@@ -37,65 +46,112 @@ const openChallenge = useOpenChallenge()
 
 <template>
   <section :aria-label="t('learn.lessons')">
-    <header class="flex gap-3">
-      <h2>{{ t('learn.lessons') }}</h2>
-      <span v-if="lessons.length > 0">{{ t('learn.doneOf', { done: doneCount, all: lessons.length }) }}</span>
-    </header>
+    <p class="all flex gap-3">
+      <strong>{{ t('learn.lessons') }}</strong>
+      <span v-if="lessons.length > 0">{{ progressOf(lessons) }}</span>
+    </p>
     <ul v-if="lessons.length === 0" aria-hidden="true">
       <li v-for="place in LESSONS" :key="place">
         <div class="art loading-shape" />
         <div class="line loading-shape" />
       </li>
     </ul>
-    <ul v-else>
-      <!-- The button's clicks arrive here, too. -->
-      <li
-        v-for="lesson in lessons"
-        :key="lesson.lessonId"
-        :class="{ next: lesson.lessonId === next, ready: isReady(lesson) }"
-        @click="isReady(lesson) && emit('start', lesson.lessonId)"
-      >
-        <div class="art">
-          <LessonPicture :lesson-id="lesson.lessonId" :you="t('learn.you')" />
-          <ActionButton
-            class="start"
-            :primary="lesson.lessonId === next"
-            :disabled="!isReady(lesson)"
-            :aria-label="t('learn.startOne', { start: startText(lesson), lesson: textOf(lesson.title) })"
-            >{{ startText(lesson) }}</ActionButton
-          >
+    <div v-for="chapter in chapters" :key="chapter.id" class="chapter stack">
+      <header class="flex wrap">
+        <h2>{{ t(`learn.chapter.${chapter.id}.title`) }}</h2>
+        <p>{{ t(`learn.chapter.${chapter.id}.about`) }}</p>
+        <p class="numbers at-end">{{ progressOf(chapter.lessons) }}</p>
+      </header>
+      <ul>
+        <!-- The button's clicks arrive here, too. -->
+        <li
+          v-for="lesson in chapter.lessons"
+          :key="lesson.lessonId"
+          :class="{ next: lesson.lessonId === next, ready: isReady(lesson) }"
+          @click="isReady(lesson) && emit('start', lesson.lessonId)"
+        >
+          <div class="art">
+            <LessonPicture :lesson-id="lesson.lessonId" :you="t('learn.you')" />
+            <ActionButton
+              class="start"
+              :primary="lesson.lessonId === next"
+              :disabled="!isReady(lesson)"
+              :aria-label="t('learn.startOne', { start: startText(lesson), lesson: textOf(lesson.title) })"
+              >{{ startText(lesson) }}</ActionButton
+            >
+          </div>
+          <h3 class="flex">
+            <span class="quiet">{{ lessons.indexOf(lesson) + 1 }}</span>{{ textOf(lesson.title) }}
+            <Check
+              v-if="isDone(lesson.lessonId)"
+              class="mark at-end small nowrap"
+              :size="15"
+              :aria-label="t('learn.done')"
+            />
+            <span v-else class="quiet mark at-end small nowrap">{{
+              t('learn.minutes', { count: lesson.minutes })
+            }}</span>
+          </h3>
+          <p>
+            {{ addStoresText(lesson) ? t('learn.needsStores', { count: lesson.stores }) : textOf(lesson.about) }}
+          </p>
+        </li>
+      </ul>
+    </div>
+    <div class="chapter stack">
+      <header class="flex wrap">
+        <h2>{{ t('learn.chapter.own.title') }}</h2>
+        <p>{{ t('learn.chapter.own.about') }}</p>
+      </header>
+      <div class="stack gap-4">
+        <div class="course canvas row gap-4 wrap">
+          <div>
+            <h3>{{ t('raftCourse.title') }}</h3>
+            <p>{{ t('raftCourse.about') }}</p>
+          </div>
+          <ActionButton large @click="router.push('/learn/raft')">{{ t('raftCourse.open') }}</ActionButton>
         </div>
-        <h3 class="flex">
-          <span class="quiet">{{ lesson.number }}</span>{{ textOf(lesson.title) }}
-          <Check
-            v-if="isDone(lesson.lessonId)"
-            class="mark at-end small nowrap"
-            :size="15"
-            :aria-label="t('learn.done')"
-          />
-          <span v-else class="quiet mark at-end small nowrap">{{ t('learn.minutes', { count: lesson.minutes }) }}</span>
-        </h3>
-        <p>
-          {{ addStoresText(lesson) ? t('learn.needsStores', { count: lesson.stores }) : textOf(lesson.about) }}
-        </p>
-      </li>
-    </ul>
-    <header>
-      <h2>{{ t('learn.challenges') }}</h2>
-    </header>
-    <div class="flex gap-2 wrap">
-      <ActionButton v-for="challenge in labChallenges" :key="challenge.id" large @click="openChallenge(challenge)">
-        {{ t(`lab.challenges.${challenge.id}.title`) }}
-        <Check v-if="isDone(challenge.id)" class="mark" :size="15" :aria-label="t('learn.done')" />
-      </ActionButton>
+        <div class="stack gap-2">
+          <h3>{{ t('learn.challenges') }}</h3>
+          <div class="flex gap-2 wrap">
+            <ActionButton v-for="challenge in labChallenges" :key="challenge.id" @click="openChallenge(challenge)">
+              {{ t(`lab.challenges.${challenge.id}.title`) }}
+              <Check v-if="isDone(challenge.id)" class="mark" :size="15" :aria-label="t('learn.done')" />
+            </ActionButton>
+          </div>
+        </div>
+      </div>
     </div>
   </section>
 </template>
 
 <style scoped>
+.all {
+  margin: 26px 0 10px;
+}
+
+.all strong {
+  color: var(--color-text);
+}
+
+.chapter {
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+  padding: var(--space-5) 0 var(--space-6);
+  border-top: 1px solid var(--color-line);
+}
+
 header {
   align-items: baseline;
-  margin: 30px 0 14px;
+  column-gap: var(--space-3);
+}
+
+.course {
+  padding: var(--space-4) var(--space-5);
+}
+
+.course div {
+  flex: 1 1 260px;
 }
 
 h2 {
@@ -104,7 +160,6 @@ h2 {
   letter-spacing: -0.01em;
 }
 
-header span,
 .quiet,
 p {
   color: var(--color-text-muted);
@@ -112,19 +167,13 @@ p {
 
 ul {
   display: grid;
-  grid-template-columns: repeat(4, minmax(0, 1fr));
+  grid-template-columns: repeat(auto-fill, minmax(min(196px, 46%), 1fr));
   gap: 24px 16px;
-}
-
-@media (max-width: 1099px) {
-  ul {
-    grid-template-columns: repeat(2, minmax(0, 1fr));
-  }
 }
 
 .art {
   position: relative;
-  height: 136px;
+  height: 116px;
   padding: 4px;
   border-radius: 12px;
   background: var(--color-canvas);
@@ -177,9 +226,12 @@ li:hover .start,
 h3 {
   align-items: baseline;
   gap: 7px;
-  margin-top: 11px;
   font-size: 13.5px;
   font-weight: 620;
+}
+
+li h3 {
+  margin-top: 11px;
 }
 
 h3 .quiet {

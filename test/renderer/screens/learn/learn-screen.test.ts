@@ -18,6 +18,7 @@ import { FakeApi, closedSession, someInfo } from '../../support/fake-api'
 const lesson = {
   lessonId: 'one-write',
   number: 1,
+  chapter: 'replication',
   title: { en: 'One write', zh: '一次写入' },
   about: { en: 'Follow a row.', zh: '跟随一行数据。' },
   minutes: 3,
@@ -43,6 +44,19 @@ describe('first screen', () => {
     await flushPromises()
     expect(page.get('.hero h2').text()).toBe('No cluster is open')
     expect(page.get('h3').text()).toContain('One write')
+  })
+
+  it('lists the lessons in their chapters, and ends with building your own', async () => {
+    api.answers.set('lessons.list', () => [{ ...lesson, lessonId: 'three-engines', chapter: 'store' }, lesson])
+    const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running' })
+    await flushPromises()
+    const chapters = page.findAll('.chapter').map((each) => [each.get('h2').text(), each.findAll('li').length])
+    expect(chapters).toEqual([
+      ['The store', 1],
+      ['Replication', 1],
+      ['Build your own', 0],
+    ])
   })
 
   it('offers the next lesson after the first one', async () => {

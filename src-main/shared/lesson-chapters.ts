@@ -1,0 +1,3 @@
+/** The chapters that contain lessons, in their order. */
+export const lessonChapters = ['store', 'replication', 'regions', 'transactions', 'vectors'] as const
+export type LessonChapter = (typeof lessonChapters)[number]
