@@ -2,6 +2,7 @@
 import { ArrowDown, Merge } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
 import type { ColumnFamilyView, EngineView } from '../../../src-main/inspection/engine'
 import ActionButton from '../../ui/ActionButton.vue'
 import { useEngineFigures } from './engine-figures'
@@ -34,6 +35,7 @@ const { view, family, tables, storedKey, steps, chosen, work, isOld, isDown, can
 const emit = defineEmits<{ choose: [file: string]; flush: []; compact: [] }>()
 
 const { t } = useI18n()
+const router = useRouter()
 const { bytes, count } = useEngineFigures()
 
 /** Room for the names of the tables. */
@@ -44,6 +46,8 @@ const axis = computed(() => keyAxis(family.files, tables))
 const layout = computed(() => layOutTree(family.files, axis.value))
 const reason = computed(() => whyNoFiles(view))
 const unflushed = computed(() => family.memtable.activeEntries ?? 0)
+const offersFirstFile = computed(() => canWrite && !isOld && family.files.length === 0)
+const flushText = computed(() => t(work === 'flush' ? 'storage.flushing' : 'storage.flush'))
 const fill = computed(() => {
   const { activeBytes = 0, capacityBytes } = family.memtable
   if (isDown) return 0
@@ -74,7 +78,7 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
 
 <template>
   <div class="tree stack canvas" :class="{ old: isOld }" role="group" :aria-label="t('screen.storage')" tabindex="0">
-    <div class="stage relative" :style="{ minHeight: `${layout.height + FOOT_PX}px` }">
+    <div class="stage relative" :style="{ minHeight: `${(reason ? FLUSH_TOP + FOOT_PX : layout.height) + FOOT_PX}px` }">
       <template v-if="view.writeAheadLog">
         <div class="label" :style="{ top: '22px' }">
           <strong>{{ t('storage.log') }}</strong>
@@ -112,22 +116,38 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
         {{ t(`storage.reason.${reason}`) }}
       </p>
       <template v-else>
-        <p
-          v-if="canWrite && layout.levels.length === 0 && unflushed > 0 && !isDown"
-          class="track hint quiet"
+        <template v-for="{ kind, top, height } in layout.empty" :key="kind">
+          <div class="label" :style="{ top: `${top + height / 2 - 20}px` }">
+            <strong>{{ kind === 'first' ? t('storage.level', { level: 0 }) : t('storage.deeperLevels') }}</strong>
+            <span>{{ t('storage.emptyLevel') }}</span>
+          </div>
+          <div class="track empty column gap-3" :style="{ top: `${top}px`, height: `${height}px` }">
+            <template v-if="kind === 'first' && offersFirstFile">
+              <p>{{ t(unflushed > 0 ? 'storage.allInMemory' : 'storage.nothingToFlush') }}</p>
+              <ActionButton v-if="unflushed > 0" primary :disabled="work !== undefined" @click="emit('flush')">
+                <ArrowDown :size="14" aria-hidden="true" />{{ flushText }}
+              </ActionButton>
+              <ActionButton v-else primary @click="router.push('/data')">{{ t('storage.addRows') }}</ActionButton>
+            </template>
+            <p v-else class="quiet">{{ t(`storage.fills.${kind}`) }}</p>
+          </div>
+        </template>
+        <ArrowDown
+          v-if="offersFirstFile"
+          class="towards quiet"
           :style="{ top: `${FLUSH_TOP + 4}px` }"
-        >
-          {{ t('storage.allInMemory') }}
-        </p>
+          :size="20"
+          aria-hidden="true"
+        />
         <ActionButton
-          v-if="canWrite"
+          v-else-if="canWrite"
           class="step"
           :style="{ top: `${FLUSH_TOP}px` }"
           :disabled="isOld || work !== undefined || unflushed === 0"
           :title="t('storage.flushText')"
           @click="emit('flush')"
         >
-          <ArrowDown :size="14" aria-hidden="true" />{{ t(work === 'flush' ? 'storage.flushing' : 'storage.flush') }}
+          <ArrowDown :size="14" aria-hidden="true" />{{ flushText }}
         </ActionButton>
         <ActionButton
           v-if="canWrite && layout.compactTop !== undefined"
@@ -186,7 +206,6 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
 
 <style scoped>
 .tree {
-  flex: 1;
   overflow-x: auto;
 }
 
@@ -268,8 +287,22 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
 .hint {
   z-index: 1;
   width: fit-content;
-  max-width: calc(100% - 340px);
   background: var(--color-canvas);
+}
+
+.empty {
+  align-items: center;
+  justify-content: center;
+  padding: 0 var(--space-4);
+  border: 1.5px dashed color-mix(in srgb, var(--color-line-strong) 45%, transparent);
+  border-radius: 12px;
+  text-align: center;
+}
+
+/* In the middle of the tracks. */
+.towards {
+  position: absolute;
+  left: calc(50% + 54px);
 }
 
 .step {

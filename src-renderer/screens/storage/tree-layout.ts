@@ -22,8 +22,16 @@ export interface LevelRow {
   readonly height: number
 }
 
+/** The place that the next flush (`first`) or the first compaction (`deeper`) will fill. */
+export interface EmptyLevel {
+  readonly kind: 'first' | 'deeper'
+  readonly top: number
+  readonly height: number
+}
+
 export interface TreeLayout {
   readonly levels: readonly LevelRow[]
+  readonly empty: readonly EmptyLevel[]
   /** Of the button between the levels that a compaction connects; undefined if there is nothing to merge. */
   readonly compactTop: number | undefined
   readonly height: number
@@ -36,15 +44,24 @@ const LEVELS_TOP = 208
 /** Files of level 0 overlap, so each has its own line. */
 const OVERLAPPING = { height: 42, distance: 48 }
 const SORTED_HEIGHT = 66
+/** Has room for a button. */
+const FIRST_FLUSH_HEIGHT = 116
+const EMPTY_DISTANCE = 32
 const LEVEL_DISTANCE = 64
 const COMPACT_DISTANCE = 14
 
-/** Places the files of a column family below each other by level, without empty levels. */
+/** Places the files of a column family below each other by level. Empty levels between others are left out. */
 export function layOutTree(files: readonly TableFileView[], axis: KeyAxis): TreeLayout {
   const byLevel = groupBy(inSearchOrder(files), ({ level }) => level)
   const levels: LevelRow[] = []
   let compactTop: number | undefined
   let top = LEVELS_TOP
+  const empty: EmptyLevel[] = []
+  if (!byLevel.has(0)) {
+    const height = files.length === 0 ? FIRST_FLUSH_HEIGHT : OVERLAPPING.height
+    empty.push({ kind: 'first', top, height })
+    top += height + EMPTY_DISTANCE
+  }
   for (const [level, ofLevel] of byLevel) {
     const height = level === 0 ? ofLevel.length * OVERLAPPING.distance - 6 : SORTED_HEIGHT
     const blocks = ofLevel.map((file, at) => ({
@@ -57,7 +74,11 @@ export function layOutTree(files: readonly TableFileView[], axis: KeyAxis): Tree
     if (levels.length === 1 && (level === 0 || byLevel.size > 1)) compactTop = top + height + COMPACT_DISTANCE
     top += height + LEVEL_DISTANCE
   }
-  return { levels, compactTop, height: top }
+  if (files.every(({ level }) => level === 0)) {
+    empty.push({ kind: 'deeper', top, height: SORTED_HEIGHT })
+    top += SORTED_HEIGHT + EMPTY_DISTANCE
+  }
+  return { levels, empty, compactTop, height: top }
 }
 
 /** By level; the newest first in level 0, and by key in other levels, whose files do not overlap. */

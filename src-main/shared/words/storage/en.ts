@@ -28,6 +28,14 @@ export const en = {
   noRows: 'none since the last flush',
   noRowsDown: 'none while the store is down',
   allInMemory: 'Everything is in memory, and in the log on disk. Flush to create the first file.',
+  nothingToFlush: 'Nothing has been written here yet. Add rows, then flush them to a file.',
+  addRows: 'Add rows',
+  deeperLevels: 'Deeper levels',
+  emptyLevel: 'no files',
+  fills: {
+    first: 'A flush writes a new file here.',
+    deeper: 'A compaction merges the files of level 0, and puts them here.',
+  },
   reason: {
     memory: 'This engine keeps all rows in memory. It has no levels and no files.',
     notReported: 'This engine does not report which rows are in memory and which are in files.',

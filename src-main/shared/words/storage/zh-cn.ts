@@ -31,6 +31,11 @@ export const zhCN: Texts<typeof en> = {
   noRowsDown: 'Store 未运行时没有',
   noRows: '上次刷盘后没有新的写入',
   allInMemory: '数据都在内存中，也在磁盘上的日志里。刷盘后会生成第一个文件。',
+  nothingToFlush: '这里还没有写入任何数据。请先添加几行，再把它们刷成文件。',
+  addRows: '添加数据',
+  deeperLevels: '更深的层',
+  emptyLevel: '没有文件',
+  fills: { first: '刷盘会在这里写入一个新文件。', deeper: '合并文件时，第 0 层的文件会移到这里。' },
   reason: {
     memory: '该引擎把所有行都放在内存里，没有层级，也没有文件。',
     notReported: '该引擎不提供哪些行在内存、哪些行在文件中的信息。',

@@ -182,6 +182,7 @@ describe('storage screen', () => {
     api.answers.set('inspection.engine', () => someEngine([someFamily('default', [])]))
     const screen = await open('/storage')
     expect(screen.text()).toContain('Everything is in memory, and in the log on disk. Flush to create the first file.')
+    expect(screen.get('.tree').text()).toMatch(/Level 0\s*no files.*Deeper levels\s*no files/s)
     api.answers.set('inspection.flush', () => {
       api.answers.set('inspection.engine', () => someEngine([family]))
     })
