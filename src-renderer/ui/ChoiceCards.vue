@@ -1,10 +1,14 @@
 <script setup lang="ts" generic="Choice extends string">
+import type { Component } from 'vue'
 import { useId } from 'vue'
 
 defineProps<{
   label: string
+  /** Only screen readers get the label, because a heading says the same. */
+  hidesLabel?: boolean
   choices: ReadonlyArray<{
     readonly value: Choice
+    readonly icon?: Component
     readonly name: string
     readonly text: string
     /** The name of the choice in the code, such as a class. */
@@ -20,7 +24,7 @@ const name = useId()
 
 <template>
   <fieldset>
-    <legend class="quiet small">{{ label }}</legend>
+    <legend class="quiet small" :class="{ unseen: hidesLabel }">{{ label }}</legend>
     <div class="choices stack gap-2">
       <label
         v-for="choice in choices"
@@ -36,7 +40,11 @@ const name = useId()
           :value="choice.value"
           :disabled="choice.disabledReason !== undefined"
         />
-        <span class="name bold">{{ choice.name }}</span>
+        <span class="name row gap-2 bold"
+          ><component :is="choice.icon" v-if="choice.icon" class="rigid quiet" :size="16" aria-hidden="true" />{{
+            choice.name
+          }}</span
+        >
         <span class="text small quiet grow">{{ choice.disabledReason ?? choice.text }}</span>
         <span v-if="choice.code" class="code mono quiet">{{ choice.code }}</span>
       </label>
@@ -70,16 +78,22 @@ label:has(:focus-visible) {
   outline-offset: 2px;
 }
 
-label:hover:not(.disabled) {
+label:hover:not(.disabled, .chosen) {
   background: var(--color-hover);
 }
 
 .chosen {
   border-color: var(--color-accent);
-  box-shadow: inset 0 0 0 1px var(--color-accent);
+  background: color-mix(in srgb, var(--color-selected) 40%, transparent);
+  box-shadow: inset 0 0 0 0.5px var(--color-accent);
+}
+
+.chosen svg {
+  color: var(--color-accent);
 }
 
 .text {
+  margin-top: 2px;
   line-height: 18px;
 }
 

@@ -1,6 +1,17 @@
 export const en = {
   isNew: 'new',
   kind: { label: 'Rows', keyValue: 'Keys and values', sql: 'Columns', vectors: 'Vectors' },
+  kindHint: {
+    keyValue: 'Each key has one value, such as text or JSON.',
+    sql: 'Typed columns with a primary key, as in SQL.',
+    vectors: 'Lists of numbers, to search for similar ones.',
+  },
+  about: {
+    name: 'All else is optional.',
+    kind: 'The form of your data.',
+    engine: 'How your rows survive the failure of a store.',
+    regions: 'The parts of the table. Each can be on other stores.',
+  },
   engine: { raft: 'RaftKvEngine', rocks: 'RocksEngine', memory: 'MemEngine' },
   engineName: {
     raft: 'One replica with Raft | {count} replicas',
@@ -18,6 +29,7 @@ export const en = {
   },
   form: {
     name: 'Name',
+    nameExample: 'such as books',
     transactional: 'For transactions',
     transactionalHint:
       'A transaction changes several rows at once, or none. The store then keeps locks and commits beside the values.',

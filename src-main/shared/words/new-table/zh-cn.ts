@@ -4,6 +4,17 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   isNew: '新建',
   kind: { label: '行', keyValue: '键值', sql: '多列', vectors: '向量' },
+  kindHint: {
+    keyValue: '每个 key 对应一个值，例如文本或 JSON。',
+    sql: '带类型的列和主键，与 SQL 一样。',
+    vectors: '由数字组成，用于查找相似的内容。',
+  },
+  about: {
+    name: '其余各项都可以不填。',
+    kind: '数据的形式。',
+    engine: 'Store 故障时如何保住数据。',
+    regions: '表的各个部分，可以位于不同的 Store。',
+  },
   engine: { raft: 'RaftKvEngine', rocks: 'RocksEngine', memory: 'MemEngine' },
   engineName: {
     raft: '{count} 个 Raft 副本',
@@ -21,6 +32,7 @@ export const zhCN: Texts<typeof en> = {
   },
   form: {
     name: '名称',
+    nameExample: '例如 books',
     transactional: '用于事务',
     transactionalHint: '一个事务要么改变所有涉及的行，要么一行也不改变。为此，Store 除了值还保存锁和提交记录。',
     capitalsHint: 'DingoDB 的 Java 客户端只能找到名称全为大写字母的表。',

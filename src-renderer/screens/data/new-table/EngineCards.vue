@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { HardDrive, Layers, MemoryStick } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useSessionStore } from '../../../services/session-store'
@@ -10,6 +11,8 @@ import ChoiceCards from '../../../ui/ChoiceCards.vue'
 const { raftReplicas } = defineProps<{ raftReplicas: number }>()
 const form = defineModel<TableForm>({ required: true })
 
+const icons = { raft: Layers, rocks: HardDrive, memory: MemoryStick }
+
 const { t } = useI18n()
 const session = useSessionStore()
 const engine = computed({ get: () => engineOfForm(form.value), set: (next) => (form.value.engine = next) })
@@ -20,12 +23,13 @@ const choices = computed(() =>
       const mayFail = Math.floor((raftReplicas - 1) / 2)
       const name = t('newTable.engineName.raft', { count: raftReplicas }, raftReplicas)
       const text = t(`newTable.engineHint.${mayFail === 0 ? 'raftWithoutSpare' : 'raft'}`, { count: mayFail }, mayFail)
-      return { value, code, name, text }
+      return { value, icon: icons[value], code, name, text }
     }
     // A cluster without a disk has nothing from which RocksEngine could restore the rows.
     const words = value === 'rocks' && session.view?.engine === 'memory' ? 'rocksInMemory' : value
     return {
       value,
+      icon: icons[value],
       code,
       name: t(`newTable.engineName.${words}`),
       text: t(`newTable.engineHint.${words}`),
@@ -36,14 +40,5 @@ const choices = computed(() =>
 </script>
 
 <template>
-  <ChoiceCards v-model="engine" class="engines" :label="t('newTable.form.engine')" :choices />
+  <ChoiceCards v-model="engine" class="engines" :label="t('newTable.form.engine')" :choices hides-label />
 </template>
-
-<style scoped>
-.engines :deep(legend) {
-  margin-bottom: var(--space-2);
-  color: var(--color-text);
-  font-size: inherit;
-  font-weight: 620;
-}
-</style>

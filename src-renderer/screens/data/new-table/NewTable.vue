@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { Columns3, KeyRound, Waypoints } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -12,10 +13,10 @@ import { useTableJobsStore } from '../../../services/table-jobs-store'
 import { useTablesStore } from '../../../services/tables-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import CheckField from '../../../ui/CheckField.vue'
+import ChoiceCards from '../../../ui/ChoiceCards.vue'
 import CopyButton from '../../../ui/CopyButton.vue'
 import { useInView } from '../../../ui/in-view'
 import NumberField from '../../../ui/NumberField.vue'
-import SegmentedControl from '../../../ui/SegmentedControl.vue'
 import SelectField from '../../../ui/SelectField.vue'
 import TextField from '../../../ui/TextField.vue'
 import TryColours from '../TryColours.vue'
@@ -45,8 +46,14 @@ const job = computed(() => jobs.byId.get(jobId.value))
 
 const isSql = computed(() => store.form.kind === 'sql')
 const hasVectors = computed(() => store.form.kind === 'vectors')
+const icons = { keyValue: KeyRound, sql: Columns3, vectors: Waypoints }
 const kinds = computed(() =>
-  (['keyValue', 'sql', 'vectors'] as const).map((value) => ({ value, label: t(`newTable.kind.${value}`) })),
+  (['keyValue', 'sql', 'vectors'] as const).map((value) => ({
+    value,
+    icon: icons[value],
+    name: t(`newTable.kind.${value}`),
+    text: t(`newTable.kindHint.${value}`),
+  })),
 )
 const refusal = computed(() => (session.view?.capabilities.write === true ? undefined : t('data.readOnly')))
 const problems = computed(() => problemsByPath(t, store.problems))
@@ -103,37 +110,55 @@ async function create(how: 'create' | 'createInSteps'): Promise<void> {
   </template>
   <form v-else class="rigid" novalidate @submit.prevent="create('create')">
     <h2 class="headline">{{ t('data.newTable') }}</h2>
-    <TextField
-      ref="name"
-      v-model="store.form.name"
-      class="table-name"
-      :label="t('newTable.form.name')"
-      :error="problemOf('name')"
-      required
-      @update:model-value="store.isTouched = true"
-    />
-    <section class="stack gap-2">
-      <h3>{{ t('newTable.kind.label') }}</h3>
-      <SegmentedControl v-model="store.form.kind" class="kinds" :label="t('newTable.kind.label')" :options="kinds" />
+    <section>
+      <header>
+        <h3>{{ t('newTable.form.name') }}</h3>
+        <p class="small quiet">{{ t('newTable.about.name') }}</p>
+      </header>
+      <TextField
+        ref="name"
+        v-model="store.form.name"
+        class="table-name"
+        :label="t('newTable.form.name')"
+        :placeholder="t('newTable.form.nameExample')"
+        :error="problemOf('name')"
+        required
+        @update:model-value="store.isTouched = true"
+      />
     </section>
-    <section class="stack gap-2">
-      <h3>{{ t('newTable.form.regions') }}</h3>
-      <RegionFields v-model="store.form" :replicas="replicas.planned.value" :problem="problemOf('partitions')" />
-    </section>
-    <EngineCards v-model="store.form" :raft-replicas="replicas.ofRaft.value" />
-    <section v-if="isSql || hasVectors" class="stack gap-2">
-      <h3>{{ t(`newTable.kind.${store.form.kind}`) }}</h3>
-      <template v-if="isSql">
-        <ColumnsEditor v-model="store.form.columns" :problem-of />
-        <p v-if="hasSmallLetters" class="small quiet">{{ t('newTable.form.capitalsHint') }}</p>
-      </template>
-      <template v-else>
-        <div v-if="!refusal" class="example canvas row wrap gap-3">
-          <p class="grow">{{ t('vectorData.coloursHint') }}</p>
-          <TryColours />
+    <section>
+      <header>
+        <h3>{{ t('newTable.kind.label') }}</h3>
+        <p class="small quiet">{{ t('newTable.about.kind') }}</p>
+      </header>
+      <div class="fields stack gap-4">
+        <ChoiceCards v-model="store.form.kind" :label="t('newTable.kind.label')" :choices="kinds" hides-label />
+        <div v-if="isSql" class="fields stack gap-2">
+          <ColumnsEditor v-model="store.form.columns" :problem-of />
+          <p v-if="hasSmallLetters" class="small quiet">{{ t('newTable.form.capitalsHint') }}</p>
         </div>
-        <VectorFields />
-      </template>
+        <template v-else-if="hasVectors">
+          <div v-if="!refusal" class="example canvas row wrap gap-3">
+            <p class="grow">{{ t('vectorData.coloursHint') }}</p>
+            <TryColours />
+          </div>
+          <VectorFields />
+        </template>
+      </div>
+    </section>
+    <section>
+      <header>
+        <h3>{{ t('newTable.form.engine') }}</h3>
+        <p class="small quiet">{{ t('newTable.about.engine') }}</p>
+      </header>
+      <EngineCards v-model="store.form" :raft-replicas="replicas.ofRaft.value" />
+    </section>
+    <section>
+      <header>
+        <h3>{{ t('newTable.form.regions') }}</h3>
+        <p class="small quiet">{{ t('newTable.about.regions') }}</p>
+      </header>
+      <RegionFields v-model="store.form" :replicas="replicas.planned.value" :problem="problemOf('partitions')" />
     </section>
     <details :open="isMoreOpen" @toggle="isMoreOpen = ($event.target as HTMLDetailsElement).open">
       <summary class="medium">{{ t(hasVectors ? 'newTable.form.moreOfVectors' : 'newTable.form.more') }}</summary>
@@ -198,34 +223,60 @@ form {
   display: grid;
   container: form / inline-size;
   grid-template-columns: minmax(0, 1fr);
-  gap: var(--space-5);
-  max-width: 750px;
+  max-width: 940px;
+}
+
+h2 {
+  padding-bottom: var(--space-4);
+}
+
+section,
+details {
+  padding: var(--space-5) 0;
+  border-top: 1px solid var(--color-line);
 }
 
 section {
+  display: grid;
+  grid-template-columns: 168px minmax(0, 1fr);
+  gap: var(--space-2) var(--space-6);
+}
+
+/* The fields need the whole width. */
+@container form (max-width: 780px) {
+  section {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
+
+header p {
+  line-height: 18px;
+}
+
+.fields {
   grid-template-columns: minmax(0, 1fr);
 }
 
-h3,
-.table-name :deep(label) {
-  color: var(--color-text);
-  font-size: inherit;
-  font-weight: 620;
+form :deep(.control) {
+  min-height: 32px;
+  border-radius: 8px;
 }
 
 .table-name {
-  gap: var(--space-2);
+  align-content: start;
   max-width: 360px;
+}
+
+/* The heading says the same. */
+.table-name :deep(label) {
+  position: absolute;
+  clip-path: inset(50%);
 }
 
 .table-name :deep(input) {
   height: 36px;
   padding: 0 11px;
   border-radius: 8px;
-}
-
-.kinds {
-  justify-self: start;
 }
 
 .example {
@@ -238,7 +289,7 @@ h3,
 
 summary {
   width: fit-content;
-  color: var(--color-accent);
+  color: var(--color-text-muted);
   cursor: pointer;
 }
 
@@ -261,7 +312,7 @@ pre {
 footer {
   position: sticky;
   bottom: 0;
-  margin: calc(-1 * var(--space-2)) -4px 0;
+  margin: 0 -4px;
   padding: var(--space-3) 4px var(--space-4);
   background: var(--color-surface);
 }

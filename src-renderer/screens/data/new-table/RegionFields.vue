@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { X } from '@lucide/vue'
+import { Database, X } from '@lucide/vue'
 import { TagsInputInput, TagsInputItem, TagsInputItemDelete, TagsInputItemText, TagsInputRoot } from 'reka-ui'
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -86,10 +86,14 @@ const hint = computed(() => t(`newTable.form.regionsHint.${isByHash(form.value) 
         />
       </TagsInputRoot>
     </div>
-    <ol v-if="regions.length > 0" class="canvas flex wrap gap-1" :aria-label="t('newTable.preview.regions')">
+    <ol v-if="regions.length > 0" class="flex wrap gap-1" :aria-label="t('newTable.preview.regions')">
       <li v-for="(keys, at) in regions.slice(0, MOST_DRAWN)" :key="at">
         <span class="bold breaks">{{ keysText(keys, 'short') }}</span>
-        <span class="small quiet">{{ t('data.structure.replicaCount', { count: replicas }, replicas) }}</span>
+        <span class="replicas row wrap small quiet"
+          ><Database v-for="replica in replicas" :key="replica" :size="13" aria-hidden="true" />{{
+            t('data.structure.replicaCount', { count: replicas }, replicas)
+          }}</span
+        >
       </li>
       <li v-if="regions.length > MOST_DRAWN" class="quiet">
         {{ t('newTable.preview.more', { count: formatCount(regions.length - MOST_DRAWN, locale) }) }}
@@ -150,16 +154,20 @@ const hint = computed(() => t(`newTable.form.regionsHint.${isByHash(form.value) 
   height: 24px;
 }
 
-ol {
-  padding: 10px;
-}
-
 li {
   display: grid;
   flex: 1 1 112px;
   align-content: center;
   padding: 10px 12px;
-  border-radius: 9px;
-  background: var(--color-surface);
+  border-radius: 8px;
+  background: var(--color-canvas);
+}
+
+.replicas svg {
+  color: var(--color-accent);
+}
+
+.replicas svg:last-of-type {
+  margin-right: 6px;
 }
 </style>

@@ -1,4 +1,5 @@
 import { computed } from 'vue'
+import { roleOfStore } from '../../../../src-main/shared/model/store'
 import { MAX_REPLICAS } from '../../../../src-main/shared/table-description'
 import { useOverviewStore } from '../../../services/overview-store'
 import type { TableForm } from '../../../services/table-draft-store'
@@ -7,7 +8,10 @@ import { engineOfForm } from '../../../services/table-draft-store'
 /** Returns the replicas of each region of a new table: `usual` and `ofRaft` with Raft, and `planned` with the chosen engine. */
 export function useReplicaCounts(form: TableForm) {
   const overview = useOverviewStore()
-  const usual = computed(() => Math.min(3, overview.overview?.stores.length ?? 3))
+  const usual = computed(() => {
+    const stores = overview.overview?.stores.filter((store) => roleOfStore(store) === 'store')
+    return Math.min(3, stores?.length ?? 3)
+  })
   const ofRaft = computed(() => {
     const { replicas = 0 } = form
     return replicas >= 1 && replicas <= MAX_REPLICAS ? replicas : usual.value
