@@ -1,7 +1,8 @@
 <script setup lang="ts">
+import { ChevronDown, Timer } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RequestTimes, TimePart } from '../../src-main/shared/request-times'
+import type { RequestTimes } from '../../src-main/shared/request-times'
 import {
   engineStepText,
   longestTimePart,
@@ -14,13 +15,13 @@ import { useOverviewStore } from './overview-store'
 import StoreBadge from './StoreBadge.vue'
 import { textWords } from './text-words'
 
-/** Where the time of one request went. The slot is below the title, for a choice of requests. */
-const { times, heading = 'h2' } = defineProps<{ times: RequestTimes; heading?: 'h2' | 'h3' }>()
-
-/** A narrower piece has no room for its number. */
-const NUMBERED_SHARE = 0.07
-/** A narrower piece has no room for an outline. */
-const OUTLINED_SHARE = 0.02
+/** One line with the time of a request. It opens to show where the time went, between the slots `choice` and default. */
+const { times, name = undefined } = defineProps<{
+  times: RequestTimes
+  /** Of the request, if the screen has made several. */
+  name?: string | undefined
+}>()
+const isOpen = defineModel<boolean>('open', { default: false })
 
 const { t } = useI18n()
 const overview = useOverviewStore()
@@ -28,138 +29,115 @@ const parts = computed(() => timeParts(times))
 const longestId = computed(() => longestTimePart(times)?.id)
 const callsNote = computed(() => timeCallsNote(times))
 const msText = (ms: number) => `${msFigure(ms)} ms`
-const lookOf = ({ id }: TimePart) => ({ longest: id === longestId.value, outside: id === 'outside' })
 const sentence = computed(() => textWords(t, timeSentence(times, overview.storeName)))
 </script>
 
 <template>
-  <div class="time-bar stack gap-2">
-    <div class="title flex wrap spread">
-      <component :is="heading" class="name heavy">{{ t('timeBar.title') }}</component>
-      <span v-if="!times.wasPaused" class="small quiet numbers">{{
-        t('timeBar.total', { time: msText(times.totalMs) })
-      }}</span>
+  <details class="time-bar" :open="isOpen" @toggle="isOpen = ($event.target as HTMLDetailsElement).open">
+    <summary class="row gap-2" :title="t('timeBar.title')">
+      <Timer class="quiet rigid" :size="15" aria-hidden="true" />
+      <span class="one-line medium">{{ name ?? t('timeBar.title') }}</span>
+      <span class="at-end quiet numbers nowrap">{{ times.wasPaused ? '' : msText(times.totalMs) }}</span>
+      <ChevronDown class="opener quiet rigid" :size="14" aria-hidden="true" />
+    </summary>
+    <div class="breakdown stack gap-3">
+      <slot name="choice" />
+      <p class="sentence copyable">{{ sentence }}</p>
+      <template v-if="!times.wasPaused">
+        <ol v-if="parts.length > 0" class="stack gap-2 small" :aria-label="t('timeBar.parts')">
+          <li v-for="part in parts" :key="part.id" class="row wrap" :class="{ longest: part.id === longestId }">
+            <span class="grow row wrap gap-1"
+              >{{ textWords(t, part.name) }}
+              <template v-if="part.id === 'commit' && times.commitWaits.length > 0">
+                <span class="waited quiet">· {{ t('timeBar.waitedFor') }}</span>
+                <StoreBadge
+                  v-for="storeId in new Set(times.commitWaits.map((wait) => wait.storeId))"
+                  :key="storeId"
+                  :store-id
+                />
+              </template>
+            </span>
+            <span class="numbers nowrap">{{ msText(part.ms) }}</span>
+            <span class="track full-width"><i :style="{ width: `${(part.share * 100).toFixed(1)}%` }" /></span>
+          </li>
+        </ol>
+        <p v-if="callsNote" class="small quiet">{{ textWords(t, callsNote) }}</p>
+        <details v-if="times.engineSteps.length > 0" class="engine small">
+          <summary class="quiet">{{ t('timeBar.engine') }}</summary>
+          <ul class="stack gap-2 breaks copyable">
+            <li v-for="(step, at) in times.engineSteps" :key="at">{{ textWords(t, engineStepText(step)) }}</li>
+          </ul>
+          <p class="quiet">{{ t('timeBar.engineNote') }}</p>
+        </details>
+      </template>
+      <slot />
     </div>
-    <slot />
-    <template v-if="!times.wasPaused && parts.length > 0">
-      <!-- The list says the same. -->
-      <div class="pieces flex" aria-hidden="true">
-        <span
-          v-for="(part, at) in parts"
-          :key="part.id"
-          class="piece"
-          :class="part.share < OUTLINED_SHARE ? 'sliver' : lookOf(part)"
-          :style="{ flexGrow: part.share * 1000 }"
-          :title="`${textWords(t, part.name)}: ${msText(part.ms)}`"
-          >{{ part.share >= NUMBERED_SHARE ? at + 1 : '' }}</span
-        >
-      </div>
-      <ol class="small" :aria-label="t('timeBar.parts')">
-        <li v-for="(part, at) in parts" :key="part.id" class="row gap-2" :class="{ bold: part.id === longestId }">
-          <span class="piece rigid" :class="lookOf(part)" aria-hidden="true">{{ at + 1 }}</span>
-          <span class="grow row wrap gap-1"
-            >{{ textWords(t, part.name) }}
-            <template v-if="part.id === 'commit' && times.commitWaits.length > 0">
-              <span class="waited quiet">· {{ t('timeBar.waitedFor') }}</span>
-              <StoreBadge
-                v-for="storeId in new Set(times.commitWaits.map((wait) => wait.storeId))"
-                :key="storeId"
-                :store-id
-              />
-            </template>
-          </span>
-          <span class="numbers nowrap">{{ msText(part.ms) }}</span>
-        </li>
-      </ol>
-    </template>
-    <p class="sentence copyable">{{ sentence }}</p>
-    <template v-if="!times.wasPaused">
-      <p v-if="callsNote" class="small quiet">{{ textWords(t, callsNote) }}</p>
-      <details v-if="times.engineSteps.length > 0" class="small">
-        <summary class="quiet">{{ t('timeBar.engine') }}</summary>
-        <ul class="stack gap-2 breaks copyable">
-          <li v-for="(step, at) in times.engineSteps" :key="at">{{ textWords(t, engineStepText(step)) }}</li>
-        </ul>
-        <p class="engine-note quiet">{{ t('timeBar.engineNote') }}</p>
-      </details>
-    </template>
-  </div>
+  </details>
 </template>
 
 <style scoped>
 .time-bar {
-  grid-template-columns: minmax(0, 1fr);
+  min-width: 0;
+  border-radius: 10px;
+  background: var(--color-canvas);
 }
 
-.title {
-  align-items: baseline;
-  column-gap: var(--space-2);
+summary {
+  cursor: pointer;
 }
 
-.name {
-  font-size: var(--text-large);
-  line-height: 21px;
+.time-bar > summary {
+  height: 36px;
+  padding: 0 var(--space-3);
+  border-radius: 10px;
 }
 
-.pieces {
-  gap: 2px;
-  margin: var(--space-1) 0 2px;
-}
-
-/* Numbers, not hues, link the bar to the list: hues identify stores. */
-.piece {
-  height: 18px;
-  overflow: hidden;
-  border: 1px solid var(--color-line-strong);
-  border-radius: 3px;
+.time-bar:not([open]) > summary:hover {
   background: var(--color-hover);
-  color: var(--color-text);
-  font-size: max(11px, var(--text-least));
-  font-weight: 550;
-  line-height: 16px;
-  text-align: center;
 }
 
-/* A part of 0.1 % stays visible. */
-.pieces .piece {
-  flex: 0 0 0;
-  min-width: 2px;
+[open] .opener {
+  rotate: 180deg;
 }
 
-li .piece {
-  width: 18px;
-}
-
-.sliver {
-  border-radius: 1px;
-  background: var(--color-line-strong);
-}
-
-.outside {
-  border-style: dashed;
-  background: none;
-}
-
-.longest {
-  border: 1px solid var(--color-text-muted);
-  background: var(--color-text-muted);
-  color: var(--color-surface);
+.breakdown {
+  grid-template-columns: minmax(0, 1fr);
+  padding: 2px var(--space-3) 14px;
 }
 
 ol li {
-  min-height: 22px;
+  gap: 2px var(--space-2);
+  color: var(--color-text-muted);
+}
+
+.track {
+  border-radius: 3px;
+  background: var(--color-line);
+}
+
+/* A part of 0.1 % stays visible. */
+.track i {
+  display: block;
+  min-width: 3px;
+  height: 5px;
+  border-radius: 3px;
+  background: var(--color-line-strong);
+}
+
+ol .longest {
+  color: var(--color-text);
+  font-weight: 600;
+}
+
+.longest i {
+  background: var(--color-done-by-person);
 }
 
 .waited {
   font-weight: 400;
 }
 
-summary {
-  padding: var(--space-1) 0;
-  cursor: pointer;
-}
-
-.engine-note {
+.engine > :not(summary) {
   padding-top: var(--space-2);
 }
 </style>

@@ -268,7 +268,6 @@ provideDataCommands({
       <div v-else-if="table !== undefined" class="main column">
         <TableHeading
           v-model="view"
-          :class="{ inset: hasVectors && !hasAside }"
           :name
           :about="hasVectors ? ofVectors.about.value : about"
           :is-estimate="counted?.isExact === false"
@@ -360,7 +359,7 @@ provideDataCommands({
           @close="close"
         />
         <p v-else-if="!isEmpty" class="hint">{{ t('data.selectHint') }}</p>
-        <DataTimes :is-adding="isAdding || ofVectors.isAdding.value" />
+        <DataTimes v-model:open="wantsTimes" :is-adding="isAdding || ofVectors.isAdding.value" />
       </div>
     </template>
   </ScreenFrame>
@@ -387,13 +386,6 @@ provideDataCommands({
 .main {
   min-width: 0;
   padding: 0 28px;
-}
-
-/* By the width of the right column, so that the switch stays in place when another view has none. */
-@media (min-width: 1240px) {
-  .inset {
-    margin-right: 344px;
-  }
 }
 
 .note,

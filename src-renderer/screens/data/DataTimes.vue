@@ -11,6 +11,7 @@ const { isAdding } = defineProps<{
   /** Below the form of a new row, only a failed write of that form is shown. */
   isAdding: boolean
 }>()
+const isOpen = defineModel<boolean>('open', { required: true })
 
 const { t } = useI18n()
 const store = useDataTimesStore()
@@ -29,26 +30,38 @@ const isWanted = computed(
 
 <template>
   <!-- A file has no stores that take time. -->
-  <TimeBar v-if="store.shown && isWanted && !session.neverChanges" class="data-times" :times="store.shown.times">
-    <SegmentedControl
-      v-if="options.length > 1"
-      class="which"
-      :model-value="store.shown.kind"
-      :label="t('timeBar.which')"
-      :options
-      @update:model-value="store.chosen = $event"
-    />
-    <p v-else class="small quiet">{{ options[0]?.label }}</p>
-    <p v-if="store.shown.hasFailed" class="alarm">{{ t('timeBar.failed') }}</p>
+  <TimeBar
+    v-if="store.shown && isWanted && !session.neverChanges"
+    v-model:open="isOpen"
+    class="data-times"
+    :times="store.shown.times"
+    :name="t(`timeBar.request.${store.shown.kind}`)"
+  >
+    <template #choice>
+      <SegmentedControl
+        v-if="options.length > 1"
+        class="which"
+        :model-value="store.shown.kind"
+        :label="t('timeBar.which')"
+        :options
+        @update:model-value="store.chosen = $event"
+      />
+      <p v-if="store.shown.hasFailed" class="alarm">{{ t('timeBar.failed') }}</p>
+    </template>
   </TimeBar>
 </template>
 
 <style scoped>
 .data-times {
-  padding-top: 26px;
+  margin-top: var(--space-5);
 }
 
 .which {
   justify-self: start;
+  font-size: var(--text-small);
+}
+
+.which :deep(label) {
+  padding: 0 var(--space-2);
 }
 </style>

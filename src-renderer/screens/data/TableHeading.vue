@@ -17,27 +17,23 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <header class="flex gap-4">
-    <div class="title grow">
+  <header>
+    <!-- Beside the name, because the right edge moves with the right column. -->
+    <div class="row wrap">
       <h2 class="headline one-line">{{ name }}</h2>
-      <p class="quiet" :title="isEstimate ? t('data.aboutHint') : undefined" aria-live="polite">{{ about }}</p>
+      <SegmentedControl v-if="views.length > 1" v-model="view" :label="t('data.view.label')" :options="views" />
     </div>
-    <SegmentedControl v-if="views.length > 1" v-model="view" :label="t('data.view.label')" :options="views" />
+    <p class="quiet" :title="isEstimate ? t('data.aboutHint') : undefined" aria-live="polite">{{ about }}</p>
   </header>
 </template>
 
 <style scoped>
-header {
-  align-items: flex-end;
+.row {
+  gap: var(--space-1) var(--space-5);
+  min-height: 32px;
 }
 
 p {
   min-height: 20px;
-}
-
-/* The list is named by its table already. */
-header :deep(.segmented .label) {
-  position: absolute;
-  clip-path: inset(50%);
 }
 </style>

@@ -20,11 +20,13 @@ import StepHeader from './StepHeader.vue'
 import { votePhaseOf } from './vote-phases'
 
 /** The title of the shown moment, and the buttons that lead to the next one. */
-const { canStep } = defineProps<{
+const { canStep, hasVectors } = defineProps<{
   readonly about: string
   readonly headline: string
   readonly hasSteps: boolean
   readonly canStep: boolean
+  /** The shown request has ended, so the user can begin another. */
+  readonly isOver?: boolean
   readonly hasVectors?: boolean
 }>()
 const emit = defineEmits<{ step: []; finish: []; write: []; own: []; search: [] }>()
@@ -61,6 +63,13 @@ watch([() => canStep, nextButton], focusNext, { flush: 'post' })
 onActivated(focusNext)
 // The form has the focus until it is gone.
 watch(useOwnRequestAddress().kind, () => afterPaint(focusNext))
+
+/** The second click of a double click was meant for "Finish", which was in this place. */
+function beginRequest({ detail: clicks }: MouseEvent): void {
+  if (clicks > 1) return
+  if (hasVectors) emit('write')
+  else emit('own')
+}
 
 /** The first moment of the latest vote. */
 const lastVote = computed(() => {
@@ -100,7 +109,10 @@ const lastVote = computed(() => {
       <ActionButton v-else-if="breakpoint" large primary @click="emit('finish')">
         {{ t('tracing.resume') }}<kbd>{{ resumeKey }}</kbd>
       </ActionButton>
-      <ActionButton v-else-if="!lesson.onLive" large :disabled="!canStep" @click="emit('finish')">{{
+      <ActionButton v-else-if="!lesson.onLive && isOver" class="last" large primary @click="beginRequest">{{
+        t('live.newRequest')
+      }}</ActionButton>
+      <ActionButton v-else-if="!lesson.onLive" class="last" large :disabled="!canStep" @click="emit('finish')">{{
         t('live.finish')
       }}</ActionButton>
     </template>
@@ -119,6 +131,11 @@ const lastVote = computed(() => {
   header.in-lesson :deep(:is(.say p, .buttons)) {
     display: none;
   }
+}
+
+/* Keeps "Next step" in place when the request ends. */
+.last {
+  min-width: 116px;
 }
 
 header .say .breakpoint {

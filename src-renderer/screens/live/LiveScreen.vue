@@ -281,6 +281,7 @@ provideCommands([
         :headline="headline.text.value"
         :has-steps="hasSteps"
         :can-step="canStep"
+        :is-over="hasEnded(shown) && !canStep"
         :has-vectors="hasVectors"
         @step="step"
         @finish="request.finish()"
@@ -351,7 +352,12 @@ provideCommands([
           :why-ids="job.whyIds.value"
           :suggestions="[...(hasResult ? afterwards : []), ...faults]"
         >
-          <LiveTimes v-if="hasResult && shown.summary.times" :times="shown.summary.times" :again="timed.again.value" />
+          <LiveTimes
+            v-if="hasResult && shown.summary.times"
+            v-model:open="timed.isOpen.value"
+            :times="shown.summary.times"
+            :again="timed.again.value"
+          />
         </RequestAside>
         <IdleAside v-else v-bind="idleWords" :suggestions="[...timed.suggestions.value, ...requests, ...faults]">
           <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />

@@ -29,12 +29,11 @@ const skippedSlowness = computed(() => {
 </script>
 
 <template>
-  <div class="stack gap-2">
-    <TimeBar :times />
+  <TimeBar :times>
     <p v-if="skippedSlowness">{{ t('timeBar.notNeeded') }}</p>
     <p v-if="!live.isNow && !times.wasPaused" class="small quiet">{{ t('timeBar.realTime') }}</p>
     <ActionButton v-if="again" @click="again.run()"
       ><Timer :size="15" aria-hidden="true" />{{ again.label }}</ActionButton
     >
-  </div>
+  </TimeBar>
 </template>

@@ -1,5 +1,5 @@
 import type { Ref } from 'vue'
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isRead } from '../../../src-main/shared/request-steps'
 import type { RequestMoment } from '../../services/request-moment'
@@ -19,19 +19,26 @@ export function useTimedRequests(
 ) {
   const { t } = useI18n()
   const session = useSessionStore()
+  const isOpen = ref(false)
+  function time(request: () => unknown): void {
+    isOpen.value = true
+    void request()
+  }
   const write = computed<MenuItem | undefined>(() =>
     hasVectors.value
       ? undefined
-      : { id: 'time', label: t('timeBar.writeAtFullSpeed'), run: () => void rows.timeWrite() },
+      : { id: 'time', label: t('timeBar.writeAtFullSpeed'), run: () => time(rows.timeWrite) },
   )
   return {
+    /** Whether the user has asked for the times, by opening them or by timing a request. */
+    isOpen,
     /** Of the same kind as the shown one. */
     again: computed<MenuItem | undefined>(() => {
       const operation = shown.value?.summary.operation
       if (!isRead(operation)) return write.value
       // Live cannot repeat a read within a transaction.
       if (operation === 'TxnGet') return undefined
-      return { id: 'time', label: t('timeBar.readAtFullSpeed'), run: () => void rows.timeRead() }
+      return { id: 'time', label: t('timeBar.readAtFullSpeed'), run: () => time(rows.timeRead) }
     }),
     /** While a disk or a link is slow. */
     suggestions: computed<readonly MenuItem[]>(() => {

@@ -16,6 +16,11 @@ function show(times: RequestTimes) {
 }
 
 describe('the bar of the time of a request', () => {
+  it('is one line with the total until the user opens it', () => {
+    const bar = show(timesOfParts({ commit: 38, outside: 2 }))
+    expect(bar.get('details:not([open]) > summary').text()).toMatch(/^Where did the time go\?\s*40.0 ms$/)
+  })
+
   it('lists each part with its time, however small, and draws it in proportion', () => {
     const bar = show(timesOfParts({ queue: 0.04, commit: 38, outside: 1.96 }))
     const lines = bar.findAll('ol li').map((line) => [line.get('.grow').text(), line.get('.numbers').text()])
@@ -24,10 +29,10 @@ describe('the bar of the time of a request', () => {
       ['Commit', '38.0 ms'],
       ['Network and client', '1.96 ms'],
     ])
-    const widths = bar.findAll<HTMLElement>('.pieces > *').map(({ element }) => Math.round(+element.style.flexGrow))
-    expect(widths).toEqual([1, 950, 49])
+    const widths = bar.findAll<HTMLElement>('.track i').map(({ element }) => parseFloat(element.style.width))
+    expect(widths).toEqual([0.1, 95, 4.9])
     expect(bar.get('.sentence').text()).toContain('Commit took 38.0 of 40.0 ms')
-    expect(bar.find('details').exists()).toBe(false)
+    expect(bar.find('details details').exists()).toBe(false)
   })
 
   it('names the store that a commit waited for as other screens do', () => {
@@ -46,6 +51,6 @@ describe('the bar of the time of a request', () => {
   it('keeps the figures of RocksDB behind a disclosure', () => {
     const counts = { missedBlocks: 7, skippedVersions: 0, skippedKeys: 0, tombstones: 0 }
     const bar = show(timesOfParts({ read: 3 }, { engineSteps: [{ name: 'check_lock', ms: 2, ioMs: 1, ...counts }] }))
-    expect(bar.get('details:not([open]) li').text()).toContain('check_lock: 2.00 ms')
+    expect(bar.get('details details:not([open]) li').text()).toContain('check_lock: 2.00 ms')
   })
 })

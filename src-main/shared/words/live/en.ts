@@ -17,6 +17,7 @@ export const en = {
   tableGone: 'The table of this row no longer exists.',
   next: 'Next step',
   finish: 'Finish',
+  newRequest: 'New request',
   toNow: 'Return to now',
   ago: '{time} ago',
   lookingBack: 'You are looking back. The cluster itself has not changed.',
@@ -122,7 +123,7 @@ export const en = {
   variant: variants,
   transaction: {
     transfer: 'Transfer {amount} from {from} to {to}',
-    change: 'Change {rows}',
+    change: 'Transaction with {rows}',
     savedOn: 'saved on',
     state: { locked: 'Locked', committed: 'Committed', undone: 'Rolled back' },
     about: {

@@ -19,6 +19,7 @@ export const zhCN: Texts<typeof en> = {
   tableGone: '这行数据所在的表已不存在。',
   next: '下一步',
   finish: '运行到结束',
+  newRequest: '新请求',
   toNow: '回到现在',
   ago: '{time} 前',
   lookingBack: '你正在回看。集群本身没有改变。',
@@ -123,7 +124,7 @@ export const zhCN: Texts<typeof en> = {
   variant: variants,
   transaction: {
     transfer: '从 {from} 向 {to} 转 {amount}',
-    change: '修改 {rows}',
+    change: '涉及 {rows} 的事务',
     savedOn: '已保存于',
     state: { locked: '已锁定', committed: '已提交', undone: '已回滚' },
     about: {

@@ -1,11 +1,10 @@
 /** Around the bar of a request's time. Its parts and sentences are in `request-times`. */
 export const en = {
   title: 'Where did the time go?',
-  total: '{time} in total',
   parts: 'Time breakdown',
   waitedFor: 'waited for',
   engine: 'RocksDB statistics',
-  engineNote: 'These steps can overlap, so they are not part of the bar.',
+  engineNote: 'These steps can overlap, so they are not part of the bars.',
   which: 'Request',
   request: { write: 'Last write', delete: 'Last delete', read: 'Row read', list: 'List scan' },
   failed: 'This request ended with an error.',

@@ -3,7 +3,6 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   title: '时间花在哪里？',
-  total: '共 {time}',
   parts: '耗时的组成',
   waitedFor: '等待',
   engine: 'RocksDB 统计',

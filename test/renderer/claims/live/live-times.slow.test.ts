@@ -14,7 +14,7 @@ afterAll(async () => {
 const said = () =>
   (page.screens.at(-1)?.sentences ?? [])
     .flatMap(({ sentence }) => [sentence, ...sentence.parts])
-    .filter(({ id }) => /^(requestTimes\.(?!part\.)|timeBar\.(total|notNeeded))/.test(id))
+    .filter(({ id }) => /^(requestTimes\.(?!part\.)|timeBar\.notNeeded)/.test(id))
     .map(({ english }) => english)
     .join(' ')
 const nameOf = (user: User, storeId: number) => `S${String(user.storeIds.indexOf(storeId) + 1)}`

@@ -175,7 +175,7 @@ describe('the times in the right column of Data', () => {
     const toggle = () => settled(screen.get('button[aria-label="Where did the time go?"]').trigger('click'))
     expect(screen.find('.time-bar').exists()).toBe(false)
     await toggle()
-    expect(bar().text()).toContain('List scan')
+    expect(screen.get('.time-bar[open]').text()).toContain('List scan')
     await toggle()
     expect(screen.find('.time-bar').exists()).toBe(false)
   })

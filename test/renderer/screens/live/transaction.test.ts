@@ -68,6 +68,10 @@ async function show(stages: readonly object[], operation = 'Transaction') {
   }
 }
 
+it('does not name a change while a transfer only reads', async () => {
+  expect((await show(reads.slice(0, 3))).title).toBe('Transaction with anna')
+})
+
 it('says which row decides, and what others read until then', async () => {
   expect(await show([...reads, ...locks])).toEqual({
     title: 'Transfer 30 from anna to ben',
