@@ -69,12 +69,12 @@ async function toggleDrawer(): Promise<void> {
       />
     </header>
     <div class="body flex relative">
-      <div class="content grow scroll" :class="{ flush }">
+      <div class="content grow scroll relative" :class="{ flush }">
         <FailureBoundary><slot /></FailureBoundary>
       </div>
       <aside
         v-if="$slots['aside'] && (!isNarrow || isDrawerOpen)"
-        class="rigid scroll"
+        class="rigid scroll relative"
         :style="{ '--aside': `${asideWidth}px` }"
         :aria-label="asideLabel"
       >
@@ -150,6 +150,17 @@ aside {
 @media (min-width: 1800px) {
   aside {
     width: max(var(--aside), 360px);
+  }
+}
+
+/* The inspector takes the place of the right column, so that it covers no button of the content. */
+@media (min-width: 920px) {
+  .inspecting aside {
+    min-width: var(--inspector);
+  }
+
+  .inspecting .content:last-child {
+    margin-right: var(--inspector);
   }
 }
 

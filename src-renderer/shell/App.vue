@@ -46,6 +46,7 @@ const connection = useConnectionStore()
 const layout = useLayoutStore()
 const session = useSessionStore()
 const isStale = computed(() => ['lost', 'stopped', 'denied'].includes(connection.state))
+const isInspecting = computed(() => route.query['inspect'] !== undefined)
 
 const isSearchOpen = ref(false)
 const isHelpOpen = ref(false)
@@ -83,9 +84,9 @@ watch(
       <HostLostBanner />
       <ReconnectingBanner />
       <NewVersionBanner v-if="onWebsite()" />
-      <main class="relative clipped" :class="{ stale: isStale }" tabindex="-1">
+      <main class="relative clipped" :class="{ stale: isStale, inspecting: isInspecting }" tabindex="-1">
         <ScreenView />
-        <FailureBoundary v-if="route.query['inspect'] !== undefined"><InspectorPane /></FailureBoundary>
+        <FailureBoundary v-if="isInspecting"><InspectorPane /></FailureBoundary>
       </main>
       <LabBar v-if="session.remote?.lab && screenOf(route.path)?.needsCluster" />
       <FailureBoundary v-if="layout.isPanelOpen"><BottomPanel /></FailureBoundary>

@@ -49,14 +49,21 @@ function onKey(event: KeyboardEvent): void {
 
 <style scoped>
 .tab-strip {
-  gap: 18px;
+  gap: 6px;
+  margin-left: -6px;
   overflow-x: auto;
 }
 
 button {
   height: 30px;
-  border-bottom: 2px solid transparent;
+  padding: 0 6px 2px;
   font-weight: 500;
+}
+
+/* The strip scrolls, and would clip a ring outside of its tabs. */
+button:focus-visible {
+  border-radius: var(--radius-small);
+  outline-offset: -2px;
 }
 
 button:hover {
@@ -64,7 +71,7 @@ button:hover {
 }
 
 [aria-selected='true'] {
-  border-color: var(--color-text);
+  background: linear-gradient(currentcolor 0 0) bottom / calc(100% - 12px) 2px no-repeat;
   color: var(--color-text);
   font-weight: 620;
 }

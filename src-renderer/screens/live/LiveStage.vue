@@ -19,6 +19,7 @@ import {
   linkBetween,
   storesBeside,
   straightLink,
+  withBadges,
 } from './stage-layout'
 import type { Point } from './stage-layout'
 import type { StageHeartbeat, StageMessageView, StageRequest, StageStore, StageLink } from './stage-view'
@@ -90,6 +91,14 @@ const roomStyle = computed(() => {
   }
 })
 const placeOf = (storeId: number) => places.value.find((place) => place.storeId === storeId)
+/** Where arrows begin and end. */
+const outline = computed(() =>
+  withBadges(layout.value, {
+    top: stores.some(({ card }) => (card.version ?? card.diskFault ?? card.diskDelayMs) !== undefined),
+    bottom: stores.some(({ card }) => card.index !== undefined),
+  }),
+)
+const outlineOf = (storeId: number) => outline.value.places.find((place) => place.storeId === storeId)
 
 const styleOf = (storeId: number) => {
   const { x = 0, y = 0, width: across = 0, height: down = 0 } = placeOf(storeId) ?? {}
@@ -105,7 +114,7 @@ const shownLinks = computed(() =>
 )
 const shownMessages = computed(() => {
   const placed = messages.flatMap((message) => {
-    const [from, to] = [placeOf(message.from), placeOf(message.to)]
+    const [from, to] = [outlineOf(message.from), outlineOf(message.to)]
     if (from === undefined || to === undefined) return []
     const { path, at } = shapeOf.value(from, to, message.lane)
     return [{ ...message, path, at: at(message.share), colour: colourOf(message.from) }]
@@ -229,7 +238,7 @@ function endLine(): void {
             :is-asleep="isAsleep"
             :is-small="stores.length > 3"
           />
-          <StageClient v-if="request" :request="request" :layout="layout" />
+          <StageClient v-if="request" :request="request" :layout="outline" />
           <StoreCard
             v-for="store in stores"
             :key="store.storeId"

@@ -161,6 +161,26 @@ export function layOutCompactStage(storeIds: readonly number[], available: numbe
   return { ...layout, height, leastHeight: height, places }
 }
 
+/** How far badges reach over the upper and lower edge of a card, with some air, in px. */
+const BADGE = 13
+/** Between two rows, for a link. */
+const LEAST_LINK = 16
+
+/** Makes the cards of a layout as high as they are with badges on these edges, so that arrowheads end outside of the badges. */
+export function withBadges(
+  layout: StageLayout,
+  edges: { readonly top: boolean; readonly bottom: boolean },
+): StageLayout {
+  const [first, ...others] = layout.places
+  const below = others.find(({ y }) => y !== first?.y)
+  const gap = first === undefined || below === undefined ? Infinity : below.y - first.y - first.height
+  const reach = clamp((gap - LEAST_LINK) / (edges.top && edges.bottom ? 2 : 1), 0, BADGE)
+  const top = edges.top ? reach : 0
+  const bottom = edges.bottom ? reach : 0
+  const places = layout.places.map((place) => ({ ...place, y: place.y - top, height: place.height + top + bottom }))
+  return { ...layout, places }
+}
+
 export interface LinkShape {
   /** An SVG path from one card to the other. */
   readonly path: string

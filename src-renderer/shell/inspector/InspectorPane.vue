@@ -154,7 +154,7 @@ const actions = computed(() =>
   inset: 52px 0 0 auto;
   z-index: 10;
   grid-template-rows: 52px minmax(0, 1fr);
-  width: min(360px, 100%);
+  width: min(var(--inspector), 100%);
   background: var(--color-surface);
   box-shadow: var(--shadow-raised);
 }

@@ -6,6 +6,7 @@ import {
   linkBetween,
   storesBeside,
   straightLink,
+  withBadges,
 } from '../../../../src-renderer/screens/live/stage-layout'
 import type { Point } from '../../../../src-renderer/screens/live/stage-layout'
 
@@ -128,4 +129,12 @@ describe('the stage', () => {
     expect(storesBeside(places, [from, { x: 651, y: 304 }])).toEqual([])
     expect(storesBeside(places, [from, { x: 660, y: 400 }])).not.toEqual([])
   })
+})
+
+it('ends an arrow below the badge on the lower edge of a card', () => {
+  const layout = layOutStage([1, 2, 3], { width: 880, height: 560 })
+  const [upper, lower] = withBadges(layout, { top: false, bottom: true }).places
+  const card = layout.places[0]!
+  const endY = Number(linkBetween(lower!, upper!).path.split(' ').at(-1))
+  expect(endY).toBeGreaterThan(card.y + card.height + 11)
 })
