@@ -1,3 +1,4 @@
+import { counted } from '../shared/counted'
 import { pushAll } from '../shared/collections'
 import { nameOfCommand } from '../shared/command-name'
 import { isLoopback } from '../shared/host-port'
@@ -245,7 +246,9 @@ function checkSameCluster(directory: string, stored: ClusterRecord, { topology, 
     const requested = topology?.[kind]
     if (requested === undefined || requested === stored.topology[kind]) continue
     if (kind === 'stores' && requested === stored.initialStores) continue
-    mismatches.push(`it has ${String(stored.topology[kind])} ${kind}, not ${String(requested)}`)
+    mismatches.push(
+      `it has ${counted(stored.topology[kind], kind === 'stores' ? 'store' : 'coordinator')}, not ${String(requested)}`,
+    )
   }
   if (engine !== undefined && !isSameRawEngine(engine, stored.engine)) {
     const own = engineName(stored.engine)

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
+import AdviceText from './AdviceText.vue'
 import ActionButton from '../ui/ActionButton.vue'
 import CopyButton from '../ui/CopyButton.vue'
 import { errorAsText } from '../ui/error-text'
@@ -35,7 +36,7 @@ const shown = computed(() => words ?? errorWords(t, error))
     <dl>
       <div v-for="part in ['where', 'why', 'next'] as const" :key="part" class="stack gap-3">
         <dt class="quiet">{{ t(`error.${part}`) }}</dt>
-        <dd class="breaks copyable">{{ shown[part] }}</dd>
+        <dd class="breaks copyable"><AdviceText :text="shown[part]" /></dd>
       </div>
     </dl>
     <footer v-if="retry || $slots['default']" class="flex gap-2">

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionDetail } from '../../src-main/inspection/region-detail'
+import AdviceText from './AdviceText.vue'
 import { useComparisonStore } from './comparison-store'
 import { useOverviewStore } from './overview-store'
 import type { ProblemPlace } from './problem-words'
@@ -33,7 +34,7 @@ function placeOf([storeId]: Iterable<number>): ProblemPlace {
     <li v-for="[kind, storeIds] in problems" :key="kind">
       <strong class="alarm">{{ t(`problem.${kind}.label`) }}</strong>
       <StoreBadge v-for="storeId in storeIds" :key="storeId" :store-id />
-      <p>{{ wordsOf(kind, 1, placeOf(storeIds)).text }}</p>
+      <p><AdviceText :text="wordsOf(kind, 1, placeOf(storeIds)).text" /></p>
     </li>
   </ul>
 </template>

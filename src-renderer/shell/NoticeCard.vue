@@ -3,6 +3,7 @@ import { X } from '@lucide/vue'
 import { useTimeoutFn } from '@vueuse/core'
 import { watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import AdviceText from '../services/AdviceText.vue'
 import ActionButton from '../ui/ActionButton.vue'
 import ErrorCard from '../services/ErrorCard.vue'
 import IconButton from '../ui/IconButton.vue'
@@ -46,7 +47,7 @@ function undo(): void {
       <ActionButton v-if="notice.kind === 'undo'" quiet class="undo" @click="undo">{{ t('action.undo') }}</ActionButton>
       <IconButton :label="t('action.close')" :icon="X" @click="hide" />
     </header>
-    <p v-if="notice.kind !== 'error' && notice.text" class="quiet">{{ notice.text }}</p>
+    <p v-if="notice.kind !== 'error' && notice.text" class="quiet"><AdviceText :text="notice.text" /></p>
     <ErrorCard v-if="notice.kind !== 'reason' && notice.error" :error="notice.error" />
   </div>
 </template>

@@ -161,11 +161,11 @@ describe('command doctor', () => {
 
       Error: 1 region has a missing replica. A store that should have one does not. Another failure can stop the region.
         region 1014 (MYSQL.DINGO_DDL_BACKFILL) on store 20001
-        What to do: If the store has lost its disk, replace the replica with DingoDB's own tool. For region 1014 on store 20001: dingodb_cli RemovePeerRegion --region_id 1014 --store_id 20001, then AddPeerRegion with the same options.
+        What to do: If the store has lost its disk, replace the replica with DingoDB's own tool. For region 1014 on store 20001, run "dingodb_cli RemovePeerRegion --region_id 1014 --store_id 20001", then "dingodb_cli AddPeerRegion --region_id 1014 --store_id 20001".
 
       Error: 1 region has a replica with another key range. The replica is damaged: its epoch is right, so it has missed no split or merge.
         region 1013 (MYSQL.DINGO_DDL_HISTORY) on store 20002: t/1022 … DINGO_DDL_HISTORY/\\x80, coordinators: t/1022 … t/1023
-        What to do: To repair it, replace the replica with DingoDB's own tool. For region 1013 on store 20002: dingodb_cli RemovePeerRegion --region_id 1013 --store_id 20002, then AddPeerRegion with the same options.
+        What to do: To repair it, replace the replica with DingoDB's own tool. For region 1013 on store 20002, run "dingodb_cli RemovePeerRegion --region_id 1013 --store_id 20002", then "dingodb_cli AddPeerRegion --region_id 1013 --store_id 20002".
 
       Warning: 1 region has a replica with another epoch. The older one has missed a split, a merge or a change of peers.
         region 1012 (MYSQL.DINGO_DDL_JOB) on store 20001: 1-0, coordinators: 1-1

@@ -58,7 +58,7 @@ describe('command cluster', () => {
     await line.run('cluster', ...SMALL, '--data-dir', directory)
     const refused = await line.run('cluster', '--stores', '2', '--mount', 'inline', '--data-dir', directory)
     expect(refused).toMatchObject({ status: 1, stdout: '' })
-    expect(refused.stderr).toMatch(/^WORKSPACE_MISMATCH: .* it has 1 stores, not 2.* --data-dir DIR\.$/)
+    expect(refused.stderr).toMatch(/^WORKSPACE_MISMATCH: .* it has 1 store, not 2.* --data-dir DIR\.$/)
   })
 
   it('refuses a file as the folder of the cluster, and names the option to choose another', async () => {

@@ -46,7 +46,7 @@ export class CallText {
   /** One line, in words; empty if the call returned nothing. */
   answer(result: EngineCall['result']): string {
     if (result === undefined) return ''
-    if (typeof result === 'number') return `${String(result)} entries`
+    if (typeof result === 'number') return `${String(result)} ${result === 1 ? 'entry' : 'entries'}`
     if (result instanceof Error) return result.message.replaceAll('\n', ' ')
     return result.map((value) => this.#value(value)).join(' ')
   }

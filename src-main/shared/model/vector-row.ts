@@ -79,9 +79,9 @@ export function checkRowValues(
   const given = values.length
   if (isBinaryIndex(index)) {
     const expected = index.dimension / 8
-    if (given !== expected) throw invalid(text('vectorTables.bytes', { table, expected, given }))
+    if (given !== expected) throw invalid(text('vectorTables.bytes', { table, count: expected, given }))
   } else if (given !== index.dimension) {
-    throw invalid(text('vectorTables.values', { table, expected: index.dimension, given }))
+    throw invalid(text('vectorTables.values', { table, count: index.dimension, given }))
   }
   if (!values.every(Number.isFinite)) throw invalid(text('vectorTables.notFinite'))
 }

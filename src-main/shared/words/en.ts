@@ -28,6 +28,7 @@ import { en as shell } from './shell/en'
 export const en = {
   ...programTexts,
   action: {
+    copyCommand: 'Copy command',
     copied: 'Copied',
     notCopied: 'The browser did not allow copying.',
     retry: 'Try again',

@@ -1,5 +1,5 @@
 const replaceReplicaZh =
-  '请用 DingoDB 自带的工具更换该副本。对于 Store {store} 上的 Region {region}：先执行 dingodb_cli RemovePeerRegion --region_id {region} --store_id {store}，再以相同参数执行 AddPeerRegion。'
+  '请用 DingoDB 自带的工具更换该副本。对于 Store {store} 上的 Region {region}：先执行“dingodb_cli RemovePeerRegion --region_id {region} --store_id {store}”，再执行“dingodb_cli AddPeerRegion --region_id {region} --store_id {store}”。'
 
 /** The Chinese texts of problems.ts, which checks that none is missing. */
 export const problemsZhCN = {

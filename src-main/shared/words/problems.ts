@@ -77,8 +77,7 @@ export function leaderlessAdvice(regionId: number, unsorted: readonly Voter[]) {
   }
 }
 
-const replaceReplica =
-  "replace the replica with DingoDB's own tool. For region {region} on store {store}: dingodb_cli RemovePeerRegion --region_id {region} --store_id {store}, then AddPeerRegion with the same options."
+const replaceReplica = `replace the replica with DingoDB's own tool. For region {region} on store {store}, run "dingodb_cli RemovePeerRegion --region_id {region} --store_id {store}", then "dingodb_cli AddPeerRegion --region_id {region} --store_id {store}".`
 
 /** Causes before their effects, and otherwise in the order of seriousness. */
 const en = {

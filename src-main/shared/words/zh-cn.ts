@@ -64,6 +64,7 @@ import { zhCN as shell } from './shell/zh-cn'
 export const zhCN: Messages = {
   sentences: '{first}{second}',
   action: {
+    copyCommand: '复制命令',
     copied: '已复制',
     notCopied: '浏览器不允许复制。',
     retry: '重试',

@@ -91,7 +91,10 @@ export function checkVectorShape(index: VectorShape, vector: Vector | undefined)
   }
   const given = isBinary ? 8 * binaryValues.length : floatValues.length
   if (given !== index.dimension || vector === undefined) {
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.length', { given, needed: index.dimension }))
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      text('vectorRequests.length', { count: given, needed: index.dimension }),
+    )
   }
   const bytes = binaryValues.find(({ length }) => length !== 1)?.length
   if (isBinary && bytes !== undefined) {

@@ -9,6 +9,7 @@ import type {
 } from '../../../src-main/session/connections/connection'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
 import { errorWords } from '../../services/error-words'
+import AdviceText from '../../services/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import TextField from '../../ui/TextField.vue'
@@ -151,7 +152,7 @@ function useAddress(): void {
           <strong>{{ what }}</strong>
           <p v-if="details.text || details.address">
             <template v-if="details.address"><span class="mono small">{{ details.address }}</span>, </template
-            >{{ details.text }}
+            ><AdviceText :text="details.text" />
           </p>
           <template v-if="name === 'stores' && step">
             <p v-for="problem in step.problems.slice(0, MOST_PROBLEMS)" :key="problem.nodeId">

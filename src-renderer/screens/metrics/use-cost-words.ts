@@ -21,7 +21,7 @@ export function useCostWords() {
   function timeText(ms: number): string {
     if (ms >= 59_950) return formatDurationMs(ms, locale.value)
     const seconds = new Intl.NumberFormat(locale.value, { minimumFractionDigits: 1, maximumFractionDigits: 1 })
-    return t('metrics.seconds', { seconds: seconds.format(ms / 1000) })
+    return t('metrics.seconds', { seconds: seconds.format(ms / 1000) }, seconds.format(ms / 1000) === '1' ? 1 : 2)
   }
 
   function causeText({ kind, nodeId, links }: HistoryEvent): string {

@@ -15,6 +15,7 @@ import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useSessionStore } from '../../services/session-store'
 import { useStoreFaults } from '../../services/store-faults'
 import ErrorCard from '../../services/ErrorCard.vue'
+import AdviceText from '../../services/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import CopyButton from '../../ui/CopyButton.vue'
 import { onEscape } from '../../ui/escape'
@@ -201,12 +202,12 @@ function refresh(): void {
             <p v-for="line in problem.lines.effect" :key="line" class="point quiet">{{ line }}</p>
             <details>
               <summary>{{ t('overview.whatToDo') }}</summary>
-              <p v-for="line in problem.lines.advice" :key="line" class="advice">{{ line }}</p>
+              <p v-for="line in problem.lines.advice" :key="line" class="advice"><AdviceText :text="line" /></p>
             </details>
           </template>
           <template v-else>
             <p class="quiet">{{ problem.effect }}</p>
-            <p v-if="problem.advice" class="advice quiet">{{ problem.advice }}</p>
+            <p v-if="problem.advice" class="advice quiet"><AdviceText :text="problem.advice" /></p>
           </template>
           <RouterLink v-if="problem.link" :to="problem.link.address">{{ problem.link.label }}</RouterLink>
         </li>

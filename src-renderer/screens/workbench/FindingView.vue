@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import { placeOutput, withoutLastMessages, withOutputOnce } from '../../../src-main/shared/engine-output'
 import type { Finding, RunName } from '../../../src-main/workbench/run-events'
+import AdviceText from '../../services/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import CopyButton from '../../ui/CopyButton.vue'
 import { formatCount } from '../../ui/format'
@@ -183,9 +184,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
     </div>
     <p v-if="engineWord && finding.operations" class="debug small quiet">
       {{ t('workbench.debugHint', { button: t('workbench.copy') }) }}
-      <code class="mono breaks copyable">{{
-        `dingo-sandbox engine replay case.ops --engine ${engineWord} --wait`
-      }}</code>
+      <AdviceText :text="`dingo-sandbox engine replay case.ops --engine ${engineWord} --wait`" />
     </p>
   </article>
 </template>

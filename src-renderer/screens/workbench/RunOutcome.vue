@@ -4,6 +4,7 @@ import type { TextValue } from '../../../src-main/shared/words/text'
 import type { RunName } from '../../../src-main/workbench/run-events'
 import type { RunView } from '../../../src-main/session/workbench/workbench-view'
 import { onWebsite } from '../../services/commands/platform'
+import AdviceText from '../../services/AdviceText.vue'
 import { formatCount, formatDurationMs, formatList } from '../../ui/format'
 import { useEngineWords } from './use-engine-words'
 
@@ -61,8 +62,12 @@ const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs:
                 : t('workbench.skipped')
         }}
       </h2>
-      <p>{{ run.result?.skipped ? engineWords(run.result.skipped) : t(`workbench.run.${run.run}.text`) }}</p>
-      <p v-for="(note, at) in run.result?.notes" :key="at">{{ engineWords(note) }}</p>
+      <p>
+        <AdviceText
+          :text="run.result?.skipped ? engineWords(run.result.skipped) : t(`workbench.run.${run.run}.text`)"
+        />
+      </p>
+      <p v-for="(note, at) in run.result?.notes" :key="at"><AdviceText :text="engineWords(note)" /></p>
       <p v-if="run.result && run.result.checks > 0">
         {{ t('workbench.checks', figures(run.result), run.result.checks) }}
       </p>

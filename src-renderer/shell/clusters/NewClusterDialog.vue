@@ -94,7 +94,11 @@ const meaning = computed(() => {
   const { coordinators, stores } = nodes.value
   if (coordinators === undefined || stores === undefined) return ''
   if (problems.value.coordinators !== undefined || problems.value.stores !== undefined) return ''
-  return t('newCluster.meaning', { coordinators, stores, tolerated: tolerated(coordinators) })
+  return t('newCluster.meaning', {
+    coordinators: t('newCluster.coordinatorCount', coordinators),
+    stores: t('newCluster.storeCount', stores),
+    tolerated: tolerated(coordinators),
+  })
 })
 
 function submit(): void {

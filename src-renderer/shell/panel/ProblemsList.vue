@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import AdviceText from '../../services/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import { formatTime } from '../../ui/format'
 import type { Problem } from './use-problems'
@@ -18,8 +19,8 @@ const router = useRouter()
       <svg viewBox="0 0 12 12" aria-hidden="true"><path d="M6 1.5v5.5M6 9.5v1" /></svg>
       <div class="flex wrap">
         <strong>{{ problem.title }}</strong>
-        <span class="why">{{ problem.why }}</span>
-        <span class="quiet">{{ problem.next }}</span>
+        <span class="why"><AdviceText :text="problem.why" /></span>
+        <span class="quiet"><AdviceText :text="problem.next" /></span>
       </div>
       <time v-if="problem.atMs" class="mono quiet small">{{ formatTime(problem.atMs, locale) }}</time>
       <ActionButton v-if="problem.address" quiet @click="router.push(problem.address)">{{

@@ -115,7 +115,7 @@ export const en = {
     read: '{count} row read | {count} rows read',
     skipped: '{count} pair that is not a row was skipped. | {count} pairs that are not rows were skipped.',
     tooLarge:
-      'The table is too large to save here: the file has only the first {count} rows. The command "table export" saves all of them.',
+      'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "dingo-sandbox table export TABLE --output FILE".',
     damaged:
       '{count} row has values that cannot be decoded. The file contains their bytes. | {count} rows have values that cannot be decoded. The file contains their bytes.',
     import: 'Import rows …',

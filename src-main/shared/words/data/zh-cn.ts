@@ -114,7 +114,8 @@ export const zhCN: Texts<typeof en> = {
     saveDo: '保存',
     read: '已读取 {count} 行',
     skipped: '已跳过 {count} 个不是行的键值对。',
-    tooLarge: '该表太大，无法在此完整保存：文件只包含前 {count} 行。命令“table export”可以保存全部行。',
+    tooLarge:
+      '该表太大，无法在此完整保存：文件只包含前 {count} 行。要保存全部行，请运行“dingo-sandbox table export TABLE --output FILE”。',
     damaged: '{count} 行含有无法解码的值，文件中保存的是这些值的字节。',
     import: '导入行……',
     importTitle: '将行导入 {table}',

@@ -46,7 +46,7 @@ export const en = {
   readProperties: 'read its properties',
   wrongType: '{method} of {name} returned {given} instead of {expected}: correct the engine.',
   bytesOrUndefined: 'bytes or undefined',
-  arrayOfValues: 'an array of {count} values',
+  arrayOfValues: 'an array of {count} value | an array of {count} values',
   arrayOf: 'an array of {what}',
   entriesOf: 'entries of bytes, {what}',
   outsideRange:

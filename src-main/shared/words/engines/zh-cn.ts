@@ -7,7 +7,7 @@ export const zhCN: Texts<typeof en> = {
 
   notLoaded: '无法加载引擎 {path}：{reason}',
   noFile: '该文件不存在。',
-  noExport: '它的默认导出必须是包含 name 和 open 的对象。可以用 dingo-sandbox engine new 生成示例。',
+  noExport: '它的默认导出必须是包含 name 和 open 的对象。可以用“dingo-sandbox engine new”生成示例。',
   findLine: '要查看出错的行，请运行：node --check {path}',
   noEngine: '{name} 的 open 返回的不是存储引擎：缺少方法 {methods}。',
   notOpened: '无法在 {path} 中打开 {name}：{reason}',
@@ -253,7 +253,7 @@ export const zhCN: Texts<typeof en> = {
   notReopened: '重新打开后，它无法读取自己的文件，所以无法得知其中保留了哪些数据：{reason}',
   noDisk: '该引擎不通过 disk 访问文件。',
   onlyLinux: '该引擎不通过 disk 访问文件，而只有 Linux 能录制它的文件操作。',
-  needsStrace: '该引擎不通过 disk 访问文件，因此需要 strace 录制。请安装它，在 Debian 和 Ubuntu 上执行 {command}。',
+  needsStrace: '该引擎不通过 disk 访问文件，因此需要 strace 录制。请安装它，在 Debian 和 Ubuntu 上执行“{command}”。',
   straceFails: 'strace 无法在此录制引擎：{reason}。容器需要选项 --cap-add=SYS_PTRACE。',
   straceMisses: 'strace 没有显示引擎写入的全部内容，例如对 {files} 的写入。',
   needsSyncs: '该测试要求每次写入后都有“; sync”。',

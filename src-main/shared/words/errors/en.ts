@@ -20,7 +20,7 @@ export const en = {
     installDebianPackage: 'On Debian and Ubuntu: sudo apt-get install {debianPackage}. Then start the program again.',
     installLibrary: 'Install the system package that contains this library, then start the program again.',
     replaced: 'The engine {engine} does not load, so this new cluster uses {other}.',
-    installPackages: 'Run npm ci in the project folder, then start the program again.',
+    installPackages: 'Run "npm ci" in the project folder, then start the program again.',
   },
   unreachable: {
     what: 'The program does not answer',

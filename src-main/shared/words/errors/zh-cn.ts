@@ -21,7 +21,7 @@ export const zhCN: Texts<typeof en> = {
     installDebianPackage: '在 Debian 或 Ubuntu 上执行：sudo apt-get install {debianPackage}，然后重新启动程序。',
     installLibrary: '安装包含该库的系统软件包，然后重新启动程序。',
     replaced: '引擎 {engine} 无法加载，因此这个新集群使用 {other}。',
-    installPackages: '在项目文件夹中执行 npm ci，然后重新启动程序。',
+    installPackages: '在项目文件夹中执行“npm ci”，然后重新启动程序。',
   },
   unreachable: {
     what: '程序没有应答',

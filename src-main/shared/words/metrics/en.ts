@@ -76,7 +76,7 @@ export const en = {
   },
   steady: '{writes} writes per second, no errors',
   steadyErrors: '{writes} writes per second, {errors} error | {writes} writes per second, {errors} errors',
-  seconds: '{seconds} seconds',
+  seconds: '{seconds} second | {seconds} seconds',
   cause: {
     'node-killed': 'Killing {node}',
     'node-stopped': 'Stopping {node}',

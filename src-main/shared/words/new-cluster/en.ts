@@ -2,7 +2,9 @@
 export const en = {
   title: 'New cluster',
   create: 'Create cluster',
-  meaning: '{stores} stores, {coordinators} coordinators. {tolerated} of the coordinators may fail.',
+  meaning: '{stores}, {coordinators}. {tolerated} of the coordinators may fail.',
+  storeCount: '{count} store | {count} stores',
+  coordinatorCount: '{count} coordinator | {count} coordinators',
   size: {
     label: 'Size',
     usual: { name: '3 stores', text: 'Three copies of every row. One store may fail.' },

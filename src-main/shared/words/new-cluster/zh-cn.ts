@@ -4,7 +4,9 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   title: '新建集群',
   create: '创建集群',
-  meaning: '{stores} 个 Store，{coordinators} 个 Coordinator。最多可有 {tolerated} 个 Coordinator 出现故障。',
+  meaning: '{stores}，{coordinators}。最多可有 {tolerated} 个 Coordinator 出现故障。',
+  storeCount: '{count} 个 Store',
+  coordinatorCount: '{count} 个 Coordinator',
   size: {
     label: '规模',
     usual: { name: '3 个 Store', text: '每行数据有三份副本，可容忍一个 Store 故障。' },

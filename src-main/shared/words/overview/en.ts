@@ -167,7 +167,7 @@ export const en = {
     exactness:
       'These are the times at which the program noticed each event. It reads the cluster every 5 to 10 s while a page is open, and less often if answers are slow.',
     gap: 'Not watched',
-    mostLeaderless: 'Up to {count} regions without a leader',
+    mostLeaderless: 'Up to {count} region without a leader | Up to {count} regions without a leader',
     failures: {
       'no-coordinator': 'No answer from the coordinators',
       'short-of-disk':

@@ -50,7 +50,7 @@ export const change = {
   },
   remove: {
     title: 'Remove a replica of region {region}',
-    text: 'The data of this replica is deleted. From then on, a write needs {majority} of {count} stores.',
+    text: 'The data of this replica is deleted. From then on, the region has only one store. | The data of this replica is deleted. From then on, a write needs {majority} of {count} stores.',
     confirm: 'Remove',
   },
   lead: {

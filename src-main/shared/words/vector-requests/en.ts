@@ -13,7 +13,8 @@ export const en = {
   repeatedId: 'The request has the id {id} more than once. Send each vector once.',
   noValues: 'Vector {id} has no values.',
   valueType: 'A vector has the value type {given}, but the index needs {needed}.',
-  length: 'A vector has {given} dimensions, but {needed} are needed.',
+  length:
+    'A vector has {count} dimension, but {needed} are needed. | A vector has {count} dimensions, but {needed} are needed.',
   dimensionField: 'The dimension field of a vector is {given}. Set it to {needed}.',
   notOneByte: 'An element of binary_values has {bytes} bytes. Give each exactly one.',
   notFinite: 'A vector contains {value}, which has no distance to other vectors. Use finite numbers.',

@@ -15,7 +15,7 @@ export const zhCN: Texts<typeof en> = {
   repeatedId: '请求中 ID {id} 出现了不止一次。每个向量只能发送一次。',
   noValues: '向量 {id} 没有数值。',
   valueType: '有一个向量的数值类型是 {given}，但索引需要 {needed}。',
-  length: '有一个向量是 {given} 维，但需要 {needed} 维。',
+  length: '有一个向量是 {count} 维，但需要 {needed} 维。',
   dimensionField: '有一个向量的 dimension 字段是 {given}。请把它设为 {needed}。',
   notOneByte: 'binary_values 的一个元素有 {bytes} 字节。每个元素必须恰好是一个字节。',
   notFinite: '有一个向量包含 {value}，无法计算它与其他向量的距离。请使用有限的数。',

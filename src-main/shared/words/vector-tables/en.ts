@@ -22,8 +22,10 @@ export const en = {
   idTaken: 'There is already a vector with the id {id}.',
   noRowWithId: 'The table {table} has no vector with the id {id}.',
   noRowWithName: 'The table {table} has no vector with the name "{name}".',
-  values: 'A vector of the table {table} has {expected} numbers, not {given}.',
-  bytes: 'A vector of the table {table} has {expected} bytes, not {given}.',
+  values:
+    'A vector of the table {table} has {count} number, not {given}. | A vector of the table {table} has {count} numbers, not {given}.',
+  bytes:
+    'A vector of the table {table} has {count} byte, not {given}. | A vector of the table {table} has {count} bytes, not {given}.',
   notFinite: 'A vector can only have finite numbers that fit in a 32-bit float.',
   scalarValue: 'The scalar value {key} must have the type {type}.',
   count: 'A search finds 1 to {most} vectors, not {given}.',

@@ -92,13 +92,14 @@ export const en = {
   lostWrite: 'The transaction that appended {value} to {keys} was committed, but is lost.',
   refusedWrite: 'The transaction that appended {value} to {keys} was refused, but took effect.',
   readUncommitted: 'The transaction of {start} has read {value} in {key}, which was never committed there.',
-  readLess: 'The transaction of {start} has read {count} values in {key}, but that of {other} had read {before}.',
+  readLess:
+    'The transaction of {start} has read {count} value in {key}, but that of {other} had read {before}. | The transaction of {start} has read {count} values in {key}, but that of {other} had read {before}.',
   tornRead: 'The transaction of {start} has read {value} in {key}, but not in {other}.',
   staleRead: 'The transaction of {start} has not read {value} in {key}, although it was committed before.',
   lastingRow:
-    'The transaction of {start} has read {count} values in {key}, but also a row that was deleted with the last one.',
+    'The transaction of {start} has read {count} value in {key}, but also a row that was deleted with the last one. | The transaction of {start} has read {count} values in {key}, but also a row that was deleted with the last one.',
   missingRow:
-    'The transaction of {start} has read {count} values in {key}, but not the row that was written with the last one.',
+    'The transaction of {start} has read {count} value in {key}, but not the row that was written with the last one. | The transaction of {start} has read {count} values in {key}, but not the row that was written with the last one.',
   missesPast: 'The transaction of {start} has not read {value} in {key}, although it was committed at {commit}.',
   readsFuture: 'The transaction of {start} has read {value} in {key}, although it was committed at {commit}.',
   commitsBack:

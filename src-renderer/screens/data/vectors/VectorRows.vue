@@ -12,6 +12,7 @@ import ErrorCard from '../../../services/ErrorCard.vue'
 import { onWebsite } from '../../../services/commands/platform'
 import { useSessionStore } from '../../../services/session-store'
 import { useVectorRowsStore } from '../../../services/vector-rows-store'
+import AdviceText from '../../../services/AdviceText.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import type { GridColumn, GridRange } from '../../../ui/data-grid'
 import DataGrid from '../../../ui/DataGrid.vue'
@@ -106,8 +107,8 @@ defineExpose({ read, lacksScalars: computed(() => store.lacksScalars) })
       <ActionButton primary @click="runCommand('data.add')">{{ t('data.addRow') }}</ActionButton>
       <template v-if="canImport"
         ><p class="small quiet">{{ t('vectorData.rows.importHint') }}</p>
-        <code class="small copyable">{{ importCommand }}</code></template
-      >
+        <p><AdviceText :text="importCommand" /></p
+      ></template>
     </div>
   </EmptyState>
   <template v-else>

@@ -10,6 +10,7 @@ import { isExactIndex } from '../../../../src-main/shared/model/vector-index'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import ShareButtons from '../../../services/ShareButtons.vue'
 import TimeBar from '../../../services/TimeBar.vue'
+import AdviceText from '../../../services/AdviceText.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
 import LoadingNote from '../../../ui/LoadingNote.vue'
@@ -94,13 +95,13 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
       <div v-if="incomplete.length > 0" class="waiting canvas stack gap-2" role="alert">
         <p class="bold alarm">{{ incompleteWords.title }}</p>
         <IndexList :regions :segments="incomplete" />
-        <p>{{ incompleteWords.text }}</p>
+        <p><AdviceText :text="incompleteWords.text" /></p>
       </div>
       <p v-if="isRefused" class="quiet">{{ t('vectorData.search.hint') }}</p>
       <p v-else-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">{{ words.reason(error) }}</p>
       <template v-else-if="error">
         <ErrorCard :error :retry="run" />
-        <TimeBar v-if="failedTimes" heading="h3" :times="failedTimes" />
+        <TimeBar v-if="failedTimes" :times="failedTimes" />
       </template>
       <div v-else-if="waitsFor" class="waiting canvas stack gap-2" role="status">
         <p class="bold">{{ t(`vectorData.search.waitsFor.${waitsFor}`) }}</p>
@@ -122,7 +123,7 @@ defineExpose({ read: run, lacksScalars: computed(() => found.value?.lacksScalars
         <p v-if="lacksDirection" class="alarm" role="alert">{{ t('vectorData.search.noDirection') }}</p>
         <SimilarList :table :rows="found.rows" :label="heading" @choose="address.findSimilar" />
         <p class="small quiet">{{ notes }}</p>
-        <TimeBar v-if="found.times" class="times" heading="h3" :times="found.times" />
+        <TimeBar v-if="found.times" class="times" :times="found.times" />
       </section>
       <LoadingNote v-else-if="isLoading" :text="t('vectorData.search.running')" />
       <p v-else class="quiet">{{ t('vectorData.search.hint') }}</p>

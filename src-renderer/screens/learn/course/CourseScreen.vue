@@ -17,8 +17,8 @@ import { onWebsite, RELEASES_URL } from '../../../services/commands/platform'
 import { runCommand } from '../../../services/commands/run-command'
 import { useRaftCourseStore } from '../../../services/raft-course-store'
 import ScreenFrame from '../../../services/ScreenFrame.vue'
+import AdviceText from '../../../services/AdviceText.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
-import CopyButton from '../../../ui/CopyButton.vue'
 import DropdownMenu from '../../../ui/DropdownMenu.vue'
 import ModalDialog from '../../../ui/ModalDialog.vue'
 import { saveFile } from '../../../ui/save-file'
@@ -87,10 +87,7 @@ const menu = computed(() => [
     </div>
     <ModalDialog v-model:open="isDialogOpen" :title="t('raftCourse.ownEditor')">
       <p>{{ t('raftCourse.ownEditorText') }}</p>
-      <p class="command row gap-2 spread canvas">
-        <code class="small copyable">{{ COMMAND }}</code>
-        <CopyButton :text="COMMAND" :label="t('action.copy')" :done-label="t('action.copied')" />
-      </p>
+      <p class="run"><AdviceText :text="COMMAND" /></p>
       <p v-if="onWebsite()" class="program">
         {{ t('raftCourse.needsProgram') }}
         <a v-if="RELEASES_URL" :href="RELEASES_URL" target="_blank" rel="noopener">{{ t('raftCourse.getProgram') }}</a>
@@ -105,13 +102,9 @@ const menu = computed(() => [
 </template>
 
 <style scoped>
-.command,
+.run,
 .program {
   margin-top: 12px;
-}
-
-.command {
-  padding: 6px 6px 6px 12px;
 }
 
 a {

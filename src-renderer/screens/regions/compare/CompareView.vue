@@ -12,6 +12,7 @@ import { useUpdatedAgo } from '../../../services/host-age'
 import { useProblemWords } from '../../../services/problem-words'
 import { useSessionStore } from '../../../services/session-store'
 import StoreBadge from '../../../services/StoreBadge.vue'
+import AdviceText from '../../../services/AdviceText.vue'
 import ActionButton from '../../../ui/ActionButton.vue'
 import DataGrid from '../../../ui/DataGrid.vue'
 import type { GridColumn } from '../../../ui/data-grid'
@@ -223,7 +224,7 @@ provideCommands(
           <strong :class="{ alarm: explained.severity === 'error' }">{{
             t('overview.sentence', { text: explained.title })
           }}</strong>
-          {{ explained.text }}
+          <AdviceText :text="explained.text" />
         </p>
         <DropOrphan
           v-if="explained?.orphanId && session.view?.capabilities.write"

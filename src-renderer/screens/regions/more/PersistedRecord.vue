@@ -57,7 +57,7 @@ const storeId = computed({
         </Card>
         <Card :title="t('regions.more.record.bytes')" :note="formatBytes(chosen.record.bytes.length, locale)">
           <div class="padded">
-            <p class="key">
+            <p class="key row wrap gap-2">
               <span class="quiet">{{ t('regions.more.record.key') }}</span>
               <code class="small copyable">{{ chosen.record.key }}</code>
             </p>

@@ -1,0 +1,32 @@
+/** A part of a sentence: prose, the name of an option, or a whole command. */
+export interface CommandPiece {
+  readonly kind: 'words' | 'option' | 'command'
+  readonly text: string
+}
+
+const PROGRAM = '(?:dingo-sandbox|dingodb_cli|node --check|npm|strace -f|sudo)'
+const found = new RegExp(
+  [
+    `["“](?<quoted>${PROGRAM} [^"”\\n]+)["”]`,
+    `(?<=^|: |：)(?<rest>${PROGRAM} .+)$`,
+    '(?<![\\w-])(?<option>--[a-z][\\w-]+)',
+  ].join('|'),
+  'g',
+)
+
+/** Finds the commands in a text. A command is in quotation marks, or follows a colon up to the end, or is the whole text. */
+export function commandPieces(text: string): readonly CommandPiece[] {
+  const pieces: CommandPiece[] = []
+  let end = 0
+  for (const match of text.matchAll(found)) {
+    const { quoted, rest, option } = match.groups ?? {}
+    pieces.push({ kind: 'words', text: text.slice(end, match.index) })
+    pieces.push({ kind: option === undefined ? 'command' : 'option', text: quoted ?? rest ?? match[0] })
+    end = match.index + match[0].length
+  }
+  pieces.push({ kind: 'words', text: text.slice(end) })
+  return pieces.filter((piece) => piece.text !== '')
+}
+
+/** Splits a command where its line may break: at spaces, but not between an option and its value. */
+export const commandWords = (command: string): readonly string[] => command.match(/--\S+ (?!-)\S+|\S+/g) ?? []
