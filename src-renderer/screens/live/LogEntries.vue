@@ -40,11 +40,12 @@ const snapshot = computed(() => {
   const title = t('live.snapshot.rows', { index })
   const wide = covered.filter(({ isThin }) => !isThin).length
   const text = wide > 1 ? title : wide === 1 ? t('live.snapshot.short', { index }) : ''
-  return { span: covered.length, number: covered.at(-1)?.hasNumber === true ? index : '', title, text }
+  const number = covered.at(-1)?.hasNumber === true ? index : ''
+  return { count: covered.length, span: covered.flatMap(widthsOf).length, number, title, text }
 })
 
 const tiles = computed(() =>
-  columns.slice(snapshot.value?.span ?? 0).map(({ index, entry: known, isThin, hasNumber }) => {
+  columns.slice(snapshot.value?.count ?? 0).map(({ index, entry: known, isThin, hasNumber }) => {
     const number = hasNumber ? index : ''
     const found = replica.entries.find((entry) => entry.index === index)
     const isOwn = index === ownIndex && (found === undefined || found.term === (ownTerm ?? found.term))
@@ -70,7 +71,18 @@ const tiles = computed(() =>
     } as const
   }),
 )
-const widths = computed(() => columns.map(({ isThin }) => (isThin ? '12px' : 'minmax(0, 1fr)')).join(' '))
+const widths = computed(() => columns.flatMap(widthsOf).join(' '))
+
+function widthsOf({ isThin, leftOut }: LogColumn): readonly string[] {
+  const width = isThin ? '12px' : 'minmax(0, 1fr)'
+  return leftOut > 0 ? [width, '12px'] : [width]
+}
+
+/** Empty if no entries are left out after this one. */
+function gapAfter(index: number): string {
+  const count = columns.find((column) => column.index === index)?.leftOut ?? 0
+  return count === 0 ? '' : t('live.leftOut', { count }, count)
+}
 </script>
 
 <template>
@@ -84,7 +96,8 @@ const widths = computed(() => columns.map(({ isThin }) => (isThin ? '12px' : 'mi
       </Tooltip>
       <small class="quiet">{{ snapshot.number }}</small>
     </li>
-    <li v-for="tile in tiles" :key="tile.index" :aria-label="tile.title">
+    <template v-for="tile in tiles" :key="tile.index">
+    <li :aria-label="tile.title">
       <Tooltip :text="tile.title ?? ''">
         <span
           class="entry stack"
@@ -107,6 +120,11 @@ const widths = computed(() => columns.map(({ isThin }) => (isThin ? '12px' : 'mi
       </Tooltip>
       <small class="quiet">{{ tile.number }}</small>
     </li>
+    <li v-if="gapAfter(tile.index)" :aria-label="gapAfter(tile.index)">
+      <Tooltip :text="gapAfter(tile.index)"><span class="entry gap stack quiet">⋯</span></Tooltip>
+      <small />
+    </li>
+    </template>
   </ol>
 </template>
 
@@ -151,6 +169,11 @@ i {
 
 .odd {
   background: var(--color-term-2);
+}
+
+.gap {
+  place-content: center;
+  background: none;
 }
 
 /* After the colours of terms, which are for rows. */

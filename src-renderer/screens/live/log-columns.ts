@@ -12,6 +12,8 @@ export interface LogColumn {
   readonly isThin: boolean
   /** False if its index would overlap that of a newer column. */
   readonly hasNumber: boolean
+  /** The number of entries between this column and the next one, which have no column. */
+  readonly leftOut: number
 }
 
 /** The space between two columns, in px. */
@@ -48,12 +50,14 @@ export function logColumns(replicas: readonly ReplicaMoment[], room: number): re
     thinInRow = isThin ? thinInRow + 1 : 0
     if (thinInRow > MOST_THIN) continue
     const width = isThin ? THIN : entry.vectorCount === undefined ? LEAST_FOR_ROW : Math.min(LEAST_FOR_VECTORS, room)
+    const leftOut = (columns[0]?.index ?? index + 1) - index - 1
+    if (leftOut > 0) left -= THIN + GAP
     left -= width + GAP
     if (left < 0) break
     const middle = left + width / 2
     const hasNumber = numberAt - middle >= String(newest).length * DIGIT + BETWEEN_NUMBERS
     if (hasNumber) numberAt = middle
-    columns.unshift({ index, entry, isThin, hasNumber })
+    columns.unshift({ index, entry, isThin, hasNumber, leftOut })
   }
   return columns
 }

@@ -111,6 +111,7 @@ export const en = {
     failed: 'Failed',
   },
   snapshot: { short: 'Snapshot up to {index}', rows: 'Rows up to entry {index} are in a snapshot' },
+  leftOut: '{count} entry is not shown | {count} entries are not shown',
   slowDisk: 'Slow disk: +{delay} ms',
   brokenDisk: { hang: 'Disk hangs', fail: 'Disk fails' },
   entryState: {

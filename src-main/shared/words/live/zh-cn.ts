@@ -112,6 +112,7 @@ export const zhCN: Texts<typeof en> = {
     failed: '出现故障',
   },
   snapshot: { short: '截至 {index} 的快照', rows: '条目 {index} 及之前的数据都在快照中' },
+  leftOut: '{count} 个条目未显示',
   slowDisk: '磁盘慢 {delay} 毫秒',
   brokenDisk: { hang: '磁盘卡住', fail: '磁盘出错' },
   entryState: {

@@ -59,6 +59,17 @@ describe('the log of a store', () => {
     expect(tiles.at(-1)).toMatch(/^27 /)
   })
 
+  it('marks the place at which it leaves entries out', () => {
+    const elections = Array.from({ length: 7 }, (_, at) => internal(8 + at, 'term-start'))
+    const entries = [...log, ...elections]
+    expect(tilesOf([replicaOf(entries)]).slice(-7, -4)).toEqual([
+      '7 | ada = blue | committed | Entry 7: ada = blue, committed',
+      ' | ⋯ |  | 2 entries are not shown',
+      '10 |  | committed thin | Entry 10: term 2 begins, committed',
+    ])
+    expect(tilesOf([replicaOf(elections)]).join()).not.toContain('not shown')
+  })
+
   it('leaves out an old entry that only a killed store still reports', () => {
     const killed = replicaOf(log)
     const running = replicaOf([...log.slice(1), internal(8, 'term-start')])
