@@ -70,7 +70,7 @@ export class SwitchReader {
 /** One node is asked first, because versions that do not report the settings would only log errors. */
 async function askLeader({ inspection }: ClusterClient, address: string, options: OperationOptions) {
   const leader = inspection.node(address)
-  // The schedulers of this program have other settings, which Scheduling shows.
+  // The schedulers of this program have other settings, which `schedulers` shows.
   if (isSandboxVersion(await leader.versionTag('coordinator', options))) return 'cannot say'
   try {
     return (await leader.switches('coordinator', options)) ?? 'cannot say'

@@ -10,7 +10,7 @@ import { compareBytes } from '../shared/bytes'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
 import type { Peer } from '../shared/model/peer'
-import { RegionState } from '../rpc/generated/dingodb/common_pb'
+import { RegionState, StoreRegionState } from '../rpc/generated/dingodb/common_pb'
 import { DebugType } from '../rpc/generated/dingodb/debug_pb'
 import { RegionSchema } from '../rpc/generated/dingodb/store_internal_pb'
 import { regionStateMoves } from '../rpc/region-moves'
@@ -78,6 +78,8 @@ export interface ReplicaView {
   readonly votedFor: number | undefined
   /** The version of the store's record, which grows with each change of the replica's state. Stores of DingoDB have none. */
   readonly recordEpoch?: number | undefined
+  /** The last 20 states that the replica had before, oldest first. */
+  readonly earlierStates?: readonly string[] | undefined
   /** The store's record `META_REGION_<id>`, also as protobuf JSON; undefined if the store does not report it. */
   readonly record: { readonly key: string; readonly bytes: Uint8Array; readonly json: string } | undefined
 }
@@ -91,6 +93,9 @@ export interface StateMachineView {
 export type { ReplicaFields }
 
 const REPLICA_TIMEOUT_MS = 2_000
+
+/** Each split adds two states to a replica's history. */
+const MOST_STATES = 20
 
 /** Each replica gets up to six calls at once. */
 const MOST_REPLICAS = 100
@@ -180,6 +185,7 @@ async function inspectReplica(
       ...(region.vectorIndex && { index: valueOf(indexes)?.get(regionId) }),
       votedFor: votedFor > 0 ? votedFor : undefined,
       recordEpoch: info?.sandbox?.recordEpoch,
+      earlierStates: info?.historyStates.slice(-MOST_STATES).map((each) => enumName(StoreRegionState, each)),
       record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes) },
     },
     changes: changesOf(storeId, valueOf(debug)?.regionChangeRecord?.records ?? []),

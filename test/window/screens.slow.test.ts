@@ -20,7 +20,7 @@ const appearances = [
 ] as const
 
 /** phone.slow.test.ts visits all screens of the website. */
-const differOnWebsite = ['learn', 'regions', 'storage', 'metrics', 'workbench', 'about', 'inspector']
+const differOnWebsite = ['learn', 'regions-log', 'storage', 'metrics', 'workbench', 'about', 'inspector']
 
 const hosts = [
   // The window has the same pages; electron.slow.test.ts tests what differs.

@@ -214,7 +214,7 @@ const afterwards = computed<readonly MenuItem[]>(() => {
   const item = (id: string, label: string, run: () => unknown): MenuItem => ({ id, label, run: () => void run() })
   if (hasVectors.value && !isChange(operation)) return requests.value
   if (isChange(operation)) {
-    const history = () => router.push(`/regions/${String(region.regionId.value)}?view=peers`)
+    const history = () => router.push(`/regions/${String(region.regionId.value)}?view=history`)
     return regionId === undefined ? requests.value : [...requests.value, item('history', t('live.seeHistory'), history)]
   }
   const canRead = !isRead(operation) && !operation?.startsWith('Txn')

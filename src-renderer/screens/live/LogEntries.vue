@@ -97,33 +97,33 @@ function gapAfter(index: number): string {
       <small class="quiet">{{ snapshot.number }}</small>
     </li>
     <template v-for="tile in tiles" :key="tile.index">
-    <li :aria-label="tile.title">
-      <Tooltip :text="tile.title ?? ''">
-        <span
-          class="entry stack"
-          :class="[
-            tile.state,
-            {
-              thin: tile.isThin,
-              own: tile.isOwn,
-              odd: tile.isOdd,
-              deleted: tile.isDeleted,
-              equal: equal?.has(tile.index),
-              different: equal !== undefined && !equal.has(tile.index),
-            },
-          ]"
-          ><span class="one-line"
-            >{{ tile.text
-            }}<template v-if="tile.value !== undefined"><i>{{ ' = ' }}</i>{{ tile.value }}</template></span
-          ></span
-        >
-      </Tooltip>
-      <small class="quiet">{{ tile.number }}</small>
-    </li>
-    <li v-if="gapAfter(tile.index)" :aria-label="gapAfter(tile.index)">
-      <Tooltip :text="gapAfter(tile.index)"><span class="entry gap stack quiet">⋯</span></Tooltip>
-      <small />
-    </li>
+      <li :aria-label="tile.title">
+        <Tooltip :text="tile.title ?? ''">
+          <span
+            class="entry stack"
+            :class="[
+              tile.state,
+              {
+                thin: tile.isThin,
+                own: tile.isOwn,
+                odd: tile.isOdd,
+                deleted: tile.isDeleted,
+                equal: equal?.has(tile.index),
+                different: equal !== undefined && !equal.has(tile.index),
+              },
+            ]"
+            ><span class="one-line"
+              >{{ tile.text
+              }}<template v-if="tile.value !== undefined"><i>{{ ' = ' }}</i>{{ tile.value }}</template></span
+            ></span
+          >
+        </Tooltip>
+        <small class="quiet">{{ tile.number }}</small>
+      </li>
+      <li v-if="gapAfter(tile.index)" :aria-label="gapAfter(tile.index)">
+        <Tooltip :text="gapAfter(tile.index)"><span class="entry gap stack quiet">⋯</span></Tooltip>
+        <small />
+      </li>
     </template>
   </ol>
 </template>

@@ -5,40 +5,40 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { provideCommands } from '../../services/commands/command-registry'
 import { useOverviewStore } from '../../services/overview-store'
-import { rawJson } from '../../services/raw-json'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useSessionStore } from '../../services/session-store'
 import { idInAddress } from '../../services/address-number'
 import ActionButton from '../../ui/ActionButton.vue'
-import { copyText } from '../../ui/copy-text'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
 import EmptyState from '../../ui/EmptyState.vue'
+import EventList from '../../services/events/EventList.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
 import LoadingNote from '../../ui/LoadingNote.vue'
-import type { MenuItem } from '../../ui/menu-item'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
 import ChangeProgress from './change/ChangeProgress.vue'
 import { useRegionChangeStore } from './change/region-change-store'
 import RegionChangeMenu from './change/RegionChangeMenu.vue'
-import CompareView from './compare/CompareView.vue'
 import type { SelectedEntry } from './logs/compare-logs'
 import EntryPanel from './logs/EntryPanel.vue'
-import RegionList from './logs/RegionList.vue'
+import NoLog from './logs/NoLog.vue'
 import RegionLogs from './logs/RegionLogs.vue'
 import { useRegionLogs } from './logs/use-region-logs'
-import MoreView from './more/MoreView.vue'
-import { moreViews } from './more/more-views'
+import RegionMetadata from './metadata/RegionMetadata.vue'
+import SavedRecord from './metadata/SavedRecord.vue'
+import type { RegionTab } from './region-view'
+import { regionTabAddress, asksForAll, regionTabOf } from './region-view'
+import RegionList from './RegionList.vue'
 import SchedulingView from './scheduling/SchedulingView.vue'
 import RegionTable from './table/RegionTable.vue'
 import { useRegionNames } from './use-region-names'
 
 /**
- * `/regions/80001?store=20001&entry=7` shows the logs of a region, `/regions` those of the last one, and `view` another
- * view of it. `/regions?view=table` shows all regions, `/regions?view=compare` where coordinators and stores disagree, and
- * `/regions?view=scheduling` why regions split and move.
+ * `/regions/80001` shows the metadata of a region, `?view=log&store=20001&entry=7` its log, and `?view=history` its events.
+ * `/regions` shows the last region. All regions are at `/regions?view=table`, those that differ at `?view=compare`, and their
+ * events at `?view=history`.
  */
 
-/** With more regions, the table comes first. */
+/** With more regions, the table comes first, and takes the place of the list. */
 const MAX_LISTED_REGIONS = 39
 
 const { t } = useI18n()
@@ -46,20 +46,15 @@ const route = useRoute()
 const router = useRouter()
 const session = useSessionStore()
 const overview = useOverviewStore()
-const { tables, titleOf } = useRegionNames()
+const { tables, titleOf, headingOf } = useRegionNames()
 const isNarrow = useMediaQuery('(max-width: 1099px)')
 
 const askedId = computed(() => idInAddress(route.params['regionId']))
 const lastId = ref<number>()
 watch(askedId, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
-const isComparison = computed(() => askedId.value === undefined && route.query['view'] === 'compare')
-const isScheduling = computed(() => askedId.value === undefined && route.query['view'] === 'scheduling')
-const isTable = computed(() => {
-  if (askedId.value !== undefined || isComparison.value || isScheduling.value) return false
-  return route.query['view'] === 'table' || (overview.overview?.regionCount ?? 0) > MAX_LISTED_REGIONS
-})
+const hasMany = computed(() => (overview.overview?.regionCount ?? 0) > MAX_LISTED_REGIONS)
+const isOfAll = computed(() => askedId.value === undefined && (asksForAll(route.query) || hasMany.value))
 const firstId = computed(() => tables.value[0]?.regions[0]?.regionId)
-const isOfAll = computed(() => isTable.value || isComparison.value || isScheduling.value)
 const regionId = computed(() => (isOfAll.value ? undefined : (askedId.value ?? lastId.value ?? firstId.value)))
 // After a split, another region may come first.
 watch(regionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
@@ -67,12 +62,7 @@ watch(regionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true }
 const region = useRegionLogs(() => regionId.value)
 const { detail, error, isGone } = region
 const isWithoutRaft = computed(() => detail.value?.row.hasRaft === false)
-const view = computed(
-  () => moreViews.find((name) => name === route.query['view']) ?? (region.hidesLogs.value ? 'fields' : undefined),
-)
-
-/** Whether the details are shown in place of the logs, because the region hides those. */
-const isOnlyView = computed(() => region.hidesLogs.value && route.query['view'] === undefined)
+const hasLog = computed(() => !isWithoutRaft.value && !region.hidesLogs.value)
 
 const selected = computed<SelectedEntry | undefined>(() => {
   const [storeId, index] = [idInAddress(route.query['store']), idInAddress(route.query['entry'])]
@@ -88,48 +78,33 @@ const selected = computed<SelectedEntry | undefined>(() => {
 const isShowingBytes = ref(false)
 
 function select({ storeId, index }: SelectedEntry): void {
-  void router.replace({ path: `/regions/${regionId.value}`, query: { ...route.query, store: storeId, entry: index } })
+  const query = { ...route.query, store: storeId, entry: index }
+  void router.replace({ path: `/regions/${regionId.value}`, query })
 }
 
-const tab = computed<'logs' | 'table' | 'compare' | 'scheduling' | 'more'>({
+/** The store whose record is shown: the chosen one, or else the leader. */
+const storeId = computed({
   get: () => {
-    if (isComparison.value) return 'compare'
-    if (isScheduling.value) return 'scheduling'
-    if (isTable.value) return 'table'
-    return view.value === undefined || isOnlyView.value ? 'logs' : 'more'
+    const replicas = detail.value?.replicas ?? []
+    const on = (id: number | undefined) => replicas.find((replica) => replica.storeId === id)
+    const answering = replicas.find(({ fields }) => fields !== undefined)
+    return (on(idInAddress(route.query['store'])) ?? on(detail.value?.row.leaderStoreId) ?? answering ?? replicas[0])
+      ?.storeId
   },
-  set: (next) => {
-    const id = regionId.value ?? lastId.value ?? firstId.value
-    if (next === 'compare' || next === 'scheduling') void router.push(`/regions?view=${next}`)
-    else void router.push(next === 'table' || id === undefined ? '/regions?view=table' : `/regions/${id}`)
-  },
+  set: (store) => void router.replace({ path: `/regions/${regionId.value}`, query: { ...route.query, store } }),
 })
-const tabs = computed(() => [
-  { value: 'logs' as const, label: t(region.hidesLogs.value ? 'regions.tab.replicas' : 'regions.tab.logs') },
-  { value: 'table' as const, label: t('regions.tab.table') },
-  { value: 'compare' as const, label: t('regions.tab.compare') },
-  ...(session.view?.capabilities.control === true
-    ? [{ value: 'scheduling' as const, label: t('regions.tab.scheduling') }]
-    : []),
-])
-/** Only the stores of this program have them. */
-const ownViews: readonly string[] = ['entries', 'record']
-const more = computed<readonly MenuItem[]>(() => [
-  ...moreViews
-    .filter((name) => !region.hidesLogs.value || !ownViews.includes(name))
-    .map((name) => ({
-      id: name,
-      label: t(`regions.more.view.${name}`),
-      run: () => void router.push({ path: `/regions/${regionId.value}`, query: { view: name } }),
-    })),
-  {
-    id: 'rows',
-    label: t('regions.more.rows'),
-    separated: true,
-    run: () => void router.push(`/data?region=${regionId.value}`),
+
+const tab = computed<RegionTab>({
+  get: () => {
+    const asked = regionTabOf(route.query)
+    return isOfAll.value && asked === 'log' ? 'metadata' : asked
   },
-  { id: 'copy', label: t('regions.more.copy'), run: () => copyText(rawJson(detail.value)) },
-])
+  set: (next) => void router.push(regionTabAddress(regionId.value, next)),
+})
+const tabs = computed(() => {
+  const names: readonly RegionTab[] = isOfAll.value ? ['metadata', 'history'] : ['metadata', 'log', 'history']
+  return names.map((value) => ({ value, label: t(`regions.tab.${value}`) }))
+})
 const changes = useRegionChangeStore()
 /** The region that has taken over the keys, if the user has merged the shown one. */
 const mergedInto = computed(() => {
@@ -141,14 +116,36 @@ const canChange = computed(
   () => session.view?.capabilities.write === true && !region.isGone.value && !isWithoutRaft.value,
 )
 
-const choices = computed(() =>
-  tables.value.flatMap(({ regions }) =>
+const choices = computed(() => [
+  { id: 'all', label: t('regions.allRegions'), run: () => void router.push(regionTabAddress(undefined, tab.value)) },
+  ...tables.value.flatMap(({ regions }) =>
     regions.map((each) => ({
       id: String(each.regionId),
       label: titleOf(each),
-      run: () => void router.push(`/regions/${each.regionId}`),
+      run: () => void router.push(regionTabAddress(each.regionId, tab.value)),
     })),
   ),
+])
+const hasList = computed(() => !(isOfAll.value && hasMany.value))
+const aside = computed(() => {
+  if (isOfAll.value)
+    return tab.value === 'history' && session.view?.capabilities.control === true ? 'scheduling' : undefined
+  if (detail.value === undefined || (isGone.value && mergedInto.value !== undefined)) return undefined
+  if (tab.value === 'metadata') return 'record'
+  return tab.value === 'log' && hasLog.value && selected.value !== undefined ? 'entry' : undefined
+})
+
+const asideLabels = computed(() => ({
+  record: t('regions.record.label'),
+  entry: t('regions.entry.label'),
+  scheduling: t('regions.scheduling.mode.label'),
+}))
+const isDrawerOpen = ref(false)
+// Links to the schedulers must show them in small windows, too.
+watch(
+  () => route.query['view'] === 'scheduling',
+  (isAsked) => (isDrawerOpen.value = isAsked),
+  { immediate: true },
 )
 
 provideCommands(
@@ -158,22 +155,30 @@ provideCommands(
 </script>
 
 <template>
-  <ScreenFrame :title="t('screen.regions')" :aside-label="t('regions.entry.label')" flush>
+  <ScreenFrame
+    v-model:drawer="isDrawerOpen"
+    :title="t('screen.regions')"
+    :aside-label="aside && asideLabels[aside]"
+    :aside-width="aside === 'entry' ? 300 : 344"
+    flush
+  >
     <template #about>
-      <DropdownMenu v-if="isNarrow && !isOfAll" :label="t('regions.choose')" :items="choices" />
+      <DropdownMenu v-if="isNarrow && hasList" :label="t('regions.choose')" :items="choices" />
     </template>
     <template #commands>
       <RegionChangeMenu v-if="!isOfAll && detail && canChange" :detail />
-      <DropdownMenu v-if="!isOfAll && detail" :label="t('regions.more.label')" :items="more" />
-      <SegmentedControl v-model="tab" class="tabs" :label="t('regions.tab.label')" :options="tabs" />
+      <SegmentedControl v-model="tab" :label="t('regions.tab.label')" :options="tabs" />
     </template>
 
-    <CompareView v-if="isComparison" />
-    <SchedulingView v-else-if="isScheduling" />
-    <RegionTable v-else-if="isTable" />
-    <div v-else class="flex full-height">
-      <RegionList v-if="!isNarrow" :selected-id="regionId" />
-      <div class="content grow scroll">
+    <div class="flex full-height">
+      <RegionList v-if="!isNarrow && hasList" :selected-id="regionId" :tab />
+      <div v-if="isOfAll && tab === 'history'" class="content grow scroll">
+        <p class="quiet">{{ t('regions.allRegions') }}</p>
+        <h2 class="headline history">{{ t('regions.historyOfAll') }}</h2>
+        <EventList />
+      </div>
+      <RegionTable v-else-if="isOfAll" class="content grow scroll" />
+      <div v-else class="content grow scroll">
         <ChangeProgress v-if="changes.change" :change="changes.change" @dismiss="changes.dismiss" />
         <EmptyState
           v-if="overview.overview?.regionCount === 0"
@@ -205,27 +210,40 @@ provideCommands(
           <ErrorCard v-else-if="error" :error :retry="region.load" />
           <LoadingNote v-else-if="!detail" :text="t('regions.loadingRegion')" />
           <template v-if="detail">
-            <MoreView v-if="view || isWithoutRaft" :view :region :detail />
-            <RegionLogs v-else :region :detail :selected @select="select" @open="isShowingBytes = true" />
+            <p class="quiet">{{ headingOf(detail.row) }}</p>
+            <RegionMetadata v-if="tab === 'metadata'" :detail />
+            <template v-else-if="tab === 'history'">
+              <h2 class="headline history">{{ t('regions.historyOfOne') }}</h2>
+              <EventList :key="detail.row.regionId" :region-id="detail.row.regionId" />
+            </template>
+            <RegionLogs v-else-if="hasLog" :region :detail :selected @select="select" @open="isShowingBytes = true" />
+            <NoLog v-else :detail />
           </template>
         </template>
       </div>
     </div>
 
-    <template v-if="detail && selected && regionId && !view && !isWithoutRaft && !(isGone && mergedInto)" #aside>
-      <EntryPanel v-model:bytes="isShowingBytes" :region :region-id :selected />
+    <template v-if="aside" #aside>
+      <SchedulingView v-if="aside === 'scheduling'" />
+      <SavedRecord v-else-if="aside === 'record' && detail" v-model:store-id="storeId" :detail />
+      <EntryPanel
+        v-else-if="detail && selected"
+        v-model:bytes="isShowingBytes"
+        :region
+        :region-id="detail.row.regionId"
+        :selected
+      />
     </template>
   </ScreenFrame>
 </template>
 
 <style scoped>
-.tabs :deep(.label) {
-  position: absolute;
-  clip-path: inset(50%);
-}
-
 .content {
   padding: 6px 24px 24px 28px;
+}
+
+.history {
+  margin-bottom: var(--space-3);
 }
 
 .gone {

@@ -35,12 +35,17 @@ export const screens: readonly ShownScreen[] = [
   {
     name: 'regions',
     address: ({ regionId }) => `/regions/${String(regionId)}`,
+    ready: 'tbody td',
+  },
+  {
+    name: 'regions-log',
+    address: ({ regionId }) => `/regions/${String(regionId)}?view=log`,
     ready: '[role=gridcell] > span:not(:empty)',
   },
   { name: 'regions-table', address: '/regions?view=table', ready: rows },
   { name: 'regions-compare', address: '/regions?view=compare', ready: '.empty-state, [role=grid]' },
   { name: 'regions-scheduling', address: '/regions?view=scheduling', ready: 'h2' },
-  ...['fields', 'positions', 'entries', 'states', 'peers', 'record'].map((view) => ({
+  ...['fields', 'states', 'history'].map((view) => ({
     name: `regions-${view}`,
     address: ({ regionId }: PeopleTable) => `/regions/${String(regionId)}?view=${view}`,
     ready: 'h2',

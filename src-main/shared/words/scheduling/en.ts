@@ -22,5 +22,4 @@ export const scheduling = {
     title: 'Leader balancing waits while you watch',
     text: 'Some stores lead more regions than others. Raft does not return leadership to an earlier leader. The coordinators will move leaders when you leave Live.',
   },
-  history: 'Changes so far',
 }

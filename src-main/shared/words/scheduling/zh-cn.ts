@@ -24,5 +24,4 @@ export const scheduling: Texts<typeof en> = {
     title: '查看期间暂停均衡 leader',
     text: '各 Store 上的 leader 数量不均。Raft 不会把 leader 身份还给之前的 leader。你离开“实况”之后，Coordinator 才会转移 leader。',
   },
-  history: '更改记录',
 }

@@ -319,10 +319,10 @@ export const en = {
     },
     /** Names of places in the window, which pieces of advice refer to. */
     place: {
-      jobs: '“Replicas and history” of the region',
+      jobs: 'the tab “History” of the region',
       route: '“Edit this connection” in the menu of the cluster',
       locks: '“Locks” on the Data screen',
-      drop: 'allow changes, then use the button on the tab “Compare”',
+      drop: 'allow changes, then use the button under “All regions”, with the filter “differs”',
       routeOfSaved: 'in the connection, before you save the cluster again',
     },
     ...problemWords.en,

@@ -317,10 +317,10 @@ export const zhCN: Texts<typeof en> = {
       next: '请腾出空间。停止的副本会在半分钟内自行恢复；如果没有恢复，请重启其节点。',
     },
     place: {
-      jobs: '该 Region 的“副本与历史”',
+      jobs: '该 Region 的“历史”页',
       route: '集群菜单中的“编辑此连接”',
       locks: '“数据”页面的“锁”',
-      drop: '先允许更改，再使用“对比”页中的按钮',
+      drop: '先允许更改，再在“全部 Region”中选择“不一致”，使用那里的按钮',
       routeOfSaved: '先修改连接，再重新保存集群',
     },
     ...problemWords.zhCN,

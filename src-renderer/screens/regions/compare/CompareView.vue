@@ -13,6 +13,7 @@ import { useProblemWords } from '../../../services/problem-words'
 import { useSessionStore } from '../../../services/session-store'
 import StoreBadge from '../../../services/StoreBadge.vue'
 import AdviceText from '../../../services/AdviceText.vue'
+import { useTablesStore } from '../../../services/tables-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import DataGrid from '../../../ui/DataGrid.vue'
 import type { GridColumn } from '../../../ui/data-grid'
@@ -23,27 +24,26 @@ import { onShownAgain, useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import { saveFile } from '../../../ui/save-file'
 import SelectField from '../../../ui/SelectField.vue'
-import TextField from '../../../ui/TextField.vue'
-import SilentReplicas from '../more/SilentReplicas.vue'
-import { useStoreOptions } from '../use-store-options'
+import SilentReplicas from '../SilentReplicas.vue'
+import type { RegionChoices } from '../table/region-query'
 import DropOrphan from './DropOrphan.vue'
 
-/** A click explains a difference and shows its region, as in the table of regions. */
+/** All regions with the filter "differs". A click explains a difference and shows its region. */
+const { choices } = defineProps<{ choices: Pick<RegionChoices, 'text' | 'tableId' | 'storeId'> }>()
+
 const { t, locale } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const store = useComparisonStore()
 const session = useSessionStore()
 const wordsOf = useProblemWords()
-const storeOptions = useStoreOptions()
+const tables = useTablesStore()
 const isInView = useInView()
 
-const text = ref('')
 const kind = computed<DifferenceKind | ''>({
   get: () => differenceKinds.find((each) => each === route.query['problem']) ?? '',
   set: (problem) => void router.replace({ query: { ...route.query, problem: problem || undefined } }),
 })
-const storeId = ref('')
 const selectedKey = ref<string>()
 
 /** The automatic one is not enough here if the cluster is large, or has vectors. */
@@ -58,13 +58,14 @@ const isComplete = computed(
     !comparison.value.uncountedIndexes,
 )
 const updated = useUpdatedAgo(() => comparison.value?.takenAtMs)
-const shown = computed(() =>
-  filterDifferences(comparison.value?.differences ?? [], {
-    text: text.value,
-    kinds: kind.value === '' ? [] : [kind.value],
-    storeId: storeId.value === '' ? undefined : Number(storeId.value),
-  }),
-)
+const shown = computed(() => {
+  const { text, tableId, storeId } = choices
+  const kinds = kind.value === '' ? [] : [kind.value]
+  const found = filterDifferences(comparison.value?.differences ?? [], { text, kinds, storeId })
+  if (tableId === undefined) return found
+  const table = tables.tablesById.get(tableId)
+  return found.filter(({ tableName }) => table !== undefined && tableName === `${table.schema}.${table.name}`)
+})
 const amount = computed(() => {
   if (comparison.value === undefined) return ''
   const { differenceCount, regionCount } = comparison.value
@@ -152,7 +153,7 @@ function select(row: RegionDifference): void {
 /** Opens a region, with its replicas beside each other. */
 function open(row: RegionDifference): void {
   const regionId = listedRegion(row)
-  if (regionId !== undefined) void router.push({ path: `/regions/${regionId}`, query: { view: 'fields' } })
+  if (regionId !== undefined) void router.push(`/regions/${regionId}`)
 }
 
 const exportCsv = () => saveFile('region-differences.csv', differencesAsCsv(shown.value), 'text/csv')
@@ -177,12 +178,19 @@ provideCommands(
 </script>
 
 <template>
-  <div class="compare column gap-3 shrinkable full-height">
+  <div class="column gap-3 grow">
     <header class="row wrap">
       <span class="quiet" role="status">{{
         store.isRunning && comparison ? t('regions.compare.running') : amount
       }}</span>
       <template v-if="comparison">
+        <SelectField
+          v-if="comparison.differenceCount > 0"
+          v-model="kind"
+          class="choice"
+          :label="t('regions.compare.column.problem')"
+          :options="kindOptions"
+        />
         <span class="quiet at-end">{{ updated }}</span>
         <ActionButton v-if="shown.length > 0" quiet @click="exportCsv">{{ t('regions.compare.csv') }}</ActionButton>
         <ActionButton v-if="shown.length > 0" quiet @click="exportJson">{{ t('regions.compare.json') }}</ActionButton>
@@ -209,16 +217,6 @@ provideCommands(
         :text="t(`regions.compare.${isComplete ? 'none' : 'noneKnown'}.text`)"
       />
       <template v-else>
-        <div class="filters flex wrap" role="search" :aria-label="t('regions.filters.label')">
-          <TextField v-model="text" class="text" mono :label="t('regions.compare.text')" />
-          <SelectField
-            v-model="kind"
-            class="choice"
-            :label="t('regions.compare.column.problem')"
-            :options="kindOptions"
-          />
-          <SelectField v-model="storeId" class="choice" :label="t('regions.filters.store')" :options="storeOptions" />
-        </div>
         <p v-if="shown.length === 0" class="quiet">{{ t('regions.compare.noMatch') }}</p>
         <p v-if="explained" class="explained" aria-live="polite">
           <strong :class="{ alarm: explained.severity === 'error' }">{{
@@ -256,10 +254,6 @@ provideCommands(
 </template>
 
 <style scoped>
-.compare {
-  padding: 0 var(--space-6) var(--space-6);
-}
-
 header {
   gap: var(--space-1) var(--space-3);
   min-height: 28px;
@@ -268,15 +262,6 @@ header {
 .quiet {
   font-size: var(--text-small);
   font-variant-numeric: tabular-nums;
-}
-
-.filters {
-  gap: var(--space-2) var(--space-4);
-}
-
-.text {
-  flex: 1 1 240px;
-  max-width: 480px;
 }
 
 .choice {

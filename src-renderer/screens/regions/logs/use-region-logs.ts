@@ -1,6 +1,6 @@
 import type { ComputedRef, Ref } from 'vue'
 import { computed, ref, shallowRef, watch } from 'vue'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail, ReplicaView } from '../../../../src-main/inspection/region-detail'
 import type { ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
 import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
 import { useOverviewStore } from '../../../services/overview-store'
@@ -13,6 +13,7 @@ import type { FindEntry, IndexRange, LogComparison, ReplicaWithLog } from './com
 
 /** A region with the logs of its replicas. */
 export interface RegionLogs {
+  /** Its replicas are in the order of store ids, so that stores keep their places. */
   readonly detail: Readonly<Ref<RegionDetail | undefined>>
   readonly error: Readonly<Ref<SerializedSandboxError | undefined>>
   /** Whether the region does not exist any more. */
@@ -21,7 +22,6 @@ export interface RegionLogs {
   /** True for stores of DingoDB: only those of this program show their logs. */
   readonly hidesLogs: ComputedRef<boolean>
   readonly entryAt: FindEntry
-  /** In the order of ids, so that stores keep their places. */
   readonly replicas: ComputedRef<readonly ReplicaWithLog[]>
   readonly comparison: ComputedRef<LogComparison>
   /** Entries up to here were committed when the data was last read. A replica that lacks them is behind. */
@@ -36,7 +36,10 @@ export interface RegionLogs {
 export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const { detail, error, isGone, load } = useRegionDetail(regionId)
+  const { detail: reported, error, isGone, load } = useRegionDetail(regionId)
+  const detail = computed(
+    () => reported.value && { ...reported.value, replicas: reported.value.replicas.toSorted(byStoreId) },
+  )
   const isDingoDb = () => session.remote !== undefined && session.view?.capabilities.inspect === false
   // DingoDB writes each failed call to its own log.
   const { logs, entryAt, show, refresh } = useRaftLogs(() => (isDingoDb() ? undefined : regionId()))
@@ -55,21 +58,21 @@ export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
   }
 
   const replicas = computed<readonly ReplicaWithLog[]>(() =>
-    (detail.value?.replicas ?? [])
-      .map(({ storeId, role, raft }) => {
-        const seen = lastSeen.value.get(storeId)
-        const known = raft ?? seen?.raft
-        const { firstIndex = 1, lastIndex = 0, committedIndex = 0 } = logs.get(storeId)?.head ?? known ?? {}
-        return {
-          storeId,
-          name: overview.storeName(storeId),
-          role: role === 'learner' ? role : roleOf(known),
-          term: known?.term ?? 0,
-          ...{ firstIndex, lastIndex, committedIndex },
-          silentSinceMs: raft === undefined || isDown(storeId) ? (seen?.atMs ?? 0) : undefined,
-        }
-      })
-      .sort((one, other) => one.storeId - other.storeId),
+    (detail.value?.replicas ?? []).map(({ storeId, role, raft }) => {
+      const seen = lastSeen.value.get(storeId)
+      const known = raft ?? seen?.raft
+      const { firstIndex = 1, lastIndex = 0, committedIndex = 0 } = logs.get(storeId)?.head ?? known ?? {}
+      return {
+        storeId,
+        name: overview.storeName(storeId),
+        role: role === 'learner' ? role : roleOf(known),
+        term: known?.term ?? 0,
+        firstIndex,
+        lastIndex,
+        committedIndex,
+        silentSinceMs: raft === undefined || isDown(storeId) ? (seen?.atMs ?? 0) : undefined,
+      }
+    }),
   )
   const comparison = computed(() => compareLogs(replicas.value, entryAt))
 
@@ -127,6 +130,8 @@ export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
     showRange,
   }
 }
+
+const byStoreId = (one: ReplicaView, other: ReplicaView) => one.storeId - other.storeId
 
 function roleOf(raft: ReplicaRaft | undefined): ReplicaWithLog['role'] {
   if (raft?.state === 'STATE_LEADER') return 'leader'

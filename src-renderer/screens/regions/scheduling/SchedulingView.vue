@@ -18,12 +18,10 @@ import ErrorCard from '../../../services/ErrorCard.vue'
 import { useInView } from '../../../ui/in-view'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import SegmentedControl from '../../../ui/SegmentedControl.vue'
-import HowThisHappened from '../logs/HowThisHappened.vue'
 import { useDecisionWords } from './use-decision-words'
 
-/** The settings of the schedulers, their next steps, and their changes so far. */
+/** The settings of the schedulers and their next steps. */
 const READ_EVERY_MS = 2_000
-const SHOWN_CHANGES = 50
 
 const { t } = useI18n()
 const client = useApiClient()
@@ -85,20 +83,14 @@ const calm = computed(() => {
   if (open.value.length > 0 || leaving.value.some(({ replicas }) => replicas > 0)) return undefined
   return nothingMoves(mode.value === 'off' ? 'off' : 'calm')
 })
-const past = computed(
-  () =>
-    view.value?.decisions
-      .slice(0, SHOWN_CHANGES)
-      .map((decision) => ({ atMs: decision.atMs, by: 'cluster' as const, text: sentenceOf(decision) })) ?? [],
-)
 </script>
 
 <template>
-  <div class="scheduling scroll full-height">
+  <div>
     <ErrorCard v-if="error" :error :retry="read" />
     <LoadingNote v-else-if="!view" :text="t('regions.scheduling.loading')" />
     <template v-if="view">
-      <h2 class="headline">{{ t(`regions.scheduling.title.${mode}`) }}</h2>
+      <h2>{{ t(`regions.scheduling.title.${mode}`) }}</h2>
       <p class="quiet">{{ t('regions.scheduling.text') }}</p>
       <div class="choices flex wrap">
         <div class="stack gap-1">
@@ -141,25 +133,22 @@ const past = computed(
           </li>
         </ul>
       </section>
-
-      <HowThisHappened :title="t('regions.scheduling.history')" :events="past" />
     </template>
   </div>
 </template>
 
 <style scoped>
-.scheduling {
-  padding: 6px 24px 24px 28px;
-}
-
+h2,
 h3 {
-  margin: 26px 0 var(--space-3);
   font-size: var(--text-large);
   font-weight: 620;
 }
 
+h3 {
+  margin: 26px 0 var(--space-2);
+}
+
 .quiet:not(span) {
-  max-width: 90ch;
   margin-top: var(--space-1);
 }
 
@@ -177,8 +166,7 @@ h3 {
   margin-top: var(--space-4);
   padding: var(--space-3) var(--space-4);
   border-radius: var(--radius-panel);
-  background: var(--color-surface);
-  box-shadow: var(--shadow-panel);
+  background: var(--color-canvas);
 }
 
 .leaving p {

@@ -10,8 +10,10 @@ const { chosen, counts } = defineProps<{
   chosen: readonly RegionConcern[]
   /** For the whole cluster; undefined until loaded. */
   counts: Readonly<Record<RegionConcern, number>> | undefined
+  /** Whether "differs" is chosen. It asks the stores, and takes the place of the other filters. */
+  isComparing: boolean
 }>()
-const emit = defineEmits<{ change: [concerns: readonly RegionConcern[]] }>()
+const emit = defineEmits<{ change: [concerns: readonly RegionConcern[]]; compare: [isOn: boolean] }>()
 
 const { t, locale } = useI18n()
 /** Most clusters have no vectors. */
@@ -40,7 +42,16 @@ function toggle(concern: RegionConcern): void {
       @click="toggle(concern)"
     >
       {{ t(`problem.${concern}.label`) }}
-      <span class="count mono small">{{ counts === undefined ? '–' : formatCount(counts[concern], locale) }}</span>
+      <span class="count numbers small">{{ counts === undefined ? '–' : formatCount(counts[concern], locale) }}</span>
+    </button>
+    <button
+      class="nowrap quiet"
+      type="button"
+      :aria-pressed="isComparing"
+      :title="t('regions.compare.label')"
+      @click="emit('compare', !isComparing)"
+    >
+      {{ t('regions.compare.filter') }}
     </button>
   </div>
 </template>
@@ -48,7 +59,7 @@ function toggle(concern: RegionConcern): void {
 <style scoped>
 button {
   height: 28px;
-  padding: 0 var(--space-2);
+  padding: 0 10px;
   border: 1px solid var(--color-line);
   border-radius: 14px;
   background: var(--color-surface);
@@ -59,8 +70,8 @@ button:hover {
 }
 
 [aria-pressed='true'] {
-  border-color: var(--color-chosen-line);
-  background: var(--color-chosen);
+  border-color: var(--color-accent);
+  background: var(--color-selected);
   color: var(--color-text);
 }
 

@@ -18,8 +18,10 @@ const { choices } = defineProps<{
   choices: RegionChoices
   /** Regions per problem; undefined until loaded. */
   counts: Readonly<Record<RegionConcern, number>> | undefined
+  /** Whether the filter "differs" is on. */
+  isComparing: boolean
 }>()
-const emit = defineEmits<{ change: [change: Partial<RegionChoices>]; enter: [] }>()
+const emit = defineEmits<{ change: [change: Partial<RegionChoices>]; compare: [isOn: boolean]; enter: [] }>()
 
 const { t } = useI18n()
 const overview = useOverviewStore()
@@ -75,8 +77,15 @@ defineExpose({ focus: () => textField.value?.focus() })
       />
     </div>
     <div class="line row wrap">
-      <ConcernToggles :chosen="choices.concerns" :counts @change="emit('change', { concerns: $event })" />
-      <span class="space" />
+      <ConcernToggles
+        :chosen="choices.concerns"
+        :counts
+        :is-comparing
+        @change="emit('change', { concerns: $event })"
+        @compare="emit('compare', $event)"
+      />
+    </div>
+    <div v-if="!isComparing" class="line row spread wrap">
       <SegmentedControl
         :label="t('regions.filters.group')"
         :options="groupOptions"
@@ -98,16 +107,13 @@ defineExpose({ focus: () => textField.value?.focus() })
   gap: var(--space-2) var(--space-4);
 }
 
-.space {
-  flex: 1;
-}
-
 .text {
   flex: 1 1 240px;
   max-width: 480px;
 }
 
 .choice {
-  flex: 0 1 200px;
+  flex: 1 1 160px;
+  max-width: 240px;
 }
 </style>

@@ -14,6 +14,7 @@ import EmptyState from '../../../ui/EmptyState.vue'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { formatCount } from '../../../ui/format'
 import LoadingNote from '../../../ui/LoadingNote.vue'
+import CompareView from '../compare/CompareView.vue'
 import RegionFilters from './RegionFilters.vue'
 import RegionGrid from './RegionGrid.vue'
 import { criteriaOf, isFiltered, readChoices, writeChoices } from './region-query'
@@ -40,20 +41,27 @@ const selectedId = computed(() => {
   const entity = typeof word === 'string' ? parseEntityWord(word) : undefined
   return entity?.kind === 'region' ? entity.regionId : undefined
 })
+const isComparing = computed(() => route.query['view'] === 'compare')
 const facts = computed(() => rows.facts)
 const updated = useUpdatedAgo(() => facts.value?.takenAtMs)
 const amount = computed(() => {
   if (facts.value === undefined) return ''
   const { total, all } = facts.value
   const allText = t('regions.all', { count: formatCount(all, locale.value) }, all)
-  if (!isFiltered(choices.value)) return allText
+  if (isComparing.value || !isFiltered(choices.value)) return allText
   return t('regions.matching', { total: formatCount(total, locale.value), all: allText })
 })
 
 /** Typing adds no history entries; other changes do. */
 function change(changed: Partial<RegionChoices>): void {
-  const to = { path, query: writeChoices({ ...choices.value, ...changed }, { ...route.query, view: 'table' }) }
+  const view = isComparing.value && changed.concerns === undefined ? 'compare' : 'table'
+  const to = { path, query: writeChoices({ ...choices.value, ...changed }, { ...route.query, view }) }
   void ('text' in changed ? router.replace(to) : router.push(to))
+}
+
+function compare(isOn: boolean): void {
+  const view = isOn ? 'compare' : 'table'
+  void router.push({ path, query: { ...route.query, view, concern: undefined, problem: undefined } })
 }
 
 function select(regionId: number): void {
@@ -110,26 +118,39 @@ provideCommands([
 </script>
 
 <template>
-  <div class="screen column gap-3 shrinkable full-height">
+  <div class="column gap-3 shrinkable full-height">
     <header class="row wrap">
-      <span class="small quiet numbers">{{ amount }}</span>
-      <template v-if="facts">
+      <div>
+        <p class="quiet">{{ t('regions.allRegions') }}</p>
+        <h2 v-if="amount" class="headline numbers">{{ amount }}</h2>
+      </div>
+      <template v-if="facts && !isComparing">
         <span class="small quiet at-end numbers">{{ updated }}</span>
         <ActionButton v-if="!session.neverChanges" quiet @click="rows.refresh">{{ t('regions.refresh') }}</ActionButton>
       </template>
     </header>
 
-    <ErrorCard v-if="rows.error" :error="rows.error" :retry="rows.refresh" />
-    <LoadingNote v-if="!facts && !rows.error" :text="t('regions.loading')" />
-    <template v-else-if="facts">
-      <EmptyState v-if="facts.all === 0" :title="t('regions.empty.title')" :text="t('regions.empty.text')">
-        <ActionButton v-if="session.view?.capabilities.write" @click="router.push('/data/new')">{{
-          t('regions.empty.action')
-        }}</ActionButton>
-      </EmptyState>
-      <template v-else>
-        <RegionFilters ref="filters" :choices :counts="facts.concerns" @change="change" @enter="openTyped" />
-        <EmptyState v-if="facts.total === 0" :title="t('regions.noMatch.title')" :text="t('regions.noMatch.text')">
+    <RegionFilters
+      v-if="isComparing || (facts && facts.all > 0)"
+      ref="filters"
+      :choices
+      :counts="facts?.concerns"
+      :is-comparing
+      @change="change"
+      @compare="compare"
+      @enter="openTyped"
+    />
+    <CompareView v-if="isComparing" :choices />
+    <template v-else>
+      <ErrorCard v-if="rows.error" :error="rows.error" :retry="rows.refresh" />
+      <LoadingNote v-if="!facts && !rows.error" :text="t('regions.loading')" />
+      <template v-else-if="facts">
+        <EmptyState v-if="facts.all === 0" :title="t('regions.empty.title')" :text="t('regions.empty.text')">
+          <ActionButton v-if="session.view?.capabilities.write" @click="router.push('/data/new')">{{
+            t('regions.empty.action')
+          }}</ActionButton>
+        </EmptyState>
+        <EmptyState v-else-if="facts.total === 0" :title="t('regions.noMatch.title')" :text="t('regions.noMatch.text')">
           <ActionButton @click="showAll">{{ t('regions.filters.clear') }}</ActionButton>
         </EmptyState>
         <div v-else class="grid clipped">
@@ -141,10 +162,6 @@ provideCommands([
 </template>
 
 <style scoped>
-.screen {
-  padding: 0 var(--space-6) var(--space-6);
-}
-
 header {
   gap: var(--space-1) var(--space-3);
   min-height: 28px;

@@ -4,9 +4,11 @@ import type { ComparisonView } from '../../../../src-main/inspection/comparison-
 import type { RegionDifference } from '../../../../src-main/shared/region-differences'
 import { groupDifferences } from '../../../../src-main/shared/region-differences'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
-import CompareView from '../../../../src-renderer/screens/regions/compare/CompareView.vue'
+import RegionTable from '../../../../src-renderer/screens/regions/table/RegionTable.vue'
 import { useComparisonStore } from '../../../../src-renderer/services/comparison-store'
-import { apiError, FakeApi } from '../../support/fake-api'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
+import { apiError, closedSession, FakeApi } from '../../support/fake-api'
+import { somePage } from './some-regions'
 
 const missing: RegionDifference = {
   kind: 'missing-replica',
@@ -48,8 +50,9 @@ beforeEach(() => {
   api.answers.set('inspection.compare', () => answer())
 })
 
-async function open(language: Language = 'en') {
-  const view = mount(CompareView, { global: { plugins: [api.plugin(language)] }, attachTo: document.body })
+async function open(language: Language = 'en', address = '/regions?view=compare') {
+  await api.router.push(address)
+  const view = mount(RegionTable, { global: { plugins: [api.plugin(language)] }, attachTo: document.body })
   await flushPromises()
   return view
 }
@@ -64,10 +67,36 @@ describe('comparison of the coordinators with the stores', () => {
       expect.stringMatching(/other epoch.*7/),
     ])
     await view.get('input[type=text]').setValue('orders')
+    await flushPromises()
     expect(rows()).toHaveLength(1)
     await view.get('[role=grid]').trigger('keydown', { key: 'Enter' })
     await flushPromises()
-    expect(api.router.currentRoute.value.fullPath).toBe('/regions/1055?view=fields')
+    expect(api.router.currentRoute.value.fullPath).toBe('/regions/1055')
+  })
+
+  it('is the filter "differs" of all regions, and keeps the other filters', async () => {
+    api.answers.set('inspection.regionRows', () => somePage(0, 100, 77))
+    api.answers.set('tables.tree', () => [])
+    const view = await open('en', '/regions?view=table&text=orders')
+    useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running' })
+    await flushPromises()
+    const toggle = async () => {
+      await view
+        .findAll('button')
+        .find((button) => button.text() === 'differs')
+        ?.trigger('click')
+      await flushPromises()
+    }
+    await toggle()
+    expect(
+      view
+        .findAll('[role=row]')
+        .slice(1)
+        .map((row) => row.text()),
+    ).toEqual([expect.stringContaining('1055')])
+    await toggle()
+    expect(api.router.currentRoute.value.query).toEqual({ view: 'table', text: 'orders' })
+    expect(view.text()).not.toContain('differences in')
   })
 
   it('says what to do about the clicked difference, and shows its region', async () => {

@@ -115,7 +115,7 @@ it('keeps showing the region when its new first part comes before it', async () 
     someOverview([someTile(80_001, { keys }), someTile(80_004, { keys: { from: '', to: 'm' } })]),
   )
   await flushPromises()
-  expect(screen.findAll('nav a').map((link) => link.text())).toEqual(['before mS1', 'from mS1'])
+  expect(screen.findAll('nav a').map((link) => link.text())).toEqual(['All regions2', 'before mS1', 'from mS1'])
   expect(screen.get('nav [aria-current]').text()).toBe('from mS1')
 })
 
@@ -180,7 +180,7 @@ it('offers no changes while a cluster is read-only', async () => {
 })
 
 it('moves a replica by keyboard to a store without one', async () => {
-  await open(someSession(), 'en', '/regions/80001?view=peers')
+  await open(someSession(), 'en', '/regions/80001')
   const overview = someOverview([someTile(80_001)])
   const [first] = overview.stores
   useOverviewStore(api.pinia).receive({

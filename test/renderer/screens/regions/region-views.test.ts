@@ -4,8 +4,10 @@ import type { ClusterOverview } from '../../../../src-main/inspection/overview'
 import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { useRegionChangeStore } from '../../../../src-renderer/screens/regions/change/region-change-store'
 import RegionsScreen from '../../../../src-renderer/screens/regions/RegionsScreen.vue'
+import { someSession } from '../../support/cluster-scene'
 import { apiError, FakeApi } from '../../support/fake-api'
 import { someDetail, someFields } from './some-detail'
 
@@ -15,6 +17,8 @@ let failure: unknown
 let asked: number
 
 beforeEach(() => {
+  // In narrow windows, the right column is closed.
+  ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
   door = new FakeApi()
   asked = 0
   failure = undefined
@@ -26,7 +30,7 @@ beforeEach(() => {
   })
 })
 
-async function open(address = '/regions/80001?view=fields', language: Language = 'en') {
+async function open(address = '/regions/80001', language: Language = 'en') {
   await door.router.push(address)
   const screen = mount(RegionsScreen, { global: { plugins: [door.plugin(language)] }, attachTo: document.body })
   await flushPromises()
@@ -69,13 +73,40 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): ClusterOverview {
   }
 }
 
-describe('other views of a region', () => {
+describe('the tabs of a region', () => {
   it('marks replicas that differ from the coordinators, also for screen readers', async () => {
     const screen = await open()
     const marked = screen.findAll('td.differs').map((cell) => cell.text())
     expect(marked).toHaveLength(1)
-    expect(marked[0]).toMatch(/≠.*Differs:.*2/s)
-    expect(screen.get('td.silent').text()).toMatch(/The store does not answer.*RPC_UNAVAILABLE/s)
+    expect(marked[0]).toMatch(/Differs:.*2/s)
+    expect(screen.get('h2').text()).toBe('20002 has not applied the new range yet')
+    expect(screen.get('.silent').text()).toMatch(/Not answering.*RPC_UNAVAILABLE/s)
+  })
+
+  it('shows a value once if all nodes share it, but not for a store that does not answer', async () => {
+    const cellsOfEngine = async () => {
+      const rows = (await open()).findAll('tbody tr')
+      return rows
+        .find((row) => row.get('th').text() === 'Engine')
+        ?.findAll('td')
+        .map((cell) => cell.text())
+    }
+    expect(await cellsOfEngine()).toEqual(['RaftKvEngine', 'RaftKvEngine', 'RaftKvEngine', '–'])
+    detail = someDetail()
+    expect(await cellsOfEngine()).toEqual(['RaftKvEngine'])
+  })
+
+  it('shows the record of the chosen store, and the states that it had before', async () => {
+    const record = { key: 'META_REGION_80001', bytes: Uint8Array.of(8, 1), json: '{}' }
+    const saved = { record, recordEpoch: 3, earlierStates: ['NEW', 'NORMAL', 'SPLITTING'] }
+    detail = { ...detail, replicas: detail.replicas.map((each) => (each.fields ? { ...each, ...saved } : each)) }
+    const screen = await open('/regions/80001?store=20002')
+    const aside = screen.get('aside')
+    expect(aside.text()).toMatch(/What 20002 has saved.*META_REGION_80001.*record_epoch: 3.* version: 2/s)
+    expect(aside.findAll('ol li').map((line) => line.text())).toEqual(['3NORMAL', '2SPLITTING', '1NORMAL', '0NEW'])
+    await aside.get('input[value="20003"]').setValue()
+    await flushPromises()
+    expect(aside.text()).toContain('20003 does not answer, so its record cannot be read.')
   })
 
   it('reads the history of a region, which can be many, only to show them', async () => {
@@ -91,21 +122,33 @@ describe('other views of a region', () => {
     }
     door.answers.set('inspection.regionHistory', () => [split])
     const calls = () => door.calls.filter(({ procedure }) => procedure === 'inspection.regionHistory')
-    await open('/regions/80001?view=fields')
+    const screen = await open()
+    useSessionStore().receive(someSession())
+    await flushPromises()
     expect(calls()).toEqual([])
-    const screen = await open('/regions/80001?view=peers')
+    await screen.get('input[value=history]').setValue()
+    await flushPromises()
     expect(calls()).not.toEqual([])
-    expect(screen.text()).toContain('Split at people/m')
+    expect(screen.text()).toMatch(/split at people\/m/i)
     expect(screen.text()).toContain('80002')
   })
 
   it('shows the states of the coordinators and the stores, and those that can follow', async () => {
     const screen = await open('/regions/80001?view=states')
-    const rows = screen.findAll('tbody tr').map((row) => row.findAll('th, td').map((cell) => cell.text()))
-    expect(rows.filter(([, present]) => present !== '')).toEqual([
-      ['NORMAL', 'now', '–'],
-      ['NORMAL', '20001 20002', '–'],
+    const states = screen.findAll('section[aria-label=States] li').map((state) => state.text())
+    expect(states).toEqual([
+      expect.stringMatching(/^NEW.*can become NORMAL/),
+      expect.stringMatching(/^NORMAL/),
+      expect.stringMatching(/^NEW.*can become NORMAL/),
+      expect.stringMatching(/^NORMAL.*20001.*20002/),
     ])
+    expect(screen.get('section[aria-label=States] footer').text()).toMatch(/^State unknown.*20003/)
+  })
+
+  it('adds an unusual state to the usual ones while a node is in it', async () => {
+    detail = someDetail({}, [someFields(), someFields({ state: 'TOMBSTONE' })])
+    const states = (await open()).findAll('ul[aria-label="State on each store"] .state').map((each) => each.text())
+    expect(states).toEqual(['NEW', 'NORMAL', 'SPLITTING', 'DELETING', 'DELETED', 'TOMBSTONE'])
   })
 
   it('shows where each replica is in its log', async () => {
@@ -117,12 +160,13 @@ describe('other views of a region', () => {
     const [replica] = detail.replicas
     detail = { ...detail, replicas: replica === undefined ? [] : [{ ...replica, raft }] }
     const screen = await open('/regions/80001?view=positions')
-    const shown = ['thead th', 'tbody td'].map((cells) => screen.findAll(cells).map((cell) => cell.text()))
-    expect(shown[0]).toEqual(expect.arrayContaining(['First', 'Applied', 'Committed', 'On disk', 'Last']))
-    expect(shown[1]).toEqual(expect.arrayContaining(['11', '12', '13', '14', '15']))
+    const rows = screen.findAll('tbody tr').map((row) => `${row.get('th').text()} ${row.get('td').text()}`)
+    expect(rows).toEqual(
+      expect.arrayContaining(['First entry 11', 'Applied 12', 'Committed 13', 'On disk 14', 'Last entry 15']),
+    )
   })
 
-  it.each(['', '?view=positions'])(
+  it.each(['?view=log', '?view=positions'])(
     'explains why a region without Raft has no logs, and asks for none, at /regions/80001%s',
     async (search) => {
       detail = someDetail({ row: { ...someDetail().row, storeEngine: 'STORE_ENG_MONO_STORE', hasRaft: false } }, [
@@ -131,7 +175,7 @@ describe('other views of a region', () => {
       const screen = await open(`/regions/80001${search}`)
       expect(screen.text()).toContain('This region has no Raft log')
       expect(door.calls.map(({ procedure }) => procedure)).toEqual(['inspection.regionDetail'])
-      await screen.get('.empty-state button').trigger('click')
+      await screen.get('h2 ~ button').trigger('click')
       await flushPromises()
       expect(door.router.currentRoute.value.fullPath).toBe('/storage?store=20001')
     },

@@ -48,7 +48,7 @@ beforeEach(() => {
 const isInView = ref(true)
 const kept = defineComponent(() => () => h(KeepAlive, () => (isInView.value ? h(RegionsScreen) : undefined)))
 
-async function open(address = '/regions/80001', language: Language = 'en') {
+async function open(address = '/regions/80001?view=log', language: Language = 'en') {
   isInView.value = true
   await api.router.push(address)
   const screen = mount(kept, { global: { plugins: [api.plugin(language)] }, attachTo: document.body })
@@ -94,8 +94,8 @@ describe('regions screen', () => {
 
   it('says that all replicas are up to date, and lists regions by their keys', async () => {
     const screen = await open()
-    expect(headline(screen)).toBe('All replicas are up to date.')
-    expect(screen.findAll('nav a').map((link) => link.text())).toEqual(['before gS1', 'from gS2'])
+    expect(headline(screen)).toBe('All replicas are up to date')
+    expect(screen.findAll('nav a').map((link) => link.text())).toEqual(['All regions2', 'before gS1', 'from gS2'])
   })
 
   it('moves through the entries with the arrow keys, Home and End', async () => {
@@ -125,7 +125,7 @@ describe('regions screen', () => {
     const screen = await open()
     await api.router.push('/regions/80002')
     await flushPromises()
-    expect(screen.get('dl').text()).toContain('80002')
+    expect(screen.text()).toContain('Region 80002')
   })
 
   it('shows the same entries again when the user returns', async () => {
@@ -165,11 +165,11 @@ describe('regions screen', () => {
   })
 
   it('begins the history of a region when it was created', async () => {
-    api.answers.set('inspection.regionDetail', () => {
-      const detail = detailWithLogs(logs)
-      return { ...detail, row: { ...detail.row, createdAtMs: 5000 } }
-    })
-    const screen = await open()
+    const before = { regionIds: [], storeIds: [] }
+    const after = { regionIds: [], storeIds: [20_001, 20_002, 20_003] }
+    const created = { jobId: 1, regionId: 80_001, atMs: 5000, state: 'done', kind: 'create', before, after }
+    api.answers.set('inspection.regionHistory', () => [created])
+    const screen = await open('/regions/80001?view=history')
     const killed = (id: number, atMs: number, nodeId: number): HistoryEvent => ({
       id,
       atMs,
@@ -186,6 +186,32 @@ describe('regions screen', () => {
     expect(screen.text()).not.toContain('You killed S1')
   })
 
+  it('has three tabs, begins with Metadata, and keeps the tab in the next region', async () => {
+    const screen = await open('/regions/80001')
+    expect(screen.findAll('.title-row label').map((tab) => tab.text())).toEqual(['Metadata', 'Log', 'History'])
+    expect(screen.get('.title-row').text()).not.toContain('More')
+    expect(headline(screen)).toBe('The coordinators and all 3 stores agree')
+    await screen.get('input[value=log]').setValue()
+    await flushPromises()
+    expect(screen.findAll('nav a').map((link) => link.attributes('href'))).toEqual([
+      '/regions?view=table',
+      '/regions/80001?view=log',
+      '/regions/80002?view=log',
+    ])
+  })
+
+  it.each([
+    ['/regions/80001?store=20002&entry=3', 'Log'],
+    ['/regions/80001?store=20002', 'Metadata'],
+    ['/regions/80001?view=fields', 'Metadata'],
+    ['/regions/80001?view=record', 'Metadata'],
+    ['/regions/80001?view=entries', 'Log'],
+    ['/regions/80001?view=peers', 'History'],
+    ['/regions?view=scheduling', 'History'],
+  ])('opens the saved link %s on the tab %s', async (address, tab) => {
+    expect((await open(address)).get('.title-row .chosen').text()).toBe(tab)
+  })
+
   it('begins with the table from 40 regions on', async () => {
     tiles = Array.from({ length: 40 }, (_, at) => someTile(80_001 + at))
     const screen = await open('/regions')
@@ -194,8 +220,8 @@ describe('regions screen', () => {
   })
 
   it('shows the regions screen in Chinese', async () => {
-    const screen = await open('/regions/80001', 'zh-CN')
-    expect(headline(screen)).toBe('所有副本都是最新的。')
+    const screen = await open('/regions/80001?view=log', 'zh-CN')
+    expect(headline(screen)).toBe('所有副本都是最新的')
     expect(screen.text()).not.toMatch(/committed|behind|Entry|Show/)
   })
 })

@@ -24,7 +24,10 @@ let api: FakeApi
 beforeEach(() => {
   api = new FakeApi()
   api.answers.set('inspection.regionDetail', () => someDetail({}, [someFields(), someFields(), someFields()]))
-  api.answers.set('scheduling.decisions', () => [balance])
+  const before = { regionIds: [], storeIds: [20_001] }
+  const after = { regionIds: [], storeIds: [20_003] }
+  const move = { jobId: 9, regionId: 80_001, atMs: balance.atMs, state: 'done', kind: 'move', before, after }
+  api.answers.set('inspection.regionHistory', () => [{ ...move, decision: balance }])
   for (const procedure of ['configure', 'run', 'setLeaving'])
     api.answers.set(`scheduling.${procedure}`, () => undefined)
   return () => (document.body.innerHTML = '')
@@ -49,9 +52,9 @@ async function open(view: Partial<SchedulingView>, address = '/regions?view=sche
 }
 
 it('says in the history of a region why it has moved', async () => {
-  const { screen } = await open({}, '/regions/80001')
+  const { screen } = await open({}, '/regions/80001?view=history')
   expect(screen.text()).toContain(
-    'A replica of region 80001 moved from S1 to S3 because S1 had 5 replicas and S3 had 2.',
+    'A replica of region 80001 moved from S1 to S3 because S1 had 5 replicas and S3 had 2',
   )
 })
 

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
-import type { ReplicaView } from '../../../../src-main/inspection/region-detail'
-import { errorWords } from '../../../services/error-words'
-import EntityChip from '../../../services/EntityChip.vue'
-import { useOverviewStore } from '../../../services/overview-store'
-import { useProblemWords } from '../../../services/problem-words'
-import { useSessionStore } from '../../../services/session-store'
+import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import type { ReplicaView } from '../../../src-main/inspection/region-detail'
+import { errorWords } from '../../services/error-words'
+import EntityChip from '../../services/EntityChip.vue'
+import { useOverviewStore } from '../../services/overview-store'
+import { useProblemWords } from '../../services/problem-words'
+import { useSessionStore } from '../../services/session-store'
 
 defineProps<{ replicas: ReadonlyArray<Pick<ReplicaView, 'storeId' | 'error'>> }>()
 
@@ -27,7 +27,7 @@ const why = (error: SerializedSandboxError) => errorWords(t, error).what
   <ul v-if="replicas.length > 0" class="silent">
     <li v-for="{ storeId, error } in replicas" :key="storeId" class="row gap-2 wrap">
       <EntityChip :entity="{ kind: 'store', storeId }" />
-      <span>{{ t('regions.more.replicas.silent') }}</span>
+      <span>{{ t('regions.replica.silent') }}</span>
       <span v-if="error" :title="error.message">{{ why(error) }}</span>
       <code v-if="error" class="small">{{ error.code }}</code>
       <p v-if="session.labEvent === undefined">{{ adviceFor(storeId) }}</p>

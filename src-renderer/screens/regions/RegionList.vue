@@ -2,18 +2,28 @@
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import type { RegionTile } from '../../../../src-main/inspection/region-row'
-import StoreBadge from '../../../services/StoreBadge.vue'
-import { moveFocusInList } from '../../../ui/move-focus'
-import { useRegionNames } from '../use-region-names'
+import type { RegionTile } from '../../../src-main/inspection/region-row'
+import { useOverviewStore } from '../../services/overview-store'
+import StoreBadge from '../../services/StoreBadge.vue'
+import { formatCount } from '../../ui/format'
+import { moveFocusInList } from '../../ui/move-focus'
+import type { RegionTab } from './region-view'
+import { regionTabAddress } from './region-view'
+import { useRegionNames } from './use-region-names'
 
 /** All regions by table, each with its leader. One stop of the Tab key. */
-const { selectedId } = defineProps<{ selectedId: number | undefined }>()
+const { selectedId } = defineProps<{
+  /** Undefined while all regions are shown. */
+  selectedId: number | undefined
+  /** It stays selected in the next region. */
+  tab: RegionTab
+}>()
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
 const { tables, keysOf } = useRegionNames()
 const list = useTemplateRef('list')
-const first = computed(() => tables.value[0]?.regions[0]?.regionId)
+const isListed = computed(() => overview.overview?.tiles.some(({ regionId }) => regionId === selectedId) === true)
 /** Undefined if it has none, or its store is down. */
 const leaderOf = ({ leaderStoreId = 0, concerns }: RegionTile) =>
   concerns.includes('no-leader') || leaderStoreId === 0 ? undefined : leaderStoreId
@@ -31,16 +41,28 @@ watch(
 
 <template>
   <nav ref="list" class="stack rigid scroll" :aria-label="t('regions.list')" @keydown="moveFocusInList">
+    <RouterLink
+      class="all row medium nowrap"
+      :to="regionTabAddress(undefined, tab)"
+      :class="{ selected: selectedId === undefined }"
+      :aria-current="selectedId === undefined ? 'page' : undefined"
+      :tabindex="isListed ? -1 : 0"
+    >
+      <span class="keys clipped">{{ t('regions.allRegions') }}</span>
+      <span v-if="overview.overview" class="count at-end quiet numbers">{{
+        formatCount(overview.overview.regionCount, locale)
+      }}</span>
+    </RouterLink>
     <template v-for="{ tableId, name, regions } in tables" :key="tableId ?? 0">
       <p class="small breaks quiet">{{ name }}</p>
       <RouterLink
         v-for="region in regions"
         :key="region.regionId"
         class="row medium nowrap"
-        :to="`/regions/${region.regionId}`"
+        :to="regionTabAddress(region.regionId, tab)"
         :class="{ selected: region.regionId === selectedId }"
         :aria-current="region.regionId === selectedId ? 'page' : undefined"
-        :tabindex="region.regionId === (selectedId ?? first) ? 0 : -1"
+        :tabindex="region.regionId === selectedId ? 0 : -1"
       >
         <span class="keys clipped">{{ keysOf(region) }}</span>
         <small v-if="noteOf(region)" class="quiet" :class="noteOf(region)">{{
@@ -58,15 +80,18 @@ nav {
   gap: 2px;
   align-content: start;
   width: 204px;
-  padding: 6px 0 20px 15px;
+  margin-top: 6px;
+  padding: 0 0 20px 15px;
+  scroll-padding-top: 64px;
 }
 
 p {
   padding: 12px 10px 4px;
 }
 
-p:first-child {
-  padding-top: 2px;
+.count {
+  padding-right: 4px;
+  font-weight: 400;
 }
 
 a {
@@ -77,9 +102,19 @@ a {
   color: var(--color-text);
 }
 
-a:hover,
-.selected {
+.all {
+  position: sticky;
+  top: 0;
+  z-index: 1;
+  background: var(--color-surface);
+}
+
+a:hover {
   background: var(--color-hover);
+}
+
+a.selected {
+  background: var(--color-selected);
 }
 
 a:focus-visible {

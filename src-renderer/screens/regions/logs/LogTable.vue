@@ -5,9 +5,9 @@ import { useEntryWords } from '../../../services/entry-words'
 import DataGrid from '../../../ui/DataGrid.vue'
 import type { GridColumn } from '../../../ui/data-grid'
 import { formatCount } from '../../../ui/format'
-import { indexesOf } from '../logs/compare-logs'
-import type { ReplicaWithLog } from '../logs/compare-logs'
-import type { RegionLogs } from '../logs/use-region-logs'
+import { indexesOf } from './compare-logs'
+import type { ReplicaWithLog } from './compare-logs'
+import type { RegionLogs } from './use-region-logs'
 
 /** The logs for copying and screen readers. */
 const { region } = defineProps<{ region: RegionLogs }>()
@@ -23,7 +23,7 @@ interface IndexRow {
 const columns = computed<ReadonlyArray<GridColumn<IndexRow>>>(() => [
   {
     id: 'index',
-    title: t('regions.more.entries.index'),
+    title: t('regions.logs.index'),
     width: 96,
     align: 'end',
     mono: true,
@@ -55,7 +55,7 @@ function entryText(replica: ReplicaWithLog, index: number): string {
       :row-at="(at: number) => ({ index: all.first + at })"
       :columns
       :row-key="({ index }) => index"
-      :label="t('regions.more.view.entries')"
+      :label="t('regions.logs.label')"
       @visible="({ from, to }) => region.showRange({ first: all.first + from, last: all.first + to - 1 })"
     />
   </div>
@@ -63,7 +63,7 @@ function entryText(replica: ReplicaWithLog, index: number): string {
 
 <style scoped>
 .table {
-  height: 560px;
+  height: 360px;
   border: 1px solid var(--color-line);
   border-radius: var(--radius-large);
 }

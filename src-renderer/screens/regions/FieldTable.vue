@@ -1,0 +1,109 @@
+<script setup lang="ts">
+import { Crown } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ReplicaView } from '../../../src-main/inspection/region-detail'
+import { isMissing } from '../../../src-main/shared/region-metadata'
+import EntityChip from '../../services/EntityChip.vue'
+import StoreBadge from '../../services/StoreBadge.vue'
+import type { FieldRow } from './field-row'
+
+/** Fields of a region, with a column for each node. Only differences have colour. */
+const { rows, replicas } = defineProps<{
+  label: string
+  rows: readonly FieldRow[]
+  replicas: readonly ReplicaView[]
+  leaderStoreId: number | undefined
+  /** Whether the labels and values are those of the protocol. */
+  isRaw?: boolean
+}>()
+
+const { t } = useI18n()
+const hasCoordinators = computed(() => rows.some(({ coordinator }) => coordinator !== undefined))
+const cellsOf = ({ coordinator, stores }: FieldRow) => (hasCoordinators.value ? [coordinator, ...stores] : stores)
+/** A value across the column of a silent store would claim that the store has it. */
+const doAllAnswer = computed(() => replicas.every(({ fields }) => fields !== undefined))
+</script>
+
+<template>
+  <div class="scroll relative" tabindex="0" role="group" :aria-label="label">
+    <table class="full-width numbers" :class="{ raw: isRaw }" :style="{ '--nodes': replicas.length + 1 }">
+      <thead>
+        <tr>
+          <th scope="col"><span class="unseen">{{ t('regions.fields.field') }}</span></th>
+          <th v-if="hasCoordinators" scope="col" class="medium">{{ t('regions.fields.coordinators') }}</th>
+          <th v-for="replica in replicas" :key="replica.storeId" scope="col">
+            <span class="node row wrap">
+              <EntityChip :entity="{ kind: 'store', storeId: replica.storeId }" />
+              <small v-if="replica.fields === undefined" class="small alarm">{{
+                t(isMissing(replica) ? 'problem.missing-replica.label' : 'regions.replica.silent')
+              }}</small>
+              <Crown
+                v-else-if="replica.storeId === leaderStoreId"
+                class="quiet"
+                :size="14"
+                role="img"
+                :aria-label="t('regions.replica.leader')"
+              />
+            </span>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="row in rows" :key="row.label">
+          <th scope="row" class="quiet">{{ row.label }}</th>
+          <td v-if="row.shared && doAllAnswer" :colspan="replicas.length + 1">
+            <span class="node row wrap">
+              <StoreBadge v-for="storeId in row.shared.storeIds" :key="storeId" :store-id />
+              <span :class="{ quiet: row.shared.storeIds }">{{ row.shared.text }}</span>
+            </span>
+          </td>
+          <template v-else>
+            <td v-for="(cell, at) in cellsOf(row)" :key="at" :class="{ differs: cell?.differs, quiet: !cell }">
+              <span v-if="cell?.differs" class="unseen">{{ t('regions.fields.differs') }} </span>{{ cell?.text ?? '–' }}
+            </td>
+          </template>
+        </tr>
+      </tbody>
+    </table>
+  </div>
+</template>
+
+<style scoped>
+table {
+  min-width: calc(152px + var(--nodes) * 88px);
+  table-layout: fixed;
+}
+
+th,
+td {
+  height: 36px;
+  padding: var(--space-1) var(--space-2);
+  border-bottom: 1px solid var(--color-line);
+  overflow-wrap: anywhere;
+}
+
+th:first-child {
+  width: 152px;
+  padding-left: 0;
+}
+
+td {
+  user-select: text;
+}
+
+.node {
+  gap: 2px 6px;
+}
+
+.raw tbody {
+  font-family: var(--font-mono);
+  font-size: var(--text-small);
+}
+
+.differs {
+  background: var(--color-alarm-surface);
+  color: var(--color-alarm);
+  font-weight: 600;
+}
+</style>

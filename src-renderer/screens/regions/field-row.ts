@@ -1,0 +1,16 @@
+/** The value of a field on one node. */
+export interface FieldCell {
+  readonly text: string
+  /** Is true if the value is outdated or wrong. */
+  readonly differs?: boolean
+}
+
+/** One field of a region, with the value of each node. */
+export interface FieldRow {
+  readonly label: string
+  /** Is set if the coordinators and the stores have the same value. Its stores are shown as badges before the text. */
+  readonly shared?: { readonly text: string; readonly storeIds?: readonly number[] } | undefined
+  readonly coordinator?: FieldCell | undefined
+  /** In the order of the region's replicas; undefined for a store that does not report the field. */
+  readonly stores: ReadonlyArray<FieldCell | undefined>
+}

@@ -1,0 +1,50 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import { useSessionStore } from '../../../services/session-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import FieldTable from '../FieldTable.vue'
+import { usePositionRows } from './use-position-rows'
+
+/** The tab Log of a region without Raft, or of one whose stores do not show their entries. */
+const { detail } = defineProps<{ detail: RegionDetail }>()
+
+const { t } = useI18n()
+const router = useRouter()
+const session = useSessionStore()
+const rows = usePositionRows(() => detail)
+/** The store whose raw engine Storage can show. */
+const storeId = computed(() => {
+  const { leaderStoreId, storeIds, storeEngine } = detail.row
+  const isHidden = session.remote !== undefined && session.view?.capabilities.inspect !== true
+  return isHidden || storeEngine === 'STORE_ENG_MEMORY' ? undefined : (leaderStoreId ?? storeIds[0])
+})
+</script>
+
+<template>
+  <div v-if="detail.row.hasRaft">
+    <h2 class="headline">{{ t('regions.raft.title') }}</h2>
+    <p class="quiet">{{ t('regions.raft.noEntries') }}</p>
+    <FieldTable
+      :label="t('regions.raft.title')"
+      :rows
+      :replicas="detail.replicas"
+      :leader-store-id="detail.row.leaderStoreId"
+    />
+  </div>
+  <div v-else>
+    <h2 class="headline">{{ t('regions.withoutRaft.title') }}</h2>
+    <p class="quiet">{{ t('regions.withoutRaft.text') }}</p>
+    <ActionButton v-if="storeId !== undefined" @click="router.push(`/storage?store=${storeId}`)">
+      {{ t('regions.withoutRaft.engine') }}
+    </ActionButton>
+  </div>
+</template>
+
+<style scoped>
+p {
+  margin: var(--space-1) 0 var(--space-4);
+}
+</style>

@@ -1,0 +1,70 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionDetail, ReplicaView } from '../../../../src-main/inspection/region-detail'
+import type { FollowerView, ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
+import { maxOf } from '../../../../src-main/shared/collections'
+import { useOverviewStore } from '../../../services/overview-store'
+import { formatCount } from '../../../ui/format'
+import type { FieldRow } from '../field-row'
+
+/** In the log, lowest first. */
+const positions = ['firstIndex', 'appliedIndex', 'committedIndex', 'savedIndex', 'lastIndex'] as const
+
+/** Returns the Raft state of each replica, and what a leader knows about its followers. */
+export function usePositionRows(detail: () => RegionDetail) {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  const count = (number: number) => formatCount(number, locale.value)
+  const yesOrNo = (isSo: boolean) => t(isSo ? 'regions.yes' : 'regions.no')
+  const storeText = (storeId: number | undefined) => (storeId ? overview.storeName(storeId) : '–')
+
+  const ofEach = (label: string, read: (raft: ReplicaRaft, replica: ReplicaView) => string): FieldRow => ({
+    label,
+    stores: detail().replicas.map((replica) => replica.raft && { text: read(replica.raft, replica) }),
+  })
+
+  function termRow(): FieldRow {
+    const { replicas } = detail()
+    const newest = maxOf(
+      replicas.map(({ raft }) => raft?.term ?? 0),
+      0,
+    )
+    const stores = replicas.map(({ raft }) => raft && { text: count(raft.term), differs: raft.term < newest })
+    return { label: t('regions.raft.term'), stores }
+  }
+
+  /** After a partition, two stores can call themselves the leader. */
+  function followerRows({ storeId: leaderId, raft }: ReplicaView): readonly FieldRow[] {
+    if (raft === undefined || raft.followers.length === 0) return []
+    const leader = overview.storeName(leaderId)
+    const ofFollowers = (label: string, read: (follower: FollowerView) => string): FieldRow => ({
+      label,
+      stores: detail().replicas.map(({ storeId }) => {
+        const follower = raft.followers.find((each) => each.storeId === storeId)
+        return follower && { text: read(follower) }
+      }),
+    })
+    return [
+      ofFollowers(t('regions.raft.condition', { leader }), ({ isStable, installingSnapshot }) => {
+        if (installingSnapshot) return t('regions.raft.snapshot')
+        return t(isStable ? 'regions.raft.stable' : 'regions.raft.unstable')
+      }),
+      ofFollowers(t('regions.raft.nextIndex', { leader }), ({ nextIndex }) => count(nextIndex)),
+      ofFollowers(t('regions.raft.behind', { leader }), ({ nextIndex }) =>
+        count(Math.max(0, raft.lastIndex + 1 - nextIndex)),
+      ),
+      ofFollowers(t('regions.raft.errors', { leader }), ({ consecutiveErrorTimes }) => count(consecutiveErrorTimes)),
+    ]
+  }
+
+  return computed<readonly FieldRow[]>(() => [
+    ofEach(t('regions.raft.state'), ({ state }) => state.replace(/^STATE_/, '')),
+    termRow(),
+    ...positions.map((position) => ofEach(t(`regions.raft.position.${position}`), (raft) => count(raft[position]))),
+    ofEach(t('regions.raft.pending'), ({ pendingQueueSize }) => count(pendingQueueSize)),
+    ofEach(t('regions.raft.votedFor'), (_, { votedFor }) => storeText(votedFor)),
+    ofEach(t('regions.raft.follows'), ({ leaderStoreId }) => storeText(leaderStoreId)),
+    ofEach(t('regions.raft.readonly'), ({ readonly }) => yesOrNo(readonly)),
+    ...detail().replicas.flatMap(followerRows),
+  ])
+}

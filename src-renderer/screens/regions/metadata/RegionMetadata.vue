@@ -1,0 +1,110 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink, useRoute } from 'vue-router'
+import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import { isMissing } from '../../../../src-main/shared/region-metadata'
+import { useOverviewStore } from '../../../services/overview-store'
+import { rawJson } from '../../../services/raw-json'
+import RegionProblems from '../../../services/RegionProblems.vue'
+import { useReportedFigures } from '../../../services/reported-figures'
+import { useSessionStore } from '../../../services/session-store'
+import { textWords } from '../../../services/text-words'
+import CopyButton from '../../../ui/CopyButton.vue'
+import ReplicaPlaces from '../change/ReplicaPlaces.vue'
+import FieldTable from '../FieldTable.vue'
+import SilentReplicas from '../SilentReplicas.vue'
+import { rawFieldRows } from './raw-field-rows'
+import StateRows from './StateRows.vue'
+import { useRegionMetadata } from './use-region-metadata'
+
+/** The tab Metadata: whether the nodes agree about a region, its state on each of them, and its fields. */
+const { detail } = defineProps<{ detail: RegionDetail }>()
+
+const { t } = useI18n()
+const route = useRoute()
+const session = useSessionStore()
+const overview = useOverviewStore()
+const reported = useReportedFigures()
+const { metadata, rows } = useRegionMetadata(() => detail)
+const isRaw = ref(route.query['view'] === 'fields')
+
+const size = computed(() => {
+  const { row } = detail
+  const bytes = reported.bytes(row.sizeBytes)
+  if (row.index !== undefined) return t('regions.fields.size', { bytes })
+  return t('regions.fields.rowsAndSize', { rows: reported.keys(row), bytes })
+})
+const canWatch = computed(
+  () => !metadata.value.agrees && detail.row.hasRaft && session.remote === undefined && !session.neverChanges,
+)
+const canMove = computed(() => {
+  if (!detail.row.hasRaft || session.view?.capabilities.write !== true) return false
+  return overview.storesLike(detail.replicas.map(({ storeId }) => storeId)).length > detail.replicas.length
+})
+</script>
+
+<template>
+  <div class="metadata stack gap-4">
+    <header class="stack gap-1">
+      <h2 class="headline">{{ textWords(t, metadata.headline) }}</h2>
+      <p v-if="!metadata.agrees" class="reason">
+        {{ textWords(t, metadata.reason) }}
+        <RouterLink v-if="canWatch" class="link nowrap" :to="`/live?region=${detail.row.regionId}`">{{
+          t('regions.entry.watch')
+        }}</RouterLink>
+      </p>
+    </header>
+    <StateRows :detail :metadata />
+    <div>
+      <FieldTable
+        :label="t('regions.fields.label')"
+        :rows="isRaw ? rawFieldRows(detail, overview.storesById) : rows"
+        :replicas="detail.replicas"
+        :leader-store-id="metadata.leaderStoreId"
+        :is-raw
+      />
+      <footer class="row wrap">
+        <button class="link" type="button" @click="isRaw = !isRaw">
+          {{ t(isRaw ? 'regions.fields.showMain' : 'regions.fields.showAll') }}
+        </button>
+        <RouterLink class="link" :to="`/data?region=${detail.row.regionId}`">{{
+          t('regions.fields.showRows')
+        }}</RouterLink>
+        <CopyButton
+          class="copy"
+          :text="rawJson(detail)"
+          :label="t('regions.fields.copy')"
+          :done-label="t('action.copied')"
+        />
+        <span class="at-end small quiet numbers">{{ size }}</span>
+      </footer>
+    </div>
+    <SilentReplicas :replicas="detail.replicas.filter((each) => each.fields === undefined && !isMissing(each))" />
+    <RegionProblems :detail />
+    <ReplicaPlaces v-if="canMove" :detail />
+  </div>
+</template>
+
+<style scoped>
+.metadata {
+  grid-template-columns: minmax(0, 1fr);
+}
+
+.reason {
+  max-width: 80ch;
+}
+
+footer {
+  gap: 0 var(--space-5);
+  margin-top: var(--space-1);
+}
+
+.link,
+footer .copy.copy {
+  padding: 0;
+  background: none;
+  color: var(--color-accent);
+  font-weight: 550;
+}
+</style>

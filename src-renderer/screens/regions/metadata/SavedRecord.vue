@@ -1,0 +1,180 @@
+<script setup lang="ts">
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import { bytesToHex } from '../../../../src-main/shared/hex'
+import { isMissing } from '../../../../src-main/shared/region-metadata'
+import EntityChip from '../../../services/EntityChip.vue'
+import { useOverviewStore } from '../../../services/overview-store'
+import { formatBytes, formatDateTime } from '../../../ui/format'
+import HexView from '../../../ui/HexView.vue'
+import JsonView from '../../../ui/JsonView.vue'
+import ModalDialog from '../../../ui/ModalDialog.vue'
+import SegmentedControl from '../../../ui/SegmentedControl.vue'
+import TabStrip from '../../../ui/TabStrip.vue'
+import { useMetadataNames } from './use-region-metadata'
+
+/** The record that one store has saved about a region, and how it came to be. */
+const { detail } = defineProps<{ detail: RegionDetail }>()
+const storeId = defineModel<number | undefined>('storeId', { required: true })
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const names = useMetadataNames()
+const replica = computed(() => detail.replicas.find((each) => each.storeId === storeId.value))
+const record = computed(() => replica.value?.record)
+const store = computed(() => overview.storeName(storeId.value ?? 0))
+const stores = computed(() =>
+  detail.replicas.map((each) => ({ value: String(each.storeId), label: overview.storeName(each.storeId) })),
+)
+const shownAs = ref<'fields' | 'bytes'>('fields')
+const tabs = computed(() => [
+  { id: 'fields' as const, label: t('regions.record.fields') },
+  { id: 'bytes' as const, label: t('regions.record.bytes') },
+])
+const isWholeOpen = ref(false)
+
+const lines = computed(() => {
+  if (replica.value?.fields === undefined) return []
+  const { fields, keys, recordEpoch } = replica.value
+  return [
+    `state: ${fields.state}`,
+    ...(recordEpoch === undefined ? [] : [`record_epoch: ${recordEpoch}`]),
+    'definition:',
+    `  range: ${names.keys(keys, fields)}`,
+    `  conf_version: ${fields.confVersion}`,
+    `  version: ${fields.version}`,
+  ]
+})
+const sameness = computed(() => {
+  const all = detail.replicas.flatMap((each) => (each.record === undefined ? [] : [bytesToHex(each.record.bytes)]))
+  if (all.length < 2) return ''
+  return t(new Set(all).size === 1 ? 'regions.record.same' : 'regions.record.notSame')
+})
+
+/** Newest first. Each change of state adds one to the record epoch. */
+const states = computed(() => {
+  if (replica.value?.fields === undefined) return []
+  const { fields, earlierStates = [], recordEpoch = earlierStates.length } = replica.value
+  return [fields.state, ...earlierStates.toReversed()].map((state, age) => ({ state, epoch: recordEpoch - age }))
+})
+const steps = computed(() => detail.changes.filter((change) => change.storeId === storeId.value).toReversed())
+</script>
+
+<template>
+  <div class="saved stack gap-3">
+    <SegmentedControl
+      v-if="stores.length > 1"
+      class="stores"
+      :label="t('regions.record.store')"
+      :options="stores"
+      :model-value="String(storeId)"
+      @update:model-value="storeId = Number($event)"
+    />
+    <header class="row spread gap-2 wrap">
+      <h2>{{ t(record ? 'regions.record.saved' : 'regions.record.reported', { store }) }}</h2>
+      <TabStrip v-if="record" v-model="shownAs" :tabs :label="t('regions.bytes.showAs')" />
+    </header>
+    <p v-if="replica?.fields === undefined" class="quiet">
+      {{ t(replica && isMissing(replica) ? 'regions.record.missing' : 'regions.record.silent', { store }) }}
+    </p>
+    <template v-else>
+      <div class="record canvas small copyable">
+        <strong v-if="record" class="mono">{{ record.key }}</strong>
+        <HexView v-if="record && shownAs === 'bytes'" :bytes="record.bytes" :label="t('regions.record.bytes')" />
+        <pre v-else class="mono breaks">{{ lines.join('\n') }}</pre>
+      </div>
+      <p v-if="!record" class="small quiet">{{ t('regions.record.none') }}</p>
+      <p v-else-if="shownAs === 'bytes'" class="small quiet">
+        {{ formatBytes(record.bytes.length, locale) }} · {{ sameness || 'store_internal.Region' }}
+      </p>
+      <button v-else class="link small medium" type="button" @click="isWholeOpen = true">
+        {{ t('regions.record.whole') }}
+      </button>
+
+      <template v-if="record || states.length > 1">
+        <h3>{{ t('regions.record.changes', { store }) }}</h3>
+        <ol class="stack gap-1">
+          <li v-for="{ state, epoch } in states" :key="epoch" class="flex gap-3">
+            <span
+              v-if="replica.recordEpoch !== undefined"
+              class="epoch numbers quiet"
+              :title="t('jobPicture.recordEpoch')"
+              >{{ epoch }}</span
+            >
+            <span>{{ state }}</span>
+          </li>
+        </ol>
+      </template>
+      <p v-if="record" class="small quiet">{{ t('regions.record.onlyLatest') }}</p>
+    </template>
+    <details v-if="steps.length > 0" class="small">
+      <summary class="link medium">
+        {{ t('regions.record.steps', { count: steps.length, store }, steps.length) }}
+      </summary>
+      <ol>
+        <li v-for="({ atMs, event, content, jobId }, at) in steps" :key="at" class="step breaks">
+          <p class="row spread gap-2 quiet">
+            <time>{{ atMs === undefined ? '–' : formatDateTime(atMs, locale) }}</time>
+            <EntityChip v-if="jobId > 0" :entity="{ kind: 'job', jobId }" />
+          </p>
+          <p>{{ event }}</p>
+          <p class="quiet">{{ content }}</p>
+        </li>
+      </ol>
+    </details>
+    <ModalDialog
+      v-if="record"
+      v-model:open="isWholeOpen"
+      wide
+      :title="t('regions.record.wholeTitle', { key: record.key, store })"
+    >
+      <JsonView :json="record.json" label="store_internal.Region" :depth="4" />
+    </ModalDialog>
+  </div>
+</template>
+
+<style scoped>
+.saved {
+  grid-template-columns: minmax(0, 1fr);
+}
+
+.stores {
+  flex-wrap: wrap;
+  justify-self: start;
+}
+
+h2,
+h3 {
+  font-size: var(--text-large);
+  font-weight: 620;
+}
+
+h3 {
+  margin-top: var(--space-3);
+}
+
+.record {
+  padding: var(--space-3);
+  border-radius: var(--radius-large);
+}
+
+pre {
+  white-space: pre-wrap;
+}
+
+.link {
+  justify-self: start;
+  min-height: 24px;
+  color: var(--color-accent);
+}
+
+.epoch {
+  min-width: 16px;
+}
+
+.step {
+  padding: var(--space-2) 0;
+  border-top: 1px solid var(--color-line);
+}
+</style>

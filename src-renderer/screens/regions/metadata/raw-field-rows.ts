@@ -1,0 +1,61 @@
+import type { RegionDetail, ReplicaFields, ReplicaView } from '../../../../src-main/inspection/region-detail'
+import type { StoreView } from '../../../../src-main/inspection/overview'
+import type { FieldRow } from '../field-row'
+
+const fieldNames = {
+  state: 'state',
+  name: 'name',
+  confVersion: 'epoch.conf_version',
+  version: 'epoch.version',
+  startKey: 'range.start_key',
+  endKey: 'range.end_key',
+  peers: 'peers',
+  leaderStoreId: 'leader_store_id',
+  storeEngine: 'store_engine',
+  rawEngine: 'raw_engine',
+  tableId: 'table_id',
+  partitionId: 'part_id',
+} as const satisfies Record<keyof ReplicaFields, string>
+
+/** Returns all fields by DingoDB's names. Values that differ from the coordinators are marked, and states that differ from most stores. */
+export function rawFieldRows(detail: RegionDetail, stores: ReadonlyMap<number, StoreView>): readonly FieldRow[] {
+  const ofRegion = (Object.keys(fieldNames) as Array<keyof ReplicaFields>).map((field): FieldRow => {
+    const text = textOf(field, detail.coordinator)
+    const texts = detail.replicas.map(({ fields }) => fields && textOf(field, fields))
+    // Coordinators have other states than stores.
+    const reference = field === 'state' ? mostCommon(texts) : text
+    const isDisputed = detail.differing.includes(field)
+    return {
+      label: fieldNames[field],
+      shared: texts.every((each) => each === text) ? { text } : undefined,
+      coordinator: { text },
+      stores: texts.map((each) =>
+        each === undefined ? undefined : { text: each, differs: isDisputed && each !== reference },
+      ),
+    }
+  })
+  const ofPeer = (label: string, read: (replica: ReplicaView) => string | undefined): FieldRow => ({
+    label,
+    stores: detail.replicas.map(read).map((text) => (text === undefined ? undefined : { text })),
+  })
+  return [
+    ...ofRegion,
+    ofPeer('peer.store_id', ({ storeId }) => String(storeId)),
+    ofPeer('peer.role', ({ role }) => role.toUpperCase()),
+    ofPeer('peer.server_location', ({ storeId }) => stores.get(storeId)?.serverAddress),
+    ofPeer('peer.raft_location', ({ storeId }) => stores.get(storeId)?.raftAddress),
+  ]
+}
+
+function textOf(field: keyof ReplicaFields, fields: ReplicaFields): string {
+  const value = fields[field]
+  if (value === '') return field === 'startKey' ? '−∞' : field === 'endKey' ? '+∞' : '–'
+  return value === undefined ? '–' : String(value)
+}
+
+/** The most frequent text. Of equally frequent ones, the first wins. */
+function mostCommon(texts: ReadonlyArray<string | undefined>): string | undefined {
+  const counts = new Map<string, number>()
+  for (const text of texts) if (text !== undefined) counts.set(text, (counts.get(text) ?? 0) + 1)
+  return [...counts].sort(([, one], [, other]) => other - one)[0]?.[0]
+}

@@ -1,0 +1,69 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { MetadataCell, MetadataNames, MetadataRow } from '../../../../src-main/shared/region-metadata'
+import { regionMetadata } from '../../../../src-main/shared/region-metadata'
+import type { TextValue } from '../../../../src-main/shared/words/text'
+import { useHeartbeatAge } from '../../../services/heartbeat-age'
+import { useOverviewStore } from '../../../services/overview-store'
+import { useRegionKeysText } from '../../../services/region-keys-text'
+import { textWords } from '../../../services/text-words'
+import type { FieldRow } from '../field-row'
+
+/** Returns how the window writes the stores and the range of a region. */
+export function useMetadataNames(): MetadataNames {
+  const overview = useOverviewStore()
+  const keysText = useRegionKeysText()
+  return {
+    store: overview.storeName,
+    keys: (keys, { startKey, endKey }) => keysText(keys ?? { from: startKey, to: endKey }, 'short'),
+  }
+}
+
+/** Compares what the nodes report about a region, and puts its fields into the user's language. */
+export function useRegionMetadata(detail: () => RegionDetail) {
+  const { t } = useI18n()
+  const overview = useOverviewStore()
+  const names = useMetadataNames()
+  const heartbeatAge = useHeartbeatAge()
+  const metadata = computed(() => regionMetadata(detail(), names))
+
+  /** A list in a cell names peers. It does not consist of sentences. */
+  function wordsOf(value: TextValue): string {
+    if (typeof value !== 'object' || 'id' in value) return textWords(t, value)
+    return value.map(wordsOf).join(', ')
+  }
+  const cellOf = (cell: MetadataCell | undefined) => cell && { text: wordsOf(cell.value), differs: cell.differs }
+
+  function sharedOf({ field, shared }: MetadataRow): FieldRow['shared'] {
+    if (shared === undefined) return undefined
+    const { stores, leaderStoreId } = metadata.value
+    if (field === 'leader' && leaderStoreId !== undefined) return { text: '', storeIds: [leaderStoreId] }
+    if (field === 'peers' && stores.every(({ role }) => role === 'voter')) {
+      const text = stores.length > 1 ? t('regions.fields.allVote') : ''
+      return { text, storeIds: stores.map(({ storeId }) => storeId) }
+    }
+    return { text: wordsOf(shared) }
+  }
+
+  function lastReportOf(storeId: number) {
+    const store = overview.storesById.get(storeId)
+    if (store?.heartbeatAgeMs === undefined) return undefined
+    return { text: heartbeatAge(store.heartbeatAgeMs), differs: store.state !== 'STORE_NORMAL' }
+  }
+
+  const rows = computed<readonly FieldRow[]>(() => {
+    const { replicas } = detail()
+    const compared = metadata.value.fields.map((each) => ({
+      label: textWords(t, each.label),
+      shared: sharedOf(each),
+      coordinator: cellOf(each.coordinator),
+      stores: each.stores.map(cellOf),
+    }))
+    return [
+      ...compared,
+      { label: t('regions.fields.lastReport'), stores: replicas.map(({ storeId }) => lastReportOf(storeId)) },
+    ]
+  })
+  return { metadata, rows }
+}
