@@ -4,9 +4,11 @@ import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { TableJob } from '../../../../src-main/inspection/tables'
 import type { TableDescription } from '../../../../src-main/shared/table-description'
 import DataScreen from '../../../../src-renderer/screens/data/DataScreen.vue'
+import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { useTableDraftStore } from '../../../../src-renderer/services/table-draft-store'
 import { useTableJobsStore } from '../../../../src-renderer/services/table-jobs-store'
+import { someOverview } from '../../support/cluster-scene'
 import { closedSession, FakeApi } from '../../support/fake-api'
 import { FakeKeyspace } from '../../support/fake-keyspace'
 import { detail, table } from './some-tables'
@@ -180,6 +182,15 @@ describe('new SQL table', () => {
     expect(screen.text()).not.toContain("DingoDB's SQL layer cannot load its tables")
     await type.setValue('SmallInt')
     expect(screen.text()).toContain("DingoDB's SQL layer cannot load its tables")
+  })
+
+  it('plans no replicas on index nodes', async () => {
+    await openSqlForm()
+    const overview = someOverview([])
+    const stores = overview.stores.map((store, at) => (at === 0 ? { ...store, type: 'NODE_TYPE_INDEX' } : store))
+    useOverviewStore(api.pinia).receive({ ...overview, stores })
+    await flushPromises()
+    expect(regions()).toEqual([expect.stringContaining('2 replicas')])
   })
 
   it('explains each engine that the cluster serves', async () => {
