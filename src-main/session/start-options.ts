@@ -97,14 +97,14 @@ export async function startRequest(
   { workspace, isEphemeral, topology, engine, basePort, keepVersionsMs }: StartOptions,
   { environment, workingDirectory, userDataDirectory }: StartSurroundings,
 ): Promise<OpenRequest> {
-  const cluster = { topology, engine, basePort, keepVersionsMs }
+  const cluster = { topology, engine, basePort, keepVersionsMs, exampleTable: true }
   if (isEphemeral) return { where: { kind: 'ephemeral' }, ...cluster }
   const directory =
     namedWorkspaceDirectory({ option: workspace, environment, workingDirectory }) ??
     // Includes unusable folders, so that the user learns why they do not open.
     (await session.recent()).find(({ state }) => state !== 'missing')?.directory ??
     defaultWorkspaceDirectory(userDataDirectory)
-  return { where: { kind: 'directory', directory }, exampleTable: true, ...cluster }
+  return { where: { kind: 'directory', directory }, ...cluster }
 }
 
 /**

@@ -105,10 +105,10 @@ describe('startRequest', () => {
     expect(await whereOf({ ephemeral: true }, named)).toEqual({ kind: 'ephemeral' })
   })
 
-  it('asks for the example table, except for a temporary cluster', async () => {
+  it('asks for the example table, also for a temporary cluster', async () => {
     expect(await startRequest(world.session, options(), surroundings)).toMatchObject({ exampleTable: true })
     const ephemeral = await startRequest(world.session, options({ ephemeral: true }), surroundings)
-    expect(ephemeral.exampleTable).toBeUndefined()
+    expect(ephemeral.exampleTable).toBe(true)
   })
 
   it('opens a workspace with the given nodes and engine', async () => {

@@ -1,7 +1,7 @@
 import type { Api } from './api-of-page'
 import { until } from './until'
 
-/** The table `people`, which every new cluster gets, except with `--ephemeral`. */
+/** The table `people`, which every new cluster gets. */
 export interface PeopleTable {
   readonly tableId: number
   /** Of the first keys. */
