@@ -71,8 +71,10 @@ export class SchedulingClient {
    */
   async setLeaving(storeId: number, isLeaving: boolean, options: OperationOptions = {}): Promise<void> {
     // DingoDB would keep new regions away from the store, and never move its replicas.
-    if (!isSandboxVersion(await new InspectionClient(this.#core).versionTag(options)))
+    if (!isSandboxVersion(await new InspectionClient(this.#core).versionTag(options))) {
+      if (!isLeaving) throw new SandboxError('RPC_FAILED', text('regionErrors.refused.undoDrain'))
       throw new SandboxError('RPC_FAILED', text('regionErrors.refused.drain'), { details: { storeToEmpty: storeId } })
+    }
     const deadline = this.#core.deadline(options)
     const { storemap } = await this.#core.ask(CoordinatorService.method.getStoreMap, { epoch: 0n }, deadline)
     const store = storemap?.stores.map(storeOf).find(({ id }) => id === storeId)

@@ -42,7 +42,7 @@ const ONLY_OURS = 'works only with clusters that this program runs'
 
 const impossible: ReadonlyArray<readonly [command: string, said: string]> = [
   ['drain 20001', 'DingoDB cannot drain a store, so nothing was changed'],
-  ['drain 20001 --undo', 'DingoDB cannot drain a store'],
+  ['drain 20001 --undo', 'DingoDB cannot drain a store, so there is nothing to undo.'],
   ['schedulers off', ONLY_OURS],
   ['schedulers --set FLAGS_raft_sync=false', ONLY_OURS],
   ['store add', ONLY_OURS],
@@ -78,6 +78,12 @@ describe('the commands that change a cluster, in DingoDB', () => {
       expect.soft(status, `${command}: ${stderr}`).toBe(0)
       expect.soft(stdout + stderr, command).toContain(output)
     }
+  })
+
+  it('do not advise moving replicas to a user who undoes a drain', async () => {
+    const { run } = await clusterToChange()
+    expect((await run('drain 20001')).stderr).toContain('region move')
+    expect((await run('drain 20001 --undo')).stderr).not.toMatch(/move/i)
   })
 
   it.each(impossible)('"%s" says that it cannot work there, and sends no change', async (command, said) => {

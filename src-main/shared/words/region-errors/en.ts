@@ -104,6 +104,7 @@ export const en = {
     engine: 'DingoDB cannot do this with the storage engine or index type of the region.',
     merge: 'The regions cannot be merged: {reason}.',
     drain: 'DingoDB cannot drain a store, so nothing was changed. Move its replicas one by one.',
+    undoDrain: 'DingoDB cannot drain a store, so there is nothing to undo.',
   },
   halfMoved: {
     mayAdd:

@@ -99,6 +99,7 @@ export const zhCN: Texts<typeof en> = {
     engine: '对于该 Region 的存储引擎或索引类型，DingoDB 不支持此操作。',
     merge: '这两个 Region 不能合并：{reason}。',
     drain: 'DingoDB 不能腾空 Store，因此未做任何更改。请逐个迁移它的副本。',
+    undoDrain: 'DingoDB 不能腾空 Store，因此没有可撤销的操作。',
   },
   halfMoved: {
     mayAdd: '迁移已停止：Region {region} 仍可能在 Store {to} 上得到副本，Store {from} 上的副本会保留。',
