@@ -46,12 +46,11 @@ export function difference(
   names: Catalogue,
   facts: Partial<RegionDifference>,
 ): RegionDifference {
-  const table = region && names.table(ownTableIdOf(region))
   return {
     kind,
     severity: severities[kind],
     regionId: region?.id,
-    tableName: table === undefined ? tableOfRegion(region?.name ?? '') : `${table.schema}.${table.name}`,
+    tableName: region && tableInFindings(region, names),
     storeId: undefined,
     coordinators: '',
     store: '',
@@ -171,4 +170,10 @@ function lagsOf({ raft }: ReplicaAnswer, storeId: number) {
       of: follower.storeId,
     })),
   ]
+}
+
+/** Returns the table or index of a region as all findings name it, such as `SHOP.ORDERS`; undefined outside of tables. */
+export function tableInFindings(region: Region, names: Catalogue): string | undefined {
+  const table = names.table(ownTableIdOf(region))
+  return table === undefined ? tableOfRegion(region.name) : `${table.schema}.${table.name}`
 }

@@ -208,6 +208,12 @@ describe('commands about regions', () => {
     expect(sent()).toEqual([])
   })
 
+  it('name a table with its schema, as doctor does', async () => {
+    const { cluster, run } = await setUp()
+    addDefects(cluster)
+    expect((await run('status')).stdout).toContain('region 1011 (MYSQL.GC_DELETE_RANGE)')
+  })
+
   it('say that a region has no leader, and show keys as doctor does', async () => {
     const { cluster, run } = await setUp()
     addDefects(cluster)

@@ -1,3 +1,4 @@
+import { tableInFindings } from '../../inspection/compare-replicas'
 import type { ComparisonView } from '../../inspection/comparison-view'
 import type { ClusterOverview, StoreView } from '../../inspection/overview'
 import type { FactsOfMaps } from '../../inspection/region-facts'
@@ -126,7 +127,7 @@ function regionLines(problem: ProblemAbout<'concern' | 'difference'>, { known, c
     ({ entry, concerns }) => concerns.includes(problem.kind) || isOnlyCompared(entry.id),
   )
   // A damaged map can have the same id many times.
-  const tableNames = new Map(affected.map(({ entry, tableName }) => [entry.id, tableName]))
+  const tableNames = new Map(affected.map(({ entry }) => [entry.id, tableInFindings(entry, known.maps.names)]))
   return [...tableNames].flatMap(([regionId, tableName]): readonly RegionLine[] => {
     const detail = `region ${String(regionId)}${tableName ? ` (${tableName})` : ''}`
     return byRegion.get(regionId) ?? [{ regionId, storeId: undefined, detail }]
