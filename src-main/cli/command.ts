@@ -34,6 +34,8 @@ export interface CommandWorld extends EngineRunner {
   /** How the user starts this program, such as `npx .`. */
   readonly program: string
   readonly output: Output
+  /** The width of the terminal; undefined if the output goes to a pipe or a file. */
+  terminalColumns(): number | undefined
   readonly clock: Pick<Clock, 'setTimer'>
   readFile(path: string): Promise<Uint8Array>
   writeFile(path: string, bytes: Uint8Array): Promise<void>

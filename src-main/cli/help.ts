@@ -1,9 +1,9 @@
 import { program } from '../cluster/program'
-import { helpColumns, helpParagraphs, optionsHelp, wrapHelp } from '../shared/help-layout'
-import { startOptionsUsage } from '../shared/start-options-usage'
+import { helpColumns, helpParagraphs, optionsHelp, WIDEST_NAME, wrapHelp } from '../shared/help-layout'
+import { serverOptionsUsage, startOptionsUsage } from '../shared/start-options-usage'
 import type { Command } from './command'
 import type { ListedCommand } from './command-list'
-import { commands } from './command-list'
+import { commands, commandTasks } from './command-list'
 import type { Option } from './options'
 
 const NAME = 'dingo-sandbox'
@@ -26,8 +26,8 @@ export const commandGroup = (first: string | undefined): readonly ListedCommand[
 /** Without a command, the program opens the screens. */
 export const screenOptions: readonly Option[] = [
   { name: 'headless', help: 'serve the screens and print their address, but open nothing' },
-  { name: 'port', placeholder: 'N', help: 'the port of the screens in a browser (default: any free port)' },
   ...startOptionsUsage,
+  ...serverOptionsUsage,
 ]
 
 function programHelp(name: string): string {
@@ -37,15 +37,15 @@ client for any that speak its protocol.
 ${wrapHelp(`${name} [options]`, 'Usage: ')}
 ${wrapHelp(`${name} COMMAND [options]`, '       ')}
 
+${commandOverview(commands)}
+
+Without a command, it opens the screens in a window or a browser:
+${optionsHelp(screenOptions)}
+
 ${helpColumns([
-  ...overview(commands),
   ['-v, --version', 'print the version'],
   ['-h, --help', 'print this help, or the options of a command'],
 ])}
-
-Without a command, it opens the screens in a window or a browser:
-
-${optionsHelp(screenOptions)}
 
 ${wrapHelp(commonExitStatus, 'Exit status: ')}`
 }
@@ -80,5 +80,11 @@ ${wrapHelp(exitStatusHelp, 'Exit status: ')}`
 const commonExitStatus =
   '0 done, 1 failed, 2 wrong usage, 3 not found, 4 a write whose outcome is unknown, 5 problems found, 130 interrupted.'
 
-/** A line for each command, with its summary. */
-export const commandOverview = (listed: readonly ListedCommand[]): string => helpColumns(overview(listed))
+/** Returns a line for each command with its summary, grouped by task. All groups have the same columns. */
+export const commandOverview = (listed: readonly ListedCommand[]): string =>
+  Object.entries(commandTasks)
+    .map(([task, heading]) => {
+      const rows = overview(listed.filter((command) => command.task === task))
+      return `${heading}:\n${helpColumns(rows, WIDEST_NAME)}`
+    })
+    .join('\n\n')

@@ -44,6 +44,9 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     environment: process.env,
     program: programName(process.env, PROGRAM_FOLDER, process.cwd()),
     output,
+    // A pseudo-terminal without a window has 0 columns.
+    terminalColumns: () =>
+      process.stdout.isTTY && process.stderr.isTTY ? process.stdout.columns || undefined : undefined,
     clock: hostEnv().clock,
     readFile: (path) => withReadableError(`read ${path}`, readWhole(createReadStream(path), signal)),
     // Values and traces may be confidential.

@@ -2,18 +2,27 @@ import type { Command, CommandWorld } from './command'
 import { COMPLETE, exitStatus, exitStatusOf, errorLine } from './command'
 import type { ListedCommand } from './command-list'
 import { commands } from './command-list'
+import { fittedOutput } from './fit-lines'
 import { commandHelp, commandGroup, helpOrVersion } from './help'
 import { nearestName, helpOption, ParsedOptions, refused } from './options'
 import { isWellFormed } from '../shared/well-formed-text'
 
 /** Prints errors to standard error. @returns the exit status */
-export async function run(args: readonly string[], world: CommandWorld): Promise<number> {
+export async function run(args: readonly string[], given: CommandWorld): Promise<number> {
+  const world = fittedWorld(args, given)
   try {
     return await runCommand(args, world)
   } catch (thrown) {
     world.output.note(errorLine(thrown, args.includes('--json')))
     return exitStatusOf(thrown)
   }
+}
+
+function fittedWorld(args: readonly string[], world: CommandWorld): CommandWorld {
+  const columns = world.terminalColumns()
+  if (columns === undefined || args.includes('--json') || args[0] === COMPLETE) return world
+  const listed = commands.findLast(({ path }) => path.every((word, place) => word === args[place]))
+  return { ...world, output: fittedOutput(world.output, columns, listed?.printsData === true) }
 }
 
 async function runCommand(args: readonly string[], world: CommandWorld): Promise<number> {

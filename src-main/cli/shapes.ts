@@ -1,4 +1,3 @@
-import stringWidth from 'fast-string-width'
 import { maxOf } from '../shared/collections'
 import { counted } from '../shared/counted'
 import type { Store } from '../shared/model/store'
@@ -15,6 +14,7 @@ import type { Epoch } from '../shared/model/epoch'
 import type { KeyRange } from '../shared/model/key-range'
 import type { RegionStateName } from '../shared/model/region'
 import type { NodeLocation } from '../shared/host-port'
+import { textWidth } from './text-width'
 
 const MOST_KEY_BYTES = 48
 
@@ -80,19 +80,16 @@ function keyText(key: Uint8Array, names: TableNames): string {
   return `${keyViewOf(shown, names).text}${shown.length < key.length ? '…' : ''}`
 }
 
-/** Chinese characters take two. So does a Korean syllable, but the library would count each of its letters. */
-const columnsOf = (text: string): number => stringWidth(text.normalize())
-
 /** Right-aligns numbers. */
 export function textTable(headings: readonly string[], texts: ReadonlyArray<readonly string[]>): string {
   // Before they are measured.
   const rows = texts.map((row) => row.map(printableLine))
   const columns = headings.map((heading, column) => {
     const cells = rows.map((row) => row[column] ?? '')
-    const width = maxOf([heading, ...cells].map(columnsOf))
+    const width = maxOf([heading, ...cells].map(textWidth))
     const isNumeric = cells.length > 0 && cells.every((cell) => /^[\d.,-]+$/.test(cell))
     return (cell: string) => {
-      const space = ' '.repeat(width - columnsOf(cell))
+      const space = ' '.repeat(width - textWidth(cell))
       return isNumeric ? space + cell : cell + space
     }
   })

@@ -10,7 +10,8 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
   --print-runtime  print which Electron would be used, as JSON, and exit
   --help           print this and exit
 
-All other options go to the program. More: docs/launcher.md`
+All other options go to the program, such as --ephemeral, --test-engine and
+--test-raft. "npx . --help" lists them. More: docs/launcher.md`
 
 const launcherOptions = ['--dev', '--headless']
 

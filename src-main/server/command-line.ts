@@ -5,7 +5,7 @@ import { optionsHelp, wrapHelp } from '../shared/help-layout'
 import { SandboxError } from '../shared/sandbox-error'
 import type { StartOptions } from '../session/start-options'
 import { readStartOptions, startOptionTypes } from '../session/start-options'
-import { startOptionsUsage } from '../shared/start-options-usage'
+import { serverOptionsUsage, startOptionsUsage } from '../shared/start-options-usage'
 
 export type HeadlessCommand =
   | { readonly kind: 'help' }
@@ -24,22 +24,9 @@ export type HeadlessCommand =
     }
 
 const serveOptions = [
-  { name: 'port', placeholder: 'N', help: 'the port to listen on (default: any free port)' },
-  {
-    name: 'host',
-    placeholder: 'ADDRESS',
-    help: 'the address to listen on (default: 127.0.0.1). With another address, other machines can open the screens, and everyone with the printed address has full access',
-  },
   ...startOptionsUsage,
-  {
-    name: 'test-engine',
-    placeholder: 'PATH',
-    help: 'a storage engine of your own for the Workbench, which runs with your rights; repeatable',
-  },
-  { name: 'test-raft', placeholder: 'PATH', help: 'the same for a Raft of your own' },
-  { name: 'user-data-dir', placeholder: 'DIR', help: 'where preferences and the default workspace are stored' },
+  ...serverOptionsUsage,
   { name: 'open', help: 'open the screens in the default browser' },
-  { name: 'json', help: 'print the address as one line of JSON' },
   { name: 'version', help: 'print the version' },
   { name: 'help', help: 'print this' },
 ]

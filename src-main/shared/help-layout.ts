@@ -3,7 +3,7 @@ import { maxOf } from './collections'
 /** Help texts fit in a standard terminal. */
 const HELP_COLUMNS = 80
 /** After a longer name, the explanation begins on the next line. */
-const WIDEST_NAME = 24
+export const WIDEST_NAME = 24
 
 /** An option as the help shows it. */
 export interface OptionHelp {
@@ -39,11 +39,11 @@ export function helpParagraphs(text: string): string {
   return lines.map((line) => (line.length <= HELP_COLUMNS ? line : wrapped(line))).join('\n')
 }
 
-/** Names, with their explanations in a second column. */
-export function helpColumns(rows: ReadonlyArray<readonly [name: string, explanation: string]>): string {
+/** Names, with their explanations in a second column. @param leastWidth of the names, to align several lists */
+export function helpColumns(rows: ReadonlyArray<readonly [name: string, explanation: string]>, leastWidth = 0): string {
   const width = maxOf(
     rows.map(([name]) => name.length).filter((length) => length <= WIDEST_NAME),
-    0,
+    leastWidth,
   )
   const lead = (name: string) => `  ${name.padEnd(width)}  `
   return rows

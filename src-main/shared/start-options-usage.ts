@@ -23,3 +23,21 @@ export const startOptionsUsage: readonly OptionHelp[] = [
     help: 'how long old versions of keys are kept: 30s, 10m, 7d, or off to keep them forever (default: 10m)',
   },
 ]
+
+/** The options that matter when a browser shows the screens. The window chooses code of the user in a file dialog. */
+export const serverOptionsUsage: readonly OptionHelp[] = [
+  { name: 'user-data-dir', placeholder: 'DIR', help: 'where preferences and the default workspace are stored' },
+  { name: 'port', placeholder: 'N', help: 'in a browser: the port of the screens (default: any free port)' },
+  {
+    name: 'host',
+    placeholder: 'ADDRESS',
+    help: 'in a browser: the address to listen on (default: 127.0.0.1). With another address, other machines can open the screens, and everyone with the printed address has full access',
+  },
+  { name: 'json', help: 'in a browser: print the address as one line of JSON' },
+  {
+    name: 'test-engine',
+    placeholder: 'FILE',
+    help: 'in a browser: a raw engine of your own for the Workbench, which runs with your rights; repeatable',
+  },
+  { name: 'test-raft', placeholder: 'FILE', help: 'the same for a Raft of your own' },
+]

@@ -72,6 +72,8 @@ export class CommandLine {
   changeCode = (): void => undefined
   /** Without it, `shell` reads standard input. */
   terminal: ShellTerminal | undefined
+  /** The width of the terminal; undefined for a pipe. */
+  columns: number | undefined
   /** The keys that the user presses. */
   keys = ''
   standardInput: Uint8Array = new Uint8Array()
@@ -102,6 +104,7 @@ export class CommandLine {
     const world: CommandWorld = {
       environment: this.environment,
       program: this.program,
+      terminalColumns: () => this.columns,
       output: {
         write: (data) => {
           stdout.push(Buffer.from(data))

@@ -43,6 +43,24 @@ describe('command trace put', () => {
     expect(stdout).toMatch(/ {7}store-\d log\.record/)
   })
 
+  it('breaks its lines between words in a terminal, and keeps the reasons in their column', async () => {
+    line.columns = 90
+    const lines = (await run('trace', 'put', 'r-test--narrow', 'hello')).stdout.trimEnd().split('\n')
+    expect(lines.filter(({ length }) => length > 90)).toEqual([])
+    const column = lines[2]?.indexOf('WHY') ?? 0
+    const continued = lines.slice(3).filter((each) => !/^ *\d+\.\d\d +\d+\.\d\d /.test(each))
+    expect(new Set(continued.map((each) => each.search(/\S/)))).toEqual(new Set([column]))
+  })
+
+  it('leaves JSON and values on one line in a terminal', async () => {
+    line.columns = 40
+    const value = 'many words '.repeat(9).trim()
+    const { stdout } = await run('trace', 'put', 'r-test--long', value, '--json')
+    expect(stdout.trimEnd()).not.toContain('\n')
+    expect((await run('get', 'r-test--long')).stdout).toBe(`${value}\n`)
+    expect((await run('scan', '--prefix', 'r-test--long')).stdout).toContain(value)
+  })
+
   it('prints all data of each stage as JSON, and writes both exports', async () => {
     const exports = ['--otlp', 'o.json', '--mermaid', 'm.mmd']
     const traced = (await cluster.run(line.json('trace', 'put', 'r-test--json', 'hello', ...exports))) as Traced

@@ -11,6 +11,32 @@ describe('help', () => {
     for (const { path } of commands) expect(stdout).toContain(path.join(' '))
   })
 
+  it('begins with five commands for a newcomer, and groups the others by task', async () => {
+    const { stdout } = await new CommandLine().run('--help')
+    const groups = [...stdout.matchAll(/^[A-Z].*:\n((?: {2}.*\n)+)/gm)].map(([, lines = '']) =>
+      Array.from(lines.matchAll(/^ {2}([a-z][a-z-]*(?: [a-z][a-z-]*)?)/gm), ([, name]) => name),
+    )
+    expect(groups[0]).toEqual(['cluster', 'table create', 'put', 'get', 'status'])
+    expect(groups.flat().sort()).toEqual(commands.map(({ path }) => path.join(' ')).sort())
+    expect(groups.filter(({ length }) => length > 10)).toEqual([])
+  })
+
+  it('names all options that the server passes on to the screens', async () => {
+    const { stdout } = await new CommandLine().run('--help')
+    const options = Array.from(usage.matchAll(/^ {2}(--[\w-]+)/gm), ([, name = '']) => name)
+    expect(options).toEqual(expect.arrayContaining(['--test-engine', '--test-raft']))
+    // The launcher decides itself whether it opens a browser.
+    expect(options.filter((name) => name !== '--open' && !stdout.includes(name))).toEqual([])
+  })
+
+  it('has the same groups in the shell, without the commands that cannot run there', async () => {
+    const line = new CommandLine()
+    line.standardInput = new TextEncoder().encode('help\n')
+    const { stdout } = await line.run('shell')
+    expect(stdout).toMatch(/^Start here:\n {2}cluster /m)
+    expect(stdout).not.toMatch(/^ {2}mcp /m)
+  })
+
   it.each(commands.map((command) => [command.path.join(' '), command] as const))(
     'lists all options in the help of %s',
     async (_name, command) => {

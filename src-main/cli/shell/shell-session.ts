@@ -201,9 +201,7 @@ export class ShellSession {
     try {
       if (name === 'help' && (rest[0] === undefined || shellCommandNames.includes(rest[0]))) {
         const listed = commands.filter(({ path }) => !onlyOutside.test(path.join(' ')))
-        await pagedWorld.output.write(
-          `${shellHelp}\n${rest.length > 0 ? '' : `\nCommands:\n\n${commandOverview(listed)}\n`}`,
-        )
+        await pagedWorld.output.write(`${shellHelp}\n${rest.length > 0 ? '' : `\n${commandOverview(listed)}\n`}`)
         return exitStatus.ok
       }
       if (name === 'help' || helpOrVersion(words) !== undefined) return await run(words, pagedWorld)
