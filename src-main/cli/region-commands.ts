@@ -4,6 +4,7 @@ import { mayHaveSqlLayer } from '../inspection/catalogue'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import { examineIndex } from '../inspection/count-vectors'
 import { askStores, dropOrphan, expectNoSplit, runningSplits } from '../inspection/orphan-regions'
+import { readRegionDetail } from '../inspection/region-detail'
 import type { RegionFacts } from '../inspection/region-facts'
 import { vectorIdRange } from '../inspection/region-keys'
 import { isPlanned, ownTableIdOf } from '../inspection/region-map'
@@ -15,13 +16,14 @@ import { epochText } from '../shared/model/epoch'
 import type { Region, RegionEntry } from '../shared/model/region'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import { problemWords } from '../shared/words/problems'
+import { NodeNames } from '../shared/node-names'
 import { formatBytes, formatCount } from '../shared/number-format'
 import { SandboxError } from '../shared/sandbox-error'
 import { isOfSqlCatalogue, isTransactionalKey } from '../shared/store-key'
 import { printableLine } from '../shared/visible-text'
 import { bytesOf, hexOption } from './byte-arguments'
 import type { Command } from './command'
-import { printResult } from './command'
+import { printResult, unlessInterrupted } from './command'
 import { withClient } from './connection'
 import {
   chooseReplicas,
@@ -36,6 +38,7 @@ import { deletionDetails, dropAndReport, noDeletionWaitOption } from './deletion
 import type { ParsedOptions } from './options'
 import { givenTimeoutMs, clusterOptions, refused, writingOptions } from './options'
 import { readRegions } from './read-regions'
+import { recordsText, replicasJson, replicasText } from './replica-text'
 import { addressJson, rangeTexts, regionJson, stateName, textTable } from './shapes'
 
 const listCommand: Command = {
@@ -64,7 +67,12 @@ const listCommand: Command = {
 }
 
 const showCommand: Command = {
-  options: clusterOptions,
+  details: `It asks the coordinators and each store of the region, and prints their states, the two versions of the epoch, and where
+they differ. A value that all of them share is printed once. "region compare" checks all regions.`,
+  options: [
+    { name: 'record', help: 'also print the record META_REGION_ID that each store has saved' },
+    ...clusterOptions,
+  ],
   async run(options, world) {
     const regionId = readRegionId(options)
     return withClient(world, options, 'reads', async (client, { reader }) => {
@@ -80,10 +88,23 @@ const showCommand: Command = {
       }
       const found = regions.find(({ entry }) => entry.id === regionId)
       if (found === undefined) throw regionNotFound(regionId)
-      const { index, isUncounted } = await examineIndex(client, found, maps, world.signal)
+      const [{ index, isUncounted }, detail] = await Promise.all([
+        examineIndex(client, found, maps, world.signal),
+        unlessInterrupted(readRegionDetail(reader, regionId), world.signal),
+      ])
       if (isUncounted) world.output.note(english(text('indexState.uncounted', { count: 1 })))
       const facts = withIndex(found, index)
-      return printResult(world, options, regionJson(facts), () => regionText(facts, maps.names))
+      const nodes = new NodeNames(reader.hasOwnNodes, maps.stores)
+      const withRecords = options.flag('record')
+      const json = { ...regionJson(facts), ...replicasJson(detail, nodes, withRecords) }
+      return printResult(world, options, json, () =>
+        [
+          regionText(facts, maps.names),
+          replicasText(detail, nodes),
+          peersText(facts, nodes),
+          ...(withRecords ? [recordsText(detail, nodes)] : []),
+        ].join('\n\n'),
+      )
     })
   },
 }
@@ -246,22 +267,24 @@ function regionText(facts: RegionFacts, names: Catalogue): string {
   const [start, end] = endsOf(entry, names)
   const leader = leaderStoreId === undefined ? ', no leader' : ''
   const problems = concerns.map((concern) => `Problem: ${problemWords.en[concern].label}`)
-  const peers = entry.peers.map((peer) => [
-    String(peer.storeId),
-    peer.role.toUpperCase(),
-    addressJson(peer.serverLocation) ?? '',
-    addressJson(peer.raftLocation) ?? '',
-    peer.storeId === leaderStoreId ? 'leader' : '',
-  ])
   return [
     `${printableLine(entry.name)} (${String(entry.id)}): ${stateName(entry.state)}${leader}, epoch ${epochText(entry.epoch)}`,
     `from ${start} up to ${end}`,
     sizeText(facts),
     ...indexLines(facts),
     ...problems,
-    '',
-    textTable(['STORE', 'ROLE', 'SERVER', 'RAFT', ''], peers),
   ].join('\n')
+}
+
+function peersText({ entry, leaderStoreId }: RegionFacts, nodes: NodeNames): string {
+  const peers = entry.peers.map((peer) => [
+    nodes.short(peer.storeId),
+    peer.role.toUpperCase(),
+    addressJson(peer.serverLocation) ?? '',
+    addressJson(peer.raftLocation) ?? '',
+    peer.storeId === leaderStoreId ? 'leader' : '',
+  ])
+  return textTable(['STORE', 'ROLE', 'SERVER', 'RAFT', ''], peers)
 }
 
 /** @param jobId of its split, if that still runs */

@@ -468,6 +468,7 @@ describe('commands for regions', () => {
     `)
     expect(await line.json('region', 'show', '1')).toMatchInlineSnapshot(`
       {
+        "agrees": false,
         "epoch": {
           "confVersion": "1",
           "version": "1",
@@ -508,6 +509,38 @@ describe('commands for regions', () => {
             "text": "wa",
           },
         },
+        "replicas": [
+          {
+            "answer": "silent",
+            "appliedIndex": "0",
+            "differs": [],
+            "epoch": null,
+            "savedIndex": "0",
+            "state": null,
+            "storeId": "20001",
+            "term": "0",
+          },
+          {
+            "answer": "silent",
+            "appliedIndex": "0",
+            "differs": [],
+            "epoch": null,
+            "savedIndex": "0",
+            "state": null,
+            "storeId": "20002",
+            "term": "0",
+          },
+          {
+            "answer": "silent",
+            "appliedIndex": "0",
+            "differs": [],
+            "epoch": null,
+            "savedIndex": "0",
+            "state": null,
+            "storeId": "20003",
+            "term": "0",
+          },
+        ],
         "schemaId": "0",
         "sizeBytes": null,
         "state": "NORMAL",

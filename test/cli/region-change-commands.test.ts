@@ -45,6 +45,38 @@ describe('with three stores', () => {
     expect(await cluster.get('b')).toBe('b')
   })
 
+  it('shows both states and the epoch of a region, and the saved record only with --record', async () => {
+    const { stdout } = await run('show', String(regionId))
+    expect(stdout).toContain('The coordinators and all 3 stores agree.')
+    expect(stdout).toMatch(
+      /^ +COORDINATORS +S1 +S2 +S3\nState( +NORMAL){4}\nVersion of the range +1\nVersion of the peers +1$/m,
+    )
+    expect(stdout).not.toContain('META_REGION')
+    const { stdout: withRecord } = await run('show', String(regionId), '--record')
+    expect(withRecord).toMatch(
+      new RegExp(`^META_REGION_${String(regionId)} on S1.*\\(record epoch \\d+, \\d+ bytes\\):$`, 'm'),
+    )
+    expect(withRecord).toMatch(/^ {2}state: NORMAL$/m)
+    expect(withRecord).toMatch(/^ +start_key: r-test/m)
+    expect(JSON.parse((await run('show', String(regionId), '--record', '--json')).stdout)).toMatchObject({
+      agrees: true,
+      replicas: Array(3).fill({ state: 'NORMAL', differs: [], record: { key: `META_REGION_${String(regionId)}` } }),
+    })
+  })
+
+  it('shows which store has not applied a split', async () => {
+    const { status } = await cluster.run(cluster.client.regions.get(regionId))
+    const cutOff = status.lastLeaderId === 20_003 ? 20_002 : 20_003
+    for (const other of [20_001, 20_002, 20_003].filter((storeId) => storeId !== cutOff))
+      await cluster.run(cluster.host.faults.disconnectLink(cutOff, other))
+    await run('split', 'r-test--m', '--no-wait')
+    await cluster.run(cluster.simulated.env.clock.sleep(10_000))
+    const { stdout } = await run('show', String(regionId))
+    expect(stdout).toContain(`S${String(cutOff - 20_000)} has not applied the split yet.`)
+    expect(stdout).toMatch(/^Keys on S\d and S\d: r-test--m to .*\nKeys on S\d: r-test-- to .* \*$/m)
+    expect(stdout).toMatch(/^Version of the range +2 +2 .*1 \*/m)
+  })
+
   it('splits at a key, and returns at once with --no-wait', async () => {
     const { stdout, stderr } = await run('split', 'r-test--m', '--no-wait', '--json')
     expect(stderr).toBe('')
