@@ -184,7 +184,7 @@ const engineClasses: Readonly<Record<string, string>> = {
   STORE_ENG_MEMORY: 'MemEngine',
 }
 
-/** A store of this program has one raw engine for all regions, whatever their definition says, so only other values are shown. */
+/** Definitions name RocksDB even if a store of this program runs another raw engine, so only other values are shown. */
 function engineText({ storeEngine, rawEngine }: ReplicaFields): TextValue {
   const engine = engineClasses[storeEngine] ?? storeEngine
   if (rawEngine === 'RAW_ENG_ROCKSDB') return engine
