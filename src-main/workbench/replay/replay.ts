@@ -1,8 +1,11 @@
+import { SeededRandom } from '../../env/seeded-random'
+import { SimulatedDisk } from '../../env/simulated'
 import type { Answer, EngineOperation, OperationList, ReadOperation } from '../../raw-engines/operations/operation'
 import { formatOperation, formatOperations } from '../../raw-engines/operations/operation-text'
 import type { Content } from '../operations/content'
 import { contentOf, readContent } from '../operations/content'
 import { formatBeginning } from '../operations/differing-answers'
+import { placeOn, SIMULATED_DIRECTORY } from '../operations/engine-place'
 import { EngineSession } from '../operations/engine-session'
 import { ModelEngine } from '../operations/model'
 import { formatOutcome, formatOutcomes, isSameOutcome, outcomeOf, scansOfEverything } from '../operations/outcome'
@@ -26,10 +29,20 @@ const MOST_COMPARED = 1_000
 export const replay =
   ({ columnFamilies, operations, expected }: OperationList, stepping: boolean): Task =>
   async ({ engine, isExecutable, env, directory, doing, progress, report, post, pause, isDebugged }) => {
-    const place = await directory()
-    const session = await EngineSession.start({ open: () => engine.open({ directory: place, columnFamilies }) })
+    // A module can be killed only on a simulated disk. Closing it instead would let it save what a kill loses.
+    const disk =
+      engine.usesDisk && operations.some(({ kind }) => kind === 'kill')
+        ? new SimulatedDisk({ random: new SeededRandom(0), silentAfterEnd: true })
+        : undefined
+    const place = disk === undefined ? await directory() : SIMULATED_DIRECTORY
+    await disk?.makeDirectory(place)
+    const session = await EngineSession.start(
+      disk === undefined
+        ? { open: () => engine.open({ directory: place, columnFamilies }) }
+        : placeOn(disk, engine, columnFamilies),
+    )
     const model = new ModelEngine()
-    const files = new FileChanges(env.disk, place)
+    const files = new FileChanges(disk ?? env.disk, place)
     if (stepping) await files.next()
     const steps = [
       ...operations
@@ -89,7 +102,7 @@ export const replay =
 
 /** Says which part of an operation does not reach the engine. */
 function notDone(operation: EngineOperation, engine: TestedEngineView, isExecutable: boolean): Text | undefined {
-  if (operation.kind === 'kill' && !isExecutable) return text('engines.notKilled')
+  if (operation.kind === 'kill' && !isExecutable && !engine.usesDisk) return text('engines.notKilled')
   const compacts = operation.kind === 'compact' || (operation.kind === 'scan' && operation.compacting === true)
   if (!compacts || !engine.missingMethods.includes('compact')) return undefined
   return text(isExecutable ? 'engines.compactNotDeclared' : 'engines.compactMissing')
