@@ -1,5 +1,5 @@
 import type { Finding, TestedEngineView } from './run-events'
-import { text } from '../shared/words/text'
+import { english, text } from '../shared/words/text'
 import type { Text } from '../shared/words/text'
 
 /** The replacement for each method that an engine lacks. The texts complete "the program …". */
@@ -14,7 +14,8 @@ export function explainMissingMethods(
   finding: Finding,
   { missingMethods, supports, declared }: Pick<TestedEngineView, 'missingMethods' | 'supports' | 'declared'>,
 ): Finding {
-  const { operations = '', details = [] } = finding
+  const { steps = [], details = [] } = finding
+  const operations = finding.operations ?? steps.map(({ operation }) => english(operation)).join('\n')
   const lines: Text[] = missingMethods
     .filter((method) => new RegExp(`^${method}\\b`, 'm').test(operations))
     .map((method) => text('engines.missingMethod', { method, instead: replacements[method] }))

@@ -1,7 +1,8 @@
 import type { EngineCapabilities, OptionalMethod } from '../raw-engines/module/storage-engine'
-import type { EngineOperation } from '../raw-engines/operations/operation'
+import type { EngineOperation, OperationList } from '../raw-engines/operations/operation'
 import type { RawEngineSupport } from '../raw-engines/raw-engine'
 import type { PowerLossRemains } from './power-loss-remains'
+import type { FindingStep } from '../shared/finding-steps'
 import type { FileSystem } from '../shared/file-systems'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { english } from '../shared/words/text'
@@ -36,6 +37,8 @@ export interface Finding {
   readonly settings?: ChosenSettings | undefined
   /** The operations that show it, in the format of docs/engine-operations.md. */
   readonly operations?: string | undefined
+  /** The steps of a finding that has no `operations`, such as the calls of a rule. The last one went wrong. */
+  readonly steps?: readonly FindingStep[] | undefined
   /** How many of the random operations are left, because the others do not matter. */
   readonly shortened?:
     | {
@@ -86,6 +89,8 @@ export interface Failure extends Pick<Finding, 'title' | 'expected' | 'actual' |
   readonly at?: number
   /** Packs what a power loss has left. Only the failure that is reported is worth that work. */
   readonly packRemains?: (() => Promise<PowerLossRemains>) | undefined
+  /** Set if the failure needs a second power loss. With these operations, one may be enough. */
+  readonly simpler?: OperationList | undefined
   /** The operation with the wrong answer, if it need not be the last one. */
   readonly wrong?:
     | {
@@ -123,6 +128,8 @@ export type ProcessEvent =
   | { readonly kind: 'note'; readonly note: Text }
   | { readonly kind: 'step'; readonly step: ReplayStep }
   | { readonly kind: 'printed'; readonly output: EngineOutput }
+  /** Sent before each operation, if the job reports all of them. */
+  | { readonly kind: 'calling'; readonly operation: TextValue }
   /** Earlier output does not belong to the operations that follow. */
   | { readonly kind: 'attempt' }
   /** The next finding is about this attempt, unless a later one fails, too. */
@@ -246,6 +253,10 @@ export function findingInEnglish(finding: Finding) {
     title: english(title),
     expected: expected === undefined ? undefined : english(expected),
     actual: actual === undefined ? undefined : english(actual),
+    steps: finding.steps?.map(({ operation, answer }) => ({
+      operation: english(operation),
+      answer: answer === undefined ? undefined : english(answer),
+    })),
     details: details?.map(english),
     remains: finding.remains && { ...finding.remains, contents: undefined },
     crash: crash && { ...crash, doing: english(crash.doing) },

@@ -402,8 +402,19 @@ describe('engine replay', () => {
   it('repeats a broken rule, which has no operations', async () => {
     const { work } = await replay('conformance: batches: are atomic', [lostWrite])
     expect(work?.run).toEqual({ kind: 'repeat', run: 'conformance', rule: 'batches: are atomic' })
-    const stepped = await replay('conformance: batches: are atomic', [], '--step')
-    expect([stepped.status, stepped.stderr]).toEqual([2, expect.stringContaining('has no operations')])
+  })
+
+  it('steps through the calls of a broken rule', async () => {
+    const calls = [
+      { operation: "get default 'a'", answer: "'x'" },
+      { operation: 'flush' },
+      { operation: 'scan default' },
+    ]
+    const { commands } = commandLine(() => [{ title: 'A rule', steps: calls, expected: "'a'='x'", actual: 'nothing' }])
+    commands.files.set('rule.ops', Buffer.from('# dingo-sandbox operations 1\n# found by conformance: A rule\n'))
+    commands.keys = '\rq'
+    const { stderr } = await commands.run('engine', 'replay', 'rule.ops', '--engine', './mine.mjs', '--step')
+    expect(stderr).toMatch(/get default 'a' {2}-> 'x'\nflush$/)
   })
 
   it.each(['differential, seed 1', 'power-loss, seed 1'])(

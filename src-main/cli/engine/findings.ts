@@ -3,6 +3,8 @@ import { counted } from '../../shared/counted'
 import { OPERATIONS_ADDRESS, packLinked } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
 import { placeOutput, withOutputOnce } from '../../shared/engine-output'
+import { explainFinding } from '../../shared/finding-steps'
+import type { FindingStep } from '../../shared/finding-steps'
 import { findingFile, settingsText } from '../../workbench/finding-file'
 import type { PowerLossRemains } from '../../workbench/power-loss-remains'
 import { callLines, remainsFolder, remainsNames } from '../../workbench/power-loss-remains'
@@ -115,16 +117,22 @@ function findingsText(findings: readonly SavedFinding[]): string {
 
 /** Begins and ends with a line break. */
 export function findingText({ file, outputFile, ...finding }: Finding & Partial<SavedFinding>): string {
-  const { title, operations, expected, actual, details = [] } = findingInEnglish(withOutputOnce(finding))
-  const steps = (operations ?? '').split('\n').filter((line) => line !== '' && !/^(?:#|column-families )/.test(line))
-  const { beside, others } = placeOutput(steps, finding.output)
-  const stepLines = steps.flatMap((line, at) => [`  ${line}`, ...outputLines(beside.get(at))])
+  const shown = withOutputOnce(finding)
+  const { steps, expected, actual, notes } = explainFinding(shown)
+  const operations = (finding.operations ?? '')
+    .split('\n')
+    .filter((line) => line !== '' && !/^(?:#|column-families )/.test(line))
+  const { beside, others } = placeOutput(operations, finding.output)
+  const stepLines = [
+    ...operations.flatMap((line, at) => [`  ${line}`, ...outputLines(beside.get(at))]),
+    ...steps.map((step) => `  ${findingStepLine(step)}`),
+  ]
   const lines = [
-    title,
-    ...(steps.length === 0 ? [] : ['', ...stepLines, '']),
-    ...(expected === undefined ? [] : comparison(expected, actual)),
+    english(shown.title),
+    ...(stepLines.length === 0 ? [] : ['', ...stepLines, '']),
+    ...(expected === undefined ? [] : comparison(english(expected), english(actual ?? 'nothing'))),
     ...(finding.settings === undefined ? [] : [`with the settings ${settingsText(finding.settings)}`]),
-    ...details,
+    ...notes.map(english),
     ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),
     ...(finding.remains === undefined ? [] : remainsLines(finding.remains)),
     ...(file === undefined ? [] : [`saved as ${file}`]),
@@ -133,6 +141,10 @@ export function findingText({ file, outputFile, ...finding }: Finding & Partial<
   const printed = lines.flatMap((line) => line.split('\n')).map((line) => `  ${shortenedLine(line)}`.trimEnd())
   return `\n${printed.join('\n')}\n`
 }
+
+/** Returns a step with its answer, in one line. */
+export const findingStepLine = ({ operation, answer }: FindingStep): string =>
+  answer === undefined ? english(operation) : `${english(operation)}  -> ${english(answer)}`
 
 /** The last calls are those nearest to the power loss. */
 function remainsLines({ calls, savedIn }: PowerLossRemains): readonly string[] {

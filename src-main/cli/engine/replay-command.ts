@@ -2,6 +2,7 @@ import type { RawEngineSpec } from '../../cluster/user-engine'
 import { counted } from '../../shared/counted'
 import { exactTextOfFile } from '../../shared/file-kind'
 import { withoutLastMessages } from '../../shared/engine-output'
+import type { FindingStep } from '../../shared/finding-steps'
 import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../workbench/finding-file'
 import type { EngineTask } from '../../workbench/process/engine-job'
 import type { EngineWork } from '../../workbench/process/run-engine-work'
@@ -15,7 +16,7 @@ import { programCommand, shortenedLine } from '../own-code'
 import type { LocatedFailure } from './debugger'
 import { attachCommands, DEBUG_HINT, locateFailure } from './debugger'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
-import { findingText } from './findings'
+import { findingText, findingStepLine } from './findings'
 import { LiveOutput } from './printed-output'
 import { english } from '../../shared/words/text'
 import { quoted } from '../../shared/shell-words'
@@ -51,10 +52,10 @@ export const replayCommand: Command = engineCommand({
     if (waits && !isOwn) throw refused(`--wait needs an engine of your own, not ${name}`)
     const text = exactTextOfFile(await world.readFile(file))
     const json = options.flag('json')
-    const stepping = options.flag('step')
     const found = readFoundBy(text)
-    if (stepping && found !== undefined && !hasOperations(text))
-      throw refused(`${file} has no operations`, 'Omit --step')
+    // Only its test can repeat a finding without operations. The user then steps through what the test has noted.
+    const isNoted = options.flag('step') && found !== undefined && !hasOperations(text)
+    const stepping = options.flag('step') && !isNoted
     const { output } = world
     const live = new LiveOutput(output)
     let steps: Steps | undefined
@@ -124,6 +125,12 @@ export const replayCommand: Command = engineCommand({
       if (json) await output.write(jsonLine(resultInEnglish(result)))
       else {
         const [finding] = findings
+        if (isNoted && finding !== undefined) {
+          await steps?.close()
+          steps = new Steps(world, engine.spec, live, true)
+          await steps.showNoted(finding.steps ?? [])
+          if (steps.signal.aborted) return exitStatus.ok
+        }
         const strict = fileSystemOf(text) === 'strict' ? ' --file-system strict' : ''
         const test = programCommand(world, `engine test ${engine.words}${strict}`)
         const offersWait = isOwn && !waits && !failsUnderStrace(found?.run, work.observed)
@@ -225,6 +232,15 @@ class Steps {
     if (event.kind === 'reached') this.#doing = event.place.doing
     if (event.kind === 'process' && this.#isStepping) this.#showProcess(event.pid)
     if (event.kind === 'waiting' && !this.#isContinuing) this.#showWait(event.pid)
+  }
+
+  /** Shows steps that have already happened, one after each key. */
+  async showNoted(noted: readonly FindingStep[]): Promise<void> {
+    for (const step of noted) {
+      if (this.signal.aborted) return
+      this.#note([findingStepLine(step)])
+      await this.next()
+    }
   }
 
   #showProcess(pid: number): void {

@@ -10,11 +10,24 @@ export interface EngineCode {
 
 const LINES_BEFORE = 2
 
-/** By the first word of an operation, as in docs/engine-operations.md. */
-const methods: Readonly<Record<string, string>> = {
-  ...{ put: 'write', delete: 'write', 'delete-range': 'write', sync: 'write' },
-  ...{ get: 'get', scan: 'scan', snapshot: 'snapshot', flush: 'flush', compact: 'compact' },
-  ...{ reopen: 'open', kill: 'open' },
+/** By the first word of an operation, as in docs/engine-operations.md, or of a step of a rule. */
+const methods: Readonly<Record<string, readonly string[]>> = {
+  put: ['write'],
+  delete: ['write'],
+  'delete-range': ['write'],
+  write: ['write'],
+  overwrite: ['write'],
+  sync: ['write'],
+  get: ['get'],
+  scan: ['scan'],
+  snapshot: ['snapshot'],
+  // Without a method of its own, a flush is an empty write.
+  flush: ['flush', 'write'],
+  compact: ['compact'],
+  open: ['open'],
+  close: ['close'],
+  reopen: ['open'],
+  kill: ['open'],
 }
 
 /** The program also calls `scan` to delete a range. Then the answer names what is wrong: `scan of my-engine returned …` */
@@ -31,10 +44,15 @@ export function findSource({ name, text }: EngineCode, operation: string, answer
   const [, place] = answer.split(`${name}:`)
   const failed = place === undefined ? NaN : Number.parseInt(place)
   if (failed >= 1 && failed <= lines.length) return sourceExcerpt(lines, failed, LINES_BEFORE)
-  const method = wrongMethod.exec(answer)?.[1] ?? methods[/^[a-z-]+/.exec(operation)?.[0] ?? '']
-  if (method === undefined) return undefined
-  // Not a call, which ends with a bracket.
-  const definition = new RegExp(`^\\s*(?:(?:export|async|static|function|const)\\s+)*\\*?${method}\\b.*(?:[{(]|=>.*)$`)
-  const at = lines.findIndex((line) => definition.test(line))
-  return at < 0 ? undefined : sourceExcerpt(lines, at + 1, 0)
+  const named = wrongMethod.exec(answer)?.[1]
+  const word = /^(?:continue: )?([a-z-]+)/.exec(operation)?.[1] ?? ''
+  for (const method of named === undefined ? (methods[word] ?? []) : [named]) {
+    // Not a call, which ends with a bracket.
+    const definition = new RegExp(
+      `^\\s*(?:(?:export|async|static|function|const)\\s+)*\\*?${method}\\b.*(?:[{(]|=>.*)$`,
+    )
+    const at = lines.findIndex((line) => definition.test(line))
+    if (at >= 0) return sourceExcerpt(lines, at + 1, 0)
+  }
+  return undefined
 }

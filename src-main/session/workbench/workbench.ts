@@ -124,7 +124,11 @@ export class Workbench {
   /** Runs the operations of a defect again. @returns the engine's answers, rows and files after each */
   async replay(run: string, at: number): Promise<readonly ShownStep[]> {
     const finding = this.#state.runs.find((each) => each.run === run)?.result?.findings[at]
-    const steps: ReplayStep[] = []
+    // The test has noted the steps of a finding without operations. Only their code is missing.
+    const steps = (finding?.steps ?? []).map(({ operation }, index, all): ReplayStep => {
+      const answer = index === all.length - 1 ? (finding?.actual ?? '') : ''
+      return { operation: english(operation), answer, expected: undefined, files: [], contents: [], rows: undefined }
+    })
     if (finding?.operations !== undefined) await this.replayFile(finding.operations, (step) => steps.push(step))
     const code = await this.#readCode()
     return steps.map((step) => ({ ...step, source: code && findSource(code, step.operation, english(step.answer)) }))

@@ -18,6 +18,9 @@ export const counts = {
   keysAfterOpening: 'engines.keysAfterOpening',
   iterators: 'engines.openIterators',
   valueBytes: 'engines.bytesInValue',
+  diskBytes: 'engines.bytesOnDisk',
+  rangeBytes: 'engines.bytesOfRange',
+  pieceBytes: 'engines.bytesAtOnce',
 } as const
 
 /** Of vitest, or of the program, which runs the tests without vitest. */
@@ -61,6 +64,9 @@ export function conformanceContext(
     })
   return { describe, expect, open, test }
 }
+
+/** Returns a promise for a call that may throw at once, or reject later. */
+export const outcomeOfCall = async (call: () => unknown): Promise<unknown> => call()
 
 /** Lets the event loop run: reads from memory alone never do, and a write to a disk needs it. */
 export function nextTurn(): Promise<void> {

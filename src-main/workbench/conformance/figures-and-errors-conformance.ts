@@ -1,7 +1,7 @@
 import type { KeyBounds } from '../../shared/model/key-range'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
-import { bytes, fillEngine, getText, keysOf, numberKey, putAll } from './conformance-context'
+import { bytes, counts, fillEngine, getText, keysOf, numberKey, outcomeOfCall, putAll } from './conformance-context'
 import type { ConformanceContext } from './conformance-context'
 
 export function describeFiguresAndErrors({ describe, test, expect }: ConformanceContext): void {
@@ -10,14 +10,13 @@ export function describeFiguresAndErrors({ describe, test, expect }: Conformance
       await fillEngine(engine, 2000, 500)
       await engine.flush()
       const whole = await engine.approximateSize({})
-      const half = await engine.approximateSize({ start: numberKey(1000) })
-      const nothing = await engine.approximateSize({ start: bytes('x') })
       // The values repeat one byte, so engines with compression need only a fraction.
-      expect(whole).toBeGreaterThan(20_000)
-      expect(whole).toBeLessThan(4_000_000)
-      expect(half).toBeLessThan(whole * 0.75)
-      expect(nothing).toBeLessThan(whole * 0.1)
-      expect(await engine.approximateSize({}, { columnFamily: 'alpha' })).toBeLessThan(whole * 0.1)
+      expect(whole, counts.rangeBytes).toBeGreaterThan(20_000)
+      expect(whole, counts.rangeBytes).toBeLessThan(4_000_000)
+      const share = (part: number) => Math.ceil(whole * part)
+      expect(await engine.approximateSize({ start: numberKey(1000) }), counts.rangeBytes).toBeLessThan(share(0.75))
+      expect(await engine.approximateSize({ start: bytes('x') }), counts.rangeBytes).toBeLessThan(share(0.1))
+      expect(await engine.approximateSize({}, { columnFamily: 'alpha' }), counts.rangeBytes).toBeLessThan(share(0.1))
     })
 
     test('reports properties of every column family', async (engine) => {
@@ -26,11 +25,14 @@ export function describeFiguresAndErrors({ describe, test, expect }: Conformance
       expect(properties.engine).toBe(engine.name)
       expect(properties.columnFamilies.map(({ name }) => name).sort()).toEqual([...engine.columnFamilies].sort())
       expect(properties).toMatchObject({ openIterators: 0, openSnapshots: 0, operationsUnderWay: 0 })
-      if (engine.supports.persistent) {
-        expect(properties.directory).toBeDefined()
-        await engine.flush()
-        expect((await engine.properties()).diskBytes).toBeGreaterThan(0)
-      }
+      if (engine.supports.persistent) expect(properties.directory).toBeDefined()
+    })
+
+    test('has its data on disk after a flush', async (engine) => {
+      if (!engine.supports.persistent) return
+      await putAll(engine, { a: '1' })
+      await engine.flush()
+      expect((await engine.properties()).diskBytes, counts.diskBytes).toBeGreaterThan(0)
     })
 
     test('keeps all data during a compaction', async (engine) => {
@@ -50,7 +52,7 @@ export function describeFiguresAndErrors({ describe, test, expect }: Conformance
         return
       }
       const names = (await inspection).columnFamilies.map(({ name }) => name)
-      expect(names).toEqual(expect.arrayContaining([...engine.columnFamilies]))
+      expect(engine.columnFamilies.filter((name) => names.includes(name))).toEqual(engine.columnFamilies)
     })
   })
 
@@ -106,11 +108,10 @@ export function describeFiguresAndErrors({ describe, test, expect }: Conformance
     test('refuses invalid input with a specific code and changes nothing', async (engine) => {
       await putAll(engine, { a: '1' })
       for (const [title, code, call] of cases) {
-        const outcome = await (async () => call(engine))().then(
-          () => 'no error',
-          (error: { code?: string }) => error.code,
-        )
-        expect([title, outcome]).toEqual([title, code])
+        await expect(
+          outcomeOfCall(() => call(engine)),
+          title,
+        ).rejects.toMatchObject({ code })
       }
       expect(await keysOf(engine)).toEqual(['a'])
       expect(await engine.properties()).toMatchObject({ openIterators: 0, operationsUnderWay: 0 })

@@ -1,6 +1,6 @@
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import type { RawEngine } from '../../raw-engines/raw-engine'
-import { bytes, counts, fillEngine, keysOf, pairsOf, putAll } from './conformance-context'
+import { bytes, counts, fillEngine, keysOf, outcomeOfCall, pairsOf, putAll } from './conformance-context'
 import type { ConformanceContext } from './conformance-context'
 
 const closed = { code: 'ENGINE_CLOSED' }
@@ -75,7 +75,7 @@ export function describeLifecycle({ describe, test, open, expect }: ConformanceC
         () => snapshot.getMany([bytes('a')]),
         () => snapshot.iterate(),
       ]
-      for (const call of calls) await expect((async () => call())()).rejects.toMatchObject(closed)
+      for (const call of calls) await expect(outcomeOfCall(call)).rejects.toMatchObject(closed)
       await iterator.close()
       await snapshot.close()
     })
@@ -104,7 +104,7 @@ export function describeLifecycle({ describe, test, open, expect }: ConformanceC
       const calls = callsOfEveryKind(engine)
       const closing = engine.close()
       const outcomes = await Promise.allSettled(calls)
-      expect(outcomes.filter((outcome) => outcome.status === 'rejected')).toEqual([])
+      for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
       await closing
       if (!engine.supports.persistent) return
       expect(await keysOf(await open()), counts.keysAfterOpening).toHaveLength(100)
@@ -120,7 +120,8 @@ export function describeLifecycle({ describe, test, open, expect }: ConformanceC
       const outcomes = Promise.allSettled(ends)
       await engine.iterate().nextPage()
       await engine.close()
-      for (const outcome of await outcomes) expect(outcome).toMatchObject({ status: 'rejected', reason: closed })
+      await outcomes
+      for (const end of ends) await expect(end).rejects.toMatchObject(closed)
     })
   })
 }

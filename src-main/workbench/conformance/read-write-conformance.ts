@@ -65,7 +65,7 @@ export function describeReadsAndWrites({ describe, test, open, expect }: Conform
       await engine.write(new RawWriteBatch().put(bytes('large'), value))
       const stored = await engine.get(bytes('large'))
       expect(stored?.length, counts.valueBytes).toBe(value.length)
-      expect(Buffer.compare(stored ?? bytes(''), value)).toBe(0)
+      if (Buffer.compare(stored ?? bytes(''), value) !== 0) expect(stored).toEqual(value)
     })
 
     test('distinguishes the longest keys by their last byte', async (engine) => {
@@ -82,7 +82,7 @@ export function describeReadsAndWrites({ describe, test, open, expect }: Conform
     test('returns plain arrays that belong to the caller', async (engine) => {
       await putAll(engine, { a: '123' })
       const first = await engine.get(bytes('a'))
-      expect(Object.getPrototypeOf(first)).toBe(Uint8Array.prototype)
+      expect(first?.constructor.name).toBe('Uint8Array')
       first?.fill(0)
       const [entry] = await engine.iterate().nextPage()
       entry?.key.fill(0)
@@ -182,29 +182,33 @@ export function describeReadsAndWrites({ describe, test, open, expect }: Conform
       expect(await pairsOf(engine)).toEqual(['a=old'])
       const good = new RawWriteBatch().put(bytes('a'), bytes('new')).put(bytes('a'), bytes('new'), 'alpha')
       await engine.write(good.delete(bytes('a'), 'beta'))
-      expect([await getText(engine, 'a'), await getText(engine, 'a', 'alpha')]).toEqual(['new', 'new'])
+      expect(await getText(engine, 'a')).toBe('new')
+      expect(await getText(engine, 'a', 'alpha')).toBe('new')
     })
 
     test('shows concurrent readers all of a batch or nothing', async (engine) => {
-      const torn = new Set<string>()
       let writing = true
       const writer = (async () => {
-        for (let round = 0; round < 100; round++) {
+        for (let round = 0; round < 100 && writing; round++) {
           const value = bytes(String(round))
           const batch = new RawWriteBatch().put(bytes('a'), value).put(bytes('b'), value, 'alpha')
           await engine.write(batch)
         }
+      })().finally(() => {
         writing = false
-      })()
-      while (writing) {
-        const snapshot = engine.snapshot()
-        const [one, other] = [await getText(snapshot, 'a'), await getText(snapshot, 'b', 'alpha')]
-        if (one !== other) torn.add(`a=${one}`).add(`b=${other}`)
-        await snapshot.close()
-        await nextTurn()
-      }
-      await writer
-      expect([...torn]).toEqual([])
+      })
+      const reader = (async () => {
+        while (writing) {
+          const snapshot = engine.snapshot()
+          const one = await getText(snapshot, 'a')
+          expect(await getText(snapshot, 'b', 'alpha')).toBe(one)
+          await snapshot.close()
+          await nextTurn()
+        }
+      })().finally(() => {
+        writing = false
+      })
+      await Promise.all([writer, reader])
     })
 
     test('writes an empty batch, and the same batch twice', async (engine) => {
@@ -269,7 +273,7 @@ export function describeReadsAndWrites({ describe, test, open, expect }: Conform
         )
         await Promise.all([deleting, beside])
         const left = await pairsOf(engine, { range })
-        expect([[], ['b new=new', 'b1=new']]).toContainEqual(left)
+        expect(left).toEqual(left.length === 0 ? [] : ['b new=new', 'b1=new'])
       }
     })
   })

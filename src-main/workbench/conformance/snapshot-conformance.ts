@@ -1,6 +1,6 @@
 import type { RawReader } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
-import { bytes, counts, fillEngine, getText, keysOf, pairsOf, putAll, text } from './conformance-context'
+import { bytes, counts, fillEngine, getText, keysOf, outcomeOfCall, pairsOf, putAll, text } from './conformance-context'
 import type { ConformanceContext } from './conformance-context'
 
 export function describeSnapshots({ describe, test, expect }: ConformanceContext): void {
@@ -28,18 +28,18 @@ export function describeSnapshots({ describe, test, expect }: ConformanceContext
       await putAll(engine, { a: '1', b: '1' })
       const snapshot = engine.snapshot()
       await putAll(engine, { a: '2', b: '2' })
-      const both = async (reader: RawReader) => [
-        await getText(reader, 'a'),
-        ...(await reader.getMany([bytes('b')])).map(text),
-      ]
+      const expectBoth = async (reader: RawReader, value: string) => {
+        expect(await getText(reader, 'a')).toBe(value)
+        expect((await reader.getMany([bytes('b')])).map(text)).toEqual([value])
+      }
       for (let reading = 0; reading < 2; reading++) {
-        expect(await both(snapshot)).toEqual(['1', '1'])
-        expect(await both(engine)).toEqual(['2', '2'])
+        await expectBoth(snapshot, '1')
+        await expectBoth(engine, '2')
       }
       await putAll(engine, { a: '3', b: '3' })
       for (let reading = 0; reading < 2; reading++) {
-        expect(await both(engine)).toEqual(['3', '3'])
-        expect(await both(snapshot)).toEqual(['1', '1'])
+        await expectBoth(engine, '3')
+        await expectBoth(snapshot, '1')
       }
       await snapshot.close()
     })
@@ -90,7 +90,7 @@ export function describeSnapshots({ describe, test, expect }: ConformanceContext
       const closed = { code: 'ENGINE_HANDLE_CLOSED' }
       await expect(snapshot.get(bytes('a'))).rejects.toMatchObject(closed)
       await expect(snapshot.getMany([bytes('a')])).rejects.toMatchObject(closed)
-      expect(() => snapshot.iterate()).toThrow(expect.objectContaining(closed))
+      await expect(outcomeOfCall(() => snapshot.iterate())).rejects.toMatchObject(closed)
     })
   })
 }

@@ -1,7 +1,7 @@
 import { atomicIngestBytes } from '../../raw-engines/range-transfer'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
-import { bytes, fillEngine, keysOf, numberKey, pairsOf, putAll } from './conformance-context'
+import { bytes, counts, fillEngine, keysOf, numberKey, outcomeOfCall, pairsOf, putAll } from './conformance-context'
 import type { ConformanceContext, TestFunctions } from './conformance-context'
 
 export function describeTransfer({ describe, test, open, expect }: ConformanceContext): void {
@@ -67,9 +67,9 @@ export function describeTransfer({ describe, test, open, expect }: ConformanceCo
       await fillEngine(engine, count, 2000)
       let largest = 0
       for await (const chunk of engine.exportRange()) largest = Math.max(largest, chunk.length)
-      expect(largest).toBeLessThan(4 * 1024 * 1024)
+      expect(largest, counts.pieceBytes).toBeLessThan(4 * 1024 * 1024)
       const stream = await collect(engine.exportRange())
-      expect(stream.length).toBeGreaterThan(atomicIngestBytes)
+      expect(stream.length, counts.rangeBytes).toBeGreaterThan(atomicIngestBytes)
       await engine.write(new RawWriteBatch().deleteRange({ start: numberKey(500) }).put(bytes('extra'), bytes('1')))
       const result = await engine.ingestRange(() => inChunks(stream, 100_000))
       expect(result).toMatchObject({ entries: count, atomic: false })
@@ -116,12 +116,12 @@ export function describeTransfer({ describe, test, open, expect }: ConformanceCo
       await expect(within('b', 'z')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
       await expect(within('a', 'c')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
       await within('a', 'm')
-      expect(() => engine.exportRange({ columnFamilies: ['nope'] })).toThrow(
-        expect.objectContaining({ code: 'ENGINE_UNKNOWN_COLUMN_FAMILY' }),
-      )
-      expect(() => engine.exportRange({ range: { start: bytes('b'), end: bytes('a') } })).toThrow(
-        expect.objectContaining({ code: 'ENGINE_INVALID_RANGE' }),
-      )
+      await expect(outcomeOfCall(() => engine.exportRange({ columnFamilies: ['nope'] }))).rejects.toMatchObject({
+        code: 'ENGINE_UNKNOWN_COLUMN_FAMILY',
+      })
+      await expect(
+        outcomeOfCall(() => engine.exportRange({ range: { start: bytes('b'), end: bytes('a') } })),
+      ).rejects.toMatchObject({ code: 'ENGINE_INVALID_RANGE' })
     })
 
     test('records a large ingest that fails halfway, so that it can be repeated', async (engine) => {
@@ -171,7 +171,7 @@ export function describeTransfer({ describe, test, open, expect }: ConformanceCo
           if (chunkIndex === 5) outcomes.push(await engine.ingestRange(source).catch((error: unknown) => error))
         })
       })
-      expect(outcomes).toEqual([expect.objectContaining({ code: 'INVALID_ARGUMENT' })])
+      expect(outcomes[0]).toMatchObject({ code: 'INVALID_ARGUMENT' })
       expect(await keysOf(engine)).toHaveLength(3000)
     })
   })

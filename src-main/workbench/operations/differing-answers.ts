@@ -48,8 +48,8 @@ function formatPart(part: Entries, other: Entries): string {
     .slice(0, MANY_ENTRIES)
     .map((entry, at) =>
       entry !== undefined && 'key' in entry
-        ? { key: entry.key, value: shortened(entry.value, valueOf(other[at])) }
-        : entry && shortened(entry, valueOf(other[at])),
+        ? { key: entry.key, value: shortenedBytes(entry.value, valueOf(other[at])) }
+        : entry && shortenedBytes(entry, valueOf(other[at])),
     )
   const more = part.length - shown.length
   return formatAnswer(shown as Answer) + (more > 0 ? ` … ${more.toLocaleString('en')} more` : '')
@@ -60,8 +60,8 @@ const valueOf = (entry: Entry): Uint8Array | undefined => (entry !== undefined &
 /** Avoids a loop, which would be slow: each attempt to shorten the operations checks megabytes. */
 const isOneRepeatedByte = (value: Uint8Array): boolean => Buffer.compare(value.subarray(1), value.subarray(0, -1)) === 0
 
-/** As text in the same notation: `...k3j4h5k2...70000-bytes`. @param other the part that differs from it is shown */
-function shortened(value: Uint8Array, other: Uint8Array | undefined): Uint8Array {
+/** Shortens long bytes to a text such as `...k3j4h5k2...70000-bytes`. @param other the part that differs from it is shown */
+export function shortenedBytes(value: Uint8Array, other: Uint8Array | undefined): Uint8Array {
   if (value.length <= LONG_VALUE || isOneRepeatedByte(value)) return value
   let from = 0
   if (other !== undefined) while (from < value.length && value[from] === other[from]) from += 1

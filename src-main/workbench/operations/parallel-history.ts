@@ -168,7 +168,11 @@ export function findLostWrite(calls: readonly Call[], lostAt: number, content: C
         return input.key === String(group) && valueOf(input) === value
       })
       if (value === undefined || (value !== null && candidates.length === 0)) {
-        return { title: text('engines.partOfBatch'), actual: formatAnswer(entries) }
+        return {
+          title: text('engines.partOfBatch'),
+          expected: text('engines.sameValue'),
+          actual: formatAnswer(entries),
+        }
       }
       found.set(group, candidates)
       if (value !== null) pushAll(anchors, candidates)
@@ -186,6 +190,7 @@ export function findLostWrite(calls: readonly Call[], lostAt: number, content: C
     if (lost === undefined || !possible.every(isOlder)) continue
     return {
       title: text('engines.lostParallelWrite', { operation: formatOperation(lost.operation) }),
+      expected: text('engines.thatWrite'),
       actual: formatAnswer(content.get('default')),
     }
   }

@@ -4,7 +4,9 @@ import { untilAborted } from '../../env/until-aborted'
 import { outputExcerpt } from '../../shared/output-excerpt'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { ErrorDetail } from '../../shared/sandbox-error'
-import { text } from '../../shared/words/text'
+import { withoutMiddleSteps } from '../../shared/finding-steps'
+import type { FindingStep } from '../../shared/finding-steps'
+import { english, text } from '../../shared/words/text'
 import type { Text, TextValue } from '../../shared/words/text'
 import type { EngineOutput } from '../../shared/engine-output'
 import { OutputLog } from '../../shared/engine-output'
@@ -55,6 +57,8 @@ export interface JobAttempt {
   /** If the process ended before its run did. Without a status, it was killed because it did not answer. */
   readonly end: { readonly status: string | undefined } | undefined
   readonly lastOperation: TextValue
+  /** The operations of its last attempt, if the job reports all of them. */
+  readonly calls: readonly TextValue[]
   /** The varied settings of its last operation. */
   readonly settings?: ChosenSettings | undefined
   /** The important lines of what it printed last. */
@@ -104,6 +108,7 @@ export async function attemptJob(
   let observed: TestedEngineView | undefined
   let last: ProcessEvent | undefined
   let lastOperation: TextValue = text('engines.itsStart')
+  let calls: TextValue[] = []
   let status: string
   try {
     for await (const event of engine.events) {
@@ -112,6 +117,11 @@ export async function attemptJob(
         addOutput(event.output)
         continue
       }
+      if (event.kind === 'calling') {
+        calls.push(event.operation)
+        continue
+      }
+      if (event.kind === 'attempt') calls = []
       silence.end()
       last = event
       if (event.kind === 'refused') break
@@ -169,6 +179,7 @@ export async function attemptJob(
       endedEarly: true,
       end: undefined,
       lastOperation,
+      calls,
       output,
       allOutput: undefined,
     }
@@ -181,6 +192,7 @@ export async function attemptJob(
     skipped: last?.kind === 'skipped' ? last.reason : undefined,
     end,
     lastOperation,
+    calls,
     settings,
     output,
     allOutput: allOutputOf(log),
@@ -221,12 +233,21 @@ export async function resultOf(
     return { findings, checks, notes, skipped, ...(shown.endedEarly === true && { endedEarly: true }) }
   const crash: Finding = {
     title: endText(end, lastOperation),
+    steps: stepsToCrash(shown),
     details: output.trim() === '' ? [] : output.trim().split('\n'),
     crash: { end: end.status, doing: lastOperation },
     allOutput,
     settings: shown.settings,
   }
   return { findings: [...findings, crash], checks, notes, skipped }
+}
+
+function stepsToCrash({ calls, lastOperation }: JobAttempt): readonly FindingStep[] {
+  // The title of a rule comes before its calls.
+  const isRule = calls[0] === lastOperation && calls.at(-1) !== lastOperation
+  const operations = calls.length === 0 ? [lastOperation] : calls.slice(isRule ? 1 : 0)
+  const different = operations.filter((operation, at) => english(operation) !== english(operations[at + 1] ?? ''))
+  return withoutMiddleSteps(different.map((operation) => ({ operation })))
 }
 
 const interrupted = (): SandboxError => new SandboxError('CANCELLED', text('engines.interrupted'))

@@ -132,6 +132,9 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     reportedMs = nowMs
     post({ kind: 'progress', ...length, doing: currentWords(), excuse, settings: varied.chosen })
   }
+  const calling = (operation: TextValue) => {
+    if (job.everyOperation) post({ kind: 'calling', operation })
+  }
   const doing = (operation: () => TextValue, itsExcuse?: CrashExcuse) => {
     // The host must never excuse the wrong operation.
     const isAlways = job.everyOperation || excuse !== undefined || itsExcuse !== undefined
@@ -140,6 +143,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     stops?.reach(english(currentWords()))
     excuse = itsExcuse
     reportProgress(isAlways)
+    if (job.everyOperation) calling(currentWords())
   }
   reportProgress(true)
   if (job.recorded !== undefined) {
@@ -226,6 +230,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
       post({ kind: 'printed', output })
     },
     doing,
+    calling,
     beginAttempt,
     keepAttempt: () => {
       post({ kind: 'attempt-failed' })
@@ -248,7 +253,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   }).catch((thrown: unknown) => {
     if (!SandboxError.is(thrown) || !thrown.code.startsWith('ENGINE_')) throw thrown
     // The engine loads: the other runs can explain more.
-    report({ title: thrown.words })
+    report({ title: thrown.words, steps: [{ operation: currentWords() }] })
     return { checks: 0 }
   })
   post('skipped' in outcome ? { kind: 'skipped', reason: outcome.skipped } : { kind: 'ended', ...outcome })

@@ -1,4 +1,5 @@
 import { bytesLiteral } from '../../raw-engines/operations/operation-text'
+import { formatAnswers, shortenedBytes } from '../operations/differing-answers'
 
 const MOST_SHOWN = 6
 
@@ -7,6 +8,7 @@ export function comparedValues(
   expected: unknown,
   actual: unknown,
 ): { readonly expected: string; readonly actual: string } {
+  if (expected instanceof Uint8Array && actual instanceof Uint8Array) return formatAnswers([expected], [actual])
   if (!isList(expected) || !isList(actual)) return { expected: valueText(expected), actual: valueText(actual) }
   const [right, given] = [expected.map(valueText), actual.map(valueText)]
   const isLong = Math.max(right.length, given.length) > MOST_SHOWN
@@ -25,12 +27,12 @@ const isList = (value: unknown): value is readonly unknown[] => Array.isArray(va
 
 function valueText(value: unknown): string {
   if (value === undefined) return 'nothing'
-  if (value instanceof Uint8Array) return bytesLiteral(value)
+  if (value instanceof Uint8Array) return bytesLiteral(shortenedBytes(value, undefined))
   // The tests read keys and values as text, and pairs as `key=value`.
   if (typeof value === 'string')
     return value
       .split(/=(.*)/s, 2)
-      .map((part) => bytesLiteral(Buffer.from(part)))
+      .map((part) => bytesLiteral(shortenedBytes(Buffer.from(part), undefined)))
       .join('=')
   if (isList(value)) return `(${value.map(valueText).join(' ')})`
   if (value instanceof Error) return value.message

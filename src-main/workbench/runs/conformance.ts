@@ -1,4 +1,3 @@
-import { counts } from '../conformance/conformance-context'
 import { describeRawEngine } from '../conformance/raw-engine-conformance'
 import { SeededRandom } from '../../env/seeded-random'
 import { SimulatedDisk } from '../../env/simulated'
@@ -7,11 +6,11 @@ import { NO_ERROR_TEXT } from '../clearest-findings'
 import { SIMULATED_DIRECTORY } from '../operations/engine-place'
 import { sentenceOf } from '../operations/engine-error'
 import type { Finding } from '../run-events'
-import { comparedValues } from './compared-values'
+import { RuleLog } from './rule-log'
+import { answersOfCheck, reportingExpect } from './failed-check'
 import type { WorkbenchRun } from './run'
 import { collectTests } from './test-functions'
 import { text } from '../../shared/words/text'
-import type { Text } from '../../shared/words/text'
 
 /** The tests of the built-in engines. */
 export const conformance: WorkbenchRun = async ({
@@ -22,20 +21,28 @@ export const conformance: WorkbenchRun = async ({
   keepGoing,
   directory,
   doing,
+  calling,
   beginAttempt,
   progress,
   report,
 }) => {
+  const newLog = () => new RuleLog((operation) => calling?.(operation))
+  let log = newLog()
+  const failures: Array<Omit<Finding, 'title'>> = []
   const all = collectTests((functions) => {
-    describeRawEngine(functions, async () => {
-      const dispose = async () => undefined
-      if (!engine.usesDisk) {
-        const place = await directory()
-        return { open: (options) => engine.open({ ...options, directory: place }), dispose }
+    const expect = reportingExpect(functions.expect, (check) => {
+      const steps = check.wantsError ? log.stepsToError(check.value) : log.stepsToAnswer()
+      failures.push({ steps, ...answersOfCheck(check) })
+    })
+    describeRawEngine({ ...functions, expect }, async () => {
+      // A simulated disk is faster, above all for an engine that syncs often.
+      const place = engine.usesDisk
+        ? { directory: SIMULATED_DIRECTORY, disk: new SimulatedDisk({ random: new SeededRandom(0) }) }
+        : { directory: await directory() }
+      return {
+        open: (options) => log.open(() => engine.open({ ...options, ...place })),
+        dispose: async () => undefined,
       }
-      // Faster, above all for an engine that syncs often.
-      const disk = new SimulatedDisk({ random: new SeededRandom(0) })
-      return { open: (options) => engine.open({ ...options, directory: SIMULATED_DIRECTORY, disk }), dispose }
     })
   })
   const tests = all.filter(({ title }) => (rule ?? title) === title && keepGoing?.avoided.includes(title) !== true)
@@ -48,38 +55,15 @@ export const conformance: WorkbenchRun = async ({
     progress(index, tests.length)
     beginAttempt?.()
     doing(() => title)
+    log = newLog()
     try {
       await run()
     } catch (thrown) {
       // The rule needs longer keys or values than this engine accepts.
       if (SandboxError.is(thrown, 'ENGINE_INVALID_KEY') || SandboxError.is(thrown, 'ENGINE_INVALID_VALUE')) continue
-      report({ title, rule: name, ...reasonOf(thrown) })
+      const error = { steps: log.stepsToError(thrown), expected: NO_ERROR_TEXT, actual: sentenceOf(thrown) }
+      report({ title, rule: name, ...(failures.pop() ?? error) })
     }
   }
   return { checks: tests.length }
-}
-
-function reasonOf(thrown: unknown): Omit<Finding, 'title'> {
-  const { message } = SandboxError.from(thrown)
-  // Of the assertion library.
-  if (!(thrown instanceof Error && 'actual' in thrown)) return { expected: NO_ERROR_TEXT, actual: sentenceOf(thrown) }
-  const { expected, actual } = thrown as { readonly expected?: unknown; readonly actual: unknown }
-  const compared = comparedValues(expected, actual)
-  // "Expected 0, got 0" does not say that it should have been more.
-  if (compared.expected === compared.actual) return { details: [limitIn(message) ?? message] }
-  return { ...compared, expected: countedBy(message, compared.expected) ?? compared.expected }
-}
-
-/** "Expected 100" does not say of what. @param message of the assertion library */
-function countedBy(message: string, count: string): Text | undefined {
-  const named = Object.values(counts).find((id) => message.startsWith(`${id}: expected `))
-  const id = named ?? (/ to have a length of /.test(message) ? counts.keys : undefined)
-  return id && text(id, { count: Number(count) })
-}
-
-function limitIn(message: string): Text | undefined {
-  const [, value = '', than, limit = ''] = /^expected (\S+) to be (greater|less) than (\S+)$/.exec(message) ?? []
-  return than === undefined
-    ? undefined
-    : text(than === 'less' ? 'engines.notLess' : 'engines.notGreater', { value, limit })
 }

@@ -90,7 +90,10 @@ export function describeMoment(
   isProcessEnd: boolean,
   opening: 'firstOpening' | 'recovery' = 'firstOpening',
 ): readonly Text[] {
-  const moment = at === -1 ? text(`engines.${opening}`) : text('engines.operation', { number: at + 1 })
+  // After a recovery, a number would be mistaken for one of the first operations.
+  const operation =
+    opening === 'recovery' ? text('engines.lastOperation') : text('engines.operation', { number: at + 1 })
+  const moment = at === -1 ? text(`engines.${opening}`) : operation
   const when =
     next === undefined
       ? text('engines.after', { moment })

@@ -200,9 +200,9 @@ class PowerLossTest {
     const remainsOfLoss = losePower(disk)
     const content = await this.#read(disk)
     const failure = 'title' in content ? content : wrongContent(history, least, content)
-    return (
-      failure && { ...failure, details: laterLines(operations), lostNames: disk.lostNames, packRemains: remainsOfLoss }
-    )
+    const details = [...laterLines(operations), text('engines.laterPowerLoss')]
+    const simpler = { ...this.#list, operations }
+    return failure && { ...failure, details, simpler, lostNames: disk.lostNames, packRemains: remainsOfLoss }
   }
 
   async #read(disk: SimulatedDisk): Promise<Content | Failure> {

@@ -230,7 +230,7 @@ class RecordedPowerLossTest {
       checks += attempt.checks
       if (attempt.failure === undefined) continue
       const lostNames = [...loss.lostNames, ...(attempt.failure.lostNames ?? [])]
-      return { checks, failure: { ...attempt.failure, at: loss.moment.at, lostNames } }
+      return { checks, failure: { ...attempt.failure, at: loss.moment.at, lostNames, simpler: later } }
     }
     return { checks, failure: undefined }
   }
@@ -315,10 +315,10 @@ interface Loss {
 
 const describeLoss = ({ moment, kind }: Loss): readonly Text[] => describeMoment(moment, kind === processEnd)
 
-const describeSecondLoss = ({ moment, kind }: Loss, later: OperationList): readonly TextValue[] => [
-  ...(moment.at === -1 ? [] : laterLines(later.operations)),
-  ...describeMoment(moment, kind === processEnd, 'recovery'),
-]
+function describeSecondLoss({ moment, kind }: Loss, later: OperationList): readonly TextValue[] {
+  const described = describeMoment(moment, kind === processEnd, 'recovery')
+  return moment.at === -1 ? described : [...laterLines(later.operations.slice(0, moment.at + 1)), ...described]
+}
 
 /** Files after a power loss, and all losses that leave them. */
 interface Remains {

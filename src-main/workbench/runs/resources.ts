@@ -17,7 +17,7 @@ import type { RepeatedUse, Round } from './repeated-uses'
 import { NOT_PERSISTENT } from './run'
 import type { WorkbenchRun, RunContext } from './run'
 import { text } from '../../shared/words/text'
-import type { Text } from '../../shared/words/text'
+import type { Text, TextValue } from '../../shared/words/text'
 
 // Limits are far above what a correct engine needs, because engines differ. Most are numbers of disk operations, which do
 // not depend on the machine.
@@ -81,9 +81,9 @@ export const resourcesRun =
     doing(() => measuring)
     try {
       const finding = await machine.findMemoryLeak(context)
-      if (finding !== undefined) report(finding)
+      if (finding !== undefined) report(afterRounds(finding, [text('engines.overwriteLarge'), 'flush'], measuring))
     } catch (thrown) {
-      report({ title: text('engines.whileTrying', { doing: measuring, reason: reasonOf(thrown) }) })
+      report(errorDuring([text('engines.overwriteLarge'), measuring], measuring, thrown))
     }
     return { checks: checks.length + 1, notes: engine.usesDisk ? [] : await machine.missing(isExecutable) }
   }
@@ -100,11 +100,38 @@ async function findingOf(
     const finding = await check(meter, session, context)
     await session.close()
     const left = meter instanceof MeteredDisk && check !== findGrowthAfterErrors ? meter.openFiles : 0
-    return finding ?? (left > 0 ? { title: text('engines.leavesOpen', { count: left }) } : undefined)
+    const round = check === findSlowReads ? [text('engines.writeAndDelete')] : roundOf(trying)
+    if (finding !== undefined) {
+      return afterRounds(finding, round, check === findSlowReads ? trying : text('engines.step.measure'))
+    }
+    if (left <= 0) return undefined
+    const leak = {
+      title: text('engines.leavesOpen', { count: left }),
+      expected: text('engines.openFileCount', { count: 0 }),
+      actual: text('engines.openFileCount', { count: left }),
+    }
+    return afterRounds(leak, round, text('engines.close'))
   } catch (thrown) {
-    return { title: text('engines.whileTrying', { doing: trying, reason: reasonOf(thrown) }) }
+    return errorDuring([trying], trying, thrown)
   }
 }
+
+const roundOf = (trying: Text): readonly TextValue[] => [
+  trying.id === 'engines.overwriteKeys' ? text('engines.step.overwrite') : trying,
+  'flush',
+  'compact',
+]
+
+const errorDuring = (operations: readonly Text[], doing: Text, thrown: unknown): Finding => ({
+  title: text('engines.whileTrying', { doing, reason: reasonOf(thrown) }),
+  steps: [text('engines.open'), ...operations].map((operation) => ({ operation })),
+})
+
+/** The steps describe one round, because a list of all would have thousands. @param last measures the result */
+const afterRounds = (finding: Finding, round: readonly TextValue[], last: Text): Finding => ({
+  ...finding,
+  steps: [...round, text('engines.step.repeat'), last].map((operation) => ({ operation })),
+})
 
 const growthDuring = (name: Text, use: () => Round): readonly [Text, Check] => [
   name,

@@ -75,6 +75,8 @@ export interface RunContext {
    * @param excuse is the result of the run after such a crash, if the engine has not promised to survive the operation
    */
   doing(operation: () => TextValue, excuse?: CrashExcuse): void
+  /** Call it before each call of the engine in a rule, where `doing` names the rule. A crash lists these calls. */
+  calling?(operation: TextValue): void
   /** Call it before each list of operations or rule, so that a finding gets only the output of its own attempt. */
   beginAttempt?(): void
   /** Call it after a failed attempt, if other attempts may follow before the report. */

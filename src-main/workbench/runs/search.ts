@@ -123,19 +123,30 @@ async function shrunk(
   first: Failure,
   seed: number,
 ): Promise<Finding> {
-  const all = list.operations.length
   let failure = first
+  let start = { ...list, operations: list.operations.slice(0, (first.at ?? Infinity) + 1) }
+  if (first.simpler !== undefined) {
+    beginAttempt?.()
+    const once = (await attempt(first.simpler, seed)).failure
+    if (once !== undefined && once.simpler === undefined) {
+      keepAttempt?.()
+      failure = once
+      start = { ...first.simpler, operations: first.simpler.operations.slice(0, (once.at ?? Infinity) + 1) }
+    }
+  }
+  const all = Math.max(list.operations.length, start.operations.length)
   const untilMs = env.clock.monotonicMs() + (keepGoing === undefined ? SHRINK_MS : BRIEF_SHRINK_MS)
   const hasTime = () => env.clock.monotonicMs() < untilMs
   const { list: short, attempts } = await shrinkOperations(
-    { ...list, operations: list.operations.slice(0, (failure.at ?? all) + 1) },
+    start,
     async (candidate) => {
       if (refuses?.(candidate) !== undefined) return false
       beginAttempt?.()
-      const smaller = await attempt(candidate, seed)
-      if (smaller.failure !== undefined) keepAttempt?.()
-      failure = smaller.failure ?? failure
-      return smaller.failure !== undefined
+      const smaller = (await attempt(candidate, seed)).failure
+      if (smaller === undefined || needsMoreFaults(smaller, failure)) return false
+      keepAttempt?.()
+      failure = smaller
+      return true
     },
     hasTime,
   )
@@ -146,6 +157,10 @@ async function shrunk(
     shortened: { left, all, isUnfinished: !hasTime() || (isChance && given === undefined) },
   }
 }
+
+/** A second power loss is harder to understand than a few more operations. */
+const needsMoreFaults = (failure: Failure, than: Failure): boolean =>
+  failure.simpler !== undefined && than.simpler === undefined
 
 /** Shrinks until nothing can be omitted. Reports each step, because the user can interrupt it. */
 async function shrinkThoroughly(
@@ -173,7 +188,7 @@ async function shrinkThoroughly(
     context.beginAttempt?.()
     const found = (await run.attempt(candidate, seed)).failure
     // The user wants a short example of this defect, not of another one.
-    if (found === undefined || symptomOfFailure(found) !== symptom) return false
+    if (found === undefined || symptomOfFailure(found) !== symptom || needsMoreFaults(found, failure)) return false
     best = candidate
     failure = found
     context.keepAttempt?.()

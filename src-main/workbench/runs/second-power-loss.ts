@@ -16,7 +16,8 @@ export const laterWrites: ReadonlyArray<readonly EngineOperation[]> = [
   [later(1), later(2, true), later(3)],
 ]
 
+/** Describes the recovery, and the operations that follow it. */
 export const laterLines = (operations: readonly EngineOperation[]): readonly TextValue[] => [
-  text('engines.laterPowerLoss'),
+  text('engines.openedAgain'),
   ...operations.map((operation) => `  ${formatOperation(operation)}`),
 ]

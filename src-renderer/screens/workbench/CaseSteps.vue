@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { X } from '@lucide/vue'
+import { X, Zap } from '@lucide/vue'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ComparedRow } from '../../../src-main/workbench/run-events'
@@ -22,7 +22,7 @@ const { name, steps, chosen, printed } = defineProps<{
 const emit = defineEmits<{ choose: [step: number] }>()
 
 const { t, locale } = useI18n()
-const { stepWords } = useCaseWords()
+const { stepWords, answerWords, comparedWords } = useCaseWords()
 const list = useTemplateRef<HTMLElement>('list')
 useOneTabStop(list, 'button')
 
@@ -40,7 +40,11 @@ interface SideContent {
   readonly isWrong?: boolean
 }
 
-function contentOf({ parts, replayed, isWrong }: CaseStep, side: Side): SideContent {
+function contentOf({ parts, replayed, isWrong, noted, answers }: CaseStep, side: Side): SideContent {
+  if (answers !== undefined) {
+    return { chips: [], words: [comparedWords(answers, parts)[side]], isAnswer: true, isWrong: side === 'actual' }
+  }
+  if (noted?.answer !== undefined && side === 'actual') return { chips: [], words: [answerWords(noted.answer, parts)] }
   const rows = replayed?.rows
   if (rows === undefined) return { chips: [], words: [] }
   const isGet = parts.some(({ kind }) => kind === 'get')
@@ -60,7 +64,8 @@ function contentOf({ parts, replayed, isWrong }: CaseStep, side: Side): SideCont
   return {
     chips: [],
     words: [t('workbench.returns', { rows: words })],
-    ...{ isAnswer: true, isWrong: side === 'actual' && rows.shown.some(isRowDifferent) },
+    isAnswer: true,
+    isWrong: side === 'actual' && rows.shown.some(isRowDifferent),
   }
 }
 
@@ -83,15 +88,24 @@ const rows = computed(() => {
   const first = firstDifferentStep(steps)
   return steps.map((step, at) => {
     const what = at === first ? differences(step) : ''
+    const isAlone = step.noted !== undefined && step.noted.answer === undefined && step.answers === undefined
     return {
       text: stepWords(step),
-      sides: [contentOf(step, 'actual'), contentOf(step, 'expected')],
+      isFault: step.noted?.isFault === true,
+      sides: isAlone ? [] : [contentOf(step, 'actual'), contentOf(step, 'expected')],
       isFirst: at === first,
-      difference: what === '' ? t('workbench.differs') : t('workbench.differsIn', { what }),
+      difference:
+        what === ''
+          ? t(step.answers ? 'workbench.goesWrong' : 'workbench.differs')
+          : t('workbench.differsIn', { what }),
     }
   })
 })
-const columns = computed(() => [t('workbench.contains', { name }), t('workbench.shouldContain')])
+const columns = computed(() =>
+  steps[0]?.noted === undefined
+    ? [t('workbench.contains', { name }), t('workbench.shouldContain')]
+    : [t('workbench.returned', { name }), t('workbench.expected')],
+)
 </script>
 
 <template>
@@ -111,8 +125,10 @@ const columns = computed(() => [t('workbench.contains', { name }), t('workbench.
           @click="emit('choose', at)"
           @focus="emit('choose', at)"
         >
-          <span class="small quiet numbers">{{ at + 1 }}</span>
-          <span class="words breaks medium">{{ row.text }}</span>
+          <span class="position small quiet numbers">{{ at + 1 }}</span>
+          <span class="words breaks medium" :class="{ alone: row.sides.length === 0, 'row gap-2': row.isFault }">
+            <Zap v-if="row.isFault" class="fault rigid" :size="14" aria-hidden="true" />{{ row.text }}
+          </span>
           <span v-for="(side, n) in row.sides" :key="n" class="content flex wrap breaks shrinkable">
             <span class="unseen">{{ columns[n] }}</span>
             <span v-for="chip in side.chips" :key="chip.text" class="chip bold" :class="chip.look">{{
@@ -143,11 +159,11 @@ const columns = computed(() => [t('workbench.contains', { name }), t('workbench.
 }
 
 .line {
-  grid-template-columns: 18px minmax(0, 0.8fr) minmax(0, 1fr) minmax(0, 1fr);
+  grid-template-columns: 22px minmax(0, 1fr) minmax(0, 1fr) minmax(0, 1fr);
   gap: 0 12px;
   align-items: center;
-  min-height: 46px;
-  padding: 8px 12px;
+  min-height: 40px;
+  padding: 6px 12px 6px 8px;
   border-radius: 10px;
   text-align: start;
 }
@@ -161,7 +177,28 @@ button:hover,
   background: var(--color-hover);
 }
 
+.position {
+  border-radius: 50%;
+  line-height: 22px;
+  text-align: center;
+}
+
+[aria-current] .position {
+  background: var(--color-accent);
+  color: var(--color-on-accent);
+  font-weight: 600;
+}
+
+.alone {
+  grid-column: 2 / -1;
+}
+
+.fault {
+  color: var(--color-alarm);
+}
+
 button.first {
+  padding-block: 10px;
   background: var(--color-surface);
   box-shadow: var(--shadow-card);
 }
@@ -174,6 +211,7 @@ button.first {
 
 .content {
   gap: 4px;
+  white-space: pre-line;
 }
 
 .chip {

@@ -36,10 +36,10 @@ const address = computed(() => [engine.location, source?.line].filter((each) => 
         <li
           v-for="(line, at) in source.lines"
           :key="at"
-          class="one-line"
+          class="flex"
           :class="{ called: source.first + at === source.line }"
         >
-          <span class="quiet">{{ source.first + at }}</span> {{ line }}
+          <span class="quiet rigid">{{ `${source.first + at} ` }}</span><span class="line">{{ line }}</span>
         </li>
       </ol>
     </FileCard>
@@ -69,6 +69,14 @@ li {
   padding: 0 15px 0 12px;
   border-left: 3px solid transparent;
   white-space: pre;
+}
+
+.line {
+  min-width: 0;
+  padding-left: 4ch;
+  overflow-wrap: anywhere;
+  text-indent: -4ch;
+  white-space: pre-wrap;
 }
 
 .called {

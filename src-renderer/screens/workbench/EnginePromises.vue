@@ -7,7 +7,12 @@ import { formatBytes } from '../../ui/format'
 import { useEngineWords } from './use-engine-words'
 
 /** Capabilities: declared, observed, and needed by a cluster. */
-const { engine, needed } = defineProps<{ engine: TestedEngineView; needed: TestedEngineView['declared'] }>()
+const { engine, needed, isFolded } = defineProps<{
+  engine: TestedEngineView
+  needed: TestedEngineView['declared']
+  /** Whether only the title shows at first, because a bug matters more. A broken promise shows anyway. */
+  isFolded: boolean
+}>()
 
 const { t, locale } = useI18n()
 const engineWords = useEngineWords()
@@ -40,8 +45,8 @@ const rows = computed(() => {
 </script>
 
 <template>
-  <section>
-    <h2 id="workbench-promises">{{ t('workbench.promises.title') }}</h2>
+  <details :open="!isFolded || rows.some(({ isBroken }) => isBroken) || Boolean(engine.ignoredCapabilities?.length)">
+    <summary id="workbench-promises">{{ t('workbench.promises.title') }}</summary>
     <table aria-labelledby="workbench-promises">
       <thead>
         <tr>
@@ -57,7 +62,7 @@ const rows = computed(() => {
         <tr v-for="{ name, cells, isBroken } in rows" :key="name">
           <th scope="row">{{ t(`workbench.promises.${name}`) }}</th>
           <td v-for="(cell, at) in cells" :key="at" :class="{ broken: isBroken && columns[at]?.name === 'does' }">
-            {{ cell }}
+            <span v-if="cell === ''" class="quiet" aria-hidden="true">–</span>{{ cell }}
           </td>
         </tr>
       </tbody>
@@ -72,17 +77,18 @@ const rows = computed(() => {
     <p v-if="engine.unconfined" class="breaks" :title="engineWords(engine.unconfined)">
       {{ t('workbench.promises.unconfined') }}
     </p>
-  </section>
+  </details>
 </template>
 
 <style scoped>
-section {
-  margin-top: 34px;
+details {
+  margin-top: 28px;
 }
 
-h2 {
-  font-size: var(--text-large);
-  font-weight: 620;
+summary {
+  width: fit-content;
+  font-weight: 600;
+  cursor: pointer;
 }
 
 table {
@@ -96,7 +102,8 @@ table {
 
 th,
 td {
-  padding: 4px 12px 4px 0;
+  padding: 6px 12px 6px 0;
+  border-bottom: 1px solid var(--color-line);
   font-weight: 400;
 }
 

@@ -2,8 +2,8 @@
 import { ChevronLeft, ChevronRight, Copy } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TextValue } from '../../../src-main/shared/words/text'
 import { placeOutput, withoutLastMessages, withOutputOnce } from '../../../src-main/shared/engine-output'
+import { explainFinding } from '../../../src-main/shared/finding-steps'
 import type { Finding, RunName } from '../../../src-main/workbench/run-events'
 import AdviceText from '../../services/AdviceText.vue'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -14,8 +14,7 @@ import type { CaseStep } from './case-steps'
 import { isRowDifferent } from './case-steps'
 import CaseSteps from './CaseSteps.vue'
 import CrashCard from './CrashCard.vue'
-import { entryText, operationLines, readAnswer } from './operation-text'
-import PowerLossRemains from './PowerLossRemains.vue'
+import { operationLines } from './operation-text'
 import { useCaseWords } from './use-case-words'
 import { useEngineWords } from './use-engine-words'
 
@@ -38,9 +37,8 @@ const { name, engineWord, run, finding, isOutdated, at, count, steps, step } = d
 const emit = defineEmits<{ choose: [finding: number]; step: [step: number]; next: []; again: [] }>()
 
 const { t, locale } = useI18n()
-const { headline } = useCaseWords()
+const { headline, comparedWords } = useCaseWords()
 const engineWords = useEngineWords()
-const BEFORE_DIFFERENCE = 24
 
 const isRule = computed(() => run === 'conformance' && finding.crash === undefined)
 const rule = computed(() => engineWords(finding.rule ?? finding.title))
@@ -53,45 +51,25 @@ const about = computed(() => {
   return finding.seed === undefined ? runName : t('workbench.seed', { run: runName, seed: finding.seed })
 })
 const enough = computed(() => {
-  const { left, all } = finding.shortened ?? {}
-  return left === undefined
+  const { left = 0, all = 0 } = finding.shortened ?? {}
+  // Otherwise it would count only a part of the list.
+  return left === 0 || left === all || steps.some(({ noted }) => noted !== undefined)
     ? undefined
-    : t('workbench.enough', { left, all: formatCount(all ?? 0, locale.value) }, left)
+    : t('workbench.enough', { left, all: formatCount(all, locale.value) }, left)
 })
 
-const failed = computed(() => steps.find(({ isWrong }) => isWrong))
+const explained = computed(() => explainFinding(finding))
+/** Undefined if the steps show them. */
 const answers = computed(() => {
-  const { replayed, parts = [] } = failed.value ?? {}
-  const expected = replayed?.expected ?? finding.expected
-  // The steps show it.
-  if (expected === undefined || (replayed?.rows?.isReadable === true && replayed.rows.shown.some(isRowDifferent)))
-    return undefined
-  const returned = (replayed === undefined ? finding.actual : replayed.answer) ?? ''
-  const actual = finding.output === undefined ? returned : withoutLastMessages(returned)
-  const keys = parts.flatMap((part) => (part.kind === 'get' ? part.keys : []))
-  const entryWords = (answer: string) => {
-    const entries = steps.length === 0 ? undefined : readAnswer(answer || 'nothing', keys)
-    if (entries?.length === 0) return t(keys.length > 0 ? 'workbench.noValue' : 'workbench.noRows')
-    return entries?.map(entryText).join('\n')
-  }
-  /** `default: 'a'='1'; meta: nothing` */
-  const familyWords = (answer: string) => {
-    const families = answer.split('; ').map((part) => {
-      const [, name = '', entries] = /^([\w.-]+): (.*)$/s.exec(part) ?? []
-      const words = entries === undefined ? undefined : entryWords(entries)
-      return words && (name === 'default' ? words : t('engines.about', { what: name, detail: words }))
-    })
-    return families.includes(undefined) ? undefined : families.join('\n')
-  }
-  const words = (answer: TextValue) =>
-    (typeof answer === 'string' ? (entryWords(answer) ?? familyWords(answer)) : undefined) ?? engineWords(answer)
-  const [right, given] = [words(expected), words(actual)]
-  // Long answers begin shortly before they differ.
-  let same = 0
-  while (same < right.length && right[same] === given[same]) same += 1
-  const shortened = (answer: string) =>
-    same > 2 * BEFORE_DIFFERENCE ? `…${answer.slice(same - BEFORE_DIFFERENCE)}` : answer
-  return { expected: shortened(right), actual: shortened(given) }
+  const { replayed, parts = [], answers: inStep } = steps.find(({ isWrong }) => isWrong) ?? {}
+  const expected = replayed?.expected ?? explained.value.expected
+  const isInRows = replayed?.rows?.isReadable === true && replayed.rows.shown.some(isRowDifferent)
+  if (expected === undefined || inStep !== undefined || isInRows) return undefined
+  const returned = (replayed === undefined ? explained.value.actual : replayed.answer) ?? ''
+  return comparedWords(
+    { expected, actual: finding.output === undefined ? returned : withoutLastMessages(returned) },
+    parts,
+  )
 })
 
 const settings = computed(() =>
@@ -99,7 +77,7 @@ const settings = computed(() =>
     .map((setting) => setting.join('='))
     .join(' '),
 )
-const details = computed(() => (finding.details ?? []).map(engineWords).join('\n'))
+const notes = computed(() => explained.value.notes.map(engineWords))
 
 const output = computed(() => placeOutput(operationLines(finding.operations ?? ''), finding.output))
 
@@ -128,14 +106,14 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
       </span>
     </header>
     <h2 class="headline breaks">{{ title }}</h2>
-    <p v-if="isRule" class="quiet rule">{{ rule }}</p>
+    <p v-if="isRule" class="quiet rule">{{ t('workbench.ruleText', { rule }) }}</p>
     <p v-if="enough" class="quiet">{{ enough }}</p>
     <p v-if="settings" class="quiet breaks copyable">{{ t('workbench.withSettings', { settings }) }}</p>
     <p v-if="finding.sameAs" class="quiet">
       {{ t('workbench.sameAs', { run: t(`workbench.run.${finding.sameAs}.name`) }) }}
     </p>
 
-    <CrashCard v-if="finding.crash" v-bind="finding.crash" :output="details" />
+    <CrashCard v-if="finding.crash" v-bind="finding.crash" :output="notes.join('\n')" />
 
     <CaseSteps
       v-if="steps.length > 0"
@@ -156,8 +134,9 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
         <p class="mono scroll breaks copyable alarm" tabindex="0" :class="{ long: isLong }">{{ answers.actual }}</p>
       </div>
     </div>
-    <pre v-if="!finding.crash && details" class="details canvas" tabindex="0">{{ details }}</pre>
-    <PowerLossRemains v-if="finding.remains" :remains="finding.remains" />
+    <ul v-if="!finding.crash && notes.length > 0" class="notes quiet breaks copyable">
+      <li v-for="(note, index) in notes" :key="index">{{ note }}</li>
+    </ul>
     <section v-for="({ during, printed }, index) in output.others" :key="index" class="details canvas">
       <h3 class="small quiet breaks">
         {{
@@ -168,7 +147,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
     </section>
 
     <div class="actions row gap-2 wrap">
-      <ActionButton v-if="steps.length > 0" primary large @click="emit('next')">
+      <ActionButton v-if="steps.length > 1" primary large @click="emit('next')">
         {{ t('workbench.stepThrough') }}<kbd aria-hidden="true">F10</kbd>
       </ActionButton>
       <ActionButton large @click="emit('again')">{{ t('workbench.testAgain') }}</ActionButton>
@@ -182,10 +161,11 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
         <Copy :size="15" aria-hidden="true" />
       </CopyButton>
     </div>
-    <p v-if="engineWord && finding.operations" class="debug small quiet">
+    <details v-if="engineWord && finding.operations" class="debug small quiet">
+      <summary>{{ t('workbench.debug') }}</summary>
       {{ t('workbench.debugHint', { button: t('workbench.copy') }) }}
       <AdviceText :text="`dingo-sandbox engine replay case.ops --engine ${engineWord} --wait`" />
-    </p>
+    </details>
   </article>
 </template>
 
@@ -203,8 +183,10 @@ h2 + .quiet {
   margin-top: 4px;
 }
 
-.rule::first-letter {
-  text-transform: uppercase;
+.notes {
+  margin-top: 14px;
+  line-height: 20px;
+  white-space: pre-wrap;
 }
 
 .answers {
@@ -250,6 +232,11 @@ h3 {
 
 .debug {
   margin-top: 14px;
+}
+
+summary {
+  width: fit-content;
+  cursor: pointer;
 }
 
 .debug code {

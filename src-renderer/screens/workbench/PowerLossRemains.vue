@@ -36,7 +36,7 @@ const files = computed(() => remains.files.flatMap(({ path, bytes }) => (bytes =
         </li>
       </ul>
     </div>
-    <p v-if="remains.savedIn" class="row gap-3 spread">
+    <p v-if="remains.savedIn" class="saved column gap-2">
       <span class="small quiet breaks copyable">{{ t('workbench.remains.savedIn', { folder: remains.savedIn }) }}</span>
       <CopyButton :text="remains.savedIn" :label="t('workbench.remains.copy')" :done-label="t('action.copied')">
         <Copy :size="14" aria-hidden="true" />
@@ -48,8 +48,11 @@ const files = computed(() => remains.files.flatMap(({ path, bytes }) => (bytes =
 <style scoped>
 .remains {
   grid-template-columns: minmax(0, 1fr);
-  margin-top: 14px;
   padding: 14px 16px;
+}
+
+.saved {
+  align-items: start;
 }
 
 h3 {

@@ -36,6 +36,7 @@ import FilesAside from './FilesAside.vue'
 import FileSystemChoice from './FileSystemChoice.vue'
 import FindingView from './FindingView.vue'
 import OperationsView from './OperationsView.vue'
+import PowerLossRemains from './PowerLossRemains.vue'
 import RunList from './RunList.vue'
 import RunOutcome from './RunOutcome.vue'
 import SpeedComparison from './SpeedComparison.vue'
@@ -79,6 +80,10 @@ const file = computed(() => (route.query['view'] === 'file' ? view.value?.file :
 const call = shallowRef<NumberedCall>()
 
 const { run, findings, at, finding, steps, step } = useChosenFinding()
+/** The last step so far that has run code of the engine; -1 if there is none. A power loss runs none. */
+const codeStep = computed(() =>
+  steps.value.findLastIndex(({ replayed }, index) => index <= step.value && replayed?.source !== undefined),
+)
 const isAllDone = computed(() => runs.value.every(({ state }) => state === 'ended') && !hasBugs.value)
 /** Until the user chooses a test. */
 const isShowingAll = computed(() => isAllDone.value && route.query['run'] === undefined)
@@ -100,10 +105,10 @@ function show(query: Readonly<Record<string, string | undefined>>): void {
   void router.replace({ query: { ...route.query, ...query } })
 }
 
-/** After the last step, the first one follows. */
+/** A finding opens at its wrong step, but the user steps through it from the first one. That also follows the last. */
 function nextStep(): void {
-  const isLast = route.query['step'] === undefined || step.value === steps.value.length - 1
-  show({ step: String(isLast ? 1 : step.value + 2) })
+  const isBeginning = route.query['step'] === undefined && step.value > 0
+  show({ step: String(isBeginning || step.value === steps.value.length - 1 ? 1 : step.value + 2) })
 }
 
 function showRun(chosen: RunName | 'calls'): void {
@@ -160,7 +165,7 @@ provideCommands(
       run: nextStep,
     },
   ],
-  () => steps.value.length > 0,
+  () => steps.value.length > 1,
 )
 provideCommands(
   [{ id: 'workbench.testAgain', title: () => t('workbench.testAgain'), group: 'run', run: workbench.testAgain }],
@@ -310,7 +315,12 @@ provideCommands(
             :chosen="view.fileSystem"
             @choose="chooseFileSystem"
           />
-          <EnginePromises v-if="view.observed && !withheld" :engine="view.observed" :needed="view.needed" />
+          <EnginePromises
+            v-if="view.observed && !withheld"
+            :engine="view.observed"
+            :needed="view.needed"
+            :is-folded="finding !== undefined"
+          />
         </template>
       </div>
     </div>
@@ -319,14 +329,15 @@ provideCommands(
     <template v-else-if="engine && !isShowingSpeed && !file" #aside>
       <div class="aside stack">
         <EngineCode
-          v-if="engine.location && (!onWebsite() || steps[step]?.replayed?.source)"
+          v-if="engine.location && (!onWebsite() || codeStep >= 0)"
           :engine
-          :step
-          :source="steps[step]?.replayed?.source"
-          :is-wrong="step === firstDifferentStep(steps)"
+          :step="codeStep"
+          :source="steps[codeStep]?.replayed?.source"
+          :is-wrong="codeStep === firstDifferentStep(steps)"
           @open="openCode"
         />
-        <FilesAside v-if="workbench.steps?.length && steps[step]" :steps :step />
+        <PowerLossRemains v-if="finding?.remains && !steps[step]?.replayed" :remains="finding.remains" />
+        <FilesAside v-else-if="finding?.operations && steps[step]?.replayed" :steps :step />
         <p v-else-if="finding?.operations && !workbench.steps" class="quiet loading-text">
           {{ t('workbench.files.loading') }}
         </p>

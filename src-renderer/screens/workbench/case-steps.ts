@@ -1,9 +1,13 @@
 import { compareBytes } from '../../../src-main/shared/bytes'
 import { bytesToHex } from '../../../src-main/shared/hex'
+import { withOutputOnce } from '../../../src-main/shared/engine-output'
+import { explainFinding } from '../../../src-main/shared/finding-steps'
+import type { FindingStep } from '../../../src-main/shared/finding-steps'
 import { english } from '../../../src-main/shared/words/text'
+import type { TextValue } from '../../../src-main/shared/words/text'
 import type { ShownStep } from '../../../src-main/session/workbench/workbench-view'
 import type { KnownBug } from '../../../src-main/session/workbench/engine-history'
-import type { ComparedRow } from '../../../src-main/workbench/run-events'
+import type { ComparedRow, Finding } from '../../../src-main/workbench/run-events'
 import type { TextPair, TextRange, OperationPart, TextBytes } from './operation-text'
 import { operationLines, readAnswer, parseOperationLine } from './operation-text'
 
@@ -23,6 +27,39 @@ export interface CaseStep {
   readonly isWrong: boolean
   /** Undefined until the engine has repeated it. */
   readonly replayed: ShownStep | undefined
+  /** Set for a step that no replay can repeat, such as a power loss or a call of a rule. */
+  readonly noted?: FindingStep | undefined
+  /** Set for the wrong step, if only the test has seen it go wrong. */
+  readonly answers?: WrongAnswer | undefined
+}
+
+/** The right answer, and that of the engine. */
+export interface WrongAnswer {
+  readonly expected: TextValue
+  readonly actual: TextValue
+}
+
+/** Returns all steps of a finding: its operations as a replay shows them, and what only its test has seen. */
+export function stepsOfFinding(finding: Finding, replayed: readonly ShownStep[] | undefined): readonly CaseStep[] {
+  const { steps, expected, actual = 'nothing' } = explainFinding(withOutputOnce(finding))
+  const answers = expected === undefined ? undefined : { expected, actual }
+  const lines = operationLines(finding.operations ?? '')
+  const operations = finding.operations === undefined ? [] : caseSteps(finding, replayed)
+  const isShown = replayed === undefined ? steps.length === 0 : operations.some(({ isWrong }) => isWrong)
+  if (isShown) return operations
+  const before = operations.slice(0, lines.length).map((step, at): CaseStep => {
+    const isWrong = steps.length === 0 && isMarked(lines[at] ?? '')
+    return { ...step, isWrong, difference: undefined, answers: isWrong ? answers : undefined }
+  })
+  const after = steps.map((noted, at): CaseStep => ({
+    parts: typeof noted.operation === 'string' ? parseOperationLine(noted.operation) : [],
+    difference: undefined,
+    isWrong: at === steps.length - 1,
+    replayed: finding.operations === undefined ? replayed?.[at] : undefined,
+    noted,
+    answers: at === steps.length - 1 ? answers : undefined,
+  }))
+  return [...before, ...after]
 }
 
 /** @param replayed also has the final scan that the defect may need */

@@ -2,11 +2,13 @@ import { useI18n } from 'vue-i18n'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import type { KnownBug } from '../../../src-main/session/workbench/engine-history'
 import type { RunName } from '../../../src-main/workbench/run-events'
-import type { CaseStep } from './case-steps'
+import type { CaseStep, WrongAnswer } from './case-steps'
 import { caseSteps, isIn } from './case-steps'
 import type { TextRange, OperationPart } from './operation-text'
-import { entryText, parseOperationLine } from './operation-text'
+import { entryText, parseOperationLine, readAnswer } from './operation-text'
 import { useEngineWords } from './use-engine-words'
+
+const BEFORE_DIFFERENCE = 24
 
 /** Operations and defects in words. */
 export function useCaseWords() {
@@ -92,7 +94,7 @@ export function useCaseWords() {
       return t(crash.end === undefined ? 'workbench.bug.silent' : 'workbench.bug.crashed', { name })
     const at = steps.findIndex(({ isWrong }) => isWrong)
     const step = steps[at]
-    if (step === undefined) return titleWords(finding.title)
+    if (step === undefined || step.answers !== undefined) return titleWords(finding.title)
     if (step.difference === undefined) return t('workbench.bug.fails', { name, step: at + 1 })
     const { missing, extra, changed } = step.difference
     const before = steps.slice(0, at).flatMap(({ parts }) => parts)
@@ -100,7 +102,8 @@ export function useCaseWords() {
     if (lost !== undefined) {
       const isEnd = before.some((part) => part.kind === 'clear' && part.range.end?.text === lost.key.text)
       if (isEnd && missing.length === 1) return t('workbench.bug.clearsEnd', { name })
-      const isOpenedAgain = before.some(({ kind }) => kind === 'reopen' || kind === 'kill')
+      if (before.some(({ kind }) => kind === 'kill')) return t('workbench.bug.losesAfterKill', { name }, missing.length)
+      const isOpenedAgain = before.some(({ kind }) => kind === 'reopen')
       return t(isOpenedAgain ? 'workbench.bug.losesAfterOpening' : 'workbench.bug.loses', { name }, missing.length)
     }
     const [first] = extra
@@ -124,7 +127,41 @@ export function useCaseWords() {
     return isRule ? engineWords(bug.rule ?? bug.title) : headline('', bug, caseSteps(bug, undefined)).trim()
   }
 
-  const stepWords = ({ parts }: CaseStep): string => wordsOf(parts)
+  /** Also puts the operations inside a sentence into words. */
+  function stepWords({ parts, noted }: CaseStep): string {
+    if (noted === undefined) return wordsOf(parts)
+    const { operation } = noted
+    return (typeof operation === 'string' ? operationWords(operation) : undefined) ?? titleWords(operation)
+  }
 
-  return { stepWords, headline, bugWords }
+  /** An answer as rows, one in each line. @param parts of the step that has returned it */
+  function answerWords(answer: TextValue, parts: readonly OperationPart[]): string {
+    if (typeof answer !== 'string') return engineWords(answer)
+    const keys = parts.flatMap((part) => (part.kind === 'get' ? part.keys : []))
+    const rowWords = (rows: string) => {
+      const entries = readAnswer(rows || 'nothing', keys)
+      if (entries?.length === 0) return t(keys.length > 0 ? 'workbench.noValue' : 'workbench.noRows')
+      return entries?.map(entryText).join('\n')
+    }
+    // Such as `default: 'a'='1'; meta: nothing`.
+    const families = answer.split('; ').map((part) => {
+      const [, name = '', rows] = /^([\w.-]+): (.*)$/s.exec(part) ?? []
+      const words = rows === undefined ? undefined : rowWords(rows)
+      return words && (name === 'default' ? words : t('engines.about', { what: name, detail: words }))
+    })
+    return rowWords(answer) ?? (families.includes(undefined) ? engineWords(answer) : families.join('\n'))
+  }
+
+  /** Long answers begin shortly before they differ. */
+  function comparedWords({ expected, actual }: WrongAnswer, parts: readonly OperationPart[]) {
+    const right = answerWords(expected, parts)
+    const given = answerWords(actual, parts)
+    let same = 0
+    while (same < right.length && right[same] === given[same]) same += 1
+    const shortened = (answer: string) =>
+      same > 2 * BEFORE_DIFFERENCE ? `…${answer.slice(same - BEFORE_DIFFERENCE)}` : answer
+    return { expected: shortened(right), actual: shortened(given) }
+  }
+
+  return { stepWords, answerWords, comparedWords, headline, bugWords }
 }

@@ -2,7 +2,7 @@ import { computed, watch } from 'vue'
 import { useRoute } from 'vue-router'
 import { useWorkbenchStore } from '../../services/workbench-store'
 import { numberInAddress } from '../../services/address-number'
-import { caseSteps, firstDifferentStep } from './case-steps'
+import { firstDifferentStep, stepsOfFinding } from './case-steps'
 
 /** The run, the finding and the step that the URL names. Replays the operations of the finding, to show each step. */
 export function useChosenFinding() {
@@ -24,9 +24,9 @@ export function useChosenFinding() {
   )
   const finding = computed(() => findings.value[at.value])
   const steps = computed(() =>
-    finding.value?.operations === undefined
+    finding.value === undefined
       ? []
-      : caseSteps(finding.value, workbench.steps?.length ? workbench.steps : undefined),
+      : stepsOfFinding(finding.value, workbench.steps?.length ? workbench.steps : undefined),
   )
   const step = computed(() => {
     const wanted = numberInAddress(route.query['step']) ?? 0
@@ -41,11 +41,11 @@ export function useChosenFinding() {
       () => workbench.view?.engine?.engineId,
       () => run.value?.run,
       at,
-      () => finding.value?.operations,
+      () => finding.value?.operations ?? finding.value?.steps?.length,
       () => run.value?.result?.tookMs,
     ],
-    ([, name, index, operations]) => {
-      if (name === undefined || operations === undefined) workbench.forgetSteps()
+    ([, name, index, content]) => {
+      if (name === undefined || content === undefined) workbench.forgetSteps()
       else void workbench.replay(name, index)
     },
     { immediate: true },

@@ -93,6 +93,9 @@ export const en = {
   equalRows: 'and {count} equal row | and {count} equal rows',
   moreRows: 'and {count} more row | and {count} more rows',
   differs: 'Here they differ for the first time.',
+  goesWrong: 'This step goes wrong.',
+  ruleText: 'A correct engine {rule}.',
+  debug: 'Debug it in a terminal',
   differsIn: 'Here they differ for the first time: {what}.',
   missing: '{keys} is missing | {keys} are missing',
   extra: '{keys} should not be there',
@@ -115,6 +118,7 @@ export const en = {
   bug: {
     loses: '{name} loses a row | {name} loses {count} rows',
     losesAfterOpening: '{name} loses a row when it opens again | {name} loses {count} rows when it opens again',
+    losesAfterKill: '{name} loses a row when it is killed | {name} loses {count} rows when it is killed',
     clearsEnd: '{name} also clears the end of a range',
     outside: '{name} returns a row outside of the range',
     deleted: '{name} returns a deleted row | {name} returns {count} deleted rows',

@@ -40,6 +40,7 @@ export const rulesZhCN: Readonly<Record<string, string>> = {
   'releases an iterator when the loop is left': '退出循环时释放迭代器',
   'refuses a second concurrent call of an iterator': '拒绝对同一迭代器的第二个并发调用',
   'estimates the size of a range after a flush': '刷盘后估算范围的大小',
+  'has its data on disk after a flush': '刷盘之后数据在磁盘上',
   'reports properties of every column family': '报告每个列族的属性',
   'keeps all data during a compaction': '压实期间保留全部数据',
   'reports levels and files for inspection, or refuses it with ENGINE_NOT_SUPPORTED':

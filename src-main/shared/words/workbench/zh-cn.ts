@@ -86,6 +86,9 @@ export const zhCN: Texts<typeof en> = {
   equalRows: '另有 {count} 行相同',
   moreRows: '另有 {count} 行',
   differs: '从这里开始不同。',
+  goesWrong: '这一步出错了。',
+  ruleText: '规则：{rule}。',
+  debug: '在终端中调试',
   differsIn: '从这里开始不同：{what}。',
   missing: '缺少 {keys}',
   extra: '不应有 {keys}',
@@ -107,6 +110,7 @@ export const zhCN: Texts<typeof en> = {
   bug: {
     loses: '{name} 丢失了 {count} 行数据',
     losesAfterOpening: '{name} 重新打开后丢失了 {count} 行数据',
+    losesAfterKill: '{name} 被终止后丢失了 {count} 行数据',
     clearsEnd: '{name} 把范围的终点也清除了',
     outside: '{name} 返回了范围之外的数据行',
     deleted: '{name} 返回了 {count} 行已删除的数据',

@@ -265,6 +265,44 @@ describe('workbench screen', () => {
     ])
   })
 
+  it('lists the calls of a broken rule with both answers, and steps through them', async () => {
+    steps = []
+    const screen = await open(
+      withFindings({
+        title: 'A rule',
+        steps: [{ operation: "get default 'a'", answer: "'1'" }, { operation: 'flush' }, { operation: 'scan default' }],
+        expected: "'a'='1'",
+        actual: 'nothing',
+      }),
+    )
+    const current = () => screen.get('[aria-current=step]').text()
+    expect(current()).toMatch(/scan all keys.*returned\s*no rows.*Expected\s*a = 1/s)
+    await press(screen, 'Step through it')
+    expect(current()).toMatch(/get a.*a = 1/s)
+    await press(screen, 'Step through it')
+    expect(current()).toContain('flush')
+  })
+
+  it('lists two power losses, and the writes between them, as steps', async () => {
+    steps = []
+    const details = [
+      text('engines.powerLost', { when: text('engines.after', { moment: text('engines.firstOpening') }) }),
+      text('engines.openedAgain'),
+      "  put default 'a' 'x'; sync",
+      text('engines.laterPowerLoss'),
+    ]
+    const shortened = { left: 0, all: 3, isUnfinished: false }
+    const screen = await open(withFindings({ ...lostRow, operations: '', details, lostNames: [], shortened }))
+    expect(screen.findAll('ol .words').map((each) => each.text())).toEqual([
+      'The power was lost after the first opening',
+      'open',
+      'put a = x; sync',
+      'The power was lost again',
+      'open, and read all rows',
+    ])
+    expect(screen.text()).not.toContain('0 of 3')
+  })
+
   it('shows long answers from where they differ', async () => {
     const rows = 'row '.repeat(100)
     const bug = { title: 'A rule', expected: `${rows}right`, actual: `${rows}wrong` }
@@ -314,7 +352,7 @@ describe('workbench screen', () => {
     const rule = 'stores a value of 1 MiB'
     const { runs } = withFindings({ title: `reads and writes: ${rule}`, rule })
     const view = { ...withFindings(), runs: runs.map((run) => ({ ...run, run: 'conformance' as const })) }
-    expect((await open(view, 'zh-CN')).get('.rule').text()).toBe('能存储 1 MiB 的值')
+    expect((await open(view, 'zh-CN')).get('.rule').text()).toBe('规则：能存储 1 MiB 的值。')
   })
 
   it('shows an opened file of operations, and runs it on the engine that the user chooses', async () => {
