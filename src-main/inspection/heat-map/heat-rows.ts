@@ -1,3 +1,4 @@
+import { maxOf, pushAll } from '../../shared/collections'
 import type { HeatGroup, HeatKeys, HeatMap, HeatRow } from '../../shared/model/heat-map'
 import type { Catalogue } from '../catalogue'
 import type { KeySample } from './heat-history'
@@ -8,6 +9,12 @@ import { heightsOfCuts } from './region-cuts'
 
 /** Rows end with their tables unless that would take more than this share of the rows. */
 const MOST_TABLES_PER_ROW = 0.5
+
+/** A table is idle if the busiest one has this many times its load. */
+const IDLE_FACTOR = 50
+/** The share of the height for the row of one idle table, which is enough for its name, and for all of them together. */
+const IDLE_ROW_SHARE = 1 / 25
+const ALL_IDLE_SHARE = 1 / 5
 
 /** The rows of a map, and the parts of the key axis that they consist of. */
 export interface RowLayout {
@@ -26,8 +33,18 @@ export function sampleWithin({ keys, weights }: KeySample, range: HeatKeys): Key
   return { keys: keys.slice(...places), weights: weights.slice(...places) }
 }
 
-/** Gives all regions the same height, regardless of their load, so that the rows stay where they are. */
-export function layOutRows(regions: readonly AxisPart[], most: number, cut: CutRegion, names: Catalogue): RowLayout {
+/**
+ * Gives each idle table one thin row, and all other regions the same height, so that the rows stay where they are.
+ *
+ * @param counts the load of each region
+ */
+export function layOutRows(
+  regions: readonly AxisPart[],
+  counts: ArrayLike<number>,
+  most: number,
+  cut: CutRegion,
+  names: Catalogue,
+): RowLayout {
   const rows: HeatRow[] = []
   const parts: AxisPart[] = []
   const rowOfPart: number[] = []
@@ -41,28 +58,65 @@ export function layOutRows(regions: readonly AxisPart[], most: number, cut: CutR
     const isHotKey = within?.kind === 'hot-key'
     rows.push({ start, end, height, label, isHotKey, regionId: region.entry.id, regionCount: members.length })
   }
-  if (regions.length > most) for (const members of bundles(regions, most)) add(members, 1)
-  else {
-    const height = Math.floor(most / regions.length)
-    for (const region of regions) {
-      const cuts = cut(region, height)
-      const heights = heightsOfCuts(cuts, height)
-      for (const [at, each] of cuts.entries()) {
-        add([{ ...region, start: each.start, end: cuts[at + 1]?.start ?? region.end }], heights[at] ?? 1, each)
-      }
+  const addBusy = (region: AxisPart, height: number) => {
+    const cuts = cut(region, height)
+    const heights = heightsOfCuts(cuts, height)
+    for (const [at, each] of cuts.entries()) {
+      add([{ ...region, start: each.start, end: cuts[at + 1]?.start ?? region.end }], heights[at] ?? 1, each)
     }
+  }
+  const runs = runsOf(regions, counts, most * ALL_IDLE_SHARE)
+  const idleCount = runs.filter(({ isIdle }) => isIdle).length
+  const idleHeight = Math.max(1, Math.floor(most * Math.min(IDLE_ROW_SHARE, ALL_IDLE_SHARE / idleCount)))
+  const busyHeight = most - idleCount * idleHeight
+  const busyCount = runs.reduce((sum, { isIdle, members }) => (isIdle ? sum : sum + members.length), 0)
+  // Each run needs a row, also if its share is less.
+  const sharedRows = busyHeight - (runs.length - idleCount)
+  for (const { isIdle, members } of runs) {
+    if (isIdle) add(members, idleHeight)
+    else if (busyCount <= busyHeight) for (const region of members) addBusy(region, Math.floor(busyHeight / busyCount))
+    else
+      for (const bundle of bundles(members, 1 + Math.floor((sharedRows * members.length) / busyCount))) add(bundle, 1)
   }
   return { rows, parts, rowOfPart, groups: groupsOf(parts, rowOfPart) }
 }
 
-/** Neighbours that share a row. */
-function bundles(regions: readonly AxisPart[], most: number): AxisPart[][] {
+/** Neighbouring regions that are all idle and share a row, or are all busy. */
+interface Run {
+  readonly isIdle: boolean
+  readonly members: AxisPart[]
+}
+
+/** Neighbouring idle tables share a run if there are more than `mostIdle`. If that is not enough, no table counts as idle. */
+function runsOf(regions: readonly AxisPart[], counts: ArrayLike<number>, mostIdle: number): Run[] {
+  const tables = tablesOf(regions)
+  let at = 0
+  const loads = tables.map((table) => table.reduce((sum) => sum + (counts[at++] ?? 0), 0))
+  const least = maxOf(loads, 0) / IDLE_FACTOR
+  const joinsIdle = loads.filter((load) => load < least).length > mostIdle
+  const runs: Run[] = []
+  for (const [position, members] of tables.entries()) {
+    const isIdle = (loads[position] ?? 0) < least
+    const last = runs.at(-1)
+    if (last?.isIdle === isIdle && (joinsIdle || !isIdle)) pushAll(last.members, members)
+    else runs.push({ isIdle, members })
+  }
+  return runs.filter(({ isIdle }) => isIdle).length > mostIdle ? [{ isIdle: false, members: [...regions] }] : runs
+}
+
+function tablesOf(regions: readonly AxisPart[]): AxisPart[][] {
   const tables: AxisPart[][] = []
   for (const region of regions) {
     const last = tables.at(-1)
     if (last !== undefined && tableNameOfPart(last[0]) === tableNameOfPart(region)) last.push(region)
     else tables.push([region])
   }
+  return tables
+}
+
+/** Neighbours that share a row. */
+function bundles(regions: readonly AxisPart[], most: number): AxisPart[][] {
+  const tables = tablesOf(regions)
   const runs = tables.length <= most * MOST_TABLES_PER_ROW ? tables : [regions]
   const rowsWith = (size: number) => runs.reduce((sum, { length }) => sum + Math.ceil(length / size), 0)
   let size = Math.ceil(regions.length / most)

@@ -57,15 +57,17 @@ export class HeatView {
     const sample = await this.#sampleOf(columns, measure, fromMs, untilMs)
     const cut = (region: AxisPart, height: number) =>
       this.#cuts.of(`${measure} ${String(window.spanMs)}`, region, sampleWithin(sample, region), height)
-    const layout = layOutRows(regions, window.rows, cut, names)
+    const spreader = new LoadSpreader(regions)
+    const load = await this.#sum(columns, measure, spreader, regions, [fromMs, untilMs])
+    const layout = layOutRows(regions, load.counts, window.rows, cut, names)
     await this.#worked(regions.length + sample.keys.length)
     const joined = joinColumns(columns, window)
     const cells = await this.#cellsOf(joined, measure, layout)
-    const spreader = new LoadSpreader(regions)
     const totalsSince = async (sinceMs: number) => {
       const some = columns.filter(({ toMs }) => toMs > sinceMs)
       const keys = sinceMs === fromMs ? sample : await this.#sampleOf(some, measure, sinceMs, untilMs)
-      const { counts } = await this.#sum(some, measure, spreader, regions, [sinceMs, untilMs])
+      const { counts } =
+        sinceMs === fromMs ? load : await this.#sum(some, measure, spreader, regions, [sinceMs, untilMs])
       const samples = some.flatMap(({ loads }) => loads[measure] ?? [])
       const sums = heatTotals({ regions, counts, sample: keys, samples }, known.maps)
       await this.#worked(WORK_OF_TURN)

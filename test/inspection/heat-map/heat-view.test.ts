@@ -26,6 +26,28 @@ function bright({ rows, columns, cells, most }: HeatMap, column = columns.length
   return { rows: found, share: found.reduce((sum, { height }) => sum + height, 0) / 90 }
 }
 
+describe('idle tables', () => {
+  it.each([
+    [3, 1],
+    [3, 20],
+    [40, 2],
+    [400, 1],
+  ])('leave most of the height to the busy one, if there are %d tables of %d regions', async (tables, perTable) => {
+    const world = new HeatWorld([])
+    const boundaries = upTo(tables * perTable - 1).map((n) => `k${String(n).padStart(3, '0')}`)
+    world.divideAt(boundaries, perTable)
+    for (const n of upTo(200)) world.write(perTable, heatKey(`${boundaries[perTable - 1]}-${n}`))
+    world.write(0, heatKey('a'))
+    await world.pass()
+    const { rows, groups } = await world.map()
+    const { firstRow, rowCount } = groups.find(({ tableName }) => tableName === 'table-1')!
+    const heightOf = (some: HeatMap['rows']) => some.reduce((sum, { height }) => sum + height, 0)
+    expect(heightOf(rows.slice(firstRow, firstRow + rowCount)) / heightOf(rows)).toBeGreaterThan(0.8)
+    expect(heightOf(rows)).toBeLessThanOrEqual(90)
+    expect(rows.at(-1)?.end).toBe(bytesToHex(heatKey('\x7f')))
+  })
+})
+
 describe('the rows within a region', () => {
   it('show an even load as a wash, and stay where they are', async () => {
     const world = await run(anyKey)

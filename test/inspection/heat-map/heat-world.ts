@@ -31,13 +31,13 @@ export class HeatWorld {
     this.divideAt(boundaries)
   }
 
-  /** Replaces the regions. Their ids count from 1, and each table has 1,000. */
-  divideAt(boundaries: readonly string[]): void {
+  /** Replaces the regions. Their ids count from 1, and each table has `perTable`. */
+  divideAt(boundaries: readonly string[], perTable = 1_000): void {
     const keys = ['', ...boundaries, '\x7f'].map(heatKey)
     this.ranges = keys.slice(1).map((end, at) => ({ start: keys[at]!, end }))
     const facts = this.ranges.map((range, at) => ({
       entry: { id: at + 1, range, state: 'REGION_NORMAL', tableId: 1, indexId: 0 },
-      ownTableName: `table-${String(Math.floor(at / 1_000))}`,
+      ownTableName: `table-${String(Math.floor(at / perTable))}`,
       storeIds: [HEAT_STORE_ID],
     }))
     this.#known = {
