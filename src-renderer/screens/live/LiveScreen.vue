@@ -15,6 +15,7 @@ import { useLiveStore } from '../../services/live-store'
 import { isAfterRequest } from '../../services/moment'
 import { NARROW } from '../../services/narrow'
 import { hasEnded } from '../../services/request-moment'
+import EventList from '../../services/events/EventList.vue'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useTracingStore } from '../../services/tracing-store'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -26,7 +27,6 @@ import SegmentedControl from '../../ui/SegmentedControl.vue'
 import TraceError from '../debugger/TraceError.vue'
 import { provideBreakpointCommand } from '../debugger/use-breakpoint'
 import { endSelectionAtNextStep, useSelectedStage } from '../debugger/use-selected-stage'
-import EventLines from './EventLines.vue'
 import IdleAside from './IdleAside.vue'
 import { recordStoreContents, useInsideStore } from './inside/inside-store'
 import KeptLeaders from './KeptLeaders.vue'
@@ -339,7 +339,13 @@ provideCommands([
       </LiveStage>
       <MomentBar :text="headline.text.value" />
       <p v-if="why" class="why">{{ why }}</p>
-      <EventLines v-else :lines="headline.lines.value" />
+      <EventList
+        v-else
+        class="events rigid"
+        :region-id="region.regionId.value"
+        :until-ms="live.isNow ? undefined : live.shown?.atMs"
+        :latest="3"
+      />
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
     <template v-if="!isEmpty" #aside>
@@ -389,7 +395,8 @@ provideCommands([
 }
 
 /* As high as the latest events. */
-.why {
+.why,
+.events {
   height: 88px;
   padding-top: 12px;
   overflow: hidden;

@@ -14,7 +14,6 @@ import { useRowTextStore } from '../../services/row-text-store'
 import { useSessionStore } from '../../services/session-store'
 import { useTracingStore } from '../../services/tracing-store'
 import { formatBytes, formatDurationMs, formatSeconds } from '../../ui/format'
-import type { EventLine } from './EventLines.vue'
 import { useLiveWords } from './live-words'
 import { useTableJobWords } from './use-table-job-words'
 import { useStageSentence } from './stage-sentence'
@@ -24,7 +23,6 @@ import { isDeletion, readAnswerOf, tracedKeyOf } from './read-answer'
 import type { LiveRegion } from './use-live-region'
 import { isRunningIn, leaderIn } from './use-stage'
 
-const SHOWN_LINES = 3
 const MOST_VALUE_CHARACTERS = 100
 
 const joins =
@@ -33,7 +31,7 @@ const joins =
     (from === one && to === other) || (from === other && to === one)
 const isCutBetween = ({ cutLinks }: Moment, one: number, other: number) => cutLinks.some(joins(one, other))
 
-/** One sentence that says what happens at the shown moment, and those of the moments before it. */
+/** One sentence that says what happens at the shown moment. */
 export function useLiveHeadline(region: LiveRegion) {
   const { t, locale } = useI18n()
   const live = useLiveStore()
@@ -203,18 +201,5 @@ export function useLiveHeadline(region: LiveRegion) {
     return t('live.aboutLeaderless', { region: region.name.value, time })
   })
 
-  const lines = computed<readonly EventLine[]>(() => {
-    const until = live.moments.findIndex(({ id }) => id === live.shown?.id) + 1
-    return live.moments
-      .slice(Math.max(0, until - SHOWN_LINES), until)
-      .reverse()
-      .map((moment) => ({
-        id: String(moment.id),
-        atMs: moment.news === undefined ? undefined : moment.atMs,
-        text: textOf(moment),
-        byUser: moment.news?.kind === 'fault' && moment.news.event.by === 'user',
-      }))
-  })
-
-  return { text, about, lines, isElection }
+  return { text, about, isElection }
 }

@@ -17,6 +17,8 @@ import { entityLabel } from '../../services/entity-label'
 import { findCommand } from '../../services/commands/command-registry'
 import { runCommand } from '../../services/commands/run-command'
 import { entityAddress, parseEntityWord } from '../../services/entity'
+import EventList from '../../services/events/EventList.vue'
+import type { EventFilter } from '../../services/events/use-events'
 import RegionProblems from '../../services/RegionProblems.vue'
 import { useInspected } from './inspected'
 import InspectorFields from './InspectorFields.vue'
@@ -73,6 +75,13 @@ const decoded = computed(() => {
   return known.value?.kind === 'table' ? known.value.detail.json : undefined
 })
 const raw = computed(() => (known.value === undefined ? undefined : rawJson(known.value)))
+
+/** A region has its events on its own screen. */
+const eventFilter = computed((): EventFilter | undefined => {
+  if (entity.value?.kind === 'store') return { nodeId: entity.value.storeId }
+  if (entity.value?.kind === 'coordinator') return { nodeId: entity.value.nodeId }
+  return entity.value?.kind === 'table' ? { tableId: entity.value.tableId } : undefined
+})
 
 const actions = computed(() =>
   isNode.value
@@ -142,6 +151,10 @@ const actions = computed(() =>
           <summary>{{ t('inspector.raw') }}</summary>
           <JsonView :json="raw" :label="t('inspector.raw')" :depth="1" />
         </details>
+        <section v-if="eventFilter">
+          <h3>{{ t('history.list.title') }}</h3>
+          <EventList v-bind="eventFilter" />
+        </section>
       </template>
     </div>
   </aside>

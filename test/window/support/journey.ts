@@ -103,13 +103,17 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
     await page.getByText('Cluster', { exact: true }).first().click()
   })
 
-  it('kills the leader, and shows the votes and the new leader', async (context) => {
+  it('kills the leader, and lists that and the election', async (context) => {
     const live = await theLiveScreen(context)
     const killed = /S\d/.exec(await live.press(/^Kill S\d, the leader$/))?.[0] ?? ''
     await live.page.getByRole('article').filter({ hasText: 'Killed' }).getByText(killed, { exact: true }).waitFor()
-    await live.events.getByText(/^S\d votes for S\d$/).waitFor()
-    await live.events.getByText(/^S\d leads term \d+, after/).waitFor()
-    expect(await live.headline.innerText()).not.toContain(killed)
+    await live.events.getByText(`You killed ${killed}`).waitFor()
+    await live.events
+      .locator('li:first-child')
+      .getByText(/S\d was elected leader of term \d+/)
+      .waitFor()
+    await live.headlineSays(/^S\d leads/)
+    expect(await live.headline.innerText()).not.toContain(`${killed} leads`)
   })
 
   it('repairs everything', async (context) => {

@@ -13,7 +13,7 @@ export class LiveScreen {
     this.page = page
     const screen = page.getByRole('region', { name: 'Live', exact: true })
     this.headline = screen.locator('h2').first()
-    this.events = screen.getByRole('list', { name: 'Latest events' })
+    this.events = screen.getByRole('list', { name: 'Events' })
     this.aside = screen.getByRole('complementary', { name: 'Explanation' })
   }
 

@@ -4,8 +4,6 @@ import { variants } from './variants-en'
 export const en = {
   view: { cluster: 'Cluster', inside: 'Inside a store', stages: 'Stages' },
   explanation: 'Explanation',
-  events: 'Latest events',
-  now: 'now',
   you: 'You',
   stage: 'Stores of this region',
   noTable: 'There is no table yet.',

@@ -6,8 +6,6 @@ import { variants } from './variants-zh-cn'
 export const zhCN: Texts<typeof en> = {
   view: { cluster: '集群', inside: 'Store 内部', stages: '阶段' },
   explanation: '说明',
-  events: '最近的事件',
-  now: '现在',
   you: '你',
   stage: '此 Region 的各个 Store',
   noTable: '还没有表。',

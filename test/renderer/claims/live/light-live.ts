@@ -3,6 +3,7 @@ import { h, ref } from 'vue'
 import LessonRanges from '../../../../src-renderer/screens/live/LessonRanges.vue'
 import MomentBar from '../../../../src-renderer/screens/live/MomentBar.vue'
 import StoreCard from '../../../../src-renderer/screens/live/StoreCard.vue'
+import EventList from '../../../../src-renderer/services/events/EventList.vue'
 import AddStoreButton from '../../../../src-renderer/services/AddStoreButton.vue'
 import ScreenFrame from '../../../../src-renderer/services/ScreenFrame.vue'
 import ContextMenu from '../../../../src-renderer/ui/ContextMenu.vue'
@@ -36,7 +37,7 @@ export class LightLive {
   constructor(render: () => VNodeChild) {
     this.light = new LightApp(render, {
       // They use no texts of Live, or repeat its headlines.
-      leftOut: [LessonRanges, AddStoreButton],
+      leftOut: [EventList, LessonRanges, AddStoreButton],
       stubs: [
         [ContextMenu, openMenu],
         [DropdownMenu, openMenu],

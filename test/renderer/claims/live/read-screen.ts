@@ -98,9 +98,6 @@ export function readScreen(
   function read(element: Element, outer: LivePlace): void {
     // Lines and arrows have no texts.
     if (element.tagName.toLowerCase() === 'svg') return
-    // The list of events repeats earlier headlines, which have been checked when they were shown.
-    const time = element.tagName === 'LI' ? textIn(element, 'time') : undefined
-    if (time !== undefined && sentences.in(time).length === 0) return
     const hasPlace = PLACE_TAGS.has(element.tagName) || element.className.includes('message') || isNamed(element)
     const place = hasPlace ? { ...outer, ...placeOf(element) } : outer
     let text = element.getAttribute('aria-label') ?? element.getAttribute('title') ?? ''

@@ -89,7 +89,7 @@ it('shows the first sentence of the explanation in a narrow window, in which the
   useLiveStore().receiveRequest(request as unknown as RequestMoment, false)
   await flushPromises()
   expect(screen.get('.why').text()).toMatch(/^[^.]+\.$/)
-  expect(screen.find('[aria-label="Latest events"]').exists()).toBe(false)
+  expect(screen.find('[aria-label="Events"]').exists()).toBe(false)
 })
 
 function showRequest(summary: object, step?: string, stages: readonly object[] = []): Promise<unknown> {
