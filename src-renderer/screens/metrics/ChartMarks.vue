@@ -1,53 +1,80 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useHistoryWords } from '../../services/history-words'
-import { nodeLabel } from '../../services/node-label'
-import { useOverviewStore } from '../../services/overview-store'
-import { labelSides } from './chart-marks'
+import { useEventWords } from '../../services/events/event-words'
+import type { ListedEvent } from '../../services/events/list-events'
+import { formatTime } from '../../ui/format'
+import { groupMarks, labelSides } from './chart-marks'
 import type { Period } from './cost'
-import { useMetricsWindow } from './metrics-window'
+import { useMarkLabel } from './use-mark-label'
 
-/** What happened, above the plot area of a chart. */
-const { widthPx } = defineProps<{ widthPx: number }>()
+/** Marks events above the plot area of a chart or the cells of the heat map. */
+const { events, shown, widthPx } = defineProps<{
+  /** Newest first. */
+  events: readonly ListedEvent[]
+  shown: Period
+  widthPx: number
+  leaderless?: Period | undefined
+  selected?: Period | undefined
+}>()
 
-const { t } = useI18n()
-const overview = useOverviewStore()
-const sentenceOf = useHistoryWords()
-const { shown, events, cost, selected } = useMetricsWindow()
+const MOST_SENTENCES = 6
 
-const shareOf = (atMs: number) => (atMs - shown.value.fromMs) / (shown.value.toMs - shown.value.fromMs)
+const { locale } = useI18n()
+const sentenceOf = useEventWords()
+const labelOf = useMarkLabel()
+
+const shareOf = (atMs: number) => (atMs - shown.fromMs) / (shown.toMs - shown.fromMs)
 const percent = (share: number) => `${(Math.min(1, Math.max(0, share)) * 100).toFixed(2)}%`
 const placeOf = ({ fromMs, toMs }: Period) => ({
   left: percent(shareOf(fromMs)),
   right: percent(1 - shareOf(toMs)),
 })
+const lineOf = (event: ListedEvent) => `${formatTime(event.atMs ?? 0, locale.value)}  ${sentenceOf(event)}`
+
+const isElection = ({ source, regionIds }: ListedEvent) => source === 'history' && regionIds.length > 0
 
 const marks = computed(() => {
-  const labelled = events.value.map((event) => ({
-    id: event.id,
-    leftPx: shareOf(event.atMs) * widthPx,
-    isByUser: event.by === 'user',
-    label: t(`metrics.mark.${event.kind}`, { node: nodeLabel(event.nodeId ?? 0, overview.overview) ?? '' }),
-    sentence: sentenceOf(event),
+  const single = events
+    .filter(({ atMs = 0 }) => atMs > shown.fromMs && atMs <= shown.toMs)
+    .reverse()
+    .map((event) => ({
+      event,
+      leftPx: shareOf(event.atMs ?? 0) * widthPx,
+      isByUser: event.tone === 'user',
+    }))
+  const grouped = groupMarks(single).map((group) => {
+    const lines = group.slice(0, MOST_SENTENCES).map(({ event }) => lineOf(event))
+    if (group.length > MOST_SENTENCES) lines.push('…')
+    const [first, ...others] = group
+    const label = labelOf(first.event)
+    return { ...first, label: others.length === 0 ? label : `${label} +${others.length}`, lines }
+  })
+  const sides = labelSides(grouped, widthPx)
+  // Elections follow from the other events, so only those get a second line.
+  const lower = grouped.filter(({ event }, at) => sides[at] === undefined && !isElection(event))
+  const lowerSides = labelSides(lower, widthPx)
+  return grouped.map((mark, at) => ({
+    ...mark,
+    side: sides[at] ?? lowerSides[lower.indexOf(mark)],
+    isLower: !sides[at],
   }))
-  const sides = labelSides(labelled, widthPx)
-  return labelled.map((mark, at) => ({ ...mark, side: sides[at] }))
 })
 </script>
 
 <template>
   <div class="marks" aria-hidden="true">
-    <i v-if="cost?.leaderless" class="leaderless" :style="placeOf(cost.leaderless)" />
+    <i v-if="leaderless" class="leaderless" :style="placeOf(leaderless)" />
     <i v-if="selected" class="selected" :style="placeOf(selected)" />
     <span
-      v-for="{ id, leftPx, side, isByUser, label, sentence } in marks"
-      :key="id"
-      class="mark quiet"
-      :class="{ user: isByUser }"
+      v-for="{ event, leftPx, side, isLower, label, lines } in marks"
+      :key="event.id"
+      class="event quiet"
+      :class="event.tone"
       :style="{ left: `${leftPx}px` }"
+      :title="lines.join('\n')"
     >
-      <b v-if="side" class="nowrap" :class="side" :title="sentence">{{ label }}</b>
+      <b v-if="side" class="nowrap" :class="[side, { lower: isLower }]">{{ label }}</b>
     </span>
   </div>
 </template>
@@ -60,7 +87,7 @@ const marks = computed(() => {
 }
 
 i,
-.mark {
+.event {
   position: absolute;
   top: 4px;
   bottom: 0;
@@ -76,8 +103,23 @@ i,
   background: color-mix(in srgb, var(--color-accent) 10%, transparent);
 }
 
-.mark {
-  border-left: 1.5px dashed var(--color-line-strong);
+.event {
+  border-left: 1px dashed color-mix(in srgb, var(--color-line-strong) 60%, transparent);
+}
+
+/* It has the tooltip also where there is no room for a label. */
+.event::before {
+  position: absolute;
+  top: -4px;
+  left: -8.5px;
+  box-sizing: content-box;
+  width: 6px;
+  height: 6px;
+  padding: 5px;
+  border-radius: 50%;
+  background: currentColor content-box;
+  content: '';
+  pointer-events: auto;
 }
 
 .user {
@@ -90,18 +132,24 @@ b {
   position: absolute;
   top: -4px;
   z-index: 1;
-  background: var(--color-canvas);
+  padding: 0 3px;
+  border-radius: var(--radius-small);
+  background: var(--ground-of-marks, var(--color-canvas));
   font-size: 11px;
   font-weight: 600;
   line-height: 16px;
   pointer-events: auto;
 }
 
+.lower {
+  top: 12px;
+}
+
 .left {
-  right: 6px;
+  right: 5px;
 }
 
 .right {
-  left: 5px;
+  left: 4px;
 }
 </style>

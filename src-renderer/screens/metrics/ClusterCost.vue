@@ -12,7 +12,7 @@ import { onEscape } from '../../ui/escape'
 import { formatTime } from '../../ui/format'
 import ChartCard from './ChartCard.vue'
 import { totalsOf } from './cluster-totals'
-import { figuresOf } from './cost'
+import { changeDuringErrors, figuresOf } from './cost'
 import { clusterFigures } from './metrics-figures'
 import type { StorePlace } from './metrics-figures'
 import { useMetricsWindow } from './metrics-window'
@@ -28,7 +28,7 @@ const { stores, minutes } = defineProps<{ stores: readonly StorePlace[]; minutes
 const LEAST_CALLS = 60
 
 const { t, locale } = useI18n()
-const { samples, at, shown, measured, range, cost, selected, cursorAtMs } = useMetricsWindow()
+const { samples, at, shown, measured, range, cost, selected, cursorAtMs, events } = useMetricsWindow()
 const words = useCostWords()
 const load = useWriteLoad()
 const shortfall = useShortfall()
@@ -46,6 +46,7 @@ const showAll = onEscape(
 )
 const figures = computed(() => clusterFigures(samples.value, stores))
 const all = computed(() => figuresOf(samples.value, measured.value))
+const during = computed(() => changeDuringErrors(samples.value, events.value, measured.value))
 const phases = computed(() => {
   const { value } = cost
   if (value === undefined) return [{ id: 'all', title: t('metrics.phase.average'), ...words.figures(all.value) }]
@@ -81,18 +82,9 @@ const about = computed(() => {
         </p>
         <!-- Other headlines change all the time. -->
         <h2 class="headline" :aria-live="cost?.leaderless?.isOver ? 'polite' : 'off'">
-          {{ words.headline(cost, all) }}
+          {{ words.headline(cost, all, during) }}
         </h2>
       </div>
-      <WriteLoadMenu />
-    </header>
-    <div class="figures flex wrap">
-      <dl class="flex wrap">
-        <div v-for="{ id, title, writes, slowest } in phases" :key="id" :class="id">
-          <dt class="small">{{ title }}</dt>
-          <dd>{{ writes }}<small class="small">{{ slowest }}</small></dd>
-        </div>
-      </dl>
       <div class="faults row wrap" role="toolbar" :aria-label="t('live.tools')">
         <ActionButton v-if="session.view?.needsRepair" quiet @click="repair">{{
           t('live.tool.repairAll')
@@ -100,7 +92,14 @@ const about = computed(() => {
         <DropdownMenu :label="t('live.tool.kill')" :items="running.map(kill)" />
         <DropdownMenu :label="t('live.tool.slowDisk')" :items="running.map(disk)" />
       </div>
-    </div>
+      <WriteLoadMenu />
+    </header>
+    <dl class="flex wrap">
+      <div v-for="{ id, title, writes, slowest } in phases" :key="id" :class="id">
+        <dt class="small">{{ title }}</dt>
+        <dd>{{ writes }}<small class="small">{{ slowest }}</small></dd>
+      </div>
+    </dl>
     <p class="shortfall small">{{ shortfall }}</p>
     <div class="charts stack gap-4 relative">
       <TimeCursor />
@@ -116,7 +115,7 @@ const about = computed(() => {
 
 header {
   align-items: flex-end;
-  gap: var(--space-2) var(--space-4);
+  gap: var(--space-2);
 }
 
 .say {
@@ -136,31 +135,29 @@ small {
   color: var(--color-accent);
 }
 
-.figures {
-  align-items: flex-start;
-  gap: var(--space-2) var(--space-4);
-  margin-top: 12px;
-}
-
 .faults {
   gap: var(--space-2);
-  margin-left: auto;
 }
 
 /* Also while it is empty, so that the charts do not jump. */
 .shortfall {
   min-height: 18px;
   margin: 4px 0 8px;
-  color: var(--color-done-by-person);
   line-height: 18px;
 }
 
 dl {
-  gap: var(--space-2) 40px;
+  gap: var(--space-2) var(--space-6);
+  margin-top: var(--space-3);
 }
 
 dl div {
   min-width: 132px;
+}
+
+dl div + div {
+  padding-left: var(--space-4);
+  border-left: 1px solid var(--color-line);
 }
 
 dd {
@@ -183,7 +180,7 @@ small {
 .charts {
   flex: 1;
   grid-template-columns: repeat(2, minmax(0, 1fr));
-  grid-auto-rows: minmax(220px, 1fr);
+  grid-auto-rows: minmax(190px, 1fr);
   border-radius: var(--radius-panel);
 }
 

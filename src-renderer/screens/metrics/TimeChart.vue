@@ -16,7 +16,7 @@ import 'uplot/dist/uPlot.min.css'
 const { figure } = defineProps<{ figure: Figure }>()
 
 const { t, locale } = useI18n()
-const { timesMs, shown, range, cursorAtMs, selected, isSelecting } = useMetricsWindow()
+const { timesMs, shown, range, cursorAtMs, selected, isSelecting, events, cost } = useMetricsWindow()
 const X_AXIS_PX = 24
 const RIGHT_PX = 4
 const HALF_TIME_PX = 26
@@ -47,13 +47,13 @@ function resolved(color: string): string {
 function options(width: number, height: number): uPlot.Options {
   const axis: uPlot.Axis = {
     stroke: () => resolved('var(--color-text-muted)'),
-    font: '11px system-ui, sans-serif',
+    font: `11px ${resolved('var(--font-ui)')}`,
     ticks: { show: false },
   }
   return {
     width,
     height,
-    padding: [22, RIGHT_PX, 0, 0],
+    padding: [26, RIGHT_PX, 0, 0],
     legend: { show: false },
     cursor: {
       y: false,
@@ -63,7 +63,7 @@ function options(width: number, height: number): uPlot.Options {
     scales: {
       x: { time: true, range: () => [shown.value.fromMs / 1000, shown.value.toMs / 1000] },
       // Start at 0 even if all values are 0.
-      y: { range: (_plot, _least, most) => [0, most > 0 ? most * 1.1 : leastTop(figure.unit)] },
+      y: { range: (_plot, _least, most) => [0, most > 0 ? most * 1.15 : leastTop(figure.unit)] },
     },
     axes: [
       {
@@ -93,7 +93,7 @@ function options(width: number, height: number): uPlot.Options {
         label: id,
         stroke: () => resolved(color),
         ...(isFilled === true && { fill: () => `${resolved(color)}14` }),
-        width: 1.75,
+        width: 1.5,
         dash: [...dash],
         // A value between two gaps has no line.
         points: { show: true, size: 4, filter: (_plot: uPlot, at: number) => lonelyPlaces(data.value[at] ?? []) },
@@ -163,6 +163,10 @@ watch(cursorAtMs, placeCursor)
   <div class="relative shrinkable full-height" role="img" :aria-label="label" @mousedown="beginSelection">
     <div ref="host" class="plot clipped" />
     <ChartMarks
+      :events
+      :shown
+      :selected
+      :leaderless="cost?.leaderless"
       :width-px="widthPx - yAxisPx - RIGHT_PX"
       :style="{ left: `${yAxisPx}px`, right: `${RIGHT_PX}px`, bottom: `${X_AXIS_PX}px` }"
     />

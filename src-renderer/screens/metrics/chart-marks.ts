@@ -1,39 +1,32 @@
-import type { HistoryEvent } from '../../../src-main/session/cluster-history'
-
 /** A label next to its line; undefined if there is no room. */
 export type LabelSide = 'left' | 'right' | undefined
 
-const HIDDEN_KINDS: ReadonlySet<HistoryEvent['kind']> = new Set<HistoryEvent['kind']>([
-  'leader-lost',
-  'election-started',
-])
-
-export type MarkedEvent = HistoryEvent & {
-  readonly kind: Exclude<HistoryEvent['kind'], 'leader-lost' | 'election-started'>
-}
-
-const isMarked = (event: HistoryEvent): event is MarkedEvent => !HIDDEN_KINDS.has(event.kind)
-
-/** Without the first elections of new regions. @param events oldest first */
-export function markedEvents(events: readonly HistoryEvent[]): readonly MarkedEvent[] {
-  const led = new Set<number>()
-  return events.filter(isMarked).filter(({ kind, regions }) => {
-    if (kind !== 'leader-elected') return true
-    const hasChanged = regions.some(({ regionId }) => led.has(regionId))
-    for (const { regionId } of regions) led.add(regionId)
-    return hasChanged
-  })
-}
-
 const LETTER_PX = 6.2
-const GAP_PX = 8
+const GAP_PX = 10
 /** Chinese characters are twice as wide as letters. */
 const widthOf = (label: string) => GAP_PX + LETTER_PX * label.replaceAll(/[\u2e80-\uffff]/g, '..').length
+
+/** Marks that are closer than this would look like one line. */
+const NEAR_PX = 6
 
 export interface ChartMark {
   readonly leftPx: number
   readonly label: string
   readonly isByUser: boolean
+}
+
+/** Groups marks that are too close to tell apart. In each group, those of the user come first. @param marks from left to right */
+export function groupMarks<Mark extends Omit<ChartMark, 'label'>>(marks: readonly Mark[]): Array<[Mark, ...Mark[]]> {
+  const groups: Array<[Mark, ...Mark[]]> = []
+  let startPx = -Infinity
+  for (const mark of marks) {
+    if (mark.leftPx - startPx < NEAR_PX) groups.at(-1)?.push(mark)
+    else {
+      groups.push([mark])
+      startPx = mark.leftPx
+    }
+  }
+  return groups.map((group) => group.sort((one, other) => Number(other.isByUser) - Number(one.isByUser)))
 }
 
 /** Labels of the user's actions come first, and may cover the lines of what they caused. */

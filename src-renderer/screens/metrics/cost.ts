@@ -1,6 +1,7 @@
 import { maxOf } from '../../../src-main/shared/collections'
 import type { MetricsSample } from '../../../src-main/inspection/metrics'
 import type { HistoryEvent, HistoryEventKind } from '../../../src-main/session/cluster-history'
+import type { ListedEvent } from '../../services/events/list-events'
 import { totalsOf } from './cluster-totals'
 
 /** Wall time in ms. */
@@ -114,6 +115,31 @@ function leaderlessAfter(
   const isOver = !ends.includes(undefined)
   const endMs = isOver ? maxOf(ends.map((atMs) => atMs ?? toMs)) : toMs
   return { fromMs: event.atMs, toMs: endMs, regionCount: electedMs.size, isOver }
+}
+
+const disturbingChanges = ['split', 'merge', 'move', 'leader'] as const
+export type DisturbingChange = (typeof disturbingChanges)[number]
+/** Clients get errors until the change is done and they have read the new route. */
+const ERRORS_WITHIN_MS = 5_000
+
+/** Returns the kind of change during which all errors of a period occurred; undefined if there is no such kind. */
+export function changeDuringErrors(
+  samples: readonly MetricsSample[],
+  events: readonly ListedEvent[],
+  { fromMs, toMs }: Period,
+): DisturbingChange | undefined {
+  const failing = samples.filter(
+    (sample) => sample.atMs > fromMs && sample.atMs <= toMs && (totalsOf(sample).errorsPerSecond ?? 0) > 0,
+  )
+  if (failing.length === 0) return undefined
+  return disturbingChanges.find((kind) => {
+    const timesMs = events.flatMap((event) =>
+      event.source === 'change' && event.change.kind === kind ? (event.atMs ?? []) : [],
+    )
+    return failing.every(({ atMs, intervalMs }) =>
+      timesMs.some((changedMs) => changedMs <= atMs && atMs - intervalMs < changedMs + ERRORS_WITHIN_MS),
+    )
+  })
 }
 
 /** Only of samples that are completely inside. */

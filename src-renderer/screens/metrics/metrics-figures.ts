@@ -65,6 +65,7 @@ export interface MethodFigures {
   readonly p99Ms: number | undefined
 }
 
+const SMOOTHED_WITHIN_MS = 600
 const DASHED = [6, 3]
 const DOTTED = [2, 3]
 
@@ -113,11 +114,24 @@ function measure(
   return { id, storeId: undefined, color, dash, values }
 }
 
+/** Averages each rate with those of the same second, because short samples jump. Gaps and zeros stay as they are. */
+function smoothed(rates: FigureLine['values'], samples: readonly MetricsSample[]): FigureLine['values'] {
+  return rates.map((rate, at) => {
+    if (rate === undefined || rate === 0) return rate
+    const atMs = samples[at]?.atMs ?? 0
+    const near = [at - 2, at - 1, at, at + 1, at + 2].flatMap((other) => {
+      const isNear = Math.abs((samples[other]?.atMs ?? Infinity) - atMs) <= SMOOTHED_WITHIN_MS
+      return isNear ? (rates[other] ?? []) : []
+    })
+    return sum(near) / near.length
+  })
+}
+
 /** The four that show what a disturbance costs. */
 export function clusterFigures(samples: readonly MetricsSample[], stores: readonly StorePlace[]): readonly Figure[] {
   const totals = samples.map(totalsOf)
-  const line = (values: FigureLine['values'], isFilled: boolean) => [
-    { ...measure('cluster', 'var(--color-accent)', [], values), isFilled },
+  const line = (values: FigureLine['values'], isFilled: boolean, color = 'var(--color-accent)') => [
+    { ...measure('cluster', color, [], values), isFilled },
   ]
   const behind = stores.map((store) =>
     storeLine(
@@ -131,7 +145,10 @@ export function clusterFigures(samples: readonly MetricsSample[], stores: readon
       id: 'writes',
       unit: 'perSecond',
       lines: line(
-        totals.map(({ writesPerSecond }) => writesPerSecond),
+        smoothed(
+          totals.map(({ writesPerSecond }) => writesPerSecond),
+          samples,
+        ),
         true,
       ),
     },
@@ -149,6 +166,7 @@ export function clusterFigures(samples: readonly MetricsSample[], stores: readon
       lines: line(
         totals.map(({ errorsPerSecond }) => errorsPerSecond),
         true,
+        'var(--color-alarm)',
       ),
     },
     { id: 'behind', unit: 'entries', lines: behind },

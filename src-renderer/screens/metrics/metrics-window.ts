@@ -3,14 +3,14 @@ import { computed, inject, provide, ref, shallowRef, watch } from 'vue'
 import type { ComputedRef, InjectionKey, Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { MetricsSample } from '../../../src-main/inspection/metrics'
+import type { ListedEvent } from '../../services/events/list-events'
+import { useEvents } from '../../services/events/use-events'
 import { useHistoryStore } from '../../services/history-store'
 import { useMetricsStore } from '../../services/metrics-store'
 import { useSessionStore } from '../../services/session-store'
 import { afterPaint } from '../../ui/after-paint'
 import { formatTime } from '../../ui/format'
 import { useInView } from '../../ui/in-view'
-import { markedEvents } from './chart-marks'
-import type { MarkedEvent } from './chart-marks'
 import { costOf } from './cost'
 import type { Cost, Period } from './cost'
 import { sampleAt, samplesOfWindow } from './sample-window'
@@ -32,7 +32,8 @@ export interface MetricsWindow {
   /** Charts are frozen while the user selects a period, and until it is undefined again. */
   readonly selected: Ref<Period | undefined>
   readonly isSelecting: Ref<boolean>
-  readonly events: ComputedRef<readonly MarkedEvent[]>
+  /** The events of the whole cluster, newest first. */
+  readonly events: ComputedRef<readonly ListedEvent[]>
   /** The cost of the last disturbance in the selected period. */
   readonly cost: ComputedRef<Cost | undefined>
 }
@@ -82,9 +83,7 @@ export function provideMetricsWindow(minutes: () => WindowMinutes): MetricsWindo
     at: computed(() => sampleAt(samples.value, cursorAtMs.value)),
     selected,
     isSelecting,
-    events: computed(() =>
-      markedEvents(history.events).filter(({ atMs }) => atMs > shown.value.fromMs && atMs <= shown.value.toMs),
-    ),
+    events: useEvents().events,
     cost: computed(() => costOf(samples.value, history.events, period.value, loadStartedMs.value)),
   }
   provide(key, made)

@@ -4,7 +4,7 @@ import { nodeLabel } from '../../services/node-label'
 import { useOverviewStore } from '../../services/overview-store'
 import { useTracingStore } from '../../services/tracing-store'
 import { formatCount, formatDurationMs } from '../../ui/format'
-import type { Cost, PeriodFigures, Phase } from './cost'
+import type { Cost, DisturbingChange, PeriodFigures, Phase } from './cost'
 
 /** Slower answers than these are worth a sentence. */
 const SLOWER_BY = 2
@@ -42,11 +42,13 @@ export function useCostWords() {
   }
 
   /** @param all of the whole period, for a period without a disturbance */
-  function headline(cost: Cost | undefined, all: PeriodFigures): string {
+  function headline(cost: Cost | undefined, all: PeriodFigures, during?: DisturbingChange): string {
     if (cost === undefined) {
       const errors = Math.round(all.errors ?? 0)
       const parameters = { writes: count(all.writesPerSecond ?? 0), errors: count(errors) }
-      return errors === 0 ? t('metrics.steady', parameters) : t('metrics.steadyErrors', parameters, errors)
+      if (errors === 0) return t('metrics.steady', parameters)
+      const figures = t('metrics.steadyErrors', parameters, errors)
+      return during === undefined ? figures : t(`metrics.during.${during}`, { figures })
     }
     const cause = causeText(cost.event)
     const phaseOf = (id: Phase['id']) => cost.phases.find((phase) => phase.id === id)

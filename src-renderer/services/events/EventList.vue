@@ -13,11 +13,13 @@ import { COORDINATORS } from './list-events'
 import { useEventWords } from './event-words'
 import { useEvents } from './use-events'
 
-/** The events of the cluster, or those of one region, table or node, newest first. */
+/** The events of the cluster, or those of one region, table or node, newest first. The slot replaces the links of an event. */
 const props = defineProps<{
   regionId?: number | undefined
   tableId?: number | undefined
   nodeId?: number | undefined
+  /** Leaves out events before this wall time in ms. */
+  sinceMs?: number | undefined
   /** Leaves out events after this wall time in ms. */
   untilMs?: number | undefined
   /** Shows only this many events, each on one line, and without links. */
@@ -32,7 +34,9 @@ const sentenceOf = useEventWords()
 const { events, error } = useEvents(() => props)
 const pages = ref(1)
 
-const past = computed(() => events.value.filter(({ atMs = 0 }) => atMs <= (props.untilMs ?? Infinity)))
+const past = computed(() =>
+  events.value.filter(({ atMs = 0 }) => atMs >= (props.sinceMs ?? 0) && atMs <= (props.untilMs ?? Infinity)),
+)
 const shown = computed(() => past.value.slice(0, props.latest ?? pages.value * PAGE))
 const olderCount = computed(() => Math.min(PAGE, past.value.length - shown.value.length))
 
@@ -66,7 +70,9 @@ const rows = computed(() =>
     <p v-if="error && latest === undefined" class="quiet" role="status">
       {{ t('history.list.unread', { why: errorWords(t, error).what }) }}
     </p>
-    <p v-else-if="rows.length === 0 && latest === undefined" class="quiet">{{ t('history.list.none') }}</p>
+    <p v-else-if="rows.length === 0 && latest === undefined" class="quiet">
+      {{ t(sinceMs === undefined ? 'history.list.none' : 'history.list.noneThen') }}
+    </p>
     <ol :aria-label="t('history.list.title')">
       <li v-for="{ event, sentence, subject, change } in rows" :key="event.id" :class="event.tone">
         <time
@@ -83,12 +89,14 @@ const rows = computed(() =>
           </small>
         </span>
         <span v-if="latest === undefined" class="links row">
-          <EntityChip
-            v-if="change?.jobId"
-            :entity="{ kind: 'job', jobId: change.jobId }"
-            :label="t('history.list.job', { job: change.jobId })"
-          />
-          <EntityChip v-if="subject" :entity="subject" />
+          <slot :event>
+            <EntityChip
+              v-if="change?.jobId"
+              :entity="{ kind: 'job', jobId: change.jobId }"
+              :label="t('history.list.job', { job: change.jobId })"
+            />
+            <EntityChip v-if="subject" :entity="subject" />
+          </slot>
         </span>
       </li>
     </ol>
@@ -99,6 +107,10 @@ const rows = computed(() =>
 </template>
 
 <style scoped>
+.event-list {
+  container-type: inline-size;
+}
+
 p {
   padding: var(--space-2) 0;
 }
@@ -158,5 +170,24 @@ i {
 
 .brief li + li:not(.user) {
   color: var(--color-text-muted);
+}
+
+/* The sentence gets the whole width, below its time. */
+@container (max-width: 440px) {
+  .event-list:not(.brief) li {
+    align-items: center;
+  }
+
+  .event-list:not(.brief) i {
+    margin-top: 0;
+  }
+
+  .event-list:not(.brief) .sentence {
+    grid-area: 2 / 1 / auto / -1;
+  }
+
+  .links {
+    grid-column: 4;
+  }
 }
 </style>

@@ -37,13 +37,18 @@ export interface EventSources {
   readonly seen: readonly LoggedEvent[]
   /** In the program's own cluster, the user has asked for each change that no scheduler decided. */
   readonly isOwnCluster: boolean
+  /** If false, the first election of a new region counts as a part of its creation or split. */
+  readonly hasFirstElections: boolean
 }
 
 /** Returns one event for each thing that happened, newest first, even if several sources know of it. */
-export function listEvents({ history, changes, seen, isOwnCluster }: EventSources): ListedEvent[] {
+export function listEvents(sources: EventSources): ListedEvent[] {
+  const { changes, seen, isOwnCluster } = sources
   const changesOf = changesByRegion(changes)
+  const folded = foldElections(sources.history, changesOf)
+  const history = sources.hasFirstElections ? folded : withoutFirstElections(folded, changesOf)
   const events = [
-    ...foldElections(history, changesOf).map(historyEvent).reverse(),
+    ...history.map(historyEvent).reverse(),
     ...changes.map((change) => changeEvent(change, isOwnCluster)),
     ...seen.filter((each) => !isExplained(each, changesOf)).map(seenEvent),
   ]
@@ -81,10 +86,10 @@ function foldElections(history: readonly HistoryEvent[], changesOf: ChangesOf): 
   const folded: HistoryEvent[] = []
   for (const event of history.toReversed()) {
     const isHandover = ({ regionId }: RegionTerm) =>
-      changesOf(regionId).some(({ kind, atMs = 0, after }) => {
-        const isSoonAfter = event.atMs >= atMs && event.atMs - atMs < CAUSED_WITHIN_MS
-        return kind === 'leader' && isSoonAfter && after.storeIds.includes(event.nodeId ?? 0)
-      })
+      changesOf(regionId).some(
+        (change) =>
+          change.kind === 'leader' && isSoonAfter(event, change) && change.after.storeIds.includes(event.nodeId ?? 0),
+      )
     const isReplaced = ({ regionId }: RegionTerm) =>
       laterSteps.has(`leader-elected ${regionId}`) || laterSteps.has(`${event.kind} ${regionId}`)
     const regions = event.regions.filter((region) =>
@@ -95,6 +100,22 @@ function foldElections(history: readonly HistoryEvent[], changesOf: ChangesOf): 
   }
   return folded.reverse()
 }
+
+function withoutFirstElections(history: readonly HistoryEvent[], changesOf: ChangesOf): HistoryEvent[] {
+  const led = new Set<number>()
+  return history.flatMap((event) => {
+    if (event.kind !== 'leader-elected') return event
+    const isFirst = ({ regionId }: RegionTerm) =>
+      !led.has(regionId) &&
+      changesOf(regionId).some((change) => newRegionOf(change) === regionId && isSoonAfter(event, change))
+    const regions = event.regions.filter((region) => !isFirst(region))
+    for (const { regionId } of event.regions) led.add(regionId)
+    return regions.length === 0 ? [] : { ...event, regions }
+  })
+}
+
+const isSoonAfter = (event: HistoryEvent, { atMs = 0 }: RegionHistoryEvent) =>
+  event.atMs >= atMs && event.atMs - atMs < CAUSED_WITHIN_MS
 
 const explainingKinds: Partial<Record<LoggedEvent['what']['kind'], ReadonlyArray<RegionHistoryEvent['kind']>>> = {
   regionLeader: ['leader'],

@@ -69,6 +69,7 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
       history: history.events,
       changes: changes.value,
       seen: seen.events,
+      hasFirstElections: regionId.value !== undefined,
       isOwnCluster: session.remote === undefined,
     }),
   )

@@ -67,8 +67,7 @@ export const en = {
   outside: 'This spot is now outside the map.',
   gone: 'No region contains these keys any more.',
   open: 'Open region {region} as it is now',
-  changes: 'Splits, merges and moves',
-  noChanges: 'None in this period.',
+  showOnMap: 'Show on the map',
   kind: { split: 'Split', merge: 'Merge', move: 'Replica moved', transfer: 'New leader' },
   change: {
     split: 'Region {region} was split.',

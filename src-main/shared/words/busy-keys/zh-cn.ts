@@ -64,8 +64,7 @@ export const zhCN: Texts<typeof en> = {
   outside: '这个位置已不在图中。',
   gone: '已没有 Region 包含这些 key。',
   open: '查看 Region {region} 的现状',
-  changes: '分裂、合并与迁移',
-  noChanges: '这段时间内没有。',
+  showOnMap: '在图上显示',
   kind: { split: '分裂', merge: '合并', move: '副本迁移', transfer: '更换 leader' },
   change: {
     split: 'Region {region} 已分裂。',

@@ -26,6 +26,7 @@ export const en = {
   list: {
     title: 'Events',
     none: 'Nothing has happened yet. Elections, splits, merges, moves and faults appear here.',
+    noneThen: 'Nothing happened in this period.',
     more: 'Show {count} older event | Show {count} older events',
     unread: 'Splits, merges and moves may be missing. {why}',
     job: 'Job {job}',

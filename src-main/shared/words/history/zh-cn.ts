@@ -20,6 +20,7 @@ export const zhCN: Texts<typeof en> = {
   list: {
     title: '事件',
     none: '还没有发生任何事件。选举、分裂、合并、迁移和故障会显示在这里。',
+    noneThen: '这段时间内没有发生事件。',
     more: '显示更早的 {count} 个事件',
     unread: '分裂、合并和迁移可能不完整。{why}',
     job: '任务 {job}',

@@ -4,6 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { UNKNOWN_HEAT } from '../../../../src-main/shared/model/heat-map'
 import ErrorCard from '../../../services/ErrorCard.vue'
+import { useEvents } from '../../../services/events/use-events'
 import { useHostNowMs } from '../../../services/host-age'
 import { useSessionStore } from '../../../services/session-store'
 import WriteLoadMenu from '../../../services/WriteLoadMenu.vue'
@@ -32,6 +33,7 @@ const LEAST_WRITES = 30
 
 const { t, locale } = useI18n()
 const session = useSessionStore()
+const { events } = useEvents()
 const nowMs = useHostNowMs()
 const { map, top, error, load, measure, zoom, shownZoom, isZoomed, selected, spot, spotError, zoomTo, select } =
   useHeatMap(() => minutes * 60_000)
@@ -106,7 +108,7 @@ const age = (ms: number) => formatAge(ms, locale.value)
           </div>
         </template>
         <template #picture>
-          <HeatPicture :layout :moves :top :zoom="shownZoom" :selected @zoom="zoomTo" @select="select">
+          <HeatPicture :layout :events :moves :top :zoom="shownZoom" :selected @zoom="zoomTo" @select="select">
             <EmptyState
               v-if="emptiness"
               class="invitation"

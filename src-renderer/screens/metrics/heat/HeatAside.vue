@@ -5,16 +5,18 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { HeatMark, HeatSpot, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
 import { entityAddress } from '../../../services/entity'
+import EventList from '../../../services/events/EventList.vue'
+import type { ListedEvent } from '../../../services/events/list-events'
 import { useRegionKeysText } from '../../../services/region-keys-text'
 import ActionButton from '../../../ui/ActionButton.vue'
 import { formatShare, formatTime } from '../../../ui/format'
 import IconButton from '../../../ui/IconButton.vue'
 import type { HeatLayout } from './heat-layout'
-import { spotOfCell } from './heat-view'
+import { signKindOf, spotOfCell } from './heat-view'
 import HeatMarkSign from './HeatMarkSign.vue'
 import { useHeatWords } from './use-heat-words'
 
-/** The figures of the selected spot, or how to read the map; and the changes of regions. */
+/** The figures of the selected spot, or how to read the map; and the events of its period. */
 const { layout, selected, spot } = defineProps<{
   layout: HeatLayout
   selected: HeatSpotQuery | undefined
@@ -31,6 +33,17 @@ const keysText = useRegionKeysText()
 const time = (atMs: number) => formatTime(atMs, locale.value)
 const open = (regionId: number) => router.push(entityAddress({ kind: 'region', regionId }))
 const spotOf = ({ row, atMs }: HeatMark) => spotOfCell(layout.map, row, layout.columnAt(atMs))
+
+/** The sign of an event, as a list that is empty if its keys are outside the map. */
+function marksOf(event: ListedEvent): readonly HeatMark[] {
+  const distanceMs = ({ atMs }: HeatMark) => Math.abs(atMs - (event.atMs ?? 0))
+  return layout.map.marks
+    .filter(
+      ({ kind, regionId, count }) => kind === signKindOf(event) && (count > 1 || event.regionIds.includes(regionId)),
+    )
+    .sort((one, other) => distanceMs(one) - distanceMs(other))
+    .slice(0, 1)
+}
 
 const keys = computed(() => {
   const [first, last] = (selected && layout.rowsOf(selected.keys)) ?? []
@@ -91,16 +104,25 @@ const isOwn = computed(() => layout.map.source === 'own')
     <p class="quiet small mouse">{{ t('busyKeys.mouse') }}</p>
     <p class="quiet small touch">{{ t('busyKeys.touch') }}</p>
     <section class="stack gap-2">
-      <h3>{{ t('busyKeys.changes') }}</h3>
-      <p v-if="marks.length === 0" class="quiet small">{{ t('busyKeys.noChanges') }}</p>
-      <ul v-else class="changes scroll">
-        <li v-for="mark in marks" :key="`${mark.kind} ${mark.atMs} ${mark.regionId}`">
-          <button type="button" class="flex gap-2 small full-width" @click="$emit('select', spotOf(mark))">
-            <HeatMarkSign :kind="mark.kind" />
-            <span class="breaks"><span class="quiet numbers">{{ time(mark.atMs) }}</span> {{ words.mark(mark) }}</span>
-          </button>
-        </li>
-      </ul>
+      <h3>{{ t('history.list.title') }}</h3>
+      <EventList
+        v-slot="{ event }"
+        class="changes scroll small"
+        :since-ms="layout.fromMs"
+        :until-ms="layout.map.untilMs"
+      >
+        <button
+          v-for="mark in marksOf(event)"
+          :key="mark.kind"
+          type="button"
+          class="flex"
+          :title="t('busyKeys.showOnMap')"
+          :aria-label="t('busyKeys.showOnMap')"
+          @click="$emit('select', spotOf(mark))"
+        >
+          <HeatMarkSign :kind="mark.kind" />
+        </button>
+      </EventList>
     </section>
   </div>
 </template>
@@ -146,14 +168,13 @@ i {
   max-height: 260px;
 }
 
-li button {
-  padding: var(--space-1);
-  border-radius: var(--radius);
+.changes button {
+  padding: 2px;
+  border-radius: 50%;
   outline-offset: -2px;
-  text-align: left;
 }
 
-li button:hover {
+.changes button:hover {
   background: var(--color-hover);
 }
 

@@ -3,12 +3,14 @@ import { useDevicePixelRatio, useElementSize, useMutationObserver } from '@vueus
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { HeatMark, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { ListedEvent } from '../../../services/events/list-events'
 import { formatTime } from '../../../ui/format'
+import ChartMarks from '../ChartMarks.vue'
 import type { HeatBox, HeatLayout } from './heat-layout'
 import { neighbourSpot } from './heat-moves'
 import type { HeatMoves } from './heat-moves'
 import { drawHeat } from './heat-scale'
-import { spotOfCell } from './heat-view'
+import { signKindOf, spotOfCell } from './heat-view'
 import type { HeatZoom } from './heat-view'
 import HeatMarkSign from './HeatMarkSign.vue'
 import { useHeatGestures } from './use-heat-gestures'
@@ -16,8 +18,10 @@ import type { HeatPoint } from './use-heat-gestures'
 import { useHeatWords } from './use-heat-words'
 
 /** The cells with their axes and marks. The slot covers the cells. */
-const { layout, moves, top, zoom, selected } = defineProps<{
+const { layout, events, moves, top, zoom, selected } = defineProps<{
   layout: HeatLayout
+  /** Newest first. */
+  events: readonly ListedEvent[]
   moves: HeatMoves
   /** The figure of the strongest colour. */
   top: number
@@ -62,6 +66,8 @@ const frame = (box: HeatBox) => ({
 const markY = ({ kind, row }: HeatMark) => (kind === 'split' || kind === 'merge' ? layout.y(row) : layout.middle(row))
 const time = (atMs: number) => formatTime(atMs, locale.value)
 
+/** The other events have signs at their keys. */
+const lineEvents = computed(() => events.filter((event) => signKindOf(event) === undefined))
 const borders = computed(() => layout.borders())
 /** Shows how wide the columns of a remote cluster are, also under a steady load. */
 const readings = computed(() => {
@@ -173,6 +179,12 @@ function onKey(event: KeyboardEvent): void {
           </div>
         </div>
       </div>
+      <ChartMarks
+        class="lines"
+        :events="lineEvents"
+        :shown="{ fromMs: layout.fromMs, toMs: layout.map.untilMs }"
+        :width-px="width"
+      />
       <slot />
     </div>
     <span class="corner quiet one-line" aria-hidden="true">{{ t('busyKeys.axes') }}</span>
@@ -190,7 +202,13 @@ function onKey(event: KeyboardEvent): void {
 <style scoped>
 .picture {
   grid-template: clamp(300px, min(100vh - 340px, 110vw), 900px) 24px / clamp(84px, 16%, 180px) minmax(0, 1fr);
-  margin-top: var(--space-3);
+  margin-top: 26px;
+}
+
+.picture .lines {
+  --ground-of-marks: var(--color-surface);
+
+  inset: -20px 0 0;
 }
 
 .keys > span,

@@ -1,5 +1,6 @@
 import type { LocationQuery } from 'vue-router'
-import type { HeatKeys, HeatMap, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { HeatKeys, HeatMap, HeatMark, HeatSpotQuery } from '../../../../src-main/shared/model/heat-map'
+import type { ListedEvent } from '../../../services/events/list-events'
 
 const LEAST_SPAN_MS = 10_000
 const MOST_SPAN_MS = 3_600_000
@@ -71,3 +72,11 @@ export function spotOfCell(map: HeatMap, row: number, column: number): HeatSpotQ
 /** Follows the newest column again when `untilMs` reaches it. */
 export const untilOrLive = (untilMs: number, newestMs: number): number | undefined =>
   untilMs >= newestMs - 500 ? undefined : untilMs
+
+/** Returns the kind of sign that an event has at its key. Other events are lines across the map. */
+export function signKindOf(event: ListedEvent): HeatMark['kind'] | undefined {
+  if (event.source !== 'change' || event.change.state === 'failed') return undefined
+  const { kind } = event.change
+  if (kind === 'leader') return 'transfer'
+  return kind === 'split' || kind === 'merge' || kind === 'move' ? kind : undefined
+}

@@ -6,8 +6,11 @@ import { HeatLayout } from '../../../../src-renderer/screens/metrics/heat/heat-l
 import { heatScaleTop } from '../../../../src-renderer/screens/metrics/heat/heat-scale'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { someHeatTotals } from '../../../support/some-heat-totals'
-import { someOverview } from '../../support/cluster-scene'
+import { someOverview, someSession } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
+import { useHistoryStore } from '../../../../src-renderer/services/history-store'
+import { someSplit } from '../../support/region-changes'
+import { useSessionStore } from '../../../../src-renderer/services/session-store'
 
 const hex = (number: number) => number.toString(16).padStart(4, '0')
 const rowsOf = (count: number) =>
@@ -230,10 +233,29 @@ describe('heat map', () => {
     const marks = [
       { kind: 'split', atMs: 70_000, row: 2, count: 1, regionId: 80_003, toStoreId: undefined, decision: undefined },
     ] as const
+    door.answers.set('inspection.regionHistory', () => [someSplit(70_000)])
     const { screen } = await open(someMap({ source: 'remote', measure: 'entries', ageMs: 120_000, marks }))
+    useSessionStore().receive(someSession())
+    await flushPromises()
     expect(screen.get('.note').text()).toMatch(/a batch of writes is one entry.*every 30 s,.*2 min old/s)
     expect(screen.find('input[value=reads]').exists()).toBe(false)
-    expect(screen.get('.changes').text()).toContain('Region 80003 was split.')
+    expect(screen.get('.changes').text()).toContain('Region 80001 was split at people/m into 80003 and 80001')
+    await screen.get('[aria-label="Show on the map"]').trigger('click')
+    await flushPromises()
+    expect(screen.get('.spot').text()).toContain('Region 80003 was split.')
+  })
+
+  it('marks faults and elections with lines, and lists them', async () => {
+    const { screen } = await open()
+    useOverviewStore().receive(someOverview([]))
+    const event = { by: 'cluster', nodeId: 20_001, links: [], regions: [] } as const
+    useHistoryStore().receive({ ...event, id: 1, atMs: 1_000, kind: 'node-paused' })
+    useHistoryStore().receive({ ...event, id: 2, atMs: 80_000, kind: 'node-failed' })
+    await flushPromises()
+    expect(screen.findAll('.marks .event').map((mark) => mark.attributes('title'))).toEqual([
+      expect.stringContaining('S1 failed'),
+    ])
+    expect(screen.findAll('.changes .sentence').map((each) => each.text())).toEqual(['S1 failed'])
   })
 
   it('explains a selected mark', async () => {

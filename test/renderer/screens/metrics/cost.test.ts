@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
-import { labelSides, markedEvents } from '../../../../src-renderer/screens/metrics/chart-marks'
+import { groupMarks, labelSides } from '../../../../src-renderer/screens/metrics/chart-marks'
 import { costOf } from '../../../../src-renderer/screens/metrics/cost'
 import { someMethod, someSample, someStoreSample } from '../../support/metrics-samples'
 
@@ -99,9 +99,9 @@ describe('the cost of a disturbance', () => {
 })
 
 describe('marks', () => {
-  it('marks changes of leaders, but not the first election of a region', () => {
-    const events = history(['leader-elected', 1, [7]], ['leader-lost', 2, [7]], ['leader-elected', 3, [7]])
-    expect(markedEvents(events).map(({ id }) => id)).toEqual([3])
+  it('groups marks that would overlap, and names the action of the user first', () => {
+    const marks = [100, 103, 107, 200].map((leftPx) => ({ leftPx, label: '', isByUser: leftPx === 103 }))
+    expect(groupMarks(marks).map((group) => group.map(({ leftPx }) => leftPx))).toEqual([[103, 100], [107], [200]])
   })
 
   it('places labels where they do not overlap, and leaves out those without room', () => {

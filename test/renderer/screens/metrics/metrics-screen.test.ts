@@ -3,12 +3,15 @@ import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
 import { useHistoryStore } from '../../../../src-renderer/services/history-store'
 import { useMetricsStore } from '../../../../src-renderer/services/metrics-store'
+import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import MetricsScreen from '../../../../src-renderer/screens/metrics/MetricsScreen.vue'
 import { useTracingStore } from '../../../../src-renderer/services/tracing-store'
 import DropdownMenu from '../../../../src-renderer/ui/DropdownMenu.vue'
 import { someTracing } from '../debugger/some-trace'
+import { someOverview, someTile } from '../../support/cluster-scene'
 import { closedSession, FakeApi } from '../../support/fake-api'
+import { someSplit } from '../../support/region-changes'
 import { someMethod, someSample, someStoreSample } from '../../support/metrics-samples'
 
 // There is no canvas here; test/window tests the charts.
@@ -35,6 +38,7 @@ async function open(address = '/metrics', count = 3, perSecond = 10) {
   await door.router.push(address)
   const screen = mount(MetricsScreen, { global: { plugins: [door.plugin()] } })
   useSessionStore().receive(running)
+  useOverviewStore().receive(someOverview([someTile(80_001), someTile(80_002)]))
   await flushPromises()
   return screen
 }
@@ -108,7 +112,7 @@ describe('metrics screen', () => {
     for (const procedure of ['nodes.kill', 'nodes.repairAll']) door.answers.set(procedure, () => undefined)
     const screen = await open()
     const [kill] = screen.get('[role=toolbar]').getComponent(DropdownMenu).props('items')
-    expect(kill?.label).toBe('Kill S1')
+    expect(kill?.label).toBe('Kill S1, the leader of 2 regions')
     kill?.run()
     useSessionStore().receive({ ...running, needsRepair: true })
     await flushPromises()
@@ -124,6 +128,22 @@ describe('metrics screen', () => {
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Pausing S1 did not stop any writes')
     expect(screen.get('dl').text()).toContain('Before')
+  })
+
+  it('marks a split in each chart, and says that the errors came with it', async () => {
+    door.answers.set('inspection.regionHistory', () => [someSplit(START_MS + 5000)])
+    const screen = await open()
+    const failing = { ...someMethod('KvPut', 10), errorsPerSecond: 3.5 }
+    useMetricsStore().receive(someSample(START_MS + 6000, [someStoreSample(20001, [failing])]))
+    await flushPromises()
+    expect(screen.get('h2').text()).toMatch(/ errors during a split$/)
+    const split = expect.stringContaining('Region 80001 was split') as string
+    expect(screen.findAll('.marks .event').map((mark) => mark.attributes('title'))).toEqual([
+      split,
+      split,
+      split,
+      split,
+    ])
   })
 
   it('says how long a region accepted no writes', async () => {

@@ -76,6 +76,16 @@ it('leaves out the faults from before a region was created', async () => {
   expect(sentences(await open([killed], { regionId: 80_001 }))).toEqual(['Region 80001 was created on S1'])
 })
 
+it('lists the first election of a new region only in the events of that region', async () => {
+  changes = [someSplit(500)]
+  const elections = [{ regions: regions(80_003) }, { nodeId: 20_001, regions: regions(80_003) }]
+  expect(sentences(await open(elections))).toEqual([
+    'S1 was elected leader of region 80003 in term 3',
+    expect.stringContaining('was split'),
+  ])
+  expect(sentences(await open(elections, { regionId: 80_003 }))).toHaveLength(3)
+})
+
 it('does not say that a failed change was made', async () => {
   changes = [{ ...someSplit(1500), state: 'failed', error: 'No leader.' }]
   expect(sentences(await open([]))[0]).toMatch(/^Split region 80001 at people\/m\s+· failed\s+· No leader\.$/)

@@ -1,0 +1,27 @@
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ListedEvent } from '../../services/events/list-events'
+import { nodeLabel } from '../../services/node-label'
+import { useOverviewStore } from '../../services/overview-store'
+
+/** Returns a function that names an event in a few words, such as "S1 killed" or "Split in people". */
+export function useMarkLabel(): (event: ListedEvent) => string {
+  const { t } = useI18n()
+  const overview = useOverviewStore()
+  const tableNames = computed(() => new Map(overview.overview?.tiles.map((tile) => [tile.regionId, tile.tableName])))
+
+  return (event) => {
+    // A handover lists the new leader last.
+    const node = nodeLabel(event.nodeIds.at(-1) ?? 0, overview.overview) ?? ''
+    const what = t(`metrics.mark.${kindOf(event)}`, { node })
+    // The table shows whether a change can be the cause of what the chart shows.
+    const [table, ...others] = new Set(event.regionIds.flatMap((regionId) => tableNames.value.get(regionId) ?? []))
+    return table === undefined || others.length > 0 ? what : t('metrics.mark.inTable', { what, table })
+  }
+}
+
+function kindOf(event: ListedEvent) {
+  if (event.source === 'history') return event.history.kind
+  if (event.source === 'seen') return event.seen.what.kind
+  return event.change.state === 'failed' ? 'failed' : event.change.kind
+}
