@@ -4,6 +4,8 @@ import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import { schedulerModes } from '../shared/scheduling'
 import { quoted } from '../shared/shell-words'
+import { ownNodeNames } from '../shared/node-names'
+import { shortNodeName } from '../shared/node-number'
 import { untilAborted } from '../env/until-aborted'
 import type { ClusterEvent, ClusterNodeInfo } from '../cluster/cluster-events'
 import type { ClusterStartReport } from '../cluster/cluster-events'
@@ -198,7 +200,7 @@ async function runCluster(
     output.note(`Other commands find this cluster only with: --coordinators ${quoted(addresses)}`)
   }
   if (report.failed.length > 0) {
-    const names = report.failed.map(({ name }) => name).join(', ')
+    const names = report.failed.map(({ name }) => shortNodeName(name)).join(', ')
     output.note(
       problemLine({ code: 'CLUSTER_NOT_READY', message: `The cluster works without ${names}.`, details: {} }, json),
     )
@@ -215,7 +217,8 @@ function failWithoutNodes(host: ClusterHost, stopping: AbortSignal): Promise<nev
       const nodes = host.nodes()
       if (stopping.aborted || nodes.some(({ state }) => !endedStates.has(state))) return
       const failed = nodes.filter(({ state }) => state === 'failed').map(({ name }) => name)
-      const cause = failed.length === 0 ? 'All were stopped.' : `These have failed: ${failed.join(', ')}.`
+      const cause =
+        failed.length === 0 ? 'All were stopped.' : `These have failed: ${failed.map(shortNodeName).join(', ')}.`
       const message = `No node of the cluster is running any more. ${cause} Start the cluster again.`
       reject(new SandboxError('CLUSTER_NOT_READY', message, { details: { failed } }))
     }
@@ -260,15 +263,16 @@ export function problemPrinter(
     lastMessages.set(nodeId, error.message)
     note(problemLine(error, json, about))
   }
+  const shown = (name: string) => (json ? name : shortNodeName(name))
   return (event) => {
     if (event.kind === 'warning') {
       const node = cluster.nodes().find(({ nodeId }) => nodeId === event.nodeId)
-      print(event.nodeId, event.warning, node?.name)
+      print(event.nodeId, event.warning, node && shown(node.name))
     }
     if (event.kind !== 'node') return
     const { nodeId, name, state, lastError } = event.node
     if (state === 'starting') lastMessages.delete(nodeId)
-    if (state === 'failed' && lastError !== undefined) print(nodeId, lastError, `${name} failed`)
+    if (state === 'failed' && lastError !== undefined) print(nodeId, lastError, `${shown(name)} failed`)
   }
 }
 
@@ -277,7 +281,8 @@ function problemLine(error: SerializedSandboxError, json: boolean, about?: strin
   const { code, message, details } = error
   if (json)
     return jsonLine({ warning: { code, message, details, ...(about === undefined ? {} : { about }) } }).trimEnd()
-  return about === undefined ? `${code}: ${message}` : `${about}: ${code}: ${message}`
+  const line = `${code}: ${ownNodeNames.inText(message)}`
+  return about === undefined ? line : `${about}: ${line}`
 }
 
 /** The command that runs a single node, for clusters on several machines. */

@@ -1,8 +1,9 @@
 import { counted } from '../shared/counted'
 import type { RegionDifference } from '../shared/region-differences'
 import { differencesAsCsv } from '../shared/differences-csv'
-import { differenceKinds, filterDifferences, storeSays } from '../shared/region-differences'
+import { differenceKinds, filterDifferences, storeSays, withNamedStores } from '../shared/region-differences'
 import { english, text } from '../shared/words/text'
+import type { NodeNames } from '../shared/node-names'
 import type { ClusterReader } from '../inspection/cluster-reader'
 import type { ClusterComparison } from '../inspection/compare-cluster'
 import { compareCluster } from '../inspection/compare-cluster'
@@ -13,6 +14,7 @@ import { clusterOptions } from './options'
 import { noteLeftOut } from './read-regions'
 import { readRegionId } from './region-commands'
 import { textTable } from './shapes'
+import { parseStore } from './store-commands'
 
 const NOTICE_AFTER_MS = 1_000
 
@@ -30,16 +32,17 @@ do about them. The exit status is 5 if there are differences, or if a store does
       help: `only this kind: ${differenceKinds.join(', ')}`,
     },
     { name: 'table', placeholder: 'NAME', help: 'only tables with this text in their name' },
-    { name: 'store', placeholder: 'ID', help: 'only this store' },
+    { name: 'store', placeholder: 'STORE', help: 'only this store, such as S1 or 20001' },
     { name: 'csv', help: 'print CSV instead of text' },
     ...clusterOptions,
   ],
   async run(options, world) {
     const regionId = options.words.length === 0 ? undefined : readRegionId(options)
+    const store = options.text('store')
     const filter = {
       kinds: options.choices('problem', differenceKinds),
       text: options.text('table') ?? '',
-      storeId: options.wholeNumber('store', 1, Number.MAX_SAFE_INTEGER),
+      storeId: store === undefined ? undefined : parseStore(store),
     }
     options.refuseTogether('csv', ['json'])
     return withClient(world, options, 'reads', async (_client, { reader }) => {
@@ -50,13 +53,15 @@ do about them. The exit status is 5 if there are differences, or if a store does
         ({ storeId }) => filter.storeId === undefined || storeId === filter.storeId,
       )
       for (const { storeId, error } of unread) {
-        world.output.note(`Store ${String(storeId)} was not compared: ${error.message}`)
+        world.output.note(reader.nodeNames.inText(`Store ${String(storeId)} was not compared: ${error.message}`))
       }
       if (options.flag('csv')) {
         await world.output.write(new TextEncoder().encode(differencesAsCsv(differences)))
       } else {
         const json = { ...comparison, unread, differences }
-        await printResult(world, options, json, () => differencesText(differences, unread.length === 0))
+        await printResult(world, options, json, () =>
+          differencesText(differences, unread.length === 0, reader.nodeNames),
+        )
       }
       return differences.length + unread.length === 0 ? exitStatus.ok : exitStatus.findings
     })
@@ -86,21 +91,23 @@ export async function compareRegions(
   }
 }
 
-function differencesText(differences: readonly RegionDifference[], isComplete: boolean): string {
+function differencesText(differences: readonly RegionDifference[], isComplete: boolean, nodes: NodeNames): string {
   if (differences.length === 0) {
     return isComplete
       ? 'The coordinators and the stores agree.'
       : 'No differences were found on the stores that answer.'
   }
   const idText = (id: number | undefined) => (id === undefined ? '' : String(id))
-  const rows = differences.map((each) => [
-    each.severity,
-    each.kind,
-    idText(each.regionId),
-    each.tableName ?? '',
-    idText(each.storeId),
-    each.coordinators,
-    storeSays(each),
-  ])
+  const rows = differences
+    .map((each) => withNamedStores(each, nodes))
+    .map((each) => [
+      each.severity,
+      each.kind,
+      idText(each.regionId),
+      each.tableName ?? '',
+      each.storeId === undefined ? '' : nodes.short(each.storeId),
+      each.coordinators,
+      storeSays(each),
+    ])
   return textTable(['SEVERITY', 'PROBLEM', 'REGION', 'TABLE', 'STORE', 'COORDINATORS SAY', 'STORE SAYS'], rows)
 }

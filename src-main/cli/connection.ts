@@ -19,6 +19,7 @@ import type { CommandWorld, ConnectionOptions } from './command'
 import { commandInterrupted, unlessInterrupted } from './command'
 import { arrivesSoon, contact } from './contact'
 import type { TableReader } from './find-table'
+import { withReadableNames } from './names-in-errors'
 import { readNamedTable } from './named-table'
 import type { ParsedOptions } from './options'
 import { givenTimeoutMs, refused } from './options'
@@ -100,13 +101,15 @@ async function runWithClient<Result>(
     })
     const ended = new AbortController()
     const examines = subject === 'health' && opened === undefined
+    let tag = opened?.versionTag
+    let tablesRead: TableReader | undefined
     const run = async () => {
       await tunnel?.ready()
       const asked =
         subject === 'table' && opened === undefined ? readNamedTable(client, options, ended.signal) : undefined
       // A coordinator that has sent the table needs no other test. Those before 0.8 cannot send it.
-      const needsContact = opened === undefined && !(asked && (await arrivesSoon(asked, client.clock)))
-      const tag = needsContact ? await contact(world, client, connection, tunnel) : opened?.versionTag
+      if (opened === undefined && !(asked && (await arrivesSoon(asked, client.clock))))
+        tag = await contact(world, client, connection, tunnel)
       const named = asked && (await unlessInterrupted(asked, world.signal))
       if (saved !== undefined) await checkFingerprint(client, saved)
       // The reader would wait much longer for a leader, because its answers can be large.
@@ -123,6 +126,7 @@ async function runWithClient<Result>(
         () => remote,
       )
       const tables = named === undefined ? reader : { client: () => client, catalogue: () => Promise.resolve(named) }
+      tablesRead = tables
       return step(client, { connection, reader, tables })
     }
     try {
@@ -130,8 +134,12 @@ async function runWithClient<Result>(
       return await (readOnly ? unlessInterrupted(run(), world.signal) : run())
     } catch (thrown) {
       if (world.signal.aborted && isBareCancellation(thrown)) throw commandInterrupted()
-      if (examines && thrown instanceof SandboxError) throw await explainExamination(client, thrown, world.signal)
-      throw explainMissingRegion(explainConnectionFailure(thrown), options)
+      const explained =
+        examines && thrown instanceof SandboxError
+          ? await explainExamination(client, thrown, world.signal)
+          : explainMissingRegion(explainConnectionFailure(thrown), options)
+      if (options.flag('json') || !(explained instanceof SandboxError)) throw explained
+      throw await withReadableNames(explained, { client, tag, tables: tablesRead }, world.signal)
     } finally {
       ended.abort()
       waitNotice.cancel()

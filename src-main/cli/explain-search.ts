@@ -3,6 +3,7 @@ import { counted } from '../shared/counted'
 import type { WatchedSearch, WatchedStep } from '../shared/model/watched-search'
 import { shortFloat } from '../shared/short-float'
 import { printableLine } from '../shared/visible-text'
+import { ownNodeNames } from '../shared/node-names'
 import { textTable } from './shapes'
 
 const STOPS = {
@@ -38,7 +39,7 @@ export function explainedSearchText(search: WatchedSearch): string {
     }
   }
   const where =
-    source.kind === 'leader' ? `Region ${String(source.regionId)} on store ${String(source.storeId)}` : 'A copy'
+    source.kind === 'leader' ? `Region ${String(source.regionId)} on ${ownNodeNames.phrase(source.storeId)}` : 'A copy'
   const hasOthers = source.kind === 'leader' && source.regions.length > 1
   const missed = exact.missed.length === 0 ? 'none' : exact.missed.map(name).join(', ')
   const steps = search.steps.map((step) => [String(step.level), sentence(step)])

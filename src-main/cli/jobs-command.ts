@@ -7,11 +7,12 @@ import { awaitedStores, jobDetail, missingStores } from '../inspection/region-jo
 import { isUnknownMethod } from '../rpc/dingo-error'
 import { wallTimeText } from '../shared/timestamp'
 import { printableLine } from '../shared/visible-text'
+import { NodeNames } from '../shared/node-names'
 import type { Command } from './command'
 import { printResult } from './command'
 import { withClient } from './connection'
 import { clusterOptions, refused, writingOptions } from './options'
-import { storeList, textTable } from './shapes'
+import { textTable } from './shapes'
 
 const listCommand: Command = {
   details: 'Jobs of DingoDB 1.0 and older cannot be read: they have another format.',
@@ -33,7 +34,8 @@ const listCommand: Command = {
           missingStoreIds: missingStores(job, stores),
         }))
         .sort((left, right) => right.jobId - left.jobId)
-      return printResult(world, options, { jobs }, () => jobsText(jobs, finished))
+      const nodes = new NodeNames(reader.hasOwnNodes, stores)
+      return printResult(world, options, { jobs }, () => jobsText(jobs, finished, nodes))
     })
   },
 }
@@ -91,7 +93,7 @@ function jobsNotReadable(cause: unknown): SandboxError {
 
 type ListedJob = JobDetail & Readonly<Record<'awaitedStoreIds' | 'missingStoreIds', readonly number[]>>
 
-function jobsText(jobs: readonly ListedJob[], finished: boolean): string {
+function jobsText(jobs: readonly ListedJob[], finished: boolean, nodes: NodeNames): string {
   if (jobs.length === 0)
     return finished ? 'There are no jobs.' : 'No jobs are running. Add --finished for earlier ones.'
   const timeText = (ms: number | undefined) => (ms === undefined ? '' : wallTimeText(ms))
@@ -101,10 +103,10 @@ function jobsText(jobs: readonly ListedJob[], finished: boolean): string {
     job.status,
     job.currentTask === undefined ? '' : `${String(job.currentTask + 1)} of ${String(job.tasks.length)}`,
     job.regionIds.join(' '),
-    job.awaitedStoreIds.join(' '),
+    job.awaitedStoreIds.map(nodes.short).join(' '),
     timeText(job.createdAtMs),
     timeText(job.finishedAtMs),
-    job.lastError ?? '',
+    nodes.inText(job.lastError ?? ''),
   ])
   const waiting = jobs.filter(({ missingStoreIds }) => missingStoreIds.length > 0)
   return [
@@ -113,13 +115,16 @@ function jobsText(jobs: readonly ListedJob[], finished: boolean): string {
       rows,
     ),
     ...(waiting.length > 0 ? [''] : []),
-    ...waiting.map(waitText),
+    ...waiting.map((job) => waitText(job, nodes)),
   ].join('\n')
 }
 
 /** Names the stores that a job waits for, and the command that cancels it. */
-export function waitText({ jobId, name, missingStoreIds }: Pick<ListedJob, 'jobId' | 'name' | 'missingStoreIds'>) {
-  const wait = `Job ${String(jobId)} waits until ${storeList(missingStoreIds)} can be reached.`
+export function waitText(
+  { jobId, name, missingStoreIds }: Pick<ListedJob, 'jobId' | 'name' | 'missingStoreIds'>,
+  nodes: NodeNames,
+) {
+  const wait = `Job ${String(jobId)} waits until ${nodes.list(missingStoreIds)} can be reached.`
   // The coordinators do not give up deletions: the store would keep the replica.
   const isDeletion = name === 'DeleteReplica' || name === 'DropRegion'
   return isDeletion ? wait : `${wait} To cancel it: dingo-sandbox jobs cancel ${String(jobId)}`

@@ -12,6 +12,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import { wallTimeText } from '../shared/timestamp'
 import { bytesJson } from '../shared/row-files/row-json'
 import type { MappedRegion } from '../shared/model/mapped-region'
+import type { NodeNames } from '../shared/node-names'
 import { hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command, CommandWorld } from './command'
 import { exitStatus, printResult } from './command'
@@ -65,7 +66,7 @@ deadlock, transactions wait for each other until one of their clients reaches it
       )
       if (options.flag('json')) return failures.length > 0 ? exitStatus.failed : status
       if (hasMore) world.output.note('There may be more locks. Choose a table or region, or raise --limit.')
-      for (const line of failureLines(failures, regions)) world.output.note(line)
+      for (const line of failureLines(failures, regions, reader.nodeNames)) world.output.note(line)
       return failures.length > 0 ? exitStatus.failed : status
     })
   },
@@ -142,12 +143,16 @@ const holderJson = ({ primaryKey, executorId, blockedReaderAtMs, waiters, rows, 
 })
 
 /** One line for each store that does not answer, and for each other failure. */
-function failureLines(failures: LocksView['failures'], regions: readonly MappedRegion[]): readonly string[] {
+function failureLines(
+  failures: LocksView['failures'],
+  regions: readonly MappedRegion[],
+  nodes: NodeNames,
+): readonly string[] {
   const leaders = new Map(regions.map(({ entry, status }) => [entry.id, status.lastLeaderId]))
   const groups = groupBy(failures, ({ regionId, error }) => {
     const leader = leaders.get(regionId)
     return error.code === 'CLIENT_TIMED_OUT' && leader !== undefined
-      ? `Store ${String(leader)}`
+      ? nodes.inText(`Store ${String(leader)}`)
       : `Region ${String(regionId)}`
   })
   return [...groups].map(([place, [first, ...others]]) => {

@@ -94,7 +94,7 @@ async function awaitBuild(
 ): Promise<IndexSummary | undefined> {
   const { clock } = reader
   const regionId = String(before.entry.id)
-  const store = `store ${String(before.leaderStoreId)}`
+  const store = reader.nodeNames.phrase(before.leaderStoreId ?? 0)
   const untilMs = clock.monotonicMs() + timeoutMs
   while (clock.monotonicMs() < untilMs) {
     const index = await ended()

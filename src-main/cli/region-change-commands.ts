@@ -6,6 +6,7 @@ import type { RegionEntry } from '../shared/model/region'
 import { storeIdsOf } from '../shared/model/region'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../shared/model/store'
 import type { Job } from '../shared/model/job'
+import { NodeNames } from '../shared/node-names'
 import type { ClusterClient } from '../client/cluster-client'
 import { changeReplicas } from '../inspection/change-replicas'
 import type { RegionChangeStep, RegionJob } from '../inspection/region-change'
@@ -21,8 +22,7 @@ import type { Option, ParsedOptions } from './options'
 import { givenTimeoutMs, refused, writingOptions } from './options'
 import { findRegion, parseRegionId } from './region-commands'
 import { readKeys } from './row-arguments'
-import { storeList } from './shapes'
-import { parseStore, storeText } from './store-commands'
+import { parseStore } from './store-commands'
 import { readVectorId } from './vector-rows'
 
 const noWaitOption: Option = {
@@ -93,7 +93,7 @@ Both must belong to the same partition and have their replicas on the same store
 
 const moveCommand: Command = {
   details: `With --from and --to, the replica moves. With --to alone, the region gets one more; with --from alone, one fewer.
-STORE is a name or an id, such as store-4 or 20004. Clients keep working.
+STORE is a name or an id, such as S4, store-4 or 20004. Clients keep working.
 DingoDB needs two jobs for a move. The command waits for the first one, which adds the replica, even with --no-wait.`,
   options: [
     { name: 'from', placeholder: 'STORE', help: 'remove the replica on this store' },
@@ -106,22 +106,23 @@ DingoDB needs two jobs for a move. The command waits for the first one, which ad
     const regionId = parseRegionId(word)
     const [typedFrom, typedTo] = [options.text('from'), options.text('to')]
     if (typedFrom === undefined && typedTo === undefined) throw refused('Give --from, --to or both')
-    const [from, to] = [typedFrom, typedTo].map((text) => (text === undefined ? undefined : namedStore(text)))
+    const [from, to] = [typedFrom, typedTo].map((text) => (text === undefined ? undefined : parseStore(text)))
     return withClient(world, options, 'writes', async (client) => {
       const { entry: region } = await findRegion(client, regionId, world.signal)
       const before = storeIdsOf(region)
-      await checkMove(client, region, from, to, world.signal)
-      const storeIds = [...before.filter((storeId) => storeId !== from?.id), ...(to === undefined ? [] : [to.id])]
-      await changeReplicas(client, regionId, storeIds, waiting(options, world))
+      const nodes = await client.inspection.nodeNames({ signal: world.signal })
+      await checkMove(client, region, { from, to }, nodes, world.signal)
+      const storeIds = [...before.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
+      await changeReplicas(client, regionId, storeIds, waiting(options, world, nodes))
       const verb = options.flag('no-wait') ? 'will have' : 'has'
-      const text = `Region ${String(regionId)} ${verb} ${counted(storeIds.length, 'replica')}, on ${storeList(storeIds)}.`
+      const text = `Region ${String(regionId)} ${verb} ${counted(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
       return printResult(world, options, { regionId, storeIds, ...outcome(options) }, () => text)
     })
   },
 }
 
 const transferCommand: Command = {
-  details: `STORE is a name or an id, such as store-2 or 20002.
+  details: `STORE is a name or an id, such as S2, store-2 or 20002.
 Without --force, DingoDB refuses until the region has had no request for 6 seconds.`,
   options: [
     { name: 'force', help: 'transfer even if the region is in use; requests in flight may fail' },
@@ -130,11 +131,13 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
   async run(options, world) {
     const [region = '', store = ''] = options.expectWords('REGION', 'STORE')
     const regionId = parseRegionId(region)
-    const { id: leaderStoreId, name } = namedStore(store)
+    const leaderStoreId = parseStore(store)
     return withClient(world, options, 'writes', async (client) => {
       const { entry: found, status } = await findRegion(client, regionId, world.signal)
+      const nodes = await client.inspection.nodeNames({ signal: world.signal })
+      const name = nodes.phrase(leaderStoreId)
       if (!storeIdsOf(found).includes(leaderStoreId)) {
-        const present = `The replicas of region ${region} are on ${storeList(storeIdsOf(found))}`
+        const present = `The replicas of region ${region} are on ${nodes.list(storeIdsOf(found))}`
         const isKnown = (await storesForRegion(client, found, leaderStoreId, world.signal)).includes(leaderStoreId)
         if (!isKnown) throw refused(`The cluster has no ${name}`, present)
         const advice = `${present}. To get one there, see "region move"`
@@ -163,8 +166,8 @@ const outcome = (options: ParsedOptions) => ({ done: !options.flag('no-wait') })
 const begun = (options: ParsedOptions, done: string, running: string): string =>
   options.flag('no-wait') ? running : done
 
-/** Prints a line for each step when it begins. */
-function waiting(options: ParsedOptions, { output, signal }: CommandWorld) {
+/** Prints a line for each step when it begins. @param nodes only the steps of a move name stores */
+function waiting(options: ParsedOptions, { output, signal }: CommandWorld, nodes = new NodeNames(false)) {
   let printed = 0
   const wait = !options.flag('no-wait')
   const onChange = ({ steps, error, isFinished }: RegionJob): void => {
@@ -172,18 +175,19 @@ function waiting(options: ParsedOptions, { output, signal }: CommandWorld) {
     // With JSON, standard error is for errors.
     if (wait && !options.flag('json')) {
       for (const [at, step] of reached.entries()) {
-        if (at >= printed) output.note(`${String(at + 1)} of ${String(steps.length)}: ${stepText(step)}`)
+        if (at >= printed) output.note(`${String(at + 1)} of ${String(steps.length)}: ${stepText(step, nodes)}`)
       }
     }
     printed = Math.max(printed, reached.length)
-    if (!isFinished) output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${english(error)}`)
+    if (!isFinished)
+      output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${nodes.inText(english(error))}`)
   }
   const timeoutMs = givenTimeoutMs(options)
   const onProgress = (job: Job): void => onChange(regionChangeOf(job))
   return { wait, onChange, onProgress, signal, timeoutMs }
 }
 
-function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep): string {
+function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep, nodes: NodeNames): string {
   const [region, other] = [`region ${String(regionId)}`, `region ${String(otherRegionId)}`]
   switch (kind) {
     case 'split':
@@ -195,24 +199,15 @@ function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep)
     case 'merge':
       return `give the keys to ${other}`
     case 'create':
-      return `create an empty replica on ${storeList(storeIds)}`
+      return `create an empty replica on ${nodes.list(storeIds)}`
     case 'members':
-      return `copy missing data, then change the members of the Raft group to ${storeList(storeIds)}`
+      return `copy missing data, then change the members of the Raft group to ${nodes.list(storeIds)}`
     case 'delete':
-      return `delete the replica on ${storeList(storeIds)}`
+      return `delete the replica on ${nodes.list(storeIds)}`
   }
 }
 
-/** A store, with the name by which the user has called it. */
-interface NamedStore {
-  readonly id: number
-  readonly name: string
-}
-
-const namedStore = (typed: string): NamedStore => ({ id: parseStore(typed), name: storeText(typed) })
-
-/** Names such as `store-4` stay as they are. */
-const capitalized = (name: string): string => name.replace(/^store (?=\d)/, 'Store ')
+const capitalized = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1)
 
 /**
  * The ids of the nodes whose role lets them have the region.
@@ -256,31 +251,34 @@ async function neighbourOf(client: ClusterClient, regionId: number, signal: Abor
 async function checkMove(
   client: ClusterClient,
   region: RegionEntry,
-  from: NamedStore | undefined,
-  to: NamedStore | undefined,
+  { from, to }: { readonly from: number | undefined; readonly to: number | undefined },
+  nodes: NodeNames,
   signal: AbortSignal,
 ): Promise<void> {
   const present = storeIdsOf(region)
   const place = `region ${String(region.id)}`
-  if (from !== undefined && !present.includes(from.id)) {
-    throw refused(`${capitalized(from.name)} has no replica of ${place}`, `Its replicas are on ${storeList(present)}`)
+  if (from !== undefined && !present.includes(from)) {
+    throw refused(
+      `${capitalized(nodes.phrase(from))} has no replica of ${place}`,
+      `Its replicas are on ${nodes.list(present)}`,
+    )
   }
   if (to === undefined) {
     if (present.length > 1) return
     throw refused(
-      `${capitalized(from?.name ?? '')} has the only replica of ${place}`,
+      `${capitalized(nodes.list(present))} has the only replica of ${place}`,
       'Add another one first, with --to',
     )
   }
-  const free = (await storesForRegion(client, region, to.id, signal)).filter((storeId) => !present.includes(storeId))
-  if (free.includes(to.id)) return
-  const reason = present.includes(to.id)
-    ? `${capitalized(to.name)} already has a replica of ${place}`
-    : `The cluster has no ${to.name}`
+  const free = (await storesForRegion(client, region, to, signal)).filter((storeId) => !present.includes(storeId))
+  if (free.includes(to)) return
+  const reason = present.includes(to)
+    ? `${capitalized(nodes.phrase(to))} already has a replica of ${place}`
+    : `The cluster has no ${nodes.phrase(to)}`
   throw refused(
     reason,
     free.length === 0
       ? 'No other store is free. Add one with: dingo-sandbox store add'
-      : `Without a replica ${free.length === 1 ? 'is' : 'are'} ${storeList(free)}`,
+      : `Without a replica ${free.length === 1 ? 'is' : 'are'} ${nodes.list(free)}`,
   )
 }

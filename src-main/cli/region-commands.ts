@@ -49,14 +49,15 @@ const listCommand: Command = {
       const { regions, maps } = await readRegions(reader, world.output)
       const headings = ['ID', 'NAME', 'STATE', 'PROBLEMS', 'EPOCH', 'LEADER', 'STORES', 'START', 'END']
       if (regions.some(({ index }) => index !== undefined)) headings.push('INDEX')
+      const { short } = reader.nodeNames
       const rowOf = ({ entry, concerns, leaderStoreId, storeIds, index }: RegionFacts) => [
         String(entry.id),
         entry.name,
         stateName(entry.state),
         concerns.join(' '),
         epochText(entry.epoch),
-        String(leaderStoreId ?? 'none'),
-        storeIds.join(' '),
+        leaderStoreId === undefined ? 'none' : short(leaderStoreId),
+        storeIds.map(short).join(' '),
         ...endsOf(entry, maps.names),
         index === undefined ? '' : english(indexSummaryText(index)),
       ]

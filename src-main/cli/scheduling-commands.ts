@@ -12,30 +12,32 @@ import { decisionSentence, decisionWords, needsStore } from '../shared/words/dec
 import { SandboxError } from '../shared/sandbox-error'
 import { limitPresetNames, schedulerModes, schedulingSettings } from '../shared/scheduling'
 import { wallTimeText } from '../shared/timestamp'
-import { quoted } from '../shared/shell-words'
+import { ownNodeNames } from '../shared/node-names'
 import type { Command } from './command'
 import { printResult } from './command'
 import { requireOwnCluster, withClient } from './connection'
 import { refused, writingOptions } from './options'
 import { parseRegionId } from './region-commands'
 import { textTable } from './shapes'
-import { explainStore, parseStore, storeText } from './store-commands'
+import { explainStore, parseStore } from './store-commands'
 
 const LOOK_EVERY_MS = 1_000
 const SHOWN_CHANGES = 20
 
 const drainCommand: Command = {
-  details: `STORE is a name or an id, such as store-1 or 20001. Clients keep working. The command waits until the store is empty.
+  details: `STORE is a name or an id, such as S1, store-1 or 20001. Clients keep working. The command waits until the store is empty.
 If you interrupt it, the cluster continues to drain the store, which gets no new replicas until you use --undo.
 DingoDB cannot drain a store: use "region move" there.`,
   options: [{ name: 'undo', help: 'let the store get replicas again' }, ...writingOptions],
   async run(options, world) {
     const [typed = ''] = options.expectWords('STORE')
-    const [storeId, store] = [parseStore(typed), storeText(typed)]
+    const storeId = parseStore(typed)
+    const store = ownNodeNames.phrase(storeId)
+    const word = ownNodeNames.short(storeId)
     const { signal, output } = world
     return withClient(world, options, 'writes', async ({ clock, scheduling }) => {
       const isUndone = options.flag('undo')
-      await scheduling.setLeaving(storeId, !isUndone, { signal }).catch(explainStore(typed))
+      await scheduling.setLeaving(storeId, !isUndone, { signal }).catch(explainStore(storeId))
       if (isUndone)
         return printResult(world, options, { storeId, leaving: false }, () => `${store} can get replicas again.`)
       let printed = ''
@@ -50,7 +52,7 @@ DingoDB cannot drain a store: use "region move" there.`,
         const left = counted(replicas, 'replica')
         const stuck = stuckReason(decision)
         if (stuck !== undefined) {
-          const message = `${store} still has ${left}, because ${stuck}. To stop: dingo-sandbox drain ${quoted(typed)} --undo`
+          const message = `${store} still has ${left}, because ${stuck}. To stop: dingo-sandbox drain ${word} --undo`
           throw new SandboxError('STORE_IN_USE', message, { details: { nodeId: storeId, replicas } })
         }
         const reason = await waitingReason(scheduling, decision, signal)
@@ -60,7 +62,7 @@ DingoDB cannot drain a store: use "region move" there.`,
         printed = line
         await clock.sleep(LOOK_EVERY_MS, signal)
       }
-      const text = `${store} is empty. To remove it: dingo-sandbox store remove ${quoted(typed)}`
+      const text = `${store} is empty. To remove it: dingo-sandbox store remove ${word}`
       return printResult(world, options, { storeId, leaving: true, replicas: 0 }, () => text)
     })
   },
@@ -210,11 +212,11 @@ function regionText(
   return newest.map(({ atMs = 0, text }) => changeLine(atMs, text)).join('\n')
 }
 
-/** `A user moved a replica of region 80001 from store 20001 to store 20004 (job 7).` */
+/** `A user moved a replica of region 80001 from S1 to S4 (job 7).` */
 function userSentence({ jobId, kind, regionId, before, after, key = '' }: RegionHistoryEvent): string {
   const region = `region ${String(regionId)}`
-  const from = `store ${before.storeIds.filter((id) => !after.storeIds.includes(id)).join(', ')}`
-  const to = `store ${after.storeIds.filter((id) => !before.storeIds.includes(id)).join(', ')}`
+  const from = ownNodeNames.list(before.storeIds.filter((id) => !after.storeIds.includes(id)))
+  const to = ownNodeNames.list(after.storeIds.filter((id) => !before.storeIds.includes(id)))
   const texts: Readonly<Record<typeof kind, string>> = {
     split: `split ${region} at ${key} into ${after.regionIds.join(' and ')}`,
     merge: `merged ${region} into region ${after.regionIds.join()}`,
@@ -228,5 +230,4 @@ function userSentence({ jobId, kind, regionId, before, after, key = '' }: Region
   return `A user ${texts[kind]} (job ${String(jobId)}).`
 }
 
-const sentence = (decision: DecisionView): string =>
-  decisionSentence(decision, 'en', (storeId) => `store ${String(storeId)}`)
+const sentence = (decision: DecisionView): string => decisionSentence(decision, 'en', ownNodeNames.phrase)

@@ -6,6 +6,8 @@ import type { RangeDistribution } from '../rpc/generated/dingodb/meta_pb'
 import { addressOf } from '../client/cluster-client'
 import type { TableNames } from '../inspection/key-view'
 import { keyViewOf } from '../inspection/key-view'
+import type { Catalogue } from '../inspection/catalogue'
+import { tableRangeTexts } from '../inspection/region-keys'
 import type { RegionFacts } from '../inspection/region-facts'
 import { beginningOf, printableLine } from '../shared/visible-text'
 import { bytesJson } from '../shared/row-files/row-json'
@@ -72,8 +74,13 @@ export function withLivingTableLeaders(
 }
 
 /** Start and end, in the notation of all screens and commands. */
-export const rangeTexts = (range: KeyRange | undefined, names: TableNames): readonly [start: string, end: string] =>
-  range === undefined ? ['', ''] : [keyText(range.start, names), keyText(range.end, names)]
+export function rangeTexts(range: KeyRange | undefined, names: Catalogue): readonly [start: string, end: string] {
+  if (range === undefined) return ['', '']
+  const [start, end] = tableRangeTexts(range, names) ?? []
+  const shown = (key: Uint8Array, text: string | undefined) =>
+    text === undefined || key.length > MOST_KEY_BYTES ? keyText(key, names) : text
+  return [shown(range.start, start), shown(range.end, end)]
+}
 
 function keyText(key: Uint8Array, names: TableNames): string {
   const shown = beginningOf(key, MOST_KEY_BYTES)
@@ -102,10 +109,6 @@ export function textTable(headings: readonly string[], texts: ReadonlyArray<read
     )
     .join('\n')
 }
-
-/** `store 20001`, `stores 20001 and 20002` */
-export const storeList = (storeIds: readonly number[]): string =>
-  `${storeIds.length === 1 ? 'store' : 'stores'} ${new Intl.ListFormat('en').format(storeIds.map(String))}`
 
 /** Such as `3 stores`, or `4 stores, 3 index nodes, and 1 document node`. */
 export function nodeCountText(nodes: ReadonlyArray<{ readonly type?: string | undefined }>): string {

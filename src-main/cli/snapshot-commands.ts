@@ -7,11 +7,13 @@ import { SAVED_CLUSTER_SUFFIX } from '../inspection/saved-cluster/saved-file'
 import { counted } from '../shared/counted'
 import { wallTimeText } from '../shared/timestamp'
 import { printableLine } from '../shared/visible-text'
+import { NodeNames } from '../shared/node-names'
 import type { Command } from './command'
 import { exitStatus, printResult } from './command'
 import { withClient } from './connection'
 import { clusterOptions } from './options'
 import { openSavedFile } from './saved-file'
+import { isSandboxVersion } from '../client/inspection-client'
 
 const saveCommand: Command = {
   details: `The file has nodes, regions, replicas, jobs, metrics and tables. Keys and values are left out, except the boundaries of
@@ -25,18 +27,20 @@ nor the vectors and documents of DingoDB's index nodes and document nodes.`,
   async run(options, world) {
     const [file = ''] = options.expectWords('FILE')
     const keysPerRegion = options.wholeNumber('keys', 1, MOST_KEYS_PER_REGION) ?? 0
-    const { bytes, missing } = await withClient(world, options, 'reads', (client) =>
-      saveCluster(client, world.env.clock, {
+    const { bytes, missing, nodes } = await withClient(world, options, 'reads', async (client, { reader }) => {
+      const nodes = reader.nodeNames
+      const saved = await saveCluster(client, world.env.clock, {
         name: basename(file, SAVED_CLUSTER_SUFFIX),
         keysPerRegion,
         hideKeys: options.flag('hide-keys'),
         signal: world.signal,
-        onProgress: (part) => world.output.progress(`Reading ${part}`),
-      }),
-    )
+        onProgress: (part) => world.output.progress(`Reading ${nodes.inText(part)}`),
+      })
+      return { ...saved, nodes }
+    })
     await world.replaceFile(file, bytes)
     return printResult(world, options, { file, bytes: bytes.length, missing }, () =>
-      [`Saved to ${file}, ${String(bytes.length)} bytes.`, ...missingLines(missing)].join('\n'),
+      [`Saved to ${file}, ${String(bytes.length)} bytes.`, ...missingLines(missing).map(nodes.inText)].join('\n'),
     )
   },
 }
@@ -60,13 +64,14 @@ const diffCommand: Command = {
     const [before, after] = await Promise.all(files.map((file) => openSavedFile(world, file)))
     if (before === undefined || after === undefined) return exitStatus.usage
     const differences = await compareClusters(before, after, world.env.clock)
+    const nodes = new NodeNames(isSandboxVersion(after.versionTag))
     const json = { beforeMs: before.savedAtMs, afterMs: after.savedAtMs, differences }
     return printResult(world, options, json, () =>
       [
         `${wallTimeText(before.savedAtMs)} to ${wallTimeText(after.savedAtMs)} (UTC)`,
         ...(differences.length === 0
           ? ['Nodes, tables and regions are the same.']
-          : differences.map((each) => printableLine(differenceSentence(each)))),
+          : differences.map((each) => printableLine(differenceSentence(each, nodes)))),
       ].join('\n'),
     )
   },
@@ -82,9 +87,17 @@ function missingLines({ storeIds, regionIds, sqlTables }: MissingParts): readonl
 
 export const snapshotCommands = { save: saveCommand, open: openCommand, diff: diffCommand }
 
-/** Such as `Region 80001 (people): leader is store 20002, was store 20001.` */
-export function differenceSentence({ thing, id, name, field, before, after }: ClusterDifference): string {
-  const subject = `${thing.charAt(0).toUpperCase()}${thing.slice(1)} ${id}${name === '' ? '' : ` (${name})`}`
+/** Such as `Region 80001 (people): leader is S2, was S1.` */
+export function differenceSentence(
+  { thing, id, name, field, before, after }: ClusterDifference,
+  nodes: NodeNames,
+): string {
+  const subject =
+    nodes.inText(`${thing.charAt(0).toUpperCase()}${thing.slice(1)} ${id}`) + (name === '' ? '' : ` (${name})`)
   if (field === undefined) return `${subject} is ${after === undefined ? 'gone' : 'new'}.`
-  return `${subject}: ${field} is ${after || 'none'}, was ${before || 'none'}.`
+  const shown = (value = '') => {
+    if (field === 'replicas') return value.replace(/\d+/g, (storeId) => nodes.short(Number(storeId)))
+    return field === 'leader' ? nodes.inText(value) : value
+  }
+  return `${subject}: ${field} is ${shown(after) || 'none'}, was ${shown(before) || 'none'}.`
 }

@@ -23,8 +23,8 @@ export const statusCommand: Command = {
   async run(options, world) {
     options.expectWords()
     return withExaminedCluster(world, options, 'reads', async (client, { reader }) => {
-      const status = await readStatus(client, reader, world)
-      return printResult(world, options, status, () => statusText(status))
+      const { status, named } = await readStatus(client, reader, world)
+      return printResult(world, options, status, () => statusText(status, named))
     }).catch(async (thrown: unknown) => {
       const found = outageFinding(thrown, world.env.clock.wallTimeMs())
       await printResult(world, options, { findings: [found] }, () => doctorFindingText(found))
@@ -35,7 +35,7 @@ export const statusCommand: Command = {
 
 async function readStatus(client: ClusterClient, reader: ClusterReader, world: CommandWorld) {
   const { signal, output } = world
-  const [{ findings, overview, versions }, { maps, regions }, jobs] = await Promise.all([
+  const [{ findings, namedFindings, overview, versions }, { maps, regions }, jobs] = await Promise.all([
     glanceAtCluster(world, reader),
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read.
@@ -58,7 +58,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, world: C
   const versionAt = new Map(versions.map(({ address, version }) => [address, version]))
   const storeViews = new Map(overview.stores.map((view) => [view.storeId, view]))
   const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
-  return {
+  const status = {
     /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
     findings,
     coordinators: overview.coordinators.map(({ serverAddress: address, isLeader, answers }) => ({
@@ -81,6 +81,9 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, world: C
       states: countBy(regions, ({ entry }) => stateName(entry.state)),
     },
   }
+  const nodes = reader.nodeNames
+  const coordinators = overview.coordinators.map(({ nodeId }) => (reader.hasOwnNodes ? [nodes.short(nodeId)] : []))
+  return { status, named: { findings: namedFindings, nodes, coordinators } }
 }
 
 /** The faults that a node reports about itself; undefined if there are none. */
@@ -92,7 +95,8 @@ function faultsAt({ conditions }: ClusterOverview, address: string) {
   return faults.length === 0 ? undefined : faults
 }
 
-type ClusterStatus = Awaited<ReturnType<typeof readStatus>>
+type StatusRead = Awaited<ReturnType<typeof readStatus>>
+type ClusterStatus = StatusRead['status']
 
 /** By the id of the store. */
 type Counts = Readonly<Record<string, number>>
@@ -118,13 +122,15 @@ function countBy<Item>(items: readonly Item[], nameOf: (item: Item) => string): 
   return counts
 }
 
-function statusText({ findings, coordinators, stores, regions, blockedJobs }: ClusterStatus): string {
-  const coordinatorRows = coordinators.map(({ address, leader, away }) => [
+function statusText({ coordinators, stores, regions, blockedJobs }: ClusterStatus, named: StatusRead['named']): string {
+  const { findings, nodes } = named
+  const coordinatorRows = coordinators.map(({ address, leader, away }, position) => [
+    ...(named.coordinators[position] ?? []),
     address,
     away ? 'not reached' : leader ? 'leader' : '',
   ])
   const storeRow = (store: (typeof stores)[number]) => [
-    store.id,
+    nodes.short(Number(store.id)),
     store.state,
     store.server ?? '',
     store.raft ?? '',
@@ -142,12 +148,15 @@ function statusText({ findings, coordinators, stores, regions, blockedJobs }: Cl
   const states = Object.entries(regions.states).map(([state, count]) => `${String(count)} ${state}`)
   return [
     ...findings.flatMap((found) => [doctorFindingText(found), '']),
-    textTable(['COORDINATOR', ''], coordinatorRows),
+    textTable(
+      named.coordinators.flat().length > 0 ? ['COORDINATOR', 'SERVER', ''] : ['COORDINATOR', ''],
+      coordinatorRows,
+    ),
     '',
     ...storeTables,
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${String(regions.withoutLeader)} without a leader, ${String(regions.degraded)} degraded`,
-    ...blockedJobs.map(waitText),
+    ...blockedJobs.map((job) => waitText(job, nodes)),
     NOT_COMPARED,
   ].join('\n')
 }

@@ -1,4 +1,5 @@
-import { numberedNodeId } from '../shared/node-number'
+import { ownNodeNames } from '../shared/node-names'
+import { parseNodeName, shortNodeName } from '../shared/node-number'
 import { SandboxError } from '../shared/sandbox-error'
 import type { Command } from './command'
 import { printResult } from './command'
@@ -17,13 +18,13 @@ schedulers are on, existing replicas move there, one after the other.`,
     return withClient(world, options, 'writes', async ({ stores }) => {
       world.output.progress('Starting the store')
       const added = await stores.add({ signal: world.signal })
-      return printResult(world, options, added, () => `Added ${added.name} at ${added.serverAddress}.`)
+      return printResult(world, options, added, () => `Added ${shortNodeName(added.name)} at ${added.serverAddress}.`)
     })
   },
 }
 
 const removeCommand: Command = {
-  details: `STORE is a name or an id, such as store-4 or 20004. ${whose}
+  details: `STORE is a name or an id, such as S4, store-4 or 20004. ${whose}
 A store with replicas is not removed: use "drain" first. With --force, its replicas are lost.
 Regions with a majority of their replicas on other stores keep working.`,
   options: [{ name: 'force', help: 'remove it even if regions have replicas there' }, ...writingOptions],
@@ -33,30 +34,26 @@ Regions with a majority of their replicas on other stores keep working.`,
     return withClient(world, options, 'writes', async ({ stores }) => {
       world.output.progress('Removing the store')
       const removed = stores.remove(storeId, { force: options.flag('force'), signal: world.signal })
-      await removed.catch(explainStore(store))
-      return printResult(world, options, { storeId, removed: true }, () => `Removed ${storeText(store)}.`)
+      await removed.catch(explainStore(storeId))
+      return printResult(world, options, { storeId, removed: true }, () => `Removed ${ownNodeNames.phrase(storeId)}.`)
     })
   },
 }
 
 export const storeCommands = { add: addCommand, remove: removeCommand }
 
-/** A store as the user named it: `store-4`, `S4`, `store 20004`. */
-export const storeText = (typed: string): string => (/^\d/.test(typed) ? `store ${typed}` : typed)
-
-/** For a rejected call: says what the user typed if there is no such store, and how to list them. */
+/** For a rejected call: says how to list the stores if there is no such store. */
 export const explainStore =
-  (typed: string) =>
+  (storeId: number) =>
   (thrown: unknown): never => {
     if (!SandboxError.is(thrown, 'NODE_NOT_FOUND')) throw thrown
-    const message = `The cluster has no ${storeText(typed)}. See "status" for its stores.`
+    const message = `The cluster has no store ${String(storeId)}. See "status" for its stores.`
     throw new SandboxError('NODE_NOT_FOUND', message, { details: thrown.details, cause: thrown })
   }
 
-/** Also takes `S4`, the name in the window. @throws SandboxError INVALID_ARGUMENT */
+/** Takes `S4`, `store-4` and `20004`. @throws SandboxError INVALID_ARGUMENT */
 export function parseStore(text: string): number {
-  const [, prefix, digits] = /^(store-|s)?([1-9]\d{0,8})$/i.exec(text) ?? []
-  if (digits === undefined)
-    throw refused(`"${text}" is no store`, 'Write its name or id, such as store-4 or 20004; see "status"')
-  return prefix === undefined ? Number(digits) : numberedNodeId('store', Number(digits))
+  const storeId = /^c/i.test(text) ? undefined : parseNodeName(text)
+  if (storeId !== undefined) return storeId
+  throw refused(`"${text}" is no store`, 'Write its name or id, such as S4 or 20004; see "status"')
 }

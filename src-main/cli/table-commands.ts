@@ -8,7 +8,7 @@ import { PartitionStrategy } from '../rpc/generated/dingodb/meta_pb'
 import { keyRangeOf } from '../rpc/messages/region'
 import type { DefinedTable, RegionProgress, VectorTableDescription } from '../client/cluster-client'
 import { storageEngineName } from '../client/cluster-client'
-import type { TableNames } from '../inspection/key-view'
+import type { Catalogue } from '../inspection/catalogue'
 import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
 import { withClient } from './connection'
@@ -25,7 +25,7 @@ import {
 import type { ParsedOptions } from './options'
 import { givenTimeoutMs, clusterOptions, writingOptions } from './options'
 import { withLivingTableLeaders, rangeJson, rangeTexts, textTable } from './shapes'
-import { distributionCells, distributionJson, readTableRanges } from './table-regions'
+import { distributionCells, distributionJson, readTableRanges, storeNameAt } from './table-regions'
 import { textOrderNote } from './table-rows'
 import { indexSummary, readVectorTable, vectorTableJson, vectorTableText } from './vector-tables'
 
@@ -178,7 +178,9 @@ const showCommand: Command = {
         ])
         const regions = withLivingTableLeaders(listed, stores)
         const json = { ...vectorTableJson(vectors, regions), indexes: [] }
-        return printResult(world, options, json, () => vectorTableText(vectors, regions))
+        return printResult(world, options, json, () =>
+          vectorTableText(vectors, regions, storeNameAt(stores, reader.nodeNames)),
+        )
       }
       const table = await findTable(reader, name, options.text('schema'), world.signal)
       const [listed, stores, names] = await Promise.all([
@@ -196,7 +198,9 @@ const showCommand: Command = {
           .map((column) => column.name),
       }))
       const json = { ...tableJson(table, regions), indexes }
-      return printResult(world, options, json, () => tableText(table, regions, names, indexes))
+      return printResult(world, options, json, () =>
+        tableText(table, regions, names, indexes, storeNameAt(stores, reader.nodeNames)),
+      )
     })
   },
 }
@@ -257,8 +261,9 @@ interface ShownIndex {
 function tableText(
   table: DefinedTable,
   regions: readonly RangeDistribution[],
-  names: TableNames,
+  names: Catalogue,
   indexes: readonly ShownIndex[],
+  nameAt: (address: string) => string,
 ): string {
   const { definition } = table
   const columns = definition.columns.map((column) => [
@@ -268,7 +273,7 @@ function tableText(
     column.nullable ? 'nullable' : '',
   ])
   const rows = regions.map((region) => [
-    ...distributionCells(region),
+    ...distributionCells(region, nameAt),
     ...rangeTexts(region.range && keyRangeOf(region.range), names),
   ])
   return [

@@ -10,6 +10,8 @@ import { lenient } from '../rpc/messages/lenient'
 import { epochOf, keyRangeOf } from '../rpc/messages/region'
 import { Budget } from '../shared/budget'
 import { Slots } from '../shared/queues'
+import type { Store } from '../shared/model/store'
+import type { NodeNames } from '../shared/node-names'
 import { epochJson, rangeJson, stateName } from './shapes'
 
 const PARALLEL_READS = 8
@@ -51,8 +53,16 @@ export const distributionJson = (region: RangeDistribution) => ({
   voters: region.voters.map((voter) => addressOf(voter) ?? null),
 })
 
+/** Returns a function that names the store at an address. Tables list their leaders by address. */
+export const storeNameAt =
+  (stores: readonly Store[], nodes: NodeNames) =>
+  (address: string): string => {
+    const store = stores.find(({ serverLocation }) => addressOf(serverLocation) === address)
+    return store === undefined ? address : nodes.short(store.id)
+  }
+
 /** The columns REGION, PARTITION, STATE and LEADER. */
-export function distributionCells(region: RangeDistribution): string[] {
+export function distributionCells(region: RangeDistribution, nameAt: (address: string) => string): string[] {
   const { id, partitionId, state, leader } = distributionJson(region)
-  return [String(id), String(partitionId), state, leader ?? 'none']
+  return [String(id), String(partitionId), state, leader === null ? 'none' : nameAt(leader)]
 }

@@ -114,7 +114,11 @@ export function vectorTableJson(table: VectorTable, regions?: readonly RangeDist
 }
 
 /** For `table show`. */
-export function vectorTableText(table: VectorTable, regions: readonly RangeDistribution[]): string {
+export function vectorTableText(
+  table: VectorTable,
+  regions: readonly RangeDistribution[],
+  nameAt: (address: string) => string,
+): string {
   const { hnsw, scalarSchema } = table.index
   const graph = hnsw && ` with ${String(hnsw.nlinks)} links and efConstruction ${String(hnsw.efConstruction)}`
   const columns = scalarSchema.map(({ key, type, isSpedUp }) => [key, type, isSpedUp ? '' : 'nullable'])
@@ -123,7 +127,7 @@ export function vectorTableText(table: VectorTable, regions: readonly RangeDistr
     // Each partition's keys reach to the largest id, but the next partition gets those from its own first id.
     const next = table.partitions.map(({ range }) => vectorIdsOf(range).start).find((id) => id > start) ?? end
     const last = (next < end ? next : end) - 1n
-    return [...distributionCells(region), String(start || 1n), last === VECTOR_ID_END - 1n ? '' : String(last)]
+    return [...distributionCells(region, nameAt), String(start || 1n), last === VECTOR_ID_END - 1n ? '' : String(last)]
   })
   return [
     `${printableLine(fullName(table))} (${String(table.indexId)}), ${counted(table.replicas, 'replica')}, partitioned by range`,

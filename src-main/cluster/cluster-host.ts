@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { Emitter } from '../shared/emitter'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import { shortNodeName } from '../shared/node-number'
 import type { Clock } from '../env'
 import type { NodeId } from '../raft/core/model/node-id'
 import type { RpcChannels } from '../rpc/rpc-channel'
@@ -330,7 +331,7 @@ export class ClusterHost implements TraceableNodes {
   async #hasLostData({ nodeId, name, directory }: NodeConfig): Promise<boolean> {
     try {
       if (!(await this.#workspace.hasLostData({ nodeId, name, directory }))) return false
-      const lost = text('clusterErrors.dataLost', { node: name, directory })
+      const lost = text('clusterErrors.dataLost', { node: shortNodeName(name), directory })
       this.#warn(nodeId, new SandboxError('NODE_DATA_LOST', [lost, text('clusterErrors.copiesData')]))
       return true
     } catch (thrown) {
@@ -363,8 +364,8 @@ export class ClusterHost implements TraceableNodes {
   #node(nodeId: NodeId): ClusterNode {
     const node = this.#nodes.get(nodeId)
     if (node !== undefined) return node
-    const nodes = [...this.#nodes.keys()].join(', ')
-    throw new SandboxError('NODE_NOT_FOUND', text('clusterErrors.noNode', { node: nodeId, nodes }), {
+    const nodes = [...this.#nodes.keys()].map(shortNodeName).join(', ')
+    throw new SandboxError('NODE_NOT_FOUND', text('clusterErrors.noNode', { node: shortNodeName(nodeId), nodes }), {
       details: { nodeId },
     })
   }

@@ -3,6 +3,7 @@ import { SerialQueue } from '../shared/queues'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import { shortNodeName } from '../shared/node-number'
 import type { Clock } from '../env'
 import type { AgentCommand, AgentReport } from '../tracing/agent-messages'
 import type { StopOptions } from './node/runnable-node'
@@ -226,7 +227,7 @@ export class ClusterNode {
       await run.gone
       return
     }
-    const killed = text('clusterErrors.killed', { node: this.#config.name, time: deadlineMs })
+    const killed = text('clusterErrors.killed', { node: shortNodeName(this.#config.name), time: deadlineMs })
     this.#parts.onWarning(new SandboxError('NODE_FAILED', killed, { details: { deadlineMs } }))
     // Do not wait: a node that hangs in a shared thread is gone only when the others have stopped.
     await this.kill()
@@ -240,7 +241,12 @@ export class ClusterNode {
     const { ending } = this.#parts
     await new Promise<void>((resolve, reject) => {
       const giveUp = () => {
-        reject(new SandboxError('CANCELLED', text('clusterErrors.stoppedAtStart', { node: this.#config.name })))
+        reject(
+          new SandboxError(
+            'CANCELLED',
+            text('clusterErrors.stoppedAtStart', { node: shortNodeName(this.#config.name) }),
+          ),
+        )
       }
       if (ending.aborted) giveUp()
       ending.addEventListener('abort', giveUp, { once: true })
@@ -327,7 +333,9 @@ export class ClusterNode {
   #wrongState(refusal: WrongState): SandboxError {
     const { name, nodeId } = this.#config
     const state = this.#state
-    return new SandboxError('NODE_WRONG_STATE', text(refusal, { node: name, state }), { details: { nodeId, state } })
+    return new SandboxError('NODE_WRONG_STATE', text(refusal, { node: shortNodeName(name), state }), {
+      details: { nodeId, state },
+    })
   }
 
   #enter(state: ClusterNodeState): void {

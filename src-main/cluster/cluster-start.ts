@@ -1,5 +1,6 @@
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import { shortNodeName } from '../shared/node-number'
 import type { Clock } from '../env'
 import type { NodeId } from '../raft/core/model/node-id'
 import type { RpcChannels } from '../rpc/rpc-channel'
@@ -149,7 +150,7 @@ export class ClusterStart {
     if (count('coordinator') * 2 > coordinators && count('store') > 0) return
     const reasons = failed.map(({ name, lastError }) =>
       text('clusterErrors.nodeError', {
-        node: name,
+        node: shortNodeName(name),
         reason: lastError === undefined ? text('clusterErrors.wasStopped') : SandboxError.deserialize(lastError).words,
       }),
     )

@@ -7,6 +7,7 @@ import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import { errnoOf } from '../rpc/dingo-error'
 import { ALL_TENANTS, peerOn } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
+import { shortNodeName } from '../shared/node-number'
 import { enumValue } from '../rpc/messages/enums'
 import { regionEntryOf } from '../rpc/messages/region'
 import { storeOf } from '../rpc/messages/store'
@@ -115,7 +116,7 @@ export class ClusterStores {
       })
     }
     if (workspace.record.topology.stores > 1) return info.name
-    throw new SandboxError('STORE_LIMIT', text('clusterErrors.onlyStore', { store: info.name }), {
+    throw new SandboxError('STORE_LIMIT', text('clusterErrors.onlyStore', { store: shortNodeName(info.name) }), {
       advice: text('advice.addStore'),
     })
   }
@@ -192,7 +193,7 @@ const credentialsOf = ({ id, keyring }: Store) => ({ storeId: BigInt(id), keyrin
 
 function storeInUse(storeId: NodeId, name: string, regions: number): SandboxError {
   const inUse = text('clusterErrors.storeInUse', {
-    store: name,
+    store: shortNodeName(name),
     regions: text('clusterErrors.regions', { count: regions }),
   })
   return new SandboxError('STORE_IN_USE', inUse, {

@@ -4,6 +4,7 @@ import { text } from '../shared/words/text'
 import type { MappedRegion } from '../shared/model/mapped-region'
 import type { RegionEntry } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
+import { NodeNames } from '../shared/node-names'
 import type { Clock } from '../env'
 import type { ClusterClient } from '../client/cluster-client'
 import type { DefinedTable } from '../client/table-client'
@@ -142,6 +143,11 @@ export class ClusterReader {
   /** Whether this program has started the nodes, perhaps on another machine or before the cluster was saved. */
   get hasOwnNodes(): boolean {
     return !this.isRemote || this.#remote()?.version?.startsWith('DingoDB Store Sandbox') === true
+  }
+
+  /** The names of the nodes for users. It recognises index and document nodes once the maps have been read. */
+  get nodeNames(): NodeNames {
+    return new NodeNames(this.hasOwnNodes, this.#lastMaps?.value.stores)
   }
 
   /** Whether the connection to a remote cluster is lost. Cached maps can still be returned. */

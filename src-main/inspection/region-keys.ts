@@ -1,11 +1,12 @@
 import { noBytes } from '../shared/bytes'
-import { USER_KEY_AT } from '../shared/store-key'
+import { partitionIdOf, USER_KEY_AT } from '../shared/store-key'
 import { VECTOR_ID_END, vectorIdOf, vectorIdsOf } from '../shared/vector-key'
 import type { KeyRange } from '../shared/model/key-range'
 import type { Region } from '../shared/model/region'
 import type { TableRegionKeys } from '../shared/table-stages'
+import { tableLabel } from '../shared/table-label'
 import { layoutOf } from '../client/table-description'
-import type { CatalogueTable } from './catalogue'
+import type { Catalogue, CatalogueTable } from './catalogue'
 import { boundaryText } from './key-view'
 
 /**
@@ -17,7 +18,10 @@ export type RegionKeys = TableRegionKeys | undefined
 /** By partition id. Tables are objects of a cache, so their keys are decoded once. */
 const keysOfTables = new WeakMap<CatalogueTable, ReadonlyMap<number, RegionKeys>>()
 
-export function regionKeys(region: Region, table: CatalogueTable | undefined): RegionKeys {
+export function regionKeys(
+  region: Pick<Region, 'partitionId' | 'range' | 'vectorIndex'>,
+  table: CatalogueTable | undefined,
+): RegionKeys {
   const { partitionId, range, vectorIndex } = region
   if (vectorIndex !== undefined) return vectorIdRange(range, table?.partitions ?? [])
   if (table === undefined) return undefined
@@ -30,6 +34,29 @@ export function regionKeys(region: Region, table: CatalogueTable | undefined): R
   if (from === '' && to === '') return partition
   const whole = partition !== undefined && 'from' in partition ? partition : { from: '', to: '' }
   return { from: from || whole.from, to: to || whole.to }
+}
+
+/**
+ * Returns both ends of a region in English: `people/g` and `end of people`. The stored ends of a partition, such as `r/1002`, say
+ * nothing to users. Undefined if the region belongs to no known table.
+ */
+export function tableRangeTexts(
+  range: KeyRange,
+  names: Pick<Catalogue, 'tableOfPartition'>,
+): readonly [start: string, end: string] | undefined {
+  const partitionId = partitionIdOf(range.start) ?? 0
+  const table = names.tableOfPartition(partitionId)
+  const keys = regionKeys({ partitionId, range, vectorIndex: undefined }, table)
+  if (table === undefined || keys === undefined) return undefined
+  const name = tableLabel(table)
+  if ('hashPart' in keys) {
+    const part = `${name}, hash part ${String(keys.hashPart + 1)} of ${String(keys.hashParts)}`
+    return [`start of ${part}`, `end of ${part}`]
+  }
+  return [
+    keys.from === '' ? `start of ${name}` : `${name}/${keys.from}`,
+    keys.to === '' ? `end of ${name}` : `${name}/${keys.to}`,
+  ]
 }
 
 /** The ids of a region with vectors. Each partition's keys reach to the largest id, but the next one gets those from its own first id. */

@@ -1,6 +1,7 @@
 import type { Clock } from '../env'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import { shortNodeName } from '../shared/node-number'
 import type { Sandbox } from './open-sandbox'
 import type { ProgramLog } from './program-log'
 import { logDefect } from './program-log'
@@ -26,7 +27,7 @@ export async function closeInTime(sandbox: Pick<Sandbox, 'close' | 'session'>, c
   if (await endsWithin(sandbox.close(), clock, CLOSE_WITHIN_MS)) return
   const left = sandbox.session.view.nodes.filter(({ state }) => state !== 'stopped' && state !== 'killed')
   const nodes = left.map(({ name }) => name)
-  const late = nodes.length === 0 ? text('sessionErrors.workspace') : nodes.join(', ')
+  const late = nodes.length === 0 ? text('sessionErrors.workspace') : nodes.map(shortNodeName).join(', ')
   const notStopped = text('sessionErrors.notStopped', { nodes: late, seconds: CLOSE_WITHIN_MS / 1000 })
   throw new SandboxError('CLUSTER_NOT_STOPPED', [notStopped, text('sessionErrors.quitsAnyway')], { details: { nodes } })
 }

@@ -172,6 +172,7 @@ export function adviceCommand(
   advice: HeatAdvice,
   coordinators: readonly string[],
   isRemote: boolean,
+  storeName: (storeId: number) => string = String,
 ): string | undefined {
   if (!('region' in advice)) return undefined
   const { middle, regionId } = advice.region
@@ -182,9 +183,9 @@ export function adviceCommand(
       ? `dingo-sandbox region split ${middle.key} --hex`
       : `dingo-sandbox region split --middle ${region}`
   } else if (advice.kind === 'transfer') {
-    command = `dingo-sandbox region transfer ${region} ${String(advice.to)}`
+    command = `dingo-sandbox region transfer ${region} ${storeName(advice.to)}`
     if (isRemote) command += ' --force'
-  } else command = `dingo-sandbox region move ${region} --from ${String(advice.from)} --to ${String(advice.to)}`
+  } else command = `dingo-sandbox region move ${region} --from ${storeName(advice.from)} --to ${storeName(advice.to)}`
   // A remote cluster reports these addresses, and the user pastes them into a shell.
   const addresses = coordinators.filter((address) => /^[\w.-]+:\d+$/.test(address)).join(',')
   return `${command} --coordinators ${addresses === '' ? 'HOST:PORT' : addresses}`

@@ -64,6 +64,9 @@ export class NodeNames {
   }
 }
 
+/** Returns whether {@link NodeNames.inText} may change the text, so that callers need not ask a cluster for nothing. */
+export const mentionsNodes = (words: string): boolean => words.search(MENTION) >= 0
+
 /** The names of the nodes in a cluster that this program runs or simulates. */
 export const ownNodeNames = new NodeNames(true)
 

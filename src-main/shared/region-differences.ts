@@ -1,3 +1,4 @@
+import type { NodeNames } from './node-names'
 import { groupBy } from './collections'
 
 /** Problems that a comparison of the coordinators with the stores finds, the most serious first. */
@@ -99,4 +100,21 @@ export function filterDifferences(
       (storeId === undefined || each.storeId === storeId) &&
       (wanted === '' || String(each.regionId) === wanted || each.tableName?.toLowerCase().includes(wanted) === true),
   )
+}
+
+/** For these kinds, the coordinators' side is the ids of stores. */
+const aboutStores: ReadonlySet<string> = new Set<RegionDifference['kind']>([
+  'missing-replica',
+  'extra-replica',
+  'region-on-no-store',
+  'no-leader',
+  'other-leader',
+])
+
+/** Returns the difference with the names of the stores that its two sides mention, for users. */
+export function withNamedStores(difference: RegionDifference, nodes: NodeNames): RegionDifference {
+  const { kind, coordinators, store } = difference
+  if (!aboutStores.has(kind)) return difference
+  const named = (side: string) => side.replace(/\b\d+\b/g, (id) => nodes.short(Number(id)))
+  return { ...difference, coordinators: named(coordinators), store: kind === 'other-leader' ? named(store) : store }
 }

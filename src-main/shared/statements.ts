@@ -1,3 +1,4 @@
+import { nodeNameOf, parseNodeName } from './node-number'
 import { SandboxError } from './sandbox-error'
 import { text } from './words/text'
 import { visibleText } from './visible-text'
@@ -95,10 +96,16 @@ function matchForm(form: string, words: readonly string[]): readonly string[] | 
     if (end > words.length) return undefined
     const value = words.slice(next, end).join(' ')
     if (!isPlaceholder(part) && !part.split('|').includes(value)) return undefined
-    if (isArgument(part)) values.push(value)
+    if (isArgument(part)) values.push(part === 'NODE' ? savedNodeName(value) : value)
     next = end
   }
   return next === words.length ? values : undefined
+}
+
+/** Users may write `S1` or `20001`. Runs keep `store-1`, so that their files and hashes stay the same. */
+function savedNodeName(word: string): string {
+  const name = nodeNameOf(parseNodeName(word) ?? 0)
+  return name.startsWith('node ') ? word : name
 }
 
 function withoutSynonyms(words: readonly string[]): readonly string[] {

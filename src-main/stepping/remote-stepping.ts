@@ -12,6 +12,7 @@ import { ClusterStepping } from './cluster-stepping'
 import type { ClusterNodeInfo } from '../cluster/cluster-events'
 import type { TraceableNodes, TraceableNodesListener } from '../cluster/traceable-nodes'
 import type { SerializedSandboxError } from '../shared/sandbox-error'
+import { shortNodeName } from '../shared/node-number'
 import type { AgentCommand, AgentConnection, AgentReport } from '../tracing/agent-messages'
 import { fromStepJson, toStepJson } from '../cluster/node/step/step-json'
 import { STEP_PROTOCOL } from '../cluster/node/step/step-service'
@@ -217,9 +218,13 @@ export class RemoteNode implements AgentConnection {
   #end(error: SandboxError | undefined): void {
     if (this.#isOver) return
     this.#isOver = true
-    const gone = new SandboxError('RPC_UNAVAILABLE', text('clusterErrors.endedUnexpectedly', { node: this.name }), {
-      advice: text('advice.startNode'),
-    })
+    const gone = new SandboxError(
+      'RPC_UNAVAILABLE',
+      text('clusterErrors.endedUnexpectedly', { node: shortNodeName(this.name) }),
+      {
+        advice: text('advice.startNode'),
+      },
+    )
     this.#settleOpen(error ?? gone)
     for (const resolve of this.#pending.values()) resolve()
     this.#pending.clear()

@@ -1,5 +1,6 @@
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
+import { nodeNameOf, parseNodeName } from '../shared/node-number'
 
 /** The facts that a condition can compare; undefined where one does not apply. */
 export interface StageFacts {
@@ -32,7 +33,7 @@ interface Token {
 }
 
 /**
- * Parses a condition such as `index > 10 && node == 'store-2'` or `key startsWith 'user'`. Comparing a missing fact is
+ * Parses a condition such as `index > 10 && node == 'S2'` or `key startsWith 'user'`. Comparing a missing fact is
  * false, also with `!=`.
  *
  * @throws SandboxError BREAKPOINT_CONDITION_INVALID with the offset of the problem in `details.at`
@@ -111,7 +112,9 @@ class ConditionParser {
     if (comparison === 'startsWith' && typeof value !== 'string') {
       throw conditionError(this.#source, valueToken, 'text')
     }
-    return compare(name, comparison, value)
+    const isOfNode = (name === 'node' || name === 'peer') && (comparison === '==' || comparison === '!=')
+    const nodeId = isOfNode ? parseNodeName(String(value)) : undefined
+    return compare(name, comparison, nodeId === undefined ? value : nodeNameOf(nodeId))
   }
 
   #peek(): Token {

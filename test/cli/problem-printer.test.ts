@@ -23,8 +23,8 @@ describe('problemPrinter', () => {
     hear({ kind: 'warning', nodeId: 20_001, warning: other })
     hear({ kind: 'warning', nodeId: undefined, warning: other })
     expect(lines).toEqual([
-      'store-1 failed: ENGINE_LOCKED: It is open elsewhere.',
-      'store-1: NETWORK_ADDRESS_IN_USE: Port 1 is taken.',
+      'S1 failed: ENGINE_LOCKED: It is open elsewhere.',
+      'S1: NETWORK_ADDRESS_IN_USE: Port 1 is taken.',
       'NETWORK_ADDRESS_IN_USE: Port 1 is taken.',
     ])
   })

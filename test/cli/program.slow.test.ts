@@ -86,7 +86,7 @@ describe('the program dingo-sandbox as a client', () => {
     const id = /\d+/.exec(created.stdout)?.[0] ?? ''
     const other = await json('region', 'create', 'other', 'wregion-b', 'wregion-c', '--replicas', '1')
     expect(other).toMatchObject({ name: 'other', replicas: 1, created: true })
-    expect(await runHere('region', 'list')).toEqual(done(/ mine.* NORMAL .* 20001 .* wregion-a +wregion-b\n/))
+    expect(await runHere('region', 'list')).toEqual(done(/ mine.* NORMAL .* S1 .* wregion-a +wregion-b\n/))
     const listed = (await json('region', 'list')) as { regions: Array<{ id: string }> }
     expect(listed.regions.map((region) => region.id)).toEqual(expect.arrayContaining([id, String(other['id'])]))
     expect(await runHere('region', 'show', id)).toEqual(
@@ -165,9 +165,9 @@ describe('the program dingo-sandbox as a client', () => {
   })
 
   it('adds a store to a running cluster, and removes it', async () => {
-    expect(await run('store', 'add')).toEqual(done(/^Added store-2 at 127\.0\.0\.1:\d+\.\n$/))
+    expect(await run('store', 'add')).toEqual(done(/^Added S2 at 127\.0\.0\.1:\d+\.\n$/))
     expect(await json('status')).toMatchObject({ stores: [{}, { id: '20002', state: 'NORMAL' }] })
-    expect(await run('store', 'remove', 'store-2')).toEqual(done('Removed store-2.\n'))
+    expect(await run('store', 'remove', 'store-2')).toEqual(done('Removed S2.\n'))
     expect((await json('status'))['stores']).toHaveLength(1)
   })
 
@@ -240,7 +240,7 @@ describe('the program dingo-sandbox cluster', () => {
     } finally {
       expect(await second.stop()).toBe(0)
     }
-    expect(second.complaints()).toMatch(/^store-2 failed: [A-Z_]+: .*\n.*The cluster works without store-2\.\n/)
+    expect(second.complaints()).toMatch(/^S2 failed: [A-Z_]+: .*\n.*The cluster works without S2\.\n/)
     expect(second.complaints()).not.toContain('[object Object]')
   })
 

@@ -126,7 +126,7 @@ describe('with three stores', () => {
     expect(await run('transfer', String(regionId), 'store-9')).toMatchObject({
       status: 2,
       stderr: expect.stringMatching(
-        /The cluster has no store-9\. The replicas of region \d+ are on stores 20001, /,
+        /The cluster has no S9\. The replicas of region \d+ are on S1, /,
       ) as string,
     })
   })
@@ -135,7 +135,7 @@ describe('with three stores', () => {
     const move = await run('move', String(regionId), '--from', 'store-1', '--to', 'store-4')
     expect(move).toMatchObject({
       status: 2,
-      stderr: expect.stringMatching(/The cluster has no store-4\. .* Add one with: dingo-sandbox store add/),
+      stderr: expect.stringMatching(/The cluster has no S4\. .* Add one with: dingo-sandbox store add/),
     })
   })
 

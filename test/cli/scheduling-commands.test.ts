@@ -46,17 +46,17 @@ it('says how to add a store if no other can take the replicas', async () => {
   const { run } = await start(3)
   expect(await run('drain', 'store-1')).toMatchObject({
     status: 1,
-    stderr: expect.stringMatching(/store-1 still has 1 replica, because no other running.*dingo-sandbox store add/),
+    stderr: expect.stringMatching(/S1 still has 1 replica, because no other running.*dingo-sandbox store add/),
   })
-  expect((await run('status')).stdout).toMatch(/^20001 .* being drained$/m)
-  expect((await run('drain', 'store-1', '--undo')).stdout).toBe('store-1 can get replicas again.\n')
+  expect((await run('status')).stdout).toMatch(/^S1 .* being drained$/m)
+  expect((await run('drain', 'store-1', '--undo')).stdout).toBe('S1 can get replicas again.\n')
   const unknown = (name: string) => ({
     status: 3,
     stdout: '',
     stderr: expect.stringContaining(`The cluster has no ${name}. See "status"`) as string,
   })
-  expect(await run('drain', 'store-9')).toEqual(unknown('store-9'))
-  expect(await run('drain', '20009')).toEqual(unknown('store 20009'))
+  expect(await run('drain', 'store-9')).toEqual(unknown('S9'))
+  expect(await run('drain', '20009')).toEqual(unknown('S9'))
 })
 
 it.each(['rocks', 'memory'] as const)(

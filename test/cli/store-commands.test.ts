@@ -21,7 +21,7 @@ describe('store add', () => {
   it('prints the name and the address of the new store', async () => {
     expect(await commands.run('store', 'add')).toMatchObject({
       status: 0,
-      stdout: 'Added store-4 at 127.0.0.1:20004.\n',
+      stdout: 'Added S4 at 127.0.0.1:20004.\n',
     })
     expect(await commands.json('store', 'add')).toEqual({
       ...{ storeId: 20_004, name: 'store-4', serverAddress: '127.0.0.1:20004' },
@@ -36,9 +36,9 @@ describe('store add', () => {
 
 describe('store remove', () => {
   it.each([
-    ['store-4', 'store-4'],
+    ['store-4', 'S4'],
     ['S4', 'S4'],
-    ['20004', 'store 20004'],
+    ['20004', 'S4'],
   ])('takes the store as %s', async (store, name) => {
     expect(await commands.run('store', 'remove', store)).toMatchObject({ status: 0, stdout: `Removed ${name}.\n` })
     expect(removed).toEqual([[20_004n, false]])

@@ -171,8 +171,8 @@ describe('commands trace create and trace drop', () => {
     const { status, stdout, stderr } = await run('trace', 'create', 'books', '--split-at', 'h', '--split-at', 'p')
     expect([status, stderr]).toEqual([0, ''])
     expect(stdout).toMatch(/^CreateTable of books: done after/)
-    expect(stdout).toMatch(/coordinator-1 coordinator\.planRegions/)
-    expect(stdout.match(/ {5}store-2 region\.saveMeta/g)).toHaveLength(3)
+    expect(stdout).toMatch(/C1 coordinator\.planRegions/)
+    expect(stdout.match(/ {5}S2 region\.saveMeta/g)).toHaveLength(3)
     expect((await run('table', 'show', 'books')).status).toBe(0)
   })
 

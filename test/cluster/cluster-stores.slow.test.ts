@@ -102,7 +102,7 @@ describe('removing a store', () => {
     await cluster.put('a', '1')
     await expect(cluster.run(cluster.host.removeStore(STORE_1))).rejects.toMatchObject({
       code: 'STORE_IN_USE',
-      message: expect.stringContaining('store-1 has replicas of 1 region.') as string,
+      message: expect.stringContaining('S1 has replicas of 1 region.') as string,
       details: { regions: 1 },
     })
     expect(storeIds()).toContain(STORE_1)

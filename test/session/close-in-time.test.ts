@@ -25,7 +25,7 @@ describe('closeInTime', () => {
     const beganMs = world.cluster.clock.monotonicMs()
     await expect(end()).rejects.toMatchObject({
       code: 'CLUSTER_NOT_STOPPED',
-      message: expect.stringMatching(/store-2.*did not stop within 8 s/) as string,
+      message: expect.stringMatching(/S2.*did not stop within 8 s/) as string,
     })
     expect(world.cluster.clock.monotonicMs() - beganMs).toBe(8000)
   })

@@ -2,11 +2,12 @@ import { compareBytes, endOfPrefix } from '../../shared/bytes'
 import { bytesToHex } from '../../shared/hex'
 import type { KeyRange } from '../../shared/model/key-range'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../../shared/model/store'
-import { nodeNameOf } from '../../shared/node-number'
+import { nodeNameOf, shortNodeName } from '../../shared/node-number'
 import { cellText } from '../../shared/rows/cells'
 import { possibleKeyStarts } from '../../shared/rows/possible-keys'
 import { decodeText } from '../../shared/visible-text'
 import { addressOf } from '../../client/cluster-client'
+import { isSandboxVersion } from '../../client/inspection-client'
 import { codecForNewRows } from '../../client/table-description'
 import type { CatalogueTable } from '../../inspection/catalogue'
 import { lacksKeys, readRegionMap } from '../../inspection/region-map'
@@ -37,7 +38,6 @@ export async function clusterNames(
         .filter(({ entry }) => !lacksKeys(entry) && !entry.state.startsWith('REGION_DELET'))
         .map(({ entry }) => ({ word: String(entry.id), description: entry.name }))
     case 'store':
-    case 'store-id':
       return storeNames(reader, question, signal)
     case 'key':
       return keyNames(reader, question, signal)
@@ -62,22 +62,21 @@ async function tableNames(reader: TableReader, { typed, options }: NameQuestion)
 /** If the line names a region, only the nodes whose role can host it. */
 async function storeNames(
   reader: TableReader,
-  { kind, typed, region = '' }: NameQuestion,
+  { typed, region = '' }: NameQuestion,
   signal: AbortSignal,
 ): Promise<readonly Candidate[]> {
   const { inspection, regions } = reader.client()
-  const stores = await inspection.stores({ signal })
+  const [stores, tag] = await Promise.all([inspection.stores({ signal }), inspection.versionTag({ signal })])
   const hasRoles = stores.some((store) => roleOfStore(store) !== 'store')
   const named = hasRoles && /^\d+$/.test(region) ? await regions.get(Number(region), { signal }) : undefined
   const wanted = named && roleOfReplicas(named.entry, stores)
   return stores.flatMap((store) => {
     const role = roleOfStore(store)
     if (wanted !== undefined && role !== wanted) return []
-    const name = nodeNameOf(store.id)
-    const isNamed = kind === 'store' && role === 'store' && name.startsWith('store-') && !/^\d/.test(typed)
+    const names = isSandboxVersion(tag) ? [shortNodeName(store.id), nodeNameOf(store.id)] : []
     const address = addressOf(store.serverLocation) ?? ''
     return {
-      word: isNamed ? name : String(store.id),
+      word: names.find((name) => name.startsWith(typed)) ?? String(store.id),
       description: hasRoles ? `${storeRoleNouns[role]}, ${address}` : address,
     }
   })

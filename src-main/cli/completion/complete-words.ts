@@ -22,7 +22,7 @@ export interface WordCompletion {
 
 /** Asks for names that the definitions of the commands do not have. */
 export interface NameQuestion {
-  readonly kind: 'table' | 'schema' | 'region' | 'store' | 'store-id' | 'key' | 'connection'
+  readonly kind: 'table' | 'schema' | 'region' | 'store' | 'key' | 'connection'
   /** The prefix typed so far. */
   readonly typed: string
   /** The valid options of the line, such as `--table` and `--coordinators`. */
@@ -184,7 +184,6 @@ function valueOf(placeholder: string): Value {
 }
 
 function valueOfOption({ name, placeholder = '', choices }: Option): Value {
-  if (name === 'store' && placeholder === 'ID') return { kind: 'store-id' }
   const kind = namedKinds.find((each) => each === name)
   return { ...valueOf(placeholder), ...(kind && { kind }), ...(choices && { choices }) }
 }

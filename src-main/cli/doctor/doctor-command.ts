@@ -22,12 +22,12 @@ problems. "region compare" lists them one by one.`,
   async run(options, world) {
     options.expectWords()
     return withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
-      const { findings, overview } = await examineCluster(world, reader)
+      const { findings, namedFindings, overview } = await examineCluster(world, reader)
       const { regionCount } = overview
       const storeCount = overview.stores.length
       const extent = `${counted(regionCount, 'region')} on ${nodeCountText(overview.stores)}`
       await printResult(world, options, { findings, regionCount, storeCount }, () =>
-        findingsText(findings, extent, options),
+        findingsText(namedFindings, extent, options),
       )
       return findings.length === 0 ? exitStatus.ok : exitStatus.findings
     }).catch(async (thrown: unknown) => {

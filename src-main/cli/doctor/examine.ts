@@ -5,6 +5,7 @@ import { readVersions } from '../../inspection/node-versions'
 import { OverviewReader } from '../../inspection/overview-reader'
 import { HEARTBEAT_LATE_MS } from '../../inspection/read-stores'
 import { verdictOf } from '../../shared/verdict'
+import { NodeNames } from '../../shared/node-names'
 import type { CommandWorld } from '../command'
 import { compareRegions } from '../compare-command'
 import type { Examined } from './problem-findings'
@@ -57,12 +58,18 @@ async function judge(
   const coordinators = overview.coordinators.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
   const stores = overview.stores.filter(({ answers }) => answers)
   const versions = await readVersions(reader.client(), coordinators, stores, signal)
-  const examined: Examined = { overview, known, versions, comparison }
+  const examined: Examined = { overview, known, versions, comparison, nodes: new NodeNames(false) }
   const problems = verdictOf({
     ...examined,
     isComparisonNew: true,
     epochsDifferForMs: reader.isSaved ? Infinity : 0,
     version: versions[0]?.version,
   })
-  return { ...examined, findings: problems.map((problem) => findingOf(problem, examined)) }
+  return {
+    ...examined,
+    /** With the ids of nodes, for `--json`. */
+    findings: problems.map((problem) => findingOf(problem, examined)),
+    /** With the names that users know. */
+    namedFindings: problems.map((problem) => findingOf(problem, { ...examined, nodes: reader.nodeNames })),
+  }
 }

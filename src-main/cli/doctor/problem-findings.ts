@@ -12,6 +12,8 @@ import { wallTimeText } from '../../shared/timestamp'
 import type { FoundProblem, NodeVersion } from '../../shared/verdict'
 import type { NodeProblem } from '../../shared/words/problems'
 import { english, text } from '../../shared/words/text'
+import type { NodeNames } from '../../shared/node-names'
+import { withNamedStores } from '../../shared/region-differences'
 import type { DoctorFinding, FindingFacts } from './findings'
 import { adviceForLeaderless, conditionFinding, detailOf, finding, listOf } from './findings'
 
@@ -19,6 +21,7 @@ import { adviceForLeaderless, conditionFinding, detailOf, finding, listOf } from
 export interface Examined {
   readonly overview: ClusterOverview
   readonly known: FactsOfMaps
+  readonly nodes: NodeNames
   readonly versions: readonly NodeVersion[]
   /** With all differences. Undefined after a quick look. */
   readonly comparison: ComparisonView | undefined
@@ -31,6 +34,14 @@ const MOST_NAMED = 3
 
 /** Puts a problem into words, with its details. Only `verdictOf` decides what is a problem, and how serious it is. */
 export function findingOf(problem: FoundProblem, examined: Examined): DoctorFinding {
+  const found = findingWithIds(problem, examined)
+  // Its details are keys of the user.
+  if (problem.about === 'cluster') return found
+  const { inText } = examined.nodes
+  return { ...found, message: inText(found.message), details: found.details.map(inText), advice: inText(found.advice) }
+}
+
+function findingWithIds(problem: FoundProblem, examined: Examined): DoctorFinding {
   switch (problem.about) {
     case 'condition':
       return conditionFinding(problem.condition, examined.overview.takenAtMs)
@@ -46,13 +57,13 @@ export function findingOf(problem: FoundProblem, examined: Examined): DoctorFind
   }
 }
 
-/** The id, and the role unless it is a store. */
-function nameOf(store: StoreView): string {
+/** The name, and the role unless it is a store. */
+function nameOf(store: StoreView, nodes: NodeNames): string {
   const role = roleOfStore(store)
-  return role === 'store' ? String(store.storeId) : `${storeRoleNouns[role]} ${String(store.storeId)}`
+  return role === 'store' ? nodes.short(store.storeId) : `${storeRoleNouns[role]} ${String(store.storeId)}`
 }
 
-function ofStores(problem: ProblemAbout<'stores'>, { overview, comparison }: Examined): DoctorFinding {
+function ofStores(problem: ProblemAbout<'stores'>, { overview, comparison, nodes }: Examined): DoctorFinding {
   const { kind, storeIds } = problem
   const stores = overview.stores.filter(({ storeId }) => storeIds.includes(storeId))
   const stateOf = ({ storeId, heartbeatAgeMs, freeBytes = 0, totalBytes = 1 }: StoreView) => {
@@ -66,24 +77,28 @@ function ofStores(problem: ProblemAbout<'stores'>, { overview, comparison }: Exa
   const silence = kind === 'store-offline' && stores.length === 1 ? stores[0]?.silence : undefined
   const how = silence === undefined ? '' : ` (${english(text(`overview.silent.${silence}`, {}))})`
   const found = finding(problem, {
-    named: stores.length > MOST_NAMED ? undefined : listOf(stores.map(nameOf)) + how,
+    named: stores.length > MOST_NAMED ? undefined : listOf(stores.map((store) => nameOf(store, nodes))) + how,
     details: stores.map(
-      (store) => `${nameOf(store)} at ${store.serverAddress || 'no address'}: ${stateOf(store) ?? ''}`,
+      (store) => `${nameOf(store, nodes)} at ${store.serverAddress || 'no address'}: ${stateOf(store) ?? ''}`,
     ),
     storeIds,
   })
   return silence === 'timeout' ? { ...found, advice: english(text('overview.silent.timeoutAdvice', {})) } : found
 }
 
-function ofCoordinators(problem: ProblemAbout<'coordinators'>, { overview }: Examined): DoctorFinding {
+function ofCoordinators(problem: ProblemAbout<'coordinators'>, { overview, nodes }: Examined): DoctorFinding {
   const { addresses } = problem
   const { coordinators } = overview
   const address = coordinators.find(({ isLeader }) => isLeader)?.serverAddress
   const counts = { answering: coordinators.length - addresses.length, count: coordinators.length }
   const leads = address === undefined ? [] : [english(text('overview.silent.leader', { address, ...counts }))]
+  const named = addresses.map((each) => {
+    const name = nodes.short(coordinators.find(({ serverAddress }) => serverAddress === each)?.nodeId ?? 0)
+    return name.startsWith('C') ? `${name} at ${each}` : each
+  })
   return finding(problem, {
-    named: addresses.length > MOST_NAMED ? undefined : listOf(addresses),
-    details: [...addresses, ...leads],
+    named: addresses.length > MOST_NAMED ? undefined : listOf(named),
+    details: [...named, ...leads],
   })
 }
 
@@ -113,12 +128,15 @@ interface RegionLine {
 }
 
 /** The comparison knows more about a region than the overview, if it has found the same. */
-function regionLines(problem: ProblemAbout<'concern' | 'difference'>, { known, comparison }: Examined): RegionLine[] {
+function regionLines(
+  problem: ProblemAbout<'concern' | 'difference'>,
+  { known, comparison, nodes }: Examined,
+): RegionLine[] {
   const compared = (comparison?.differences ?? [])
     .filter(
       ({ kind, severity }) => kind === problem.kind && (problem.about === 'concern' || severity === problem.severity),
     )
-    .map((each) => ({ regionId: each.regionId, storeId: each.storeId, detail: detailOf(each) }))
+    .map((each) => ({ regionId: each.regionId, storeId: each.storeId, detail: detailOf(withNamedStores(each, nodes)) }))
   if (problem.about === 'difference') return compared
   const byRegion = groupBy(compared, ({ regionId }) => regionId)
   // The overview finds only empty indexes, but the comparison also those that lack some vectors.

@@ -1,4 +1,5 @@
 import { counted } from '../../shared/counted'
+import { NodeNames } from '../../shared/node-names'
 import { withExaminedCluster } from '../connection'
 import { howToReach } from '../doctor/doctor-command'
 import { examineCluster } from '../doctor/examine'
@@ -56,7 +57,7 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
     source: 'cluster',
     answer: (_input, world) =>
       withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
-        const { findings, overview } = await examineCluster(world, reader)
+        const { namedFindings: findings, overview } = await examineCluster(world, reader)
         const { regionCount } = overview
         const count = findings.length === 0 ? 'No problems' : counted(findings.length, 'problem')
         const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
@@ -64,7 +65,7 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
         return {
           lines: [
             `${count} found in ${counted(regionCount, 'region')} on ${nodeCountText(overview.stores)}.`,
-            ...findings.flatMap((found) => findingLines(found, showsRows)),
+            ...findings.flatMap((found) => findingLines(found, showsRows, reader.nodeNames)),
           ],
           next: [
             ...howToReach(findings, options),
@@ -84,11 +85,15 @@ export const findingLine = ({ severity, problem, message }: DoctorFinding): stri
   `${severity} ${problem}: ${oneLine(message)}`
 
 /** A finding with its details and advice. */
-export function findingLines(found: DoctorFinding, showsRows: boolean): readonly string[] {
+export function findingLines(
+  found: DoctorFinding,
+  showsRows: boolean,
+  nodes = new NodeNames(false),
+): readonly string[] {
   const { problem, advice, regionIds, storeIds } = found
   const keyless = keylessParts[problem]
   const details = showsRows ? found.details : [...new Set(found.details.flatMap((line) => keyless?.exec(line) ?? []))]
-  const ids = (name: string, all: readonly number[]) =>
+  const ids = (name: string, all: ReadonlyArray<number | string>) =>
     keyless === whole || all.length === 0
       ? []
       : [`  ${name}: ${all.slice(0, MOST_DETAILS).join(', ')}${all.length > MOST_DETAILS ? ', …' : ''}`]
@@ -97,7 +102,7 @@ export function findingLines(found: DoctorFinding, showsRows: boolean): readonly
     ...details.slice(0, MOST_DETAILS).map((detail) => `  ${marked(detail, LONGEST_DETAIL)}`),
     ...(details.length > MOST_DETAILS ? [`  and ${String(details.length - MOST_DETAILS)} more`] : []),
     ...ids('Regions', regionIds),
-    ...ids('Stores', storeIds),
+    ...ids('Stores', storeIds.map(nodes.short)),
     `  What to do: ${oneLine(showsRows ? advice : advice.replace(/--hex [\da-f]+/g, '--hex KEY'))}`,
   ]
 }

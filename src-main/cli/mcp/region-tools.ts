@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { Catalogue } from '../../inspection/catalogue'
 import type { ClusterReader } from '../../inspection/cluster-reader'
 import type { RaftLogEntryView } from '../../inspection/raft-log'
 import { readLogPage } from '../../inspection/raft-log'
@@ -14,11 +15,15 @@ import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '../../s
 import { isIndexConcern } from '../../shared/region-choices'
 import { SandboxError } from '../../shared/sandbox-error'
 import { wallTimeText } from '../../shared/timestamp'
+import type { NodeNames } from '../../shared/node-names'
+import type { KeyRange } from '../../shared/model/key-range'
 import type { CommandWorld } from '../command'
 import { withExaminedCluster } from '../connection'
 import { examineRegion, glanceAtCluster, NOT_COMPARED } from '../doctor/examine'
 import { refused } from '../options'
 import { readRegions } from '../read-regions'
+import { rangeTexts } from '../shapes'
+import { parseStore } from '../store-commands'
 import { clusterErrorText, clusterLink, compactTable, marked } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool } from './assistant-tool'
@@ -27,10 +32,18 @@ import { findingLine, findingLines } from './doctor-tool'
 /** The maximum length of each list in an overview. */
 const MOST_LISTED = 20
 const id = z.int().min(1)
+/** `S1`, `store-1` or an id. */
+const storeInput = z.union([id, z.string().max(20)])
+const storeIdOf = (given: number | string | undefined) => (typeof given === 'string' ? parseStore(given) : given)
 const region = id.describe('The id of the region, from overview or doctor')
 
 const stateText = (state: string): string => state.replace(/^(?:STORE|REGION|STATE)_/, '').toLowerCase()
 const nameText = (name: string | undefined): string | undefined => (name === undefined ? undefined : marked(name))
+
+const keysText = (range: KeyRange | undefined, names: Catalogue): string =>
+  rangeTexts(range, names)
+    .map((end) => marked(end))
+    .join(' to ')
 
 /** For sorting: the SQL layer has about fifty tables of its own, which would fill the lists. */
 const ofUsers = (table: { readonly schema: string } | undefined): number =>
@@ -56,13 +69,15 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
         .max(200)
         .optional()
         .describe('Only regions of tables whose name contains this (case-insensitive)'),
-      store: id.optional().describe('Only regions with a replica on this store'),
+      store: storeInput.optional().describe('Only regions with a replica on this store, such as S1 or 20001'),
       skip: z.int().min(0).optional().describe('Skip this many regions, to see the next page'),
     },
     source: 'cluster',
     answer: ({ table, store, skip = 0 }, world) =>
       withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const { maps, regions } = await readRegions(reader, world.output)
+        const storeId = storeIdOf(store)
+        const { short } = reader.nodeNames
         const wanted = table?.toLowerCase() ?? ''
         const nameOf = ({ tableName, entry }: RegionFacts) => {
           const listed = maps.names.table(ownTableIdOf(entry))
@@ -71,7 +86,7 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
         }
         const isWanted = (facts: RegionFacts) =>
           (nameOf(facts) ?? '').toLowerCase().includes(wanted) &&
-          (store === undefined || facts.storeIds.includes(store))
+          (storeId === undefined || facts.storeIds.includes(storeId))
         const weight = ({ concerns, entry }: RegionFacts) =>
           concerns.includes('no-leader') ? 3 : concerns.length > 0 ? 2 : ofUsers(maps.names.table(ownTableIdOf(entry)))
         const chosen = regions.filter(isWanted).sort((one, other) => weight(other) - weight(one))
@@ -80,11 +95,16 @@ export const overviewTool = ({ options, showsRows }: AssistantSettings) =>
           compactTable(
             [...headings, ...(showsRows ? ['keys'] : [])],
             shown
-              .map((facts) => ({ ...regionRow(facts, maps.names), tableName: nameOf(facts) }))
+              .map((facts) => ({ ...regionRow(facts, maps.names), tableName: nameOf(facts), range: facts.entry.range }))
               .map((row) => [
-                ...[row.regionId, nameText(row.tableName), row.leaderStoreId, row.storeIds.join(' ')],
+                ...[
+                  row.regionId,
+                  nameText(row.tableName),
+                  row.leaderStoreId && short(row.leaderStoreId),
+                  row.storeIds.map(short).join(' '),
+                ],
                 ...[stateText(row.state), row.sizeBytes, row.concerns.join(', ') || undefined],
-                ...(showsRows ? [`${marked(row.startKey.text)} to ${marked(row.endKey.text)}`] : []),
+                ...(showsRows ? [keysText(row.range, maps.names)] : []),
               ]),
           ),
         )
@@ -107,7 +127,7 @@ async function nodesAndTables(
   reader: ClusterReader,
   regions: readonly RegionFacts[],
 ): Promise<readonly string[]> {
-  const { overview, findings } = await glanceAtCluster(world, reader)
+  const { overview, namedFindings: findings } = await glanceAtCluster(world, reader)
   const { coordinators, stores } = overview
   const { tables, vectorTables } = await reader.catalogue()
   const ofTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
@@ -130,7 +150,7 @@ async function nodesAndTables(
         compactTable(
           [storeRoleNouns[role], 'address', 'state', 'answers', 'replicas', 'leaders'],
           shown.map((each) => [
-            each.storeId,
+            each.name,
             marked(each.serverAddress),
             stateText(each.state),
             yes(each.answers),
@@ -183,33 +203,36 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
     answer: (input, world) =>
       withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, input.region)
-        const { findings } = await examineRegion(world, reader, input.region)
+        const { namedFindings: findings } = await examineRegion(world, reader, input.region)
         const ofRegion = findings.filter(({ regionIds }) => regionIds.includes(input.region))
         // They can stop a region whose replicas agree.
         const ofCluster = findings.filter(({ regionIds, severity }) => regionIds.length === 0 && severity === 'error')
         const { row, replicas, differing } = detail
         const noun = await nodeNounOf(reader, row.regionId)
+        const nodes = reader.nodeNames
         const problems = [
           // The table of replicas says nothing about an index.
           ...ofRegion.flatMap((found) =>
-            isIndexConcern(found.problem) ? findingLines(found, showsRows) : findingLine(found),
+            isIndexConcern(found.problem) ? findingLines(found, showsRows, nodes) : findingLine(found),
           ),
           ...(row.hasRaft && !replicas.some(({ raft }) => raft?.state === 'STATE_LEADER')
             ? ['No replica that answers is the leader.']
             : []),
-          ...replicas.flatMap((replica) => replicaProblem(replica, replicas, noun, showsRows) ?? []),
-          ...differing.map((field) => differenceLine(field, detail, showsRows)),
+          ...replicas.flatMap((replica) => replicaProblem(replica, replicas, nodes, showsRows) ?? []),
+          ...differing.map((field) => differenceLine(field, detail, nodes, showsRows)),
         ]
         const table = compactTable(
           [noun, 'member', 'role', 'term', 'last index', 'committed', 'applied', 'state', 'epoch'],
           replicas.map(({ storeId, role, raft, fields }) => [
-            ...[storeId, role, raft && stateText(raft.state), raft?.term],
+            ...[nodes.short(storeId), role, raft && stateText(raft.state), raft?.term],
             ...[raft?.lastIndex, raft?.committedIndex, raft?.appliedIndex, fields && stateText(fields.state)],
             fields && `${String(fields.confVersion)}-${String(fields.version)}`,
           ]),
         )
         const verdict = problems.length === 0 ? 'its replicas agree with each other and with the coordinators.' : ''
-        const keys = showsRows ? [`Keys: ${marked(row.startKey.text)} to ${marked(row.endKey.text)}`] : []
+        const maps = await reader.maps()
+        const range = maps.regions.find(({ entry }) => entry.id === row.regionId)?.entry.range
+        const keys = showsRows ? [`Keys: ${keysText(range, maps.names)}`] : []
         return {
           lines: [
             `${regionTitle(detail)}: ${verdict}`.trimEnd(),
@@ -229,12 +252,12 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
 function replicaProblem(
   { storeId, error, fields, raft }: ReplicaView,
   all: readonly ReplicaView[],
-  noun: string,
+  nodes: NodeNames,
   showsRows: boolean,
 ): string | undefined {
-  const store = `${noun.charAt(0).toUpperCase()}${noun.slice(1)} ${String(storeId)}`
+  const store = nodes.inText(`Store ${String(storeId)}`)
   if (error !== undefined) {
-    return `${store} gave no answer: ${clusterErrorText(SandboxError.deserialize(error), showsRows)}`
+    return `${store} gave no answer: ${nodes.inText(clusterErrorText(SandboxError.deserialize(error), showsRows))}`
   }
   if (fields === undefined) return `${store} does not have its replica.`
   const committed = maxOf(all.map((each) => each.raft?.committedIndex ?? 0))
@@ -242,11 +265,16 @@ function replicaProblem(
   return behind > 0 ? `${store} has not applied ${counted(behind, 'committed entry', 'committed entries')}.` : undefined
 }
 
-function differenceLine(field: keyof ReplicaFields, { coordinator, replicas }: RegionDetail, showsRows: boolean) {
+function differenceLine(
+  field: keyof ReplicaFields,
+  { coordinator, replicas }: RegionDetail,
+  nodes: NodeNames,
+  showsRows: boolean,
+) {
   const sides = [
     // They have other names for states.
     ...(field === 'state' ? [] : [{ name: 'coordinators', value: coordinator[field] }]),
-    ...replicas.flatMap(({ storeId, fields }) => (fields ? { name: String(storeId), value: fields[field] } : [])),
+    ...replicas.flatMap(({ storeId, fields }) => (fields ? { name: nodes.short(storeId), value: fields[field] } : [])),
   ]
   const isHidden = !showsRows && (field === 'startKey' || field === 'endKey')
   const groups = [...groupBy(sides, ({ value }) => value)].map(([value = 'none'], place) => ({
@@ -266,7 +294,7 @@ export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
       `this program show their logs, DingoDB does not. ${showsRows ? 'Includes the first key and value of each entry.' : 'Keys and values are hidden.'}`,
     input: {
       region,
-      store: id.optional().describe('The store whose replica to read. Default: the leader'),
+      store: storeInput.optional().describe('The store whose replica to read, such as S1. Default: the leader'),
       from: id.optional().describe('The index of the first entry. Default: the newest entries'),
       limit: z.int().min(1).max(100).default(20).describe('The maximum number of entries'),
     },
@@ -274,7 +302,7 @@ export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
     answer: ({ region: regionId, store, from, limit }, world) =>
       withExaminedCluster(world, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, regionId)
-        const { storeId, raft } = replicaWithLog(detail, store)
+        const { storeId, raft } = replicaWithLog(detail, storeIdOf(store), reader.nodeNames)
         const fromIndex = Math.max(raft.firstIndex, from ?? raft.lastIndex - limit + 1, 1)
         const page = await readLogPage(reader, { regionId, storeId, fromIndex, limit }).catch((thrown: unknown) => {
           if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
@@ -285,7 +313,7 @@ export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
         const content = ({ key, value }: RaftLogEntryView) => (showsRows ? [nameText(key), nameText(value)] : [])
         return {
           lines: [
-            `${regionTitle(detail)} on store ${String(storeId)} (${stateText(raft.state)}, term ${String(raft.term)}).`,
+            `${regionTitle(detail)} on ${reader.nodeNames.phrase(storeId)} (${stateText(raft.state)}, term ${String(raft.term)}).`,
             `The log has entries ${String(firstIndex)} to ${String(lastIndex)}; committed: ${String(committedIndex)}, applied: ${String(appliedIndex)}.`,
             ...compactTable(
               ['index', 'term', 'kind', 'bytes', ...(showsRows ? ['first key', 'value'] : [])],
@@ -301,7 +329,7 @@ export const regionLogTool = ({ options, showsRows }: AssistantSettings) =>
   })
 
 /** @throws SandboxError INVALID_ARGUMENT */
-function replicaWithLog({ row, replicas }: RegionDetail, wanted: number | undefined) {
+function replicaWithLog({ row, replicas }: RegionDetail, wanted: number | undefined, nodes: NodeNames) {
   const name = `region ${String(row.regionId)}`
   if (!row.hasRaft) throw refused(`There is no log, because ${name} does not use Raft`, 'Choose another region')
   const answering = replicas.flatMap(({ storeId, raft }) => (raft === undefined ? [] : { storeId, raft }))
@@ -310,6 +338,6 @@ function replicaWithLog({ row, replicas }: RegionDetail, wanted: number | undefi
       ? (answering.find(({ raft }) => raft.state === 'STATE_LEADER') ?? answering[0])
       : answering.find(({ storeId }) => storeId === wanted)
   if (chosen !== undefined) return chosen
-  const others = answering.map(({ storeId }) => storeId).join(', ')
+  const others = answering.map(({ storeId }) => nodes.short(storeId)).join(', ')
   throw refused(`The replica of ${name} does not answer, or does not exist`, `Stores that answer: ${others || 'none'}`)
 }

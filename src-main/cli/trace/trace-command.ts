@@ -2,7 +2,7 @@ import { fromBinary } from '@bufbuild/protobuf'
 import { getRequest, putRequest } from '../../shared/composed-request'
 import { bytesToHex } from '../../shared/hex'
 import { isRead } from '../../shared/request-steps'
-import { nodeNameOf } from '../../shared/node-number'
+import { nodeNameOf, shortNodeName } from '../../shared/node-number'
 import { isTransactionalKey } from '../../shared/store-key'
 import { bytesJson } from '../../shared/row-files/row-json'
 import { secretFile } from '../../cluster/secret-file'
@@ -183,10 +183,11 @@ function trace(
     const { controller } = remote.stepping
     const names = new Map([[0, 'client'], ...nodes.map(({ nodeId, name }) => [nodeId, name] as const)])
     const nameOf = (nodeId: number) => names.get(nodeId) ?? `node ${String(nodeId)}`
+    const shownName = (nodeId: number) => shortNodeName(nameOf(nodeId))
     try {
       const stopWatching = controller.watch()
       const { traceId } = await start(remote.stepping, isStepped)
-      if (isStepped) await stepWalk(controller, traceId, nameOf, world)
+      if (isStepped) await stepWalk(controller, traceId, shownName, world)
       await untilWhole(controller, traceId, world)
       stopWatching()
       const view = controller.trace(traceId)
@@ -198,7 +199,7 @@ function trace(
       } else {
         const shown = value === undefined ? undefined : options.flag('hex') ? bytesToHex(value) : readable(value)
         const found = shown === undefined ? `The key ${subject} has no value.` : `The value is ${shown}`
-        await world.output.write(`${traceTree(view, nameOf, hasRead ? found : undefined)}\n`)
+        await world.output.write(`${traceTree(view, shownName, hasRead ? found : undefined)}\n`)
       }
       for (const format of exportFormats) {
         const file = options.text(format)

@@ -2,6 +2,7 @@ import type { Env } from '../../env'
 import type { RaftNodeManager } from '../../raft/node/raft-node-manager'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
+import { shortNodeName } from '../../shared/node-number'
 import type { AskingStore } from '../../store/region/data-elsewhere'
 import { areLedElsewhere, withDataElsewhere } from '../../store/region/data-elsewhere'
 import { handOverGroups } from './hand-over-groups'
@@ -81,7 +82,11 @@ export class DamageRepair {
     const checked = 'canRestore' in damage.details ? damage : await this.#askOthers(damage)
     if (checked.details['canRestore'] !== true || this.#ending.signal.aborted) throw checked
     const directory = await setDataAside(env.disk, config.directory)
-    const words = text('dataErrors.setAside', { node: config.name, reason: damage.text ?? damage.message, directory })
+    const words = text('dataErrors.setAside', {
+      node: shortNodeName(config.name),
+      reason: damage.text ?? damage.message,
+      directory,
+    })
     const warning = new SandboxError(damage.code, words, { details: checked.details })
     listener.onWarning(warning)
     faults.replaced(warning, directory)

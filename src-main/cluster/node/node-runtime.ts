@@ -1,4 +1,4 @@
-import { nodeNameOf } from '../../shared/node-number'
+import { nodeNameOf, shortNodeName } from '../../shared/node-number'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import type { Env } from '../../env'
@@ -392,6 +392,9 @@ export class NodeRuntime implements RunnableNode {
 
   #checkAlive(): void {
     if (!this.#isKilled) return
-    throw new SandboxError('CANCELLED', text('clusterErrors.stoppedAtStart', { node: this.#config.name }))
+    throw new SandboxError(
+      'CANCELLED',
+      text('clusterErrors.stoppedAtStart', { node: shortNodeName(this.#config.name) }),
+    )
   }
 }

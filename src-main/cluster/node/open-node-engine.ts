@@ -4,6 +4,7 @@ import { CallText } from '../../raw-engines/calls/call-text'
 import { WatchedEngine } from '../../raw-engines/calls/watched-engine'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
+import { shortNodeName } from '../../shared/node-number'
 import type { openRawEngine } from '../open-raw-engine'
 import type { CleanupStack } from './cleanup-stack'
 import type { NodeConfig } from './node-config'
@@ -37,7 +38,9 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<WatchedEng
       text: new CallText({ clock, engine, nodeName: name, hidesValues: recording.hidesValues }),
       onFailure: (thrown) => {
         const reason = SandboxError.from(thrown).words
-        listener.onWarning(new SandboxError('DISK_IO', text('clusterErrors.callsNotRecorded', { node: name, reason })))
+        listener.onWarning(
+          new SandboxError('DISK_IO', text('clusterErrors.callsNotRecorded', { node: shortNodeName(name), reason })),
+        )
       },
     })
     engine.onCall((call) => {

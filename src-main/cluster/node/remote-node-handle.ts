@@ -1,6 +1,7 @@
 import { Questions, replyTo } from '../../shared/questions'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
+import { shortNodeName } from '../../shared/node-number'
 import type { Clock, Timer } from '../../env'
 import type { AgentCommand } from '../../tracing/agent-messages'
 import type { MessageToNode, MessageFromNode } from './node-messages'
@@ -60,7 +61,7 @@ export class RemoteNodeHandle implements NodeHandle {
   }
 
   start(config: NodeConfig, links: readonly LinkRule[]): Promise<NodeStartPhases> {
-    this.#name = config.name
+    this.#name = shortNodeName(config.name)
     return new Promise((resolve, reject) => {
       this.#start = { resolve, reject }
       this.#carrier.launch({

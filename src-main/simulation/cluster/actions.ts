@@ -180,7 +180,7 @@ const keyRule: ArgumentRule = {
 export const actionRules: Readonly<Record<string, ArgumentRule>> = {
   KEY: keyRule,
   NODE: {
-    possible: 'store-1, coordinator-1, leader of TABLE/KEY',
+    possible: 'S1, C1, leader of TABLE/KEY',
     isValid: (value) =>
       nodeName.test(value) || (value.startsWith(LEADER_OF) && keyRule.isValid(value.slice(LEADER_OF.length))),
   },

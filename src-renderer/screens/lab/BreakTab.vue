@@ -94,7 +94,7 @@ function runStatement(): void {
     </template>
     <h3>{{ t('lab.anyAction') }}</h3>
     <form @submit.prevent="runStatement">
-      <TextField v-model="lab.draft.statement" :label="t('lab.statement')" mono placeholder="clock store-1 0.9" />
+      <TextField v-model="lab.draft.statement" :label="t('lab.statement')" mono placeholder="clock S1 0.9" />
       <footer>
         <ActionButton @click="runStatement">{{ t('lab.doIt') }}</ActionButton>
       </footer>

@@ -135,7 +135,7 @@ export const en = {
     messageHint: 'For raft.send, raft.receive and raft.ack.',
     condition: 'Condition',
     conditionHint:
-      "Example: index > 10 && node == 'store-2'. Names: stage, node, region, operation, key, index, term, message, peer.",
+      "Example: index > 10 && node == 'S2'. Names: stage, node, region, operation, key, index, term, message, peer.",
     hitCount: 'Pause from hit',
     hitCountHint: '1: every time.',
     enabled: 'Enabled',

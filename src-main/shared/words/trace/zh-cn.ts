@@ -133,7 +133,7 @@ export const zhCN: Texts<typeof en> = {
     messageHint: '用于 raft.send、raft.receive 和 raft.ack。',
     condition: '条件',
     conditionHint:
-      "例如 index > 10 && node == 'store-2'。可用名称：stage、node、region、operation、key、index、term、message、peer。",
+      "例如 index > 10 && node == 'S2'。可用名称：stage、node、region、operation、key、index、term、message、peer。",
     hitCount: '从第几次命中起暂停',
     hitCountHint: '1 表示每次都暂停。',
     enabled: '启用',
