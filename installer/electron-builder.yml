@@ -52,7 +52,7 @@ fileAssociations:
     role: Viewer
   - ext: ops
     name: DingoDB Engine Operations
-    description: Operations for a storage engine
+    description: Operations for a raw engine
     mimeType: application/x-dingodb-operations
     role: Viewer
 protocols:

@@ -52,7 +52,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       placeholder: `${rawEngineNames.join('|')}|MODULE`,
       help: 'the raw engine in which the nodes store their data (default: rocksdb), or the path of your own: see "engine new"',
     },
-    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own engine' },
+    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
     {
       name: 'data-dir',
       placeholder: 'DIR',

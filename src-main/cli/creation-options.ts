@@ -17,7 +17,7 @@ export const replicasOption: Option = {
 export const engineOption: Option = {
   name: 'engine',
   placeholder: 'raft|rocks|memory',
-  help: 'raft replicates (default); rocks keeps one replica on disk; memory keeps one in memory, until its store restarts',
+  help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts',
 }
 
 /** @throws SandboxError INVALID_ARGUMENT */

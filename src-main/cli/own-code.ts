@@ -5,7 +5,7 @@ import type { Command, CommandWorld, Output } from './command'
 import { errorLine, exitStatus } from './command'
 import { refused } from './options'
 
-// Shared by the commands for a user's storage engine and for a user's Raft.
+// Shared by the commands for a user's raw engine and for a user's Raft.
 
 /** Only of these commands; for others, 3 means that a key or table does not exist. */
 const DOES_NOT_LOAD = 3

@@ -6,7 +6,7 @@ import { keyViewOf, decodeStoredKey } from './key-view'
 import type { ClusterReader } from './cluster-reader'
 import { inspectNode } from './inspect-node'
 
-/** A call of a store's storage engine. */
+/** A call of a store's raw engine. */
 export interface EngineCallView {
   /** Wall time at which it ended. */
   readonly atMs: number

@@ -33,7 +33,7 @@ export interface TableNode {
   readonly partitions: number
   /** The number of replicas per region, as the definition asks for. */
   readonly replicas: number
-  /** The name of the storage engine, or its number if this program does not know it. */
+  /** The name of the engine, or its number if this program does not know it. */
   readonly engine: string
   /** The number of columns. */
   readonly columns: number

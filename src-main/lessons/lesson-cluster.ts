@@ -56,7 +56,7 @@ export class LessonCluster {
   #regionId: number | undefined
   /** Those with a replica, in the order of {@link lessonStoreRoles}. */
   #stores: readonly number[] = []
-  /** Whose storage engine the lesson looks at: the first leader. */
+  /** Whose raw engine the lesson looks at: the first leader. */
   engineStoreId = 0
   /** A running store without a replica of the region. */
   #free: number | undefined

@@ -15,7 +15,7 @@ export type LessonPart = (typeof lessonParts)[number]
 export const lessonPictures = ['stores', 'inside', 'ranges', 'storage', 'search', 'lab'] as const
 export type LessonPicture = (typeof lessonPictures)[number]
 
-/** The search for a row in the storage engine of a store. */
+/** The search for a row in the raw engine of a store. */
 export interface LessonSearch {
   readonly storeId: number
   /** In hex; undefined until the lesson searches for it. */

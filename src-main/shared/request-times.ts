@@ -122,7 +122,7 @@ export function timeCallsNote({ calls, parallelCalls }: RequestTimes): Sentences
 
 const engineCounts = ['missedBlocks', 'skippedVersions', 'skippedKeys', 'tombstones'] as const
 
-/** One line about a step of DingoDB's storage engine, without the figures that are 0. */
+/** One line about a step of DingoDB's raw engine, without the figures that are 0. */
 export function engineStepText(step: EngineStep): Sentences {
   const counts = engineCounts.filter((id) => step[id] > 0)
   return [

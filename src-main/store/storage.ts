@@ -55,7 +55,7 @@ export class Storage {
     const name = region.storeEngine
     const served = Object.entries(engineKinds).filter(([, kind]) => this.#engines.has(kind))
     const names = served.map(([storeEngine]) => storeEngine).join(' and ')
-    const message = `Region ${String(region.id)} needs the storage engine ${name}, but this store only has ${names}. Create the region with one of these.`
+    const message = `Region ${String(region.id)} needs the engine ${name}, but this store only has ${names}. Create the region with one of these.`
     throw dingoError(Errno.EENGINE_NOT_FOUND, message, { details: { regionId: region.id, storeEngine: name } })
   }
 

@@ -12,7 +12,7 @@ export interface NumberedCall extends EngineCallView {
   readonly number: number
 }
 
-/** The calls of one node to its storage engine. */
+/** The calls of one node to its raw engine. */
 export const useEngineCallsStore = defineStore('engineCalls', () => {
   const client = useApiClient()
   /** The connection follows the topic `engineCalls` only while a node is shown. */

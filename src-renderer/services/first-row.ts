@@ -121,7 +121,7 @@ export function useFirstRow(step: 'each' | false = 'each') {
       for (const key of candidates) {
         const { bytes } = await client.keyspace.resolve.query({ key })
         if (compareBytes(bytes, range.start) < 0 || compareBytes(bytes, range.end) >= 0) continue
-        // A search in the storage engine finds only the rows that Raft has written without a transaction.
+        // A search in the raw engine finds only the rows that Raft has written without a transaction.
         const isTaken =
           hasRaft && !isTransactionalKey(bytes)
             ? await isOfUser(key)

@@ -9,7 +9,7 @@ import { onWebsite } from './commands/platform'
 import { CrashMark } from './crash-mark'
 import { LatestRequest } from './latest-request'
 
-/** The storage engine under test. */
+/** The raw engine under test. */
 export const useWorkbenchStore = defineStore('workbench', () => {
   const client = useApiClient()
   /** Undefined until loaded. */

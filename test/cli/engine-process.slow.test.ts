@@ -43,7 +43,7 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
-describe('the commands for storage engines', () => {
+describe('the commands for raw engines', () => {
   it('replay operations on an engine in a process of its own', async () => {
     const replay = (name: string) => run('replay', 'case.ops', '--engine', engineAt(name))
     expect(await replay('right.mjs')).toMatchObject({ status: 0, stdout: expect.stringContaining('were right') })

@@ -50,7 +50,7 @@ export class CommandLine {
   readonly connections: ConnectionOptions[] = []
   savedConnections: readonly KnownConnection[] = []
   access: CommandWorld['access']
-  /** Capabilities of the tested storage engine. */
+  /** Capabilities of the tested raw engine. */
   observed: TestedEngineView = {
     ...{ name: 'fake', declared: {}, observed: {}, usesDisk: false, missingMethods: [] },
     supports: {
@@ -59,7 +59,7 @@ export class CommandLine {
     },
   }
   exampleRaft: string | undefined
-  /** These two replace the processes of storage engines. */
+  /** These two replace the processes of raw engines. */
   serveLab = serveLab
   observeEngine: CommandWorld['observeEngine'] = () => Promise.resolve(this.observed)
   runEngine: CommandWorld['runEngine'] = () => Promise.reject(new Error('This test has no engine process.'))

@@ -25,7 +25,7 @@ describe('a region with a single replica on a store in its own process', () => {
     expect(await inside.metrics()).toMatchObject({ regionCount: 2, leaderCount: 2 })
     await expect(inside.raftLog(monoId, { fromIndex: 1, limit: 10 })).rejects.toMatchObject({
       details: { name: 'ENOT_SUPPORT' },
-      message: expect.stringMatching(/storage engine works without Raft, and has a single replica/),
+      message: expect.stringMatching(/engine works without Raft, and has a single replica/),
     })
 
     const raftKey = new TextEncoder().encode('r-raft-key')

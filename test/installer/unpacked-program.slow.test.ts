@@ -123,7 +123,7 @@ describe('the program of an installer', () => {
     await page.getByRole('heading', { name: 'A leader lacks a committed entry' }).waitFor({ timeout: 60_000 })
   })
 
-  it('runs a storage engine, and nodes that use it, in processes of their own', async (context) => {
+  it('runs a raw engine, and nodes that use it, in processes of their own', async (context) => {
     const api = apiOfPage(await thePage(context))
     await api.workbench.choose.mutate({ engineId: 'example' })
     await expect.poll(async () => (await api.workbench.get.query()).observed?.name).toBe('my-engine')

@@ -11,14 +11,14 @@ import { temporaryDirectory } from './support/fixtures'
 
 const module = await loadEngineModule(resolve('resources/engines/my-engine.mjs'))
 
-it('names the missing methods of an object that is no storage engine', async () => {
+it('names the missing methods of an object that is no raw engine', async () => {
   const root = await temporaryDirectory()
   const tested: EngineModule = {
     name: 'half an engine',
     open: () => ({ get: () => undefined, close: () => undefined }),
   }
   await expect(openModuleEngine(tested, { directory: root, disk: new RealDisk() })).rejects.toThrow(
-    '"open" of half an engine did not return a storage engine: it has no method write, scan.',
+    '"open" of half an engine did not return a raw engine: it has no method write, scan.',
   )
   await rm(root, { recursive: true })
 })

@@ -1,4 +1,4 @@
-// Tests current versions of real storage engines: `npm run test:real-engines -- [NAME ...]`.
+// Tests current versions of real raw engines: `npm run test:real-engines -- [NAME ...]`.
 import { join } from 'node:path'
 import { buildWhenStale } from '../../src-main/launcher/build.mjs'
 import { runTypeScript } from '../support/run-typescript.mjs'

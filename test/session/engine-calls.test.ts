@@ -62,7 +62,7 @@ const writesAda = (operation: EngineOperation) =>
   operation.kind === 'write' &&
   operation.changes.some((change) => 'value' in change && change.columnFamily === 'default')
 
-describe('calls of a store to its storage engine', () => {
+describe('calls of a store to its raw engine', () => {
   it('shows the keys, sizes and answers of a put and a get', async () => {
     const unfollow = engineCalls.follow(storeId)
     await cluster.simulated.simulation.clock.advance(100)

@@ -6,7 +6,7 @@ import { projectDirectory } from './capabilities'
 
 export const engineProgram = join(projectDirectory, 'out/main/engine-process.cjs')
 
-/** The built program's processes for storage engines, without its command line, which takes longer to start. */
+/** The built program's processes for raw engines, without its command line, which takes longer to start. */
 export async function engineProcesses(): Promise<EngineRunner> {
   await buildWhenStale({ anyBuildWillDo: true })
   return engineRunner(engineProgram, new AbortController().signal)

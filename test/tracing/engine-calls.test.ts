@@ -3,7 +3,7 @@ import { StoreService } from '../../src-main/rpc/generated/dingodb/store_pb'
 import { keyOf } from '../support/raft-region'
 import { SteppedCluster } from '../support/stepped-cluster'
 
-describe('calls of a storage engine that a traced request needs', () => {
+describe('calls of a raw engine that a traced request needs', () => {
   let cluster: SteppedCluster
   beforeAll(async () => {
     cluster = await SteppedCluster.withRegion()

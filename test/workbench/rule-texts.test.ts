@@ -3,7 +3,7 @@ import { describeRawEngine } from '../../src-main/workbench/conformance/raw-engi
 import { collectTests } from '../../src-main/workbench/runs/test-functions'
 import { rulesZhCN } from '../../src-main/shared/words/workbench/rules-zh-cn'
 
-it('has a Chinese text for each rule of storage engines, and no others', () => {
+it('has a Chinese text for each rule of raw engines, and no others', () => {
   const tests = collectTests((functions) => {
     describeRawEngine(functions, () => Promise.reject(new Error('The tests only have to be listed.')))
   })

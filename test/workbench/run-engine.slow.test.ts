@@ -30,7 +30,7 @@ export default {
   },
 }`
 
-describe('the processes of a storage engine', () => {
+describe('the processes of a raw engine', () => {
   let processes: EngineRunner
   let folder: string
   const server = createServer((socket) => {

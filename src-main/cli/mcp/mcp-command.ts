@@ -33,7 +33,7 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
   options: [
     ...clusterOptions.filter(({ name }) => name !== 'json'),
     { name: 'rows', help: 'also return keys and values; text in them can mislead an assistant' },
-    { name: 'engine', placeholder: 'FILE', help: `the storage engine that it may test; also "${EXECUTABLE}COMMAND"` },
+    { name: 'engine', placeholder: 'FILE', help: `the raw engine that it may test; also "${EXECUTABLE}COMMAND"` },
     setOption,
     { name: 'raft', placeholder: 'FILE', help: `the Raft that it may test; also "${EXECUTABLE}COMMAND"` },
     { name: 'website', placeholder: 'URL', help: 'links to runs open this copy of the website, not the window' },

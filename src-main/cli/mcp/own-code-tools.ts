@@ -33,9 +33,9 @@ const MOST_PRINTED = 1_000
 export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: AssistantSettings) =>
   assistantTool({
     name: 'test_engine',
-    title: 'Test the storage engine',
+    title: 'Test the raw engine',
     description:
-      `Tests the storage engine ${sharedWords} as it is on disk now, and shows the shortest operation list that makes it fail, with the ` +
+      `Tests the raw engine ${sharedWords} as it is on disk now, and shows the shortest operation list that makes it fail, with the ` +
       'expected and actual results. It stops at the first such defect. Call it again after changing the code.',
     input: {
       only: z.array(z.enum(runNames)).min(1).optional().describe('Only these kinds of test. Default: all'),

@@ -144,7 +144,7 @@ function requireNewTable(view: MetaView, schema: Schema, tableId: number, name: 
 function requireDefinition(definition: TableDefinition | undefined): TableDefinition {
   if (definition === undefined) throw illegalDefinition('The request has no table definition.')
   if (definition.name === '') throw illegalDefinition(text('tableErrors.noTableName'))
-  requireKnown(StorageEngine, definition.storeEngine, 'storage engine')
+  requireKnown(StorageEngine, definition.storeEngine, 'engine')
   if (definition.indexParameter?.indexType === IndexType.DOCUMENT) throw documentsRefused()
   if (definition.indexParameter?.indexType === IndexType.VECTOR) {
     throw dingoError(Errno.ENOT_SUPPORT, 'A table cannot have a vector index in its definition. Call CreateIndex.')

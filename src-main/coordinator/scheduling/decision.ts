@@ -18,7 +18,7 @@ export type Obstacle =
   | 'being-changed'
   | 'no-leader'
   | 'not-normal'
-  /** Its storage engine keeps a single replica, which cannot move. */
+  /** Its engine keeps a single replica, which cannot move. */
   | 'not-replicated'
   /** The coordinators have just refused to change it. */
   | 'refused-recently'

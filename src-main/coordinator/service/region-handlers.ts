@@ -234,7 +234,7 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName } = fields
   requireKnown(RegionType, regionType, 'type of a region')
   requireKnown(RawEngine, rawEngine, 'raw engine')
-  requireKnown(StorageEngine, storeEngine, 'storage engine')
+  requireKnown(StorageEngine, storeEngine, 'engine')
   const indexParameter = indexParameterFor(request)
   if (regionType === RegionType.INDEX_REGION) requireVectorRange(range, fields.partId)
   const replicas = storeIds.length > 0 ? storeIds.length : fields.replicaNum

@@ -12,7 +12,7 @@ import type { Workbench } from './workbench'
 /** `engine replay` reads no longer files. */
 const MOST_CHARACTERS = 60 * 1024 * 1024
 
-/** The calls of a node's storage engine as a file. */
+/** The calls of a node's raw engine as a file. */
 export interface RecordingView {
   readonly nodeId: number
   readonly isRunning: boolean
@@ -29,7 +29,7 @@ export interface CallRecorderParts {
   readonly workbench: Pick<Workbench, 'view' | 'replayFile'>
 }
 
-/** Records the calls of one node's storage engine, and keeps them until the next recording. */
+/** Records the calls of one node's raw engine, and keeps them until the next recording. */
 export class CallRecorder {
   readonly #parts: CallRecorderParts
   readonly #changes = new Emitter<RecordingView>()

@@ -14,7 +14,7 @@ import type { Session } from '../session'
 /** The most calls in one event, because users cannot read more. */
 const MOST_CALLS = 200
 
-/** The last calls of a node's storage engine. */
+/** The last calls of a node's raw engine. */
 export interface EngineCallNews {
   readonly nodeId: number
   /** Oldest first. If there were many, only the last ones. */
@@ -31,7 +31,7 @@ export interface EngineCallsParts {
   readonly tableNames: () => Promise<TableNames>
 }
 
-/** Reports what nodes ask of their storage engines. Watches a node only while a page follows it. */
+/** Reports what nodes ask of their raw engines. Watches a node only while a page follows it. */
 export class EngineCalls {
   readonly #news = new Emitter<EngineCallNews>()
   readonly onNews = this.#news.event

@@ -39,7 +39,7 @@ export interface WorkbenchParts extends ExampleCopyParts {
   watchCode(files: readonly string[], onChange: () => void): () => void
 }
 
-/** Tests a storage engine, and again whenever its code changes. Pages choose engines by their ids. */
+/** Tests a raw engine, and again whenever its code changes. Pages choose engines by their ids. */
 export class Workbench {
   readonly #parts: WorkbenchParts
   readonly #example: ExampleCopy

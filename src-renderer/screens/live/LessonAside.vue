@@ -110,7 +110,7 @@ onDeactivated(() => {
       </div>
     </template>
     <footer class="stack gap-1">
-      <!-- Some lessons cannot succeed, for example with another storage engine. -->
+      <!-- Some lessons cannot succeed, for example with another raw engine. -->
       <ActionButton v-if="progress.state === 'failed' && toNext" quiet :disabled="isAsking" @click="ask(toNext.run)">{{
         toNext.text
       }}</ActionButton>

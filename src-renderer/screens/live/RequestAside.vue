@@ -35,7 +35,7 @@ const { stage, selected } = useSelectedStage()
 const tab = ref<'why' | 'data' | 'code'>('why')
 const tabs = computed(() => (['why', 'data', 'code'] as const).map((id) => ({ id, label: t(`live.tab.${id}`) })))
 const why = computed(() => whyIds ?? { title: whyTextId(request, 'title'), text: whyTextId(request, 'text') })
-/** The nodes whose storage engines took part in the request. */
+/** The nodes whose raw engines took part in the request. */
 const engineNodes = computed(() => [
   ...new Set(
     request.stages.flatMap(({ stage: name, nodeId }) => (/^rawEngine\.(?:write|get)$/.test(name) ? [nodeId] : [])),

@@ -66,7 +66,7 @@ describe('system screen', () => {
 
   it.each([
     ['en', 'does not load on this machine', 'libatomic.so.1 is missing', 'sudo apt-get install libatomic1'],
-    ['zh-CN', '存储引擎无法在本机加载', '缺少系统库 libatomic.so.1', 'sudo apt-get install libatomic1'],
+    ['zh-CN', '底层引擎无法在本机加载', '缺少系统库 libatomic.so.1', 'sudo apt-get install libatomic1'],
   ] as const)('explains in %s why an engine does not load, and what to do', async (language, what, why, next) => {
     door.info = await withProblem(noLibrary)
     const page = await open(language)

@@ -3,7 +3,7 @@ import { fromEngineOpen } from '../../../src-main/raw-engines/native-errors'
 import { createTranslator } from '../../support/translator'
 import { textWords } from '../../../src-renderer/services/text-words'
 
-it('translates an error of a storage engine, but quotes the words of the engine itself', () => {
+it('translates an error of a raw engine, but quotes the words of the engine itself', () => {
   const { text, message } = fromEngineOpen('my-lsm', 'The log ends at byte 7', '/data')
   expect(message).toBe('Cannot open my-lsm in /data: “The log ends at byte 7.” Correct the engine.')
   const { t } = createTranslator('zh-CN').global

@@ -126,7 +126,7 @@ describe('regions with one replica', () => {
     const snapshot = await call(DebugService.method.snapshot, { regionId: 7n })
     expect(snapshot.error).toMatchObject({
       errcode: Errno.ERAFT_NOT_NEED_SNAPSHOT,
-      errmsg: expect.stringContaining('region 7: its storage engine works without Raft') as string,
+      errmsg: expect.stringContaining('region 7: its engine works without Raft') as string,
     })
     const peer = create(PeerSchema, { storeId: 20002n })
     const transfer = await call(DebugService.method.transferLeader, { regionId: 7n, peer })
@@ -223,7 +223,7 @@ describe('regions that need a missing engine', () => {
       Errno.EILLEGAL_PARAMTETERS,
     ])
     expect(regionCmdResults.map(({ error }) => error?.errmsg)).toEqual([
-      'Region 7 needs the storage engine STORE_ENG_MEMORY, but this store only has STORE_ENG_RAFT_STORE and STORE_ENG_MONO_STORE. Create the region with one of these.',
+      'Region 7 needs the engine STORE_ENG_MEMORY, but this store only has STORE_ENG_RAFT_STORE and STORE_ENG_MONO_STORE. Create the region with one of these.',
       'Cannot create region 8: it has 2 peers, but its engine supports only one.',
     ])
     expect(store.node.regions.list()).toEqual([])

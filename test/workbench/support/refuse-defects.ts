@@ -31,7 +31,7 @@ export function refuseDefects(runs: readonly RunName[], tickMs: number): readonl
   const operationsLeft: number[] = []
   const defects = Object.entries(plantedDefects).filter(([, run]) => runs.includes(run))
 
-  describe('a storage engine with a planted defect', () => {
+  describe('a raw engine with a planted defect', () => {
     it.each(defects)('is refused: %s (%s)', async (defect, run) => {
       const engine = await testedModule(lsmEngine, { defect })
       const measuresMemory = defect === 'flushed entries stay in memory'

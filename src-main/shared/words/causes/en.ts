@@ -73,13 +73,13 @@ export const en = {
       local: 'Any replica answers with the data that it has applied. The answer may be old.',
       'only-replica': 'The region has only one replica, which has all confirmed writes.',
     },
-    get: 'The engine stores each version of a key, newest first. The read takes the newest version up to its own timestamp.',
+    get: 'The raw engine stores each version of a key, newest first. The read takes the newest version up to its own timestamp.',
     getTransactional:
       'The read first looks for a lock on the key. Without one, it takes the newest version that was committed before its transaction began.',
     rawWrite:
       'The data and the applied index are written in one batch, so they agree after a crash. Log entries in the batch: {entries}.',
     rawWriteAlone:
-      'The region has one replica and no Raft log, so the data goes directly to the engine. Writes in the batch: {changes}.',
+      'The region has one replica and no Raft log, so the data goes directly to the raw engine. Writes in the batch: {changes}.',
     rawWriteRegions:
       'The records of all regions that change are in one batch with the applied index, so a crash cannot leave half of the change.',
     columnFamily: 'Operations in the batch for the column family {family}: {operations}.',

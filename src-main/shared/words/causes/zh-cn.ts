@@ -62,7 +62,7 @@ export const zhCN: Texts<typeof en> = {
       local: '任何副本都用自己已应用的数据应答，读到的可能是旧值。',
       'only-replica': '这个 Region 只有一个副本，所有已确认的写入都在其中。',
     },
-    get: '引擎保存 key 的每个版本，新的在前。读取会选择不晚于自己时间戳的最新版本。',
+    get: '底层引擎保存 key 的每个版本，新的在前。读取会选择不晚于自己时间戳的最新版本。',
     getTransactional: '先检查 key 上有没有锁。没有锁时，读取在事务开始之前提交的最新版本。',
     rawWrite: '数据和应用进度写在同一个批次里，因此崩溃之后两者仍然一致。批次中的日志条目数：{entries}。',
     rawWriteAlone: '该 Region 只有一个副本，没有 Raft 日志，因此数据直接写入引擎。批次中的写入数：{changes}。',

@@ -1,4 +1,4 @@
-/** What src-main/workbench and src-main/raw-engines say about storage engines. */
+/** What src-main/workbench and src-main/raw-engines say about raw engines. */
 export const en = {
   about: '{what}: {detail}',
   quoted: '“{text}”',
@@ -9,7 +9,7 @@ export const en = {
   noExport:
     'its default export must be an object with "name" and "open". "dingo-sandbox engine new" writes an example.',
   findLine: 'To see the line, run: node --check {path}',
-  noEngine: '"open" of {name} did not return a storage engine: it has no method {methods}.',
+  noEngine: '"open" of {name} did not return a raw engine: it has no method {methods}.',
   notOpened: 'Cannot open {name} in {path}: {reason}',
   notOpenedHere: 'Cannot open {name}: {reason}',
   isOpenElsewhere: 'The {name} directory {path} is already open, in this or another process: close it there first.',

@@ -19,7 +19,7 @@ export const en = {
     other: 'The package {package} does not load: {words}',
     installDebianPackage: 'On Debian and Ubuntu: sudo apt-get install {debianPackage}. Then start the program again.',
     installLibrary: 'Install the system package that contains this library, then start the program again.',
-    replaced: 'The engine {engine} does not load, so this new cluster uses {other}.',
+    replaced: 'The raw engine {engine} does not load, so this new cluster uses {other}.',
     installPackages: 'Run "npm ci" in the project folder, then start the program again.',
   },
   unreachable: {
@@ -159,16 +159,16 @@ export const en = {
       next: 'Try again. The program then chooses free ports.',
     },
     ENGINE_OPEN_FAILED: {
-      what: 'The storage engine does not open',
+      what: 'The raw engine does not open',
       next: `See the details for the reason. If the folder is damaged: ${copyOrRestore}`,
     },
     ENGINE_LOCKED: {
-      what: 'The folder of the storage engine is in use',
+      what: 'The folder of the raw engine is in use',
       next: 'Close the program that uses it, then start the node again.',
     },
     ENGINE_NOT_SUPPORTED: {
-      what: 'This storage engine does not support this',
-      next: 'Use a cluster with another storage engine.',
+      what: 'This raw engine does not support this',
+      next: 'Use a cluster with another raw engine.',
     },
     ENGINE_CORRUPTION: {
       what: 'Data on disk is damaged',
@@ -211,7 +211,7 @@ export const en = {
       next: 'Open it from the cluster menu, or choose another folder.',
     },
     WORKSPACE_RUNS_CODE: {
-      what: 'The cluster uses a storage engine of its own, which can do anything on this machine',
+      what: 'The cluster uses a raw engine of its own, which can do anything on this machine',
       next: 'If you trust it, open the cluster again in the desktop window and choose “Run”, or use “--engine” and its path on the command line.',
     },
     NODE_NOT_FOUND: {
@@ -312,19 +312,19 @@ export const en = {
       next: 'Choose another name or folder, or remove the existing one.',
     },
     ENGINE_NOT_AVAILABLE: {
-      what: 'The storage engine does not load on this machine',
-      next: 'Use a cluster with another storage engine. “About this program” shows what is missing.',
+      what: 'The raw engine does not load on this machine',
+      next: 'Use a cluster with another raw engine. “About this program” shows what is missing.',
     },
     ENGINE_INVALID_KEY: {
-      what: 'The storage engine does not accept this key',
+      what: 'The raw engine does not accept this key',
       next: 'Use a key that is not empty and not too long.',
     },
     ENGINE_INVALID_VALUE: {
-      what: 'The value is too long for the storage engine',
+      what: 'The value is too long for the raw engine',
       next: 'Store a shorter value, or split it over several rows.',
     },
     ENGINE_IO: {
-      what: 'The storage engine reports an error',
+      what: 'The raw engine reports an error',
       next: 'Check the disk of the node, then restart the node.',
     },
     RAFT_LOG_COMPACTED: {

@@ -122,11 +122,11 @@ export const glossary = {
   },
   memtable: {
     name: 'Memtable',
-    text: 'The newest writes of a storage engine, sorted in memory. A flush writes them to an SST file.',
+    text: 'The newest writes of a raw engine, sorted in memory. A flush writes them to an SST file.',
   },
   wal: {
     name: 'Write-ahead log (WAL)',
-    text: 'A file to which a storage engine appends writes, so that it can restore its memtable after a crash.',
+    text: 'A file to which a raw engine appends writes, so that it can restore its memtable after a crash.',
   },
   compaction: { name: 'Compaction', text: 'Merges SST files, and drops values that were overwritten or deleted.' },
   tombstone: {

@@ -35,5 +35,5 @@ export const en = {
   deleteDataTitle: 'Delete the clusters that this browser keeps?',
   deleteDataText: 'They cannot be read any more. The page then starts with a new cluster.',
   inTab:
-    'The cluster runs in this browser tab, with the storage engine in memory. The desktop program also has RocksDB, and connects to remote clusters.',
+    'The cluster runs in this browser tab, with the raw engine in memory. The desktop program also has RocksDB, and connects to remote clusters.',
 }

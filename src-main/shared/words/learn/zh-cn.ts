@@ -37,5 +37,5 @@ export const zhCN: Texts<typeof en> = {
   deleteData: '删除旧数据……',
   deleteDataTitle: '删除此浏览器保留的集群？',
   deleteDataText: '它们已无法读取。页面随后会以一个新集群启动。',
-  inTab: '集群在此浏览器标签页中运行，使用内存存储引擎。桌面程序还支持 RocksDB，并能连接远程集群。',
+  inTab: '集群在此浏览器标签页中运行，使用内存底层引擎。桌面程序还支持 RocksDB，并能连接远程集群。',
 }

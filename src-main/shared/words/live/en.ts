@@ -215,7 +215,7 @@ export const en = {
     node: 'Node',
     entry: 'Entry',
     entryText: 'index {index}, term {term}',
-    engineCalls: 'Engine calls',
+    engineCalls: 'Raw engine calls',
   },
   line: {
     notRunning: 'Not running',

@@ -25,7 +25,7 @@ export const variants = {
   deleting: {
     step: {
       'append-entry': '{node} adds the delete to its log',
-      'leader-applies': '{node} marks the row as deleted in its storage engine',
+      'leader-applies': '{node} marks the row as deleted in its raw engine',
       'leader-locks': '{node} writes a lock for the deletion, unless it finds a conflict',
       'followers-apply': '{node} marks the row as deleted, too',
       'followers-lock': '{node} also writes the lock, unless it finds a conflict',

@@ -21,8 +21,8 @@ export const variants: Texts<typeof en> = {
   deleting: {
     step: {
       'append-entry': '{node} 把这次删除加入日志',
-      'leader-applies': '{node} 在存储引擎中把这行标记为已删除',
-      'leader-locks': '如果没有冲突，{node} 把用于删除的锁写入存储引擎',
+      'leader-applies': '{node} 在底层引擎中把这行标记为已删除',
+      'leader-locks': '如果没有冲突，{node} 把用于删除的锁写入底层引擎',
       'followers-apply': '{node} 也把这行标记为已删除',
       'followers-lock': '如果没有冲突，{node} 也写入这把锁',
     },

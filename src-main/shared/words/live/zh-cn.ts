@@ -214,7 +214,7 @@ export const zhCN: Texts<typeof en> = {
     node: '节点',
     entry: '条目',
     entryText: 'index {index}，term {term}',
-    engineCalls: '引擎调用',
+    engineCalls: '底层引擎调用',
   },
   line: {
     notRunning: '没有运行',

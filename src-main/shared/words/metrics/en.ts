@@ -177,7 +177,7 @@ export const en = {
     requests: 'Requests',
     method: 'Method {method}',
     raft: 'Raft',
-    engine: 'Storage engine',
+    engine: 'Raw engine',
     nodes: 'Nodes',
     program: 'This program',
   },

@@ -168,7 +168,7 @@ export const zhCN: Texts<typeof en> = {
     requests: '请求',
     method: '方法 {method}',
     raft: 'Raft',
-    engine: '存储引擎',
+    engine: '底层引擎',
     nodes: '节点',
     program: '本程序',
   },

@@ -15,7 +15,7 @@ export const en = {
   coordinatorsHint: '1 to {most}. An odd number is best.',
   stores: 'Stores',
   storesHint: '1 to {most}. Regions have three replicas if there are three stores.',
-  engine: 'Storage engine',
+  engine: 'Raw engine',
   engineMeaning: {
     rocksdb: 'The default, as in DingoDB.',
     level: 'Smaller, without column families of its own.',
@@ -39,7 +39,7 @@ export const en = {
   problem: {
     coordinators: 'Enter a whole number from 1 to {coordinators}.',
     stores: 'Enter a whole number from 1 to {stores}.',
-    engine: 'This engine does not load on this machine.',
+    engine: 'This raw engine does not load on this machine.',
     name: 'This cannot be the name of a folder.',
     directoryEmpty: 'Enter the path of a folder.',
     directoryRelative: 'Enter the full path, starting with / or a drive letter.',

@@ -17,9 +17,9 @@ export const zhCN: Texts<typeof en> = {
   coordinatorsHint: '1 到 {most} 个，最好是奇数。',
   stores: 'Store',
   storesHint: '1 到 {most} 个。有三个 Store 时，每个 Region 有三个副本。',
-  engine: '存储引擎',
+  engine: '底层引擎',
   engineMeaning: {
-    rocksdb: '默认引擎，与 DingoDB 相同。',
+    rocksdb: '默认的底层引擎，与 DingoDB 相同。',
     level: '更小巧，自身没有列族。',
     memory: '速度快，数据只在内存中。',
   },
@@ -41,7 +41,7 @@ export const zhCN: Texts<typeof en> = {
   problem: {
     coordinators: '请输入 1 到 {coordinators} 之间的整数。',
     stores: '请输入 1 到 {stores} 之间的整数。',
-    engine: '该引擎无法在本机加载。',
+    engine: '该底层引擎无法在本机加载。',
     name: '文件夹不能使用这个名称。',
     directoryEmpty: '请输入文件夹路径。',
     directoryRelative: '请输入完整路径，以 / 或盘符开头。',

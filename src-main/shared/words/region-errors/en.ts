@@ -23,7 +23,7 @@ export const en = {
   notMerged: 'Regions {source} and {target} cannot be merged: {reason}.',
   mergedWithItself: 'A region cannot be merged with itself.',
   otherType: 'they are of different types',
-  otherStoreEngine: 'they have different storage engines',
+  otherStoreEngine: 'they have different engines',
   otherRawEngine: 'they have different raw engines',
   otherPartition: 'they belong to different partitions',
   otherStores: 'their replicas are on different stores',
@@ -36,7 +36,7 @@ export const en = {
   stillDeleting: 'it is still deleting an earlier one',
   oneReplicaAtATime:
     'A job can add one replica, remove one, or both. This one would add {added} and remove {removed} of region {region}.',
-  notReplicated: 'Region {region} uses the storage engine {engine}, which does not replicate.',
+  notReplicated: 'Region {region} uses the engine {engine}, which does not replicate.',
   oldSnapshot: "The snapshot of region {region} on store {store} is older than the region's last split or merge.",
   noMajority: 'Region {region} would have {replicas}, but only {online} on running stores.',
   replicas: '{count} replica | {count} replicas',
@@ -101,7 +101,7 @@ export const en = {
     storeOffline: 'The store is offline. Start it, or choose another one.',
     notReady:
       'DingoDB does not change a region that is in transition, has no leader, or needs a store that is offline.',
-    engine: 'DingoDB cannot do this with the storage engine or index type of the region.',
+    engine: 'DingoDB cannot do this with the engine or index type of the region.',
     merge: 'The regions cannot be merged: {reason}.',
     drain: 'DingoDB cannot drain a store, so nothing was changed. Move its replicas one by one.',
     undoDrain: 'DingoDB cannot drain a store, so there is nothing to undo.',

@@ -27,7 +27,7 @@ export const en = {
       'Preparing took {time} of {total} ms: the leader checks a write, and waits for its turn and for a timestamp.',
     commit: 'Commit took {time} of {total} ms: a majority of the stores had to save it.',
     applyQueue: 'The write was committed, and then waited {time} of {total} ms for its turn to be applied.',
-    apply: 'Applying took {time} of {total} ms: the leader wrote the change to its storage engine.',
+    apply: 'Applying took {time} of {total} ms: the leader wrote the change to its raw engine.',
     store: 'The store worked for {time} of {total} ms, but reported no breakdown.',
     unexplained: 'Calls took {time} of {total} ms, including the network: the store reported no usable times.',
     outside: 'Network and client took {time} of {total} ms: this time is outside what the stores measure.',

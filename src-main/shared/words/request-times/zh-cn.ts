@@ -27,7 +27,7 @@ export const zhCN: Texts<typeof en> = {
     prepare: '准备用了 {time} ms（共 {total} ms）：leader 要检查写入、排队并等待时间戳。',
     commit: '提交用了 {time} ms（共 {total} ms）：多数 Store 必须先保存它。',
     applyQueue: '写入提交后，等了 {time} ms（共 {total} ms）才轮到应用。',
-    apply: '应用变更用了 {time} ms（共 {total} ms）：leader 把它写入了存储引擎。',
+    apply: '应用变更用了 {time} ms（共 {total} ms）：leader 把它写入了底层引擎。',
     store: 'Store 工作了 {time} ms（共 {total} ms），但没有报告用在何处。',
     unexplained: '调用连同网络传输用了 {time} ms（共 {total} ms）：Store 没有报告可用的耗时。',
     outside: '网络与客户端用了 {time} ms（共 {total} ms）：这段时间在 Store 计时的工作之外。',

@@ -5,7 +5,7 @@ export const en = {
   explanation: 'Explanation',
   properties: 'Properties',
   showPicture: 'Show levels',
-  loading: 'Reading the storage engine of {node} …',
+  loading: 'Reading the raw engine of {node} …',
   refresh: 'Storage: refresh',
   notRunning: '{node} is not running',
   noAnswer: '{node} does not answer',
@@ -37,8 +37,8 @@ export const en = {
     deeper: 'A compaction merges the files of level 0, and puts them here.',
   },
   reason: {
-    memory: 'This engine keeps all rows in memory. It has no levels and no files.',
-    notReported: 'This engine does not report which rows are in memory and which are in files.',
+    memory: 'This raw engine keeps all rows in memory. It has no levels and no files.',
+    notReported: 'This raw engine does not report which rows are in memory and which are in files.',
   },
   flush: 'Flush to a file',
   flushing: 'Flushing …',
@@ -47,7 +47,7 @@ export const en = {
   compacting: 'Compacting …',
   compactText: 'Merges all files into the deepest level, without deleted and overwritten rows',
   busy: 'A flush or compaction is running.',
-  noFiles: 'This engine has no files that can be shown.',
+  noFiles: 'This raw engine has no files that can be shown.',
   level: 'Level {level}',
   files: 'Files by level',
   filesOf: '{count} file, {size} | {count} files, {size}',
@@ -95,7 +95,7 @@ export const en = {
   onDiskAs: 'Name on disk',
 
   figure: {
-    title: 'Storage engine',
+    title: 'Raw engine',
     library: 'Library',
     folder: 'Folder',
     noFolder: 'None: everything is in memory',
@@ -129,7 +129,7 @@ export const en = {
     title: 'Properties of the library',
     count: '{shown} of {all}',
     search: 'Search properties',
-    none: 'This engine has no properties of its own.',
+    none: 'This raw engine has no properties of its own.',
     noMatch: 'No property has “{text}” in its name or value.',
   },
 }

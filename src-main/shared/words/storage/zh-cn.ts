@@ -8,7 +8,7 @@ export const zhCN: Texts<typeof en> = {
   explanation: '说明',
   properties: '属性',
   showPicture: '显示层级',
-  loading: '正在读取 {node} 的存储引擎……',
+  loading: '正在读取 {node} 的底层引擎……',
   refresh: '存储：刷新',
   notRunning: '{node} 没有运行',
   noAnswer: '{node} 没有应答',
@@ -37,8 +37,8 @@ export const zhCN: Texts<typeof en> = {
   emptyLevel: '没有文件',
   fills: { first: '刷盘会在这里写入一个新文件。', deeper: '合并文件时，第 0 层的文件会移到这里。' },
   reason: {
-    memory: '该引擎把所有行都放在内存里，没有层级，也没有文件。',
-    notReported: '该引擎不提供哪些行在内存、哪些行在文件中的信息。',
+    memory: '该底层引擎把所有行都放在内存里，没有层级，也没有文件。',
+    notReported: '该底层引擎不提供哪些行在内存、哪些行在文件中的信息。',
   },
   flush: '刷到文件',
   flushing: '正在刷盘……',
@@ -47,7 +47,7 @@ export const zhCN: Texts<typeof en> = {
   compacting: '正在合并……',
   compactText: '把所有文件合并到最深一层，并清除已删除和被覆盖的行',
   busy: '刷盘或合并正在进行。',
-  noFiles: '该引擎没有可以显示的文件。',
+  noFiles: '该底层引擎没有可以显示的文件。',
   level: '第 {level} 层',
   files: '各层文件',
   filesOf: '{count} 个文件，{size}',
@@ -94,7 +94,7 @@ export const zhCN: Texts<typeof en> = {
   onDiskAs: '磁盘上的文件名',
 
   figure: {
-    title: '存储引擎',
+    title: '底层引擎',
     library: '引擎库',
     folder: '目录',
     noFolder: '无：数据全部在内存中',
@@ -128,7 +128,7 @@ export const zhCN: Texts<typeof en> = {
     title: '引擎库自身的属性',
     count: '{shown} / {all}',
     search: '搜索属性',
-    none: '该引擎没有自己的属性。',
+    none: '该底层引擎没有自己的属性。',
     noMatch: '没有名称或值含有“{text}”的属性。',
   },
 }

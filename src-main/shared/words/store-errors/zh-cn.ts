@@ -34,7 +34,7 @@ export const zhCN: Texts<typeof en> = {
   noEntries: 'Region {region} 在此 Store 上还没有已应用的条目，因此没有可保存的快照。',
   notSaved: '未能保存 Region {region} 的快照。请查看该 Store 的警告。',
   notStarted: 'Region {region} 的副本未能启动：{reason}',
-  withoutRaft: 'Region {region} 不支持此操作：它的存储引擎不使用 Raft，只有一个副本。',
+  withoutRaft: 'Region {region} 不支持此操作：它的引擎不使用 Raft，只有一个副本。',
   onlyTransactions: 'Region {region} 中是事务的行，它们看不到 {method} 写入的内容。请使用 Txn 方法。',
   noTransactions: 'Region {region} 中是普通键值对，事务看不到它们。请使用 Kv 方法，或以 t 或 x 开头的 key。',
   coordinator: '此 Coordinator 不是 leader。',

@@ -30,7 +30,7 @@ export const en = {
     sync: 'a disk sync takes {ms} ms',
     messageBytes: 'Raft messages of up to {count} byte | Raft messages of up to {count} bytes',
     more: '{count} more setting | {count} more settings',
-    durable: 'engines that survive a crash',
+    durable: 'raw engines that survive a crash',
     segmentBytes: 'log files of {count} byte | log files of {count} bytes',
   },
   request: {

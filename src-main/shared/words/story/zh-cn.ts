@@ -32,7 +32,7 @@ export const zhCN: Texts<typeof en> = {
     sync: '磁盘同步耗时 {ms} ms',
     messageBytes: 'Raft 消息最多 {count} 字节',
     more: '另外 {count} 项设置',
-    durable: '存储引擎在崩溃后保留数据',
+    durable: '底层引擎在崩溃后保留数据',
     segmentBytes: '日志文件大小为 {count} 字节',
   },
   request: {

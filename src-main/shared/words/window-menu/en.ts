@@ -63,8 +63,8 @@ export const en = {
   ok: 'OK',
   chooseWorkspace: 'Choose a folder',
   chooseThis: 'Choose',
-  chooseEngine: 'Choose a storage engine',
-  runEngine: 'Run this storage engine?',
+  chooseEngine: 'Choose a raw engine',
+  runEngine: 'Run this raw engine?',
   chooseRaft: 'Choose your Raft',
   runRaft: 'Run this Raft?',
   runEngineDetail:

@@ -2,8 +2,8 @@ export const en = {
   loading: 'Reading the workbench …',
   onSave: 'Tests run when you save',
   onChange: 'Tests run when you change the code',
-  engines: 'Storage engine: {name}',
-  subject: { label: 'What to test', engine: 'Storage engine', raft: 'Raft' },
+  engines: 'Raw engine: {name}',
+  subject: { label: 'What to test', engine: 'Raw engine', raft: 'Raft' },
   compare: 'Compare speed',
   showTests: 'Show tests',
   startCluster: 'Start a cluster with it',
@@ -13,14 +13,14 @@ export const en = {
   explanation: 'Files',
 
   choose: {
-    title: 'Test your own storage engine',
+    title: 'Test your own raw engine',
     text: 'The program looks for the shortest list of steps that breaks it, also after a crash, a power loss or a disk error.',
-    rights: 'An engine runs with your rights: it can read and change all your files.',
+    rights: 'A raw engine runs with your rights: it can read and change all your files.',
     inTab:
       'You write it here. It runs in this tab, without network and without access to your data. The desktop program also tests engines in files and in other languages, and runs a whole cluster on them.',
     inBrowser:
       'A browser cannot choose a file of this machine. Start the program with {option} and the path of your engine.',
-    fits: 'An engine is a module with four functions, or a program in any language. For a database of an abstract-level package, these lines are enough:',
+    fits: 'A raw engine is a module with four functions, or a program in any language. For a database of an abstract-level package, these lines are enough:',
   },
 
   runs: 'Tests',
@@ -160,7 +160,7 @@ export const en = {
 
   withSettings: 'Found with the settings {settings}',
   promises: {
-    title: 'Promises of this engine',
+    title: 'Promises of this raw engine',
     promise: 'Promise',
     says: 'It says',
     does: 'It does',
@@ -211,7 +211,7 @@ export const en = {
   },
 
   speed: {
-    title: 'Speed beside other engines',
+    title: 'Speed beside other raw engines',
     running: 'Measuring. The engines take turns, so that other programs slow all of them.',
     relative: '{name} reaches {ratio} times the speed of {other}',
     text: 'Points on the right are better than {other}. A line through a point contains half of the rounds.',
@@ -251,32 +251,32 @@ export const en = {
 
   /** A file of operations that the user has opened. */
   file: {
-    operations: 'Operations for a storage engine',
+    operations: 'Operations for a raw engine',
     defect: 'A bug that was found by: {test}',
     answers: 'Expected {expected}, got {actual}',
-    run: 'Run on an engine',
+    run: 'Run on a raw engine',
     stop: 'Stop',
     safe: 'The engine starts without data. Nothing runs before you choose it.',
     more: 'and {count} more operation | and {count} more operations',
   },
   calls: {
-    title: 'Engine calls',
-    about: 'Engine calls, {engine}',
-    count: '{node} called its engine once | {node} called its engine {count} times',
-    none: '{node} is not calling its engine',
+    title: 'Raw engine calls',
+    about: 'Raw engine calls, {engine}',
+    count: '{node} called its raw engine once | {node} called its raw engine {count} times',
+    none: '{node} is not calling its raw engine',
     requestCount:
-      '{node} called its engine once for this request | {node} called its engine {count} times for this request',
-    requestNone: '{node} did not call its engine for this request',
+      '{node} called its raw engine once for this request | {node} called its raw engine {count} times for this request',
+    requestNone: '{node} did not call its raw engine for this request',
     requestText: 'Each node keeps the last 200 calls of traced requests.',
     all: 'Show all calls',
     openStage: 'Show the stages of the request',
     down: '{node} is not running',
     noCluster: 'No cluster is running',
-    noClusterText: 'Open a cluster on this machine to see what its stores ask of their storage engine.',
-    watch: 'Watch the engine of a running cluster',
-    test: 'Test an engine',
+    noClusterText: 'Open a cluster on this machine to see what its stores ask of their raw engine.',
+    watch: 'Watch the raw engine of a running cluster',
+    test: 'Test a raw engine',
     waiting: 'Waiting for calls',
-    waitingText: 'Read or write a row, and you see which keys the engine gets.',
+    waitingText: 'Read or write a row, and you see which keys the raw engine gets.',
     live: 'Write a row on Live',
     noMatch: 'No calls with “{text}”',
     noMatchText: 'The filter looks for keys, column families and operations.',

@@ -1,4 +1,4 @@
-/** The rules of storage engines (src-main/workbench/conformance), by their English titles. */
+/** The rules of raw engines (src-main/workbench/conformance), by their English titles. */
 export const rulesZhCN: Readonly<Record<string, string>> = {
   'keeps all data after it was closed and reopened': '关闭并重新打开后保留全部数据',
   'keeps flushed data after a close without flush': '关闭时不刷盘，也会保留已刷盘的数据',

@@ -11,7 +11,7 @@ import CopyButton from '../../../ui/CopyButton.vue'
 import { formatBytes, formatDurationMs, formatMoment } from '../../../ui/format'
 import { useCallWords } from './use-call-words'
 
-/** One call of a storage engine, with all its keys. */
+/** One call of a raw engine, with all its keys. */
 const { call } = defineProps<{ call: EngineCallView | undefined }>()
 
 const { t, locale } = useI18n()

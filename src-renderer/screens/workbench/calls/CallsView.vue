@@ -18,7 +18,7 @@ import { useEngineName } from '../engine-name'
 import RecordingCard from './RecordingCard.vue'
 import { useCallWords } from './use-call-words'
 
-/** The calls of a node to its storage engine, as they happen. */
+/** The calls of a node to its raw engine, as they happen. */
 const { nodeId, traceId } = defineProps<{
   /** Default: the first store. */
   nodeId: number | undefined

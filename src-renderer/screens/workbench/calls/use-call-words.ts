@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import type { EngineCallKeyView, EngineCallView } from '../../../../src-main/inspection/engine-call'
 
-/** Calls of a storage engine in words. */
+/** Calls of a raw engine in words. */
 export function useCallWords() {
   const { t } = useI18n()
 

@@ -139,7 +139,7 @@ export class LiveTruth extends Truth {
     return this.replicas.filter(isOnDisk).map(({ storeId }) => storeId)
   }
 
-  /** In the storage engine of a store; by default, of the leader. */
+  /** In the raw engine of a store; by default, of the leader. */
   row(name: unknown, store: unknown = this.leader?.storeId ?? this.#storeWithRows): TrueRow {
     return valueAt(this.#rowsOn(idOf(store)), this.event)?.[String(name)] ?? {}
   }

@@ -46,7 +46,7 @@ const AFTER_WRITE_US = 100
 
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
 
-/** Finds out what really happens behind Live: in Raft, in the storage engines, and between clients and stores. */
+/** Finds out what really happens behind Live: in Raft, in the raw engines, and between clients and stores. */
 export class ProgramWatch {
   readonly truth: TrueProgram
   readonly #simulation: Simulation

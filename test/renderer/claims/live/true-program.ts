@@ -1,7 +1,7 @@
 import type { RegionIndexState } from '../../../../src-main/shared/model/index-state'
 import type { History, TrueRun } from '../true-run'
 
-/** In the storage engine of a store. */
+/** In the raw engine of a store. */
 export interface TrueRow {
   /** The newest committed one. */
   readonly value?: string | undefined

@@ -256,7 +256,7 @@ it('does not say that a deleted row is on the stores', async () => {
   answer(20_001)
   ended({ operation: 'KvBatchDelete', state: 'held' }, { step: { kind: 'leader-applies', nodeId: 20_001, number: 9 } })
   await settle()
-  expect(headline.text.value).toBe('S1 marks the row as deleted in its storage engine')
+  expect(headline.text.value).toBe('S1 marks the row as deleted in its raw engine')
   expect(headline.about.value).toMatch(/^Delete ada/)
   ended({ operation: 'KvBatchDelete', state: 'done' })
   await settle()

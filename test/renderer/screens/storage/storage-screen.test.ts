@@ -220,7 +220,7 @@ describe('storage screen', () => {
       writeAheadLog: undefined,
     }))
     const screen = await open('/storage')
-    expect(screen.text()).toContain('This engine keeps all rows in memory.')
+    expect(screen.text()).toContain('This raw engine keeps all rows in memory.')
     expect(button(screen, 'Flush to a file')).toBeUndefined()
     expect(screen.text()).not.toMatch(/write-ahead log|flush|level 0/i)
     await screen.get('input[type=text]').setValue('people/ada')

@@ -87,11 +87,11 @@ describe('engine calls', () => {
   it('shows the calls of the first store, newest first, and counts those that are left out', async () => {
     const screen = await open()
     expect(useEngineCallsStore(api.pinia).nodeId).toBe(20_001)
-    expect(screen.get('h2').text()).toBe('S1 is not calling its engine')
+    expect(screen.get('h2').text()).toBe('S1 is not calling its raw engine')
     await receive(1, put('people/ada'))
     await receive(5, put('people/bob'))
     expect(shown(screen)).toEqual(['put people/bob and 1 more', 'put people/ada and 1 more'])
-    expect(screen.get('h2').text()).toBe('S1 called its engine 5 times')
+    expect(screen.get('h2').text()).toBe('S1 called its raw engine 5 times')
   })
 
   it('filters by key, sorts by duration, and does not change while it is paused', async () => {
@@ -151,7 +151,7 @@ describe('engine calls', () => {
     const screen = await open('en', '&trace=a1')
     await receive(1, put('people/bob'))
     expect(shown(screen)).toEqual(['put people/ada and 1 more'])
-    expect(screen.get('h2').text()).toBe('S1 called its engine once for this request')
+    expect(screen.get('h2').text()).toBe('S1 called its raw engine once for this request')
     await screen.findAll('[role=row]')[1]?.trigger('click')
     await flushPromises()
     await press(screen, 'Show the stages of the request')

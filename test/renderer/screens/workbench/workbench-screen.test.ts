@@ -372,7 +372,7 @@ describe('workbench screen', () => {
       /found by: Power loss, seed 9.*lost\.ops.*Expected 'x', got nothing.*put a = x.*and 1 more operation/s,
     )
     expect(called('workbench.runFile')).toEqual([])
-    await screen.get('[aria-label="Run on an engine"]').trigger('click')
+    await screen.get('[aria-label="Run on a raw engine"]').trigger('click')
     await flushPromises()
     const choice = [...document.querySelectorAll<HTMLElement>('[role=menuitem]')].find((each) =>
       each.textContent.includes('mine.mjs'),
