@@ -35,7 +35,7 @@ describe('completeWords', () => {
     ['region show ', ['a-region']],
     ['region merge 1 ', ['a-region']],
     ['region transfer 1 ', ['a-store']],
-    ['region compare --store ', ['a-store-id']],
+    ['region compare --store ', ['a-store']],
   ])('completes "%s"', async (line, words) => {
     expect(await wordsAfter(line)).toEqual(words)
   })

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { ClusterClient } from '../../src-main/client/cluster-client'
 import { storeIdsOf } from '../../src-main/shared/model/region'
+import { shortNodeName } from '../../src-main/shared/node-number'
 import { TestCluster } from '../support/test-cluster'
 import type { Outcome } from './support'
 import { CommandLine } from './support'
@@ -104,10 +105,10 @@ describe('with three stores', () => {
   })
 
   it('transfers the leadership', async () => {
-    for (const store of ['store-1', 'S3']) {
+    for (const [store, name] of [['store-1', 'S1'], ['20002', 'S2'], ['S3', 'S3']] as const) {
       expect(await run('transfer', String(regionId), store)).toMatchObject({
         status: 0,
-        stdout: `${store} leads region ${String(regionId)}.\n`,
+        stdout: `${name} leads region ${String(regionId)}.\n`,
       })
     }
   })
@@ -181,7 +182,7 @@ it('cancels a change, and says which store still has to delete its replica', asy
   await cluster.simulated.simulation.clock.advance(60_000)
   const { stdout } = await command('jobs')
   expect((await command('status')).stdout).toContain(stdout.split('\n').at(-2))
-  expect(stdout).toMatch(new RegExp(`waits until store ${String(free)} can be reached\\.\n$`))
+  expect(stdout).toMatch(new RegExp(`waits until ${shortNodeName(free)} can be reached\\.\n$`))
   expect(await command('jobs', 'cancel', jobId)).toMatchObject({
     status: 3,
     stderr: expect.stringContaining('has ended') as string,

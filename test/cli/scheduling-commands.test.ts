@@ -3,6 +3,7 @@ import { ClusterClient } from '../../src-main/client/cluster-client'
 import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { nodeAddress } from '../../src-main/rpc/node-address'
 import { storeIdsOf } from '../../src-main/shared/model/region'
+import { shortNodeName } from '../../src-main/shared/node-number'
 import { TestCluster } from '../support/test-cluster'
 import { CommandLine } from './support'
 
@@ -28,18 +29,46 @@ it('drains a store, and shows why the region has moved', async () => {
   const drained = await run('drain', String(leaving))
   expect(drained).toEqual({
     status: 0,
-    stdout: expect.stringContaining(`store ${String(leaving)} is empty.`),
-    stderr: `1 replica left on store ${String(leaving)}`,
+    stdout: expect.stringContaining(`${shortNodeName(leaving)} is empty.`),
+    stderr: `1 replica left on ${shortNodeName(leaving)}`,
   })
-  expect((await run('status')).stdout).toMatch(new RegExp(`^${String(leaving)} .* drained$`, 'm'))
+  expect((await run('status')).stdout).toMatch(new RegExp(`^${shortNodeName(leaving)} .* drained$`, 'm'))
   const shown = await run('schedulers', '--region', String(regionId))
   expect(shown.stdout).toMatch(
     new RegExp(
-      `^[-0-9]+ [:0-9]+ {2}A replica of region ${String(regionId)} moved from store ${String(leaving)} to store \\d+ because store ${String(leaving)} was leaving the cluster\\.$`,
+      `^[-0-9]+ [:0-9]+ {2}A replica of region ${String(regionId)} moved from ${shortNodeName(leaving)} to S\\d because ${shortNodeName(leaving)} was leaving the cluster\\.$`,
       'm',
     ),
   )
   expect((await run('store', 'remove', String(leaving))).status).toBe(0)
+})
+
+it('calls a store S1 in all text, but keeps its id in JSON', async () => {
+  const { regionId, run } = await start(3)
+  await run('table', 'create', 'people')
+  for (const command of ['status', 'region list', 'table show people', `region transfer ${String(regionId)} 20001 --force`]) {
+    const { stdout } = await run(...command.split(' '))
+    expect(stdout).toMatch(/\bS[123]\b/)
+    expect(stdout).not.toMatch(/(?<!:)2000\d|store-\d|\br\/\d/)
+  }
+  expect((await run('status')).stdout).toMatch(/^C1 .* leader$/m)
+  expect((await run('region', 'list')).stdout).toMatch(/start of people +end of people/)
+  expect(JSON.parse((await run('status', '--json')).stdout)).toMatchObject({ stores: [{ id: '20001' }, {}, {}] })
+  for (const store of ['S2', 'store-2', '20002']) expect((await run('region', 'compare', '--store', store)).stderr).toBe('')
+})
+
+it('names stores and keys in errors as users know them', async () => {
+  const { run } = await start(3)
+  await run('table', 'create', 'people')
+  await run('region', 'split', 'g', '--table', 'people')
+  expect((await run('region', 'split', 'g', '--table', 'people')).stderr).toContain('people/g')
+  expect((await run('store', 'remove', '20009')).stderr).toContain('The cluster has no S9.')
+})
+
+it('completes each of the three names of a store', async () => {
+  const { run } = await start(1)
+  const offered = async (typed: string) => (await run('__complete', 'fish', `dingo-sandbox drain ${typed}`, '')).stdout.split(/\s/)[1]
+  expect([await offered(''), await offered('st'), await offered('2')]).toEqual(['S1', 'store-1', '20001'])
 })
 
 it('says how to add a store if no other can take the replicas', async () => {
@@ -78,12 +107,12 @@ it.each(['rocks', 'memory'] as const)(
 it('says that a store is not drained during a lesson', async () => {
   const { cluster, regionId, run } = await start(4)
   const region = await cluster.run(cluster.client.regions.get(regionId))
-  const leaving = String(region.entry.peers[0]?.storeId)
+  const leaving = shortNodeName(region.entry.peers[0]?.storeId ?? 0)
   const until = String(Math.floor(cluster.env.clock.wallTimeMs() + 20_000))
   await cluster.run(cluster.client.scheduling.configure({ schedulers_rest_until_ms: until }))
   expect((await run('drain', leaving)).stderr.split('\n')).toEqual([
-    `1 replica left on store ${leaving}: the schedulers pause during breakpoints, steps and lessons`,
-    `1 replica left on store ${leaving}`,
+    `1 replica left on ${leaving}: the schedulers pause during breakpoints, steps and lessons`,
+    `1 replica left on ${leaving}`,
   ])
 })
 
@@ -101,7 +130,7 @@ it('continues to drain a store when another coordinator becomes the leader', asy
     await host.killNode(leader!.nodeId)
   }
   const [drained] = await cluster.run(
-    Promise.all([line.run('drain', String(region.entry.peers[0]?.storeId)), killLeader()]),
+    Promise.all([line.run('drain', shortNodeName(region.entry.peers[0]?.storeId ?? 0)), killLeader()]),
   )
   expect(drained).toMatchObject({ status: 0, stdout: expect.stringContaining('is empty.') as string })
 })
@@ -116,15 +145,15 @@ it('shows which changes of a region were made by a user', async () => {
   const child = /Region (\d+) gets/.exec(split.stdout)?.[1] ?? ''
   const { entry } = await cluster.run(cluster.client.regions.get(regionId))
   const stores = storeIdsOf(entry)
-  const from = String(stores[0])
-  const to = String([20_001, 20_002, 20_003, 20_004].find((id) => !stores.includes(id)))
+  const from = shortNodeName(stores[0] ?? 0)
+  const to = shortNodeName([20_001, 20_002, 20_003, 20_004].find((id) => !stores.includes(id)) ?? 0)
   await run('region', 'move', region, '--from', from, '--to', to)
   await run('drain', to)
   const lines = (await shown()).split('\n').map((line) => line.slice(21).replace(/job \d+/, 'job N'))
   expect(lines.slice(0, 3)).toEqual([
     `A user split region ${region} at r-test--c into ${child} and ${region} (job N).`,
-    `A user moved a replica of region ${region} from store ${from} to store ${to} (job N).`,
-    expect.stringMatching(`^A replica of region ${region} moved from store ${to} to store ${from} because`),
+    `A user moved a replica of region ${region} from ${from} to ${to} (job N).`,
+    expect.stringMatching(`^A replica of region ${region} moved from ${to} to ${from} because`),
   ])
 })
 

@@ -38,9 +38,9 @@ describe('command trace put', () => {
     expect(lines[3]).toMatch(/^ *[\d.]+ +[\d.]+ +\* +client client\.kvPut +The coordinators answered/)
     for (const stage of putStages) expect(stdout).toContain(` ${stage} `)
     // The tree has the leader below the client, and followers and parts of stages below the leader.
-    expect(stdout).toMatch(/\* {4}store-\d service\.validate/)
-    expect(stdout).toMatch(/ {5}store-\d raft\.receive/)
-    expect(stdout).toMatch(/ {7}store-\d log\.record/)
+    expect(stdout).toMatch(/\* {4}S\d service\.validate/)
+    expect(stdout).toMatch(/ {5}S\d raft\.receive/)
+    expect(stdout).toMatch(/ {7}S\d log\.record/)
   })
 
   it('breaks its lines between words in a terminal, and keeps the reasons in their column', async () => {
@@ -189,7 +189,7 @@ describe('commands trace create and trace drop', () => {
       line.keys = 'o'.repeat(40)
       const { status, stderr } = await run('trace', ...words.split(' '), '--step')
       expect(status).toBe(0)
-      expect(stderr).toMatch(/── coordinator\.commitMeta on[^]*── region\.validate(?:Create|Destroy) on store-/)
+      expect(stderr).toMatch(/── coordinator\.commitMeta on[^]*── region\.validate(?:Create|Destroy) on S\d/)
     }
   })
 

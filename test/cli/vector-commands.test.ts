@@ -53,7 +53,7 @@ describe('commands for vector tables', () => {
 
   it('explain a search', async () => {
     const lines = (await printed('search points --like 2 --limit 2 --explain')).split('\n')
-    expect(lines[0]).toMatch(/^Region \d+ on store \d+: HNSW, efSearch 200$/)
+    expect(lines[0]).toMatch(/^Region \d+ on S\d: HNSW, efSearch 200$/)
     expect(lines[2]).toMatch(/Starts at [ab]: \d\.$/)
     expect(lines.join()).toMatch(/It compared \d of \d vectors\. Missed among the nearest: none\./)
     expect(await json('search points --vector [13,0] --explain')).toMatchObject({ answer: [{ id: '13', distance: 0 }] })

@@ -269,7 +269,7 @@ describe('nodes of ClusterHost', () => {
   it('lists the existing nodes when an unknown one is requested', async () => {
     await expect(host.startNode(7)).rejects.toMatchObject({
       code: 'NODE_NOT_FOUND',
-      message: expect.stringContaining('22001') as string,
+      message: expect.stringContaining('C1') as string,
     })
   })
 })

@@ -138,7 +138,7 @@ test('a damaged store with the only copy keeps serving, and doctor names the err
   expect([hasSetAside(STORE), await cluster.get('a')]).toEqual([false, '1'])
   const { status, stdout } = await cluster.run(line.run('doctor'))
   expect(status).toBe(5)
-  expect(stdout).toMatch(/^Error: Store 20001 has damaged files\. .*block checksum mismatch in 000017\.sst/)
+  expect(stdout).toMatch(/^Error: S1 has damaged files\. .*block checksum mismatch in 000017\.sst/)
 })
 
 /** Regions of other tenants are in a region map only on request. */

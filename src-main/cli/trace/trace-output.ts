@@ -4,6 +4,7 @@ import { stageId } from '../../shared/trace-order'
 import { nameNodes } from '../../shared/words/name-nodes'
 import { english } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
+import { ownNodeNames } from '../../shared/node-names'
 import type { StageEvent, StageDatum } from '../../tracing/stage-event'
 import type { TraceView } from '../../tracing/tracing-views'
 import { plainMessage } from '../../inspection/plain-message'
@@ -25,7 +26,7 @@ export function traceTree({ summary, stages, criticalPath }: TraceView, nameOf: 
     milliseconds(ownMs(event, stages)),
     critical.has(stageId(event)) ? '*' : '',
     `${'  '.repeat(depthOf(event, depths))}${nameOf(event.nodeId)} ${event.stage}${event.fate === undefined ? '' : ` (${event.fate})`}`,
-    event.error === undefined ? english(nameNodes(event.cause, nameOf)) : `${event.error.code}: ${event.error.message}`,
+    event.error === undefined ? english(nameNodes(event.cause, nameOf)) : `${event.error.code}: ${ownNodeNames.inText(event.error.message)}`,
   ])
   const isHeld = stages.some(({ heldMs }) => heldMs > 0)
   const head = [headline(summary, isHeld), ...(outcome === undefined ? [] : [outcome])]
@@ -45,7 +46,7 @@ function headline(summary: TraceView['summary'], wasHeld: boolean): string {
     running: 'running',
     held: 'paused',
   }
-  const reason = error === undefined ? '' : ` (${error.code}: ${error.message})`
+  const reason = error === undefined ? '' : ` (${error.code}: ${ownNodeNames.inText(error.message)})`
   return `${operation ?? 'An operation'} of ${key}${where}: ${words[state]}${took}${reason}`
 }
 
