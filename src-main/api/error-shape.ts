@@ -3,14 +3,40 @@ import { ZodError } from 'zod'
 import type { ErrorCode } from '../shared/error-codes'
 import type { ErrorDetails, SerializedSandboxError } from '../shared/sandbox-error'
 import { SandboxError } from '../shared/sandbox-error'
+import { withTableNames } from '../shared/store-key'
 import { transformer } from '../shared/transformer'
+import type { Sentences, TextValue } from '../shared/words/text'
 
 /**
  * The error that a page receives, without its stack. Unexpected errors get a general message, because theirs may
  * contain paths, addresses or code.
+ *
+ * @param tableOf names the table of a partition, so that keys read `people/ada`
  */
-export function errorForPage(error: TRPCError, procedure: string | undefined): SerializedSandboxError {
-  return toSandboxError(error, procedure).serialize()
+export function errorForPage(
+  error: TRPCError,
+  procedure: string | undefined,
+  tableOf: TableOf = () => undefined,
+): SerializedSandboxError {
+  const serialized = toSandboxError(error, procedure).serialize()
+  const { message, text } = serialized
+  return {
+    ...serialized,
+    message: withTableNames(message, tableOf),
+    ...(text && { text: namedSentences(text, tableOf) }),
+  }
+}
+
+type TableOf = (partitionId: number) => string | undefined
+
+function namedSentences(said: Sentences, tableOf: TableOf): Sentences {
+  const named = (value: TextValue): TextValue => {
+    if (typeof value === 'number') return value
+    return typeof value === 'string' ? withTableNames(value, tableOf) : namedSentences(value, tableOf)
+  }
+  if (!('id' in said)) return said.map(named)
+  const parameters = Object.entries(said.parameters).map(([name, value]) => [name, named(value)] as const)
+  return { id: said.id, parameters: Object.fromEntries(parameters) }
 }
 
 /** tRPC's JSON-RPC code for UNAUTHORIZED. */

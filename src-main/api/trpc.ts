@@ -27,8 +27,8 @@ export interface ApiContext extends Sandbox {
 const trpc = initTRPC.context<ApiContext>().create({
   transformer,
   isDev: false,
-  errorFormatter: ({ shape, error, path }) => {
-    const forPage = errorForPage(error, path)
+  errorFormatter: ({ shape, error, path, ctx }) => {
+    const forPage = errorForPage(error, path, ctx?.reader.lastTableName)
     return { code: shape.code, message: forPage.message, data: { httpStatus: shape.data.httpStatus, error: forPage } }
   },
   sse: {

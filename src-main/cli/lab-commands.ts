@@ -16,6 +16,7 @@ import { counted } from '../shared/counted'
 import { exactTextOfFile } from '../shared/file-kind'
 import { isLabLink, linkedAddress, linkedRun, runNotInLink } from '../shared/links'
 import { coveragePoints } from '../shared/coverage-points'
+import { ownNodeNames } from '../shared/node-names'
 import type { Command, CommandWorld } from './command'
 import { errorLine, exitStatus, exitStatusOf, jsonLine, printResult } from './command'
 import type { Option, ParsedOptions } from './options'
@@ -222,7 +223,9 @@ function differenceText({ differsBetween }: ReplayReport): readonly string[] {
 function violationText({ violation, events }: Result): readonly string[] {
   if (violation === undefined) return []
   const place = violation.regionId === undefined ? '' : ` in region ${String(violation.regionId)}`
-  return [`The check ${violation.check} failed${place} at event ${String(events)}: ${violation.message}`]
+  return [
+    `The check ${violation.check} failed${place} at event ${String(events)}: ${ownNodeNames.inText(violation.message)}`,
+  ]
 }
 
 function shape({ events, virtualMs, traceHash, violation }: Result) {

@@ -9,6 +9,7 @@ import {
   timeSentence,
 } from '../shared/request-times'
 import { english } from '../shared/words/text'
+import { ownNodeNames } from '../shared/node-names'
 import type { CommandWorld } from './command'
 
 const COLUMNS = 80
@@ -37,7 +38,7 @@ const fills: Readonly<Record<TimePartId, string>> = {
   outside: '.',
 }
 
-/** The bar, its parts and the sentence, in at most 80 columns. */
+/** The bar, its parts and the sentence, in at most 80 columns. Only our own stores report which store a commit waited for. */
 export function timeLines(times: RequestTimes, caller: Caller = {}): readonly string[] {
   const parts = timeParts(times)
   let bar = ''
@@ -54,7 +55,7 @@ export function timeLines(times: RequestTimes, caller: Caller = {}): readonly st
   return [
     `[${bar.padEnd(BAR_COLUMNS)}] ${msFigure(times.totalMs)} ms`,
     ...legend,
-    ...wrapped(sentenceOf(times, caller)),
+    ...wrapped(sentenceOf(times, caller, ownNodeNames.phrase)),
     ...wrapped(english(timeCallsNote(times) ?? [])),
     ...(steps.length > 0 ? ['RocksDB statistics:'] : []),
     ...steps.flatMap((step) => wrapped(english(engineStepText(step)))),
@@ -67,8 +68,12 @@ export const timesJson = (times: RequestTimes, caller: Caller = {}) => ({
   sentence: sentenceOf(times, caller),
 })
 
-function sentenceOf(times: RequestTimes, { keepsConnection = false }: Caller): string {
-  const sentence = english(timeSentence(times))
+function sentenceOf(
+  times: RequestTimes,
+  { keepsConnection = false }: Caller,
+  nameStore?: (storeId: number) => string,
+): string {
+  const sentence = english(timeSentence(times, nameStore))
   if (times.wasPaused || longestTimePart(times)?.id !== 'outside') return sentence
   return `${sentence} ${keepsConnection ? CONNECTING_IN_SHELL : CONNECTING}`
 }

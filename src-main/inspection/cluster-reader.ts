@@ -5,6 +5,7 @@ import type { MappedRegion } from '../shared/model/mapped-region'
 import type { RegionEntry } from '../shared/model/region'
 import type { Store } from '../shared/model/store'
 import { NodeNames } from '../shared/node-names'
+import { tableLabel } from '../shared/table-label'
 import type { Clock } from '../env'
 import type { ClusterClient } from '../client/cluster-client'
 import type { DefinedTable } from '../client/table-client'
@@ -148,6 +149,12 @@ export class ClusterReader {
   /** The names of the nodes for users. It recognises index and document nodes once the maps have been read. */
   get nodeNames(): NodeNames {
     return new NodeNames(this.hasOwnNodes, this.#lastMaps?.value.stores)
+  }
+
+  /** Returns the name of a partition's table according to the last maps, without asking the cluster. */
+  readonly lastTableName = (partitionId: number): string | undefined => {
+    const table = this.#lastMaps?.value.names.tableOfPartition(partitionId)
+    return table && tableLabel(table)
   }
 
   /** Whether the connection to a remote cluster is lost. Cached maps can still be returned. */

@@ -8,6 +8,7 @@ import CopyButton from '../ui/CopyButton.vue'
 import { errorAsText } from '../ui/error-text'
 import type { ErrorWords } from './error-words'
 import { errorWords } from './error-words'
+import { useOverviewStore } from './overview-store'
 
 /** The slot has the buttons for the next step. */
 const {
@@ -23,7 +24,8 @@ const {
 }>()
 
 const { t } = useI18n()
-const shown = computed(() => words ?? errorWords(t, error))
+const overview = useOverviewStore()
+const shown = computed(() => words ?? errorWords(t, error, overview.names))
 </script>
 
 <template>

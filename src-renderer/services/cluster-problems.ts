@@ -120,6 +120,17 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     }
   }
 
+  function withNames(texts: ProblemTexts): ProblemTexts {
+    const { inText } = overview.names
+    const { title, effect, advice } = texts
+    return {
+      ...texts,
+      title: inText(title),
+      effect: inText(effect),
+      ...(advice !== undefined && { advice: inText(advice) }),
+    }
+  }
+
   return computed(() => {
     const known = overview.overview
     if (known === undefined) return []
@@ -138,8 +149,10 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
       .filter((problem) => !isLocal || !isReportedBySession(problem))
       .map((problem) => {
         const { kind, severity, about } = problem
+        const texts = textsOf(problem)
         return {
-          ...textsOf(problem),
+          // The texts about locks have keys of the user.
+          ...(about === 'cluster' ? texts : withNames(texts)),
           id: `${severity} ${kind}`,
           kind,
           about,

@@ -1,4 +1,5 @@
 import type { ClusterOverview } from '../../src-main/inspection/overview'
+import { nodeNamesOf } from '../../src-main/shared/node-names'
 import type { Entity } from './entity'
 
 /** Longer keys are shortened. */
@@ -13,11 +14,11 @@ export function entityLabel(entity: Entity, overview: ClusterOverview | undefine
   switch (entity.kind) {
     case 'store': {
       const store = overview?.stores.find(({ storeId }) => storeId === entity.storeId)
-      return store?.name ?? `S-${entity.storeId}`
+      return store?.name ?? nodeNamesOf(overview).short(entity.storeId)
     }
     case 'coordinator': {
       const at = overview?.coordinators.findIndex(({ nodeId }) => nodeId === entity.nodeId) ?? -1
-      return at === -1 ? `C-${entity.nodeId}` : `C${at + 1}`
+      return at === -1 ? nodeNamesOf(overview).short(entity.nodeId) : `C${at + 1}`
     }
     case 'region':
       return `R${entity.regionId}`

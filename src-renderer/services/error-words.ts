@@ -1,5 +1,6 @@
 import type { ComposerTranslation } from 'vue-i18n'
 import type { ErrorCode } from '../../src-main/shared/error-codes'
+import { NodeNames } from '../../src-main/shared/node-names'
 import type { SerializedSandboxError } from '../../src-main/shared/sandbox-error'
 import { inBrowser, onWebsite } from './commands/platform'
 import { textWords } from './text-words'
@@ -162,9 +163,12 @@ const isKnown = (code: string): code is KnownCode => Object.hasOwn(places, code)
 /**
  * `why` and `next` are the text and the advice of the error. Without a text, `why` is its message, which other programs wrote;
  * without an advice, `next` is the advice for its code.
+ *
+ * @param names of the cluster that the error is about; without them, nodes keep their ids
  */
-export function errorWords(t: Translate, error: SerializedSandboxError): ErrorWords {
-  const words = allWordsOf(t, error)
+export function errorWords(t: Translate, error: SerializedSandboxError, names = new NodeNames(false)): ErrorWords {
+  const said = allWordsOf(t, error, names)
+  const words = { ...said, why: names.inText(said.why), next: names.inText(said.next) }
   // A quoted cause can end with the advice for this code.
   const { why, next } = words
   return next !== '' && why !== next && why.endsWith(next)
@@ -172,7 +176,7 @@ export function errorWords(t: Translate, error: SerializedSandboxError): ErrorWo
     : words
 }
 
-function allWordsOf(t: Translate, error: SerializedSandboxError): ErrorWords {
+function allWordsOf(t: Translate, error: SerializedSandboxError, names: NodeNames): ErrorWords {
   const { code } = error
   if (code === 'API_ACCESS_DENIED') {
     return {
@@ -203,7 +207,7 @@ function allWordsOf(t: Translate, error: SerializedSandboxError): ErrorWords {
     const why = whyOf(t, error)
     return {
       what: t(`error.dingodb.${lesson}.what`),
-      where: whereOf(t, error, 'cluster'),
+      where: whereOf(t, error, 'cluster', names),
       why: lesson === 'other' ? why : `${t(`error.dingodb.${lesson}.why`)} ${why}`,
       next: nextOf(t, error, t(`error.dingodb.${lesson}.next`)),
     }
@@ -211,7 +215,7 @@ function allWordsOf(t: Translate, error: SerializedSandboxError): ErrorWords {
   if (isKnown(code)) {
     return {
       what: t(`error.known.${code}.what`),
-      where: whereOf(t, error, places[code]),
+      where: whereOf(t, error, places[code], names),
       why: whyOf(t, error),
       next: nextOf(t, error, t(`error.known.${code}.next`)),
     }
@@ -235,9 +239,10 @@ function nextOf(t: Translate, { advice }: SerializedSandboxError, ofCode: string
   return known === undefined ? ofCode : textWords(t, known)
 }
 
-function whereOf(t: Translate, { details }: SerializedSandboxError, place: Place): string {
+function whereOf(t: Translate, { details }: SerializedSandboxError, place: Place, names: NodeNames): string {
+  const shown = (name: string) => (name === 'nodeId' ? names.short(Number(details[name])) : String(details[name]))
   const named = ['directory', 'path', 'endpoint', 'address', 'nodeId', 'regionId']
-    .flatMap((name) => (details[name] === undefined ? [] : [String(details[name])]))
+    .flatMap((name) => (details[name] === undefined ? [] : [shown(name)]))
     .slice(0, 2)
   const base = place === 'cluster' ? t('error.inCluster') : place === 'page' ? t('error.onPage') : t('error.onHost')
   return [base, ...named].join(' · ')

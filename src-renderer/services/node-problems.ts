@@ -51,7 +51,7 @@ export function useNodeProblemTexts() {
       return { title: t('overview.fullDisk', { store, share }), effect, advice }
     }
     if (kind === 'store-not-reached') return { title: t('overview.unreached', { store }), effect, advice }
-    if (kind !== 'store-offline') return { title, effect: `${store}. ${effect}`, advice }
+    if (kind !== 'store-offline') return { title, effect: `${view.name}. ${effect}`, advice }
     const silent = t('overview.silent.title', { store })
     return {
       title: silence ? t('overview.silent.how', { title: silent, how: t(`overview.silent.${silence}`) }) : silent,
@@ -72,11 +72,11 @@ export function useNodeProblemTexts() {
         link: { label, address: `/regions?view=table&store=${storeId}` },
       }
     }
-    const stores = list(affected.map(({ storeId }) => String(storeId)))
     if (affected.length > MOST_NAMED || (kind !== 'store-offline' && kind !== 'store-stopped')) {
-      return { ...words, effect: `${stores}. ${words.effect}` }
+      return { ...words, effect: `${list(affected.map(({ name }) => name))}. ${words.effect}` }
     }
-    const each = affected.flatMap((store) => (store.lastAnswer ? [`${store.storeId}:`, ...lastAnswerOf(store)] : []))
+    const stores = list(affected.map(({ storeId }) => String(storeId)))
+    const each = affected.flatMap((store) => (store.lastAnswer ? [`${store.name}:`, ...lastAnswerOf(store)] : []))
     return { ...words, title: t('overview.silent.several', { stores }), effect: textWords(t, [words.effect, ...each]) }
   }
 

@@ -43,7 +43,7 @@ export function useProblemWords() {
     if (kind === 'no-leader' && regionId !== undefined && voters !== undefined) {
       const { advice, stores, storeText, parameters } = leaderlessAdvice(regionId, voters)
       const named = stores.map(({ storeId, raftAddress }) =>
-        t(`problem.leaderless.${storeText}`, { store: overview.storeName(storeId), address: raftAddress }),
+        t(`problem.leaderless.${storeText}`, { store: storeId, address: raftAddress }),
       )
       return t(`problem.leaderless.${advice}`, { ...parameters, stores: formatList(named, locale.value) })
     }
@@ -60,7 +60,7 @@ export function useProblemWords() {
   /** @param count of affected regions or nodes */
   return (kind: ProblemKind, count = 1, place: ProblemPlace = {}) => {
     const effect = t(`problem.${kind}.effect`)
-    const advice = adviceFor(kind, place)
+    const advice = overview.names.inText(adviceFor(kind, place))
     return {
       title: t(`problem.${kind}.title`, { count: formatCount(count, locale.value) }, count),
       effect,

@@ -5,6 +5,7 @@ import { useLastHourStore } from '../services/last-hour-store'
 import { eventText } from '../../src-main/shared/hour-event-text'
 import { useSessionStore } from '../services/session-store'
 import { textWords } from '../services/text-words'
+import { useOverviewStore } from '../services/overview-store'
 
 /**
  * While the window is in the background, shows notifications of new failures in a remote cluster. Browsers do so only if the
@@ -12,6 +13,7 @@ import { textWords } from '../services/text-words'
  */
 export function notifyOfFailures(): void {
   const { t } = useI18n()
+  const overview = useOverviewStore()
   const session = useSessionStore()
   const lastHour = useLastHourStore()
   watch(
@@ -26,7 +28,7 @@ export function notifyOfFailures(): void {
           isFailure(each) && !known.has(each.id) && (each.afterMs !== undefined || before.untilMs > before.sinceMs),
       )
       if (news.length === 0) return
-      const body = news.map((each) => textWords(t, eventText(each))).join('\n')
+      const body = news.map((each) => overview.names.inText(textWords(t, eventText(each)))).join('\n')
       new Notification(session.remote?.name ?? '', { body })
     },
   )

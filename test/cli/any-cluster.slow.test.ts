@@ -220,7 +220,9 @@ describe('commands about regions', () => {
     expect((await run('region', 'show', '1011')).stdout).toMatch(
       /: NORMAL, no leader, epoch 1-1\nfrom t\/\d+ up to t\/\d+\n/,
     )
-    expect((await run('region', 'list')).stdout).toMatch(/\n *1013 .* start of DINGO_DDL_HISTORY +end of DINGO_DDL_HISTORY\n/)
+    expect((await run('region', 'list')).stdout).toMatch(
+      /\n *1013 .* start of DINGO_DDL_HISTORY +end of DINGO_DDL_HISTORY\n/,
+    )
     expect((await run('table', 'show', 'shop.orders')).stdout).not.toContain('\\x74')
   })
 })

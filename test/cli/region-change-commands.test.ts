@@ -105,7 +105,11 @@ describe('with three stores', () => {
   })
 
   it('transfers the leadership', async () => {
-    for (const [store, name] of [['store-1', 'S1'], ['20002', 'S2'], ['S3', 'S3']] as const) {
+    for (const [store, name] of [
+      ['store-1', 'S1'],
+      ['20002', 'S2'],
+      ['S3', 'S3'],
+    ] as const) {
       expect(await run('transfer', String(regionId), store)).toMatchObject({
         status: 0,
         stdout: `${name} leads region ${String(regionId)}.\n`,
@@ -126,9 +130,7 @@ describe('with three stores', () => {
   it('says on which stores a region is if the leader cannot be on another one', async () => {
     expect(await run('transfer', String(regionId), 'store-9')).toMatchObject({
       status: 2,
-      stderr: expect.stringMatching(
-        /The cluster has no S9\. The replicas of region \d+ are on S1, /,
-      ) as string,
+      stderr: expect.stringMatching(/The cluster has no S9\. The replicas of region \d+ are on S1, /) as string,
     })
   })
 

@@ -46,7 +46,12 @@ it('drains a store, and shows why the region has moved', async () => {
 it('calls a store S1 in all text, but keeps its id in JSON', async () => {
   const { regionId, run } = await start(3)
   await run('table', 'create', 'people')
-  for (const command of ['status', 'region list', 'table show people', `region transfer ${String(regionId)} 20001 --force`]) {
+  for (const command of [
+    'status',
+    'region list',
+    'table show people',
+    `region transfer ${String(regionId)} 20001 --force`,
+  ]) {
     const { stdout } = await run(...command.split(' '))
     expect(stdout).toMatch(/\bS[123]\b/)
     expect(stdout).not.toMatch(/(?<!:)2000\d|store-\d|\br\/\d/)
@@ -54,7 +59,8 @@ it('calls a store S1 in all text, but keeps its id in JSON', async () => {
   expect((await run('status')).stdout).toMatch(/^C1 .* leader$/m)
   expect((await run('region', 'list')).stdout).toMatch(/start of people +end of people/)
   expect(JSON.parse((await run('status', '--json')).stdout)).toMatchObject({ stores: [{ id: '20001' }, {}, {}] })
-  for (const store of ['S2', 'store-2', '20002']) expect((await run('region', 'compare', '--store', store)).stderr).toBe('')
+  for (const store of ['S2', 'store-2', '20002'])
+    expect((await run('region', 'compare', '--store', store)).stderr).toBe('')
 })
 
 it('names stores and keys in errors as users know them', async () => {
@@ -67,7 +73,8 @@ it('names stores and keys in errors as users know them', async () => {
 
 it('completes each of the three names of a store', async () => {
   const { run } = await start(1)
-  const offered = async (typed: string) => (await run('__complete', 'fish', `dingo-sandbox drain ${typed}`, '')).stdout.split(/\s/)[1]
+  const offered = async (typed: string) =>
+    (await run('__complete', 'fish', `dingo-sandbox drain ${typed}`, '')).stdout.split(/\s/)[1]
   expect([await offered(''), await offered('st'), await offered('2')]).toEqual(['S1', 'store-1', '20001'])
 })
 

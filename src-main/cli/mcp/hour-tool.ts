@@ -1,3 +1,4 @@
+import { isSandboxVersion } from '../../client/inspection-client'
 import { OverviewReader } from '../../inspection/overview-reader'
 import { counted } from '../../shared/counted'
 import { eventText } from '../../shared/hour-event-text'
@@ -5,6 +6,7 @@ import type { HourEvent, LastHour } from '../../shared/last-hour'
 import { byWeight, HOUR_MS } from '../../shared/last-hour'
 import { wallTimeText } from '../../shared/timestamp'
 import { english } from '../../shared/words/text'
+import { NodeNames } from '../../shared/node-names'
 import type { CommandWorld } from '../command'
 import { unlessInterrupted } from '../command'
 import { withClient } from '../connection'
@@ -28,6 +30,8 @@ export class HourWatch {
   #connected: Promise<Look> | undefined
   /** Resolves when the connection is closed. */
   ended: Promise<unknown> = Promise.resolve()
+  /** The names of the nodes at the last look. */
+  nodes = new NodeNames(false)
 
   constructor(world: CommandWorld, options: ParsedOptions) {
     this.#world = { ...world, output: { ...world.output, progress: () => undefined } }
@@ -63,6 +67,7 @@ export class HourWatch {
           client.inspection.coordinatorMap({ signal, timeoutMs: CHECK_TIMEOUT_MS }).then(Boolean, () => false)
         resolve(async () => {
           if (await overviews.lastHour.checking(answers)) await overviews.read()
+          this.nodes = reader.nodeNames
           return overviews.lastHour.view()
         })
         // The signal ends the connection.
@@ -87,12 +92,11 @@ export const lastHourTool = ({ options }: AssistantSettings, watch: HourWatch) =
     source: 'cluster',
     async answer(_input, world) {
       const file = options.text('saved')
-      const hour =
-        file === undefined
-          ? await unlessInterrupted(watch.look(), world.signal)
-          : (await openSavedFile(world, file)).lastHour
+      const saved = file === undefined ? undefined : await openSavedFile(world, file)
+      const hour = saved === undefined ? await unlessInterrupted(watch.look(), world.signal) : saved.lastHour
+      const nodes = saved === undefined ? watch.nodes : new NodeNames(isSandboxVersion(saved.versionTag))
       if (hour !== undefined)
-        return { lines: hourLines(hour), next: file === undefined ? [] : [clusterLink('/overview')] }
+        return { lines: hourLines(hour).map(nodes.inText), next: file === undefined ? [] : [clusterLink('/overview')] }
       return {
         lines: ['This saved cluster has no recording of its last hour. Only the window records and saves one.'],
         next: ['doctor shows the problems at the time it was saved.'],

@@ -3,6 +3,7 @@ import { storyLines } from '../../lab/story-lines'
 import { counted } from '../../shared/counted'
 import { addressOfRun } from '../../shared/links'
 import { SandboxError } from '../../shared/sandbox-error'
+import { ownNodeNames } from '../../shared/node-names'
 import { focuses } from '../../simulation/cluster/draw-focus'
 import type { PlantedBugName } from '../../simulation/cluster/planted-bugs'
 import { formatRun, parseRun } from '../../simulation/cluster/run-file'
@@ -97,7 +98,9 @@ async function explain({ signal }: CommandWorld, text: string) {
     lines: [
       `The run has ${counted(run.actions.length, 'action')}.`,
       ...(await storyLines(run, signal, Infinity)),
-      ...(violation === undefined ? [] : [`The check ${violation.check} failed: ${violation.message}`]),
+      ...(violation === undefined
+        ? []
+        : [`The check ${violation.check} failed: ${ownNodeNames.inText(violation.message)}`]),
     ],
     // It fails only if the run is too long for a link.
     address: await addressOfRun({ text: formatRun(run), position }).catch(() => undefined),

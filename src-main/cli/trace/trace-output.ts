@@ -26,7 +26,9 @@ export function traceTree({ summary, stages, criticalPath }: TraceView, nameOf: 
     milliseconds(ownMs(event, stages)),
     critical.has(stageId(event)) ? '*' : '',
     `${'  '.repeat(depthOf(event, depths))}${nameOf(event.nodeId)} ${event.stage}${event.fate === undefined ? '' : ` (${event.fate})`}`,
-    event.error === undefined ? english(nameNodes(event.cause, nameOf)) : `${event.error.code}: ${ownNodeNames.inText(event.error.message)}`,
+    event.error === undefined
+      ? english(nameNodes(event.cause, nameOf))
+      : `${event.error.code}: ${ownNodeNames.inText(event.error.message)}`,
   ])
   const isHeld = stages.some(({ heldMs }) => heldMs > 0)
   const head = [headline(summary, isHeld), ...(outcome === undefined ? [] : [outcome])]

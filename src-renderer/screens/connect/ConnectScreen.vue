@@ -15,6 +15,7 @@ import ScreenFrame from '../../services/ScreenFrame.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
+import { errorWords } from '../../services/error-words'
 import IconButton from '../../ui/IconButton.vue'
 import NumberField from '../../ui/NumberField.vue'
 import SegmentedControl from '../../ui/SegmentedControl.vue'
@@ -172,7 +173,8 @@ async function remove(): Promise<void> {
             </div>
           </div>
         </details>
-        <ErrorCard v-if="error" :error />
+        <!-- Its nodes are not those of the open cluster, so they keep their ids. -->
+        <ErrorCard v-if="error" :error :words="errorWords(t, error)" />
         <p v-if="closing" class="closing quiet">{{ closing }}</p>
         <footer class="flex gap-2">
           <ActionButton large primary type="submit" :disabled="!test.canConnect.value || isConnecting">

@@ -20,6 +20,7 @@ import ActionButton from '../../ui/ActionButton.vue'
 import ConfirmDialog from '../../ui/ConfirmDialog.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import ErrorCard from '../../services/ErrorCard.vue'
+import { useOverviewStore } from '../../services/overview-store'
 import { formatCount, formatDurationMs, formatSeconds, formatZonedTime } from '../../ui/format'
 import { useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
@@ -47,6 +48,7 @@ const badges = {
 } as const
 
 const { t, locale } = useI18n()
+const overview = useOverviewStore()
 const client = useApiClient()
 const session = useSessionStore()
 const comparison = useComparisonStore()
@@ -100,7 +102,7 @@ const missing = computed(() => {
     const text =
       store === undefined
         ? t('data.locks.noLeader', { regions: unread })
-        : t('data.locks.silentStore', { store, regions: unread })
+        : overview.names.inText(t('data.locks.silentStore', { store, regions: unread }))
     return { text, why }
   })
 })

@@ -25,8 +25,8 @@ export function useRegionWords(regions: () => Regions) {
     const store = silentStoreOf(region)
     const hasRows = region.rows.length > 0
     if (store !== undefined) {
-      if (session.isSaved) return t('data.storeWasSilent', { store })
-      return t(hasRows ? 'data.storeSilentRows' : 'data.storeSilent', { store })
+      if (session.isSaved) return overview.names.inText(t('data.storeWasSilent', { store }))
+      return overview.names.inText(t(hasRows ? 'data.storeSilentRows' : 'data.storeSilent', { store }))
     }
     const segment = segmentOf(region)
     if (segment === undefined || leaderOf(region) === undefined)
@@ -42,7 +42,7 @@ export function useRegionWords(regions: () => Regions) {
 
   function whyNotRead(region: RegionRows, why: string): string {
     const store = silentStoreOf(region)
-    return store === undefined ? t('data.notRead', { why }) : t('data.storeSilent', { store })
+    return overview.names.inText(store === undefined ? t('data.notRead', { why }) : t('data.storeSilent', { store }))
   }
 
   function countText(region: RegionRows): string {

@@ -4,12 +4,14 @@ import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
 import { errorWords, isLesson } from '../../services/error-words'
 import ErrorCard from '../../services/ErrorCard.vue'
+import { useOverviewStore } from '../../services/overview-store'
 
 /** Normal protocol errors look less alarming. */
 const { error } = defineProps<{ error: SerializedSandboxError }>()
 
 const { t } = useI18n()
-const words = computed(() => errorWords(t, error))
+const overview = useOverviewStore()
+const words = computed(() => errorWords(t, error, overview.names))
 </script>
 
 <template>

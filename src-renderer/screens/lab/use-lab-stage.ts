@@ -4,6 +4,7 @@ import type { ClusterNodeState } from '../../../src-main/cluster/cluster-events'
 import type { LabAction } from '../../../src-main/lab/lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica } from '../../../src-main/lab/recording'
 import { nodeNameOf, storeNumber } from '../../../src-main/shared/node-number'
+import { ownNodeNames } from '../../../src-main/shared/node-names'
 import { runAction } from '../../services/commands/run-command'
 import { useEntryWords } from '../../services/entry-words'
 import { errorWords } from '../../services/error-words'
@@ -230,7 +231,7 @@ export function useLabStage(source: () => StageSource) {
       if (failure.error.code === 'CLIENT_OUTCOME_UNKNOWN') {
         return { text, state: t('live.requestState.unknown'), calls }
       }
-      const reason = errorWords(t, failure.error).why
+      const reason = errorWords(t, failure.error, ownNodeNames).why
       return { text, state: t('lab.answer.failed', { reason }), calls }
     }
     const isAnswered = answer !== undefined && answer.event <= event.value

@@ -4,6 +4,7 @@ import { computed, onDeactivated } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LessonPart, LessonProgress } from '../../../src-main/lessons/lesson'
 import { labChallenges } from '../../../src-main/shared/lab-challenges'
+import { ownNodeNames } from '../../../src-main/shared/node-names'
 import { useApiClient } from '../../services/api-client'
 import { runAction } from '../../services/commands/run-command'
 import { errorWords } from '../../services/error-words'
@@ -94,7 +95,9 @@ onDeactivated(() => {
       <strong>{{ t(guess.isRight ? 'live.lesson.right' : 'live.lesson.seeForYourself') }}</strong>
       {{ textOf(guess.because) }}
     </p>
-    <p aria-live="polite">{{ progress.error ? errorWords(t, progress.error).why : textOf(progress.say) }}</p>
+    <p aria-live="polite">
+      {{ progress.error ? errorWords(t, progress.error, ownNodeNames).why : textOf(progress.say) }}
+    </p>
     <template v-if="progress.question && !guess">
       <h3>{{ textOf(progress.question.text) }}</h3>
       <div class="answers stack" role="group" :aria-label="textOf(progress.question.text)">

@@ -105,7 +105,7 @@ watch(
           {{ t('metrics.requests.readAll') }}
         </ActionButton>
         <ActionButton v-if="trialStore" :disabled="isReading" @click="read(trialStore.storeId)">
-          {{ t('metrics.requests.try', { store: trialStore.storeId }) }}
+          {{ overview.names.inText(t('metrics.requests.try', { store: trialStore.storeId })) }}
         </ActionButton>
       </div>
     </template>
@@ -113,7 +113,9 @@ watch(
     <ul v-if="failed.length > 0" role="status">
       <li v-for="{ nodeId, role, failure } in failed" :key="`${role} ${nodeId}`" class="alarm">
         {{
-          t(`metrics.requests.failure.${failure ?? 'no-answer'}`, { node: t(`metrics.requests.${role}`, { nodeId }) })
+          t(`metrics.requests.failure.${failure ?? 'no-answer'}`, {
+            node: overview.names.inText(t(`metrics.requests.${role}`, { nodeId })),
+          })
         }}
       </li>
     </ul>

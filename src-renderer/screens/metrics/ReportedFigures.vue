@@ -28,7 +28,7 @@ const rows = computed(() =>
             total: reported.bytes(totalBytes),
           })
     return {
-      store: String(store.storeId),
+      store: store.name,
       leaders: formatCount(store.leaderCount, locale.value),
       regions: formatCount(store.regionCount, locale.value),
       disk: isRunning ? disk : unknown,

@@ -7,6 +7,7 @@ import DataGrid from '../../ui/DataGrid.vue'
 import type { GridColumn } from '../../ui/data-grid'
 import { formatCount, formatDurationMs } from '../../ui/format'
 import { figureColumn, shortGridHeightPx } from '../../ui/short-grid'
+import { useOverviewStore } from '../../services/overview-store'
 
 /** By node and method, the most requests first. */
 const { nodes } = defineProps<{ nodes: readonly NodeRequests[] }>()
@@ -17,11 +18,12 @@ interface Row extends MethodRequests {
 
 const MOST_ROWS_IN_VIEW = 14
 const { t, locale } = useI18n()
+const overview = useOverviewStore()
 
 const rows = computed<readonly Row[]>(() =>
   nodes
     .flatMap(({ nodeId, role, methods }) =>
-      methods.map((method) => ({ ...method, node: t(`metrics.requests.${role}`, { nodeId }) })),
+      methods.map((method) => ({ ...method, node: overview.names.inText(t(`metrics.requests.${role}`, { nodeId })) })),
     )
     .sort((one, other) => other.perSecond - one.perSecond),
 )

@@ -7,6 +7,7 @@ import { useLastHourStore } from '../../services/last-hour-store'
 import { eventLabel } from '../../services/last-hour-words'
 import { useSessionStore } from '../../services/session-store'
 import { textWords } from '../../services/text-words'
+import { useOverviewStore } from '../../services/overview-store'
 import { formatTime } from '../../ui/format'
 
 /** If the read before was longer ago, the time at which an event was noticed says little. */
@@ -22,6 +23,7 @@ export interface HourRow {
 /** The events of the last hour in words, oldest first. */
 export function useHourRows(): ComputedRef<readonly HourRow[]> {
   const { t, locale } = useI18n()
+  const overview = useOverviewStore()
   const lastHour = useLastHourStore()
   const session = useSessionStore()
   const time = (atMs: number) => formatTime(atMs, locale.value)
@@ -39,7 +41,7 @@ export function useHourRows(): ComputedRef<readonly HourRow[]> {
     (lastHour.hour?.events ?? []).map((event) => ({
       event,
       when: when(event),
-      label: textWords(t, eventLabel(event)),
+      label: overview.names.inText(textWords(t, eventLabel(event))),
     })),
   )
 }

@@ -6,9 +6,11 @@ import { useTableJobsStore } from '../../services/table-jobs-store'
 import DataGrid from '../../ui/DataGrid.vue'
 import type { GridColumn } from '../../ui/data-grid'
 import EntityChip from '../../services/EntityChip.vue'
+import { useOverviewStore } from '../../services/overview-store'
 import { formatDurationMs, formatTime } from '../../ui/format'
 
 const { t, locale } = useI18n()
+const overview = useOverviewStore()
 const jobs = useTableJobsStore()
 
 const progress = (job: TableJob) => t('panel.jobProgress', { ready: job.ready, total: job.total })
@@ -36,7 +38,7 @@ const columns = computed<ReadonlyArray<GridColumn<TableJob>>>(() => [
     mono: true,
     text: (job) => formatDurationMs(job.elapsedMs, locale.value),
   },
-  { id: 'note', title: '', width: 160, grow: true, text: (job) => job.error?.message ?? '' },
+  { id: 'note', title: '', width: 160, grow: true, text: (job) => overview.names.inText(job.error?.message ?? '') },
 ])
 </script>
 
@@ -48,7 +50,7 @@ const columns = computed<ReadonlyArray<GridColumn<TableJob>>>(() => [
       <progress :value="row.ready" :max="Math.max(1, row.total)" aria-hidden="true" /> {{ progress(row) }}
     </template>
     <template #cell-note="{ row }">
-      <span v-if="row.error" class="failed alarm">{{ row.error.message }}</span>
+      <span v-if="row.error" class="failed alarm">{{ overview.names.inText(row.error.message) }}</span>
       <EntityChip
         v-else-if="row.kind === 'create' && row.state === 'done' && row.tableId !== undefined"
         :entity="{ kind: 'table', tableId: row.tableId }"

@@ -1,6 +1,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '../../../src-main/shared/sandbox-error'
+import { shortNodeName } from '../../../src-main/shared/node-number'
 import { useClusterProblems } from '../../services/cluster-problems'
 import { useComparisonStore } from '../../services/comparison-store'
 import { useOverviewStore } from '../../services/overview-store'
@@ -33,7 +34,7 @@ export function useProblems() {
   const diskWords = useFullDiskWords()
 
   function ofError(id: string, error: SerializedSandboxError, rest: Partial<Problem> & Pick<Problem, 'tone'>): Problem {
-    const words = errorWords(t, error)
+    const words = errorWords(t, error, overview.names)
     return { id, title: words.what, why: words.why, next: words.next, atMs: undefined, address: undefined, ...rest }
   }
 
@@ -44,7 +45,7 @@ export function useProblems() {
     for (const { nodeId, role, name, lastError } of view?.nodes ?? []) {
       if (lastError === undefined) continue
       const entity: Entity = role === 'store' ? { kind: 'store', storeId: nodeId } : { kind: 'coordinator', nodeId }
-      const title = t('problem.node', { node: name })
+      const title = t('problem.node', { node: shortNodeName(name) })
       found.push({ ...ofError(`node-${nodeId}`, lastError, { tone: 'alarm' }), title, address: entityAddress(entity) })
     }
     const now = overview.overview
@@ -75,8 +76,8 @@ export function useProblems() {
       return {
         id: `warning-${atMs}-${at}`,
         tone: 'note',
-        title: node?.name ?? t('problem.warning'),
-        why: warning.message,
+        title: node === undefined ? t('problem.warning') : shortNodeName(node.name),
+        why: overview.names.inText(warning.message),
         next: '',
         atMs,
         address: undefined,

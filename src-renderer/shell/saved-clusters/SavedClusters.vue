@@ -7,6 +7,7 @@ import { provideCommands } from '../../services/commands/command-registry'
 import { runAction } from '../../services/commands/run-command'
 import { notice } from '../../services/notice'
 import { useSessionStore } from '../../services/session-store'
+import { useOverviewStore } from '../../services/overview-store'
 import ActionButton from '../../ui/ActionButton.vue'
 import CheckField from '../../ui/CheckField.vue'
 import { formatList } from '../../ui/format'
@@ -17,6 +18,7 @@ const KEYS_PER_REGION = 100
 
 /** Saves the open cluster to a file. */
 const { t, locale } = useI18n()
+const overview = useOverviewStore()
 const client = useApiClient()
 const session = useSessionStore()
 const isOpen = ref(false)
@@ -57,7 +59,9 @@ async function save(): Promise<void> {
 function missingText({ storeIds, regionIds, sqlTables }: MissingParts): string {
   const stores = formatList(storeIds.map(String), locale.value)
   return [
-    ...(storeIds.length > 0 ? [t('savedCluster.missing.stores', { stores }, storeIds.length)] : []),
+    ...(storeIds.length > 0
+      ? [overview.names.inText(t('savedCluster.missing.stores', { stores }, storeIds.length))]
+      : []),
     ...(regionIds.length > 0 ? [t('savedCluster.missing.rows', regionIds.length)] : []),
     ...(sqlTables ? [t('savedCluster.missing.sqlTables')] : []),
   ].join(locale.value.startsWith('zh') ? '' : ' ')

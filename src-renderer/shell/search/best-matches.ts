@@ -13,16 +13,21 @@ function hasWord(text: string, start: string): boolean {
 }
 
 /** 0 is best; infinite if no word of the item begins like this. */
-function rankOf(typed: string, { label, detail = '' }: Pick<PickItem, 'label' | 'detail'>): number {
+function rankOf(
+  typed: string,
+  { label, detail = '', keywords = '' }: Pick<PickItem, 'label' | 'detail' | 'keywords'>,
+): number {
   const lower = label.toLowerCase()
   if (lower === typed) return 0
   if (lower.startsWith(typed)) return 1
   if (hasWord(label, typed)) return 2
-  return hasWord(detail, typed) ? 3 : Infinity
+  if (keywords.toLowerCase().split(' ').includes(typed)) return 2
+  if (hasWord(detail, typed)) return 3
+  return hasWord(keywords, typed) ? 4 : Infinity
 }
 
 /** The items with a word for each typed one, the best first. Words in labels count more than those in details. */
-export function bestMatches<Item extends Pick<PickItem, 'label' | 'detail'>>(
+export function bestMatches<Item extends Pick<PickItem, 'label' | 'detail' | 'keywords'>>(
   query: string,
   items: readonly Item[],
 ): readonly Item[] {

@@ -3,6 +3,8 @@ export interface PickItem {
   readonly label: string
   /** Shown after the label: a kind or place. */
   readonly detail?: string | undefined
+  /** Further words that find it. They are not shown. */
+  readonly keywords?: string | undefined
   /** The shortcut, as shown. */
   readonly keys?: string | undefined
   /** Why it is disabled. */

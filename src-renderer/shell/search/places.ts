@@ -1,4 +1,5 @@
 import { bytesToHex } from '../../../src-main/shared/hex'
+import { nodeNameOf } from '../../../src-main/shared/node-number'
 import type { KeyView } from '../../../src-main/inspection/key-view'
 import type { ClusterOverview } from '../../../src-main/inspection/overview'
 import type { TableNode } from '../../../src-main/inspection/table-answers'
@@ -37,16 +38,19 @@ export function placesOf(
     mono: true,
     address: entityAddress(entity),
   })
+  const savedName = (nodeId: number) => (overview?.hasOwnNodes === false ? '' : nodeNameOf(nodeId))
   return [
     ...tables.map(({ tableId, name, schema }) =>
       item({ kind: 'table', tableId }, 'table', name, `${schema} ${tableId}`),
     ),
-    ...(overview?.stores ?? []).map(({ storeId, name, serverAddress }) =>
-      item({ kind: 'store', storeId }, 'store', name, `${storeId} ${serverAddress}`),
-    ),
-    ...(overview?.coordinators ?? []).map(({ nodeId, serverAddress }, at) =>
-      item({ kind: 'coordinator', nodeId }, 'coordinator', `C${at + 1}`, `${nodeId} ${serverAddress}`),
-    ),
+    ...(overview?.stores ?? []).map(({ storeId, name, serverAddress }) => ({
+      ...item({ kind: 'store', storeId }, 'store', name, `${storeId} ${serverAddress}`),
+      keywords: savedName(storeId),
+    })),
+    ...(overview?.coordinators ?? []).map(({ nodeId, serverAddress }, at) => ({
+      ...item({ kind: 'coordinator', nodeId }, 'coordinator', `C${at + 1}`, `${nodeId} ${serverAddress}`),
+      keywords: savedName(nodeId),
+    })),
     ...(overview?.tiles ?? []).map(({ regionId, name }) =>
       item({ kind: 'region', regionId }, 'region', `R${regionId}`, name),
     ),

@@ -156,6 +156,12 @@ it.each([
   ['META_REGION', '/live?view=inside'],
   ['RawEngine', '/live?view=inside'],
   ['STORE_ENG_MEMORY', '/live?view=inside'],
+  ['RocksDB', '/live?view=inside'],
+  ['pb::common::Region', '/live?view=inside'],
+  ['KvScanBeginV2', '/data'],
+  ['TxnPrewrite', '/data'],
+  ['ChangePeerRegion', '/regions'],
+  ['EREGION_VERSION', '/regions'],
 ])('knows the word %s of the design document or the protocol', async (word, address) => {
   const found = await search(word)
   found.find((each) => each.textContent.includes('Opens'))?.click()

@@ -156,3 +156,11 @@ describe('formatRun', () => {
     )
   })
 })
+
+it('reads S1, C1 and ids in a run, and saves the names that files have always had', () => {
+  const run = (one: string, other: string) => `${head}@1 disconnect ${one} from ${other}\n`
+  const saved = formatRun(parseRun(run('store-1', 'coordinator-1')))
+  expect(saved).toContain('disconnect store-1 from coordinator-1')
+  expect(formatRun(parseRun(run('S1', 'C1')))).toBe(saved)
+  expect(formatRun(parseRun(run('20001', '22001')))).toBe(saved)
+})

@@ -133,5 +133,60 @@ export const glossary = {
     name: 'Tombstone',
     text: 'Marks a key as deleted. It hides older values until a compaction drops them.',
   },
+  deleteKey: {
+    name: 'Delete a key',
+    text: 'Adds a version that marks the key as deleted. Garbage collection removes the older versions later.',
+  },
+  scan: {
+    name: 'Scan (KvScanBegin, KvScanContinue)',
+    text: 'Reads a range of keys in order, one region after the other.',
+  },
+  conditionalWrite: {
+    name: 'Conditional write (KvPutIfAbsent, KvCompareAndSet)',
+    text: 'Writes a key only if it is missing, or if it has the expected value.',
+  },
+  table: {
+    name: 'Table (schema)',
+    text: 'A named set of rows in a schema. The coordinators keep its definition, and its regions keep the rows.',
+  },
+  store: { name: 'Store', text: 'A node that keeps replicas of regions, and answers reads and writes.' },
+  regionMap: {
+    name: 'Region map (GetRegionMap, ScanRegions)',
+    text: "The coordinators' list of all regions. Clients use it to find the store for a key.",
+  },
+  job: {
+    name: 'Job',
+    text: "The coordinators' plan for one change, such as a split. They send its commands to the stores, step by step.",
+  },
+  scheduling: {
+    name: 'Scheduling',
+    text: 'The coordinators split, merge and move regions to keep the stores balanced.',
+  },
+  leader: {
+    name: 'Leader (TransferLeaderRegion)',
+    text: 'The replica that answers the requests for a region. It can hand this role to a follower.',
+  },
+  raftGroup: { name: 'Raft group', text: 'The replicas of one region. They elect a leader and agree on one log.' },
+  move: {
+    name: 'Move a replica (ChangePeerRegion)',
+    text: 'Adds a replica on one store, and then removes one from another.',
+  },
+  lock: {
+    name: 'Lock',
+    text: 'Marks a row that a transaction is changing, until the transaction commits or rolls back.',
+  },
+  timestamp: {
+    name: 'Timestamp (TSO)',
+    text: 'A number from the coordinators that only grows. Each version of a row has one.',
+  },
+  safePoint: {
+    name: 'Safe point (garbage collection, GC)',
+    text: 'Stores may remove versions that were replaced before this timestamp.',
+  },
+  columnFamily: {
+    name: 'Column family',
+    text: 'A separate set of sorted keys in a raw engine, such as that for rows or that for locks.',
+  },
+  sst: { name: 'SST file', text: 'A file of sorted keys that never changes. A flush or a compaction writes it.' },
   latency: { name: 'Latency (p99)', text: 'How long a request takes. Only 1 request in 100 takes longer than p99.' },
 }

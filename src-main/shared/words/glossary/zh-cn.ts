@@ -105,5 +105,39 @@ export const glossary: Texts<typeof en> = {
   wal: { name: '预写日志（WAL）', text: '底层引擎追加记录写入的文件，崩溃后用它恢复 memtable。' },
   compaction: { name: '压实（compaction）', text: '合并 SST 文件，并丢弃已被覆盖或删除的值。' },
   tombstone: { name: '删除标记（tombstone）', text: '表示某个 key 已被删除。它屏蔽旧值，直到旧值在压实时被丢弃。' },
+  deleteKey: { name: '删除 key（delete）', text: '写入一个表示该 key 已删除的版本。旧版本稍后由垃圾回收清除。' },
+  scan: { name: '扫描（KvScanBegin、KvScanContinue）', text: '按顺序读取一段 key，逐个 Region 进行。' },
+  conditionalWrite: {
+    name: '条件写入（KvPutIfAbsent、KvCompareAndSet）',
+    text: '仅当 key 不存在，或其值与预期相同时才写入。',
+  },
+  table: {
+    name: '表（table、schema）',
+    text: 'Schema 中一组有名称的行。Coordinator 保存表的定义，各 Region 保存数据。',
+  },
+  store: { name: 'Store', text: '保存 Region 副本并处理读写请求的节点。' },
+  regionMap: {
+    name: 'Region 映射（GetRegionMap、ScanRegions）',
+    text: 'Coordinator 保存的全部 Region 的列表。客户端用它查找 key 所在的 Store。',
+  },
+  job: { name: '任务（job）', text: 'Coordinator 为一次变更（如分裂）制定的计划。它把其中的命令逐步发给各 Store。' },
+  scheduling: { name: '调度（scheduling）', text: 'Coordinator 通过分裂、合并和迁移 Region，使各 Store 保持均衡。' },
+  leader: {
+    name: 'Leader（TransferLeaderRegion）',
+    text: '处理某个 Region 请求的副本。它可以把这个角色交给一个 Follower。',
+  },
+  raftGroup: {
+    name: 'Raft 组（Raft group）',
+    text: '一个 Region 的全部副本。它们选出 Leader，并就同一份日志达成一致。',
+  },
+  move: { name: '迁移副本（ChangePeerRegion）', text: '先在一个 Store 上添加副本，再从另一个 Store 上移除副本。' },
+  lock: { name: '锁（lock）', text: '标记事务正在修改的行，直到该事务提交或回滚。' },
+  timestamp: { name: '时间戳（timestamp、TSO）', text: '由 Coordinator 发放、只增不减的数。行的每个版本都有一个。' },
+  safePoint: { name: '安全点（safe point、垃圾回收、GC）', text: '在此时间戳之前已被替换的版本，Store 可以清除。' },
+  columnFamily: {
+    name: '列族（column family）',
+    text: '底层引擎中一组独立排序的 key，例如存放行的一组和存放锁的一组。',
+  },
+  sst: { name: 'SST 文件', text: '保存有序 key 且不再更改的文件，由刷盘或压实写出。' },
   latency: { name: '延迟（latency、p99）', text: '一个请求所需的时间。每 100 个请求中只有 1 个比 p99 更慢。' },
 }

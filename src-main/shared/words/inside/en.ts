@@ -27,7 +27,7 @@ export const en = {
   more: '{count} more',
   leads: '{store} leads region {region}',
   logEnd: 'its log ends at entry {index}',
-  server: 'store {id}, {state}',
+  server: '{store}, id {id}, {state}',
   recordEpoch: 'record epoch {epoch}',
   lastReport: 'last report {age}',
   noReport: 'no report yet',

@@ -28,7 +28,7 @@ export const zhCN: typeof en = {
   more: '还有 {count} 个',
   leads: '{store} 是 Region {region} 的 leader',
   logEnd: '日志到条目 {index} 为止',
-  server: 'Store {id}，{state}',
+  server: '{store}，id {id}，{state}',
   recordEpoch: '记录 epoch {epoch}',
   lastReport: '上次上报：{age}',
   noReport: '尚未上报',

@@ -35,8 +35,7 @@ export const en = {
   noEntries: 'Region {region} has no applied entries on this store yet, so there is no snapshot to save.',
   notSaved: 'The snapshot of region {region} could not be saved. Check the warnings of the store.',
   notStarted: 'The replica of region {region} could not start: {reason}',
-  withoutRaft:
-    'This is not possible with region {region}: its engine works without Raft, and has a single replica.',
+  withoutRaft: 'This is not possible with region {region}: its engine works without Raft, and has a single replica.',
   onlyTransactions:
     'Region {region} has rows of transactions, which do not see what {method} writes. Use the Txn methods.',
   noTransactions:

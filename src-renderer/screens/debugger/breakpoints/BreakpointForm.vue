@@ -95,7 +95,7 @@ const messages = computed(() => [any.value, ...same(breakpointMessageTypes)])
 const nodes = computed(() => [
   { value: ANY_NODE, label: t('tracing.breakpoint.any') },
   { value: 0, label: t('tracing.client') },
-  ...(overview.overview?.stores ?? []).map(({ storeId, ordinal }) => ({ value: storeId, label: `S${ordinal}` })),
+  ...(overview.overview?.stores ?? []).map(({ storeId, name }) => ({ value: storeId, label: name })),
   ...(overview.overview?.coordinators ?? []).map(({ nodeId }, at) => ({ value: nodeId, label: `C${at + 1}` })),
 ])
 const takesMessages = computed(() => {

@@ -48,7 +48,7 @@ const advice = computed<HeatAdvice | undefined>((last) =>
 const command = computed(() => {
   if (advice.value === undefined || onWebsite()) return undefined
   const coordinators = overview.overview?.coordinators.map(({ serverAddress }) => serverAddress) ?? []
-  return adviceCommand(advice.value, coordinators, map.source === 'remote')
+  return adviceCommand(advice.value, coordinators, map.source === 'remote', overview.storeName)
 })
 const isIncomplete = computed(() => {
   const { cells, columns, judged } = map

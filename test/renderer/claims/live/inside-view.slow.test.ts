@@ -183,7 +183,7 @@ describe('the view inside a store', () => {
         'StoreRegionMeta',
       ])
       expect(page.texts('[data-part=serverMeta] > p')).toEqual([
-        expect.stringMatching(/^store 2000\d, NORMAL$/),
+        expect.stringMatching(/^S\d, id 2000\d, NORMAL$/),
         'not saved, comes from the configuration',
       ])
       expect(page.texts('.records code')).toHaveLength(3)
