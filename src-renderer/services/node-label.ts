@@ -1,5 +1,5 @@
 import type { ClusterOverview } from '../../src-main/inspection/overview'
-import { nodeNamesOf } from '../../src-main/shared/node-names'
+import { NodeNames } from '../../src-main/shared/node-names'
 import { entityLabel } from './entity-label'
 
 /**
@@ -12,5 +12,5 @@ export function nodeLabel(nodeId: number, overview: ClusterOverview | undefined)
   if (overview?.coordinators.some((coordinator) => coordinator.nodeId === nodeId) === true) {
     return entityLabel({ kind: 'coordinator', nodeId }, overview)
   }
-  return overview?.stores.find(({ storeId }) => storeId === nodeId)?.name ?? nodeNamesOf(overview).short(nodeId)
+  return overview?.stores.find(({ storeId }) => storeId === nodeId)?.name ?? new NodeNames(overview?.hasOwnNodes !== false).short(nodeId)
 }

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest'
+import '../../src-main/cli/completion/answer-shell'
+import '../../src-main/cli/completion/look-up-names'
 import { ClusterClient } from '../../src-main/client/cluster-client'
 import { CoordinatorService } from '../../src-main/rpc/generated/dingodb/coordinator_pb'
 import { nodeAddress } from '../../src-main/rpc/node-address'

@@ -278,6 +278,7 @@ it('names the store that does not answer, in place of its rows', async () => {
   await open('/data/2')
   useOverviewStore(api.pinia).receive({
     stores: [{ storeId: 20001, name: '20001', answers: false }],
+    hasOwnNodes: false,
     concerns: {},
   } as ClusterOverview)
   await api.router.push('/data/1')

@@ -28,6 +28,7 @@ async function open(locale: 'en' | 'zh-CN' = 'en', remote: Partial<RemoteCluster
   const measured = { ...first, totalBytes: 1000, freeBytes: 250, peakMemoryBytes: 110_400 * 1024 }
   useOverviewStore().receive({
     ...overview,
+    hasOwnNodes: false,
     stores: [measured, second, { ...measured, storeId: third.storeId, state: 'STORE_OFFLINE' }],
   })
   await flushPromises()

@@ -88,6 +88,7 @@ async function open(
   const overview = someOverview([])
   useOverviewStore(api.pinia).receive({
     ...overview,
+    hasOwnNodes: false,
     regionCount: regions.regionCount,
     concerns: regions.concerns,
     stores: overview.stores.map((store) =>
@@ -277,7 +278,7 @@ describe('screen Overview', () => {
     const overview = someOverview([])
     const types = [{}, { type: 'NODE_TYPE_INDEX' }, { type: 'NODE_TYPE_DOCUMENT' }]
     const stores = overview.stores.map((store, at) => ({ ...store, ...types[at] }))
-    useOverviewStore(api.pinia).receive({ ...overview, stores })
+    useOverviewStore(api.pinia).receive({ ...overview, hasOwnNodes: false, stores })
     await flushPromises()
     const marks = page.findAll('.stores tbody tr').map((row) => /(index|document) node/.exec(row.text())?.[0])
     expect(marks).toEqual([undefined, 'index node', 'document node'])
@@ -298,7 +299,7 @@ describe('screen Overview', () => {
     const { api, page } = await open(healthy)
     const overview = someOverview([])
     const stores = overview.stores.map((store, at) => ({ ...store, answers: at !== 1 }))
-    useOverviewStore(api.pinia).receive({ ...overview, stores })
+    useOverviewStore(api.pinia).receive({ ...overview, hasOwnNodes: false, stores })
     await flushPromises()
     expect(page.findAll('.stores tbody tr').map((row) => row.text().includes('Not answering'))).toEqual([
       false,
