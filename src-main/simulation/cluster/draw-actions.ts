@@ -169,7 +169,7 @@ export class ActionSource {
     const endMs = atMs + OLD_LEADER_MS
     this.#plan(startMs, action('eager-client'))
     this.#plan(atMs - 500, action('put KEY VALUE', key, this.#load.value(key)))
-    this.#plan(atMs, ...this.#stores.map((store) => action('disconnect NODE from NODE', leader, store)))
+    this.#plan(atMs, action('disconnect NODE', leader))
     this.#plan(atMs, action('pause NODE', leader))
     this.#plan(endMs, ...this.#stores.map((store) => action('resume NODE', store)))
     this.#plan(endMs + 100, action('reconnect'))
@@ -221,7 +221,7 @@ export class ActionSource {
 
   #createTable(atMs: number): void {
     this.#tableCount += 1
-    const name = `t${String(this.#tableCount)}`
+    const name = this.#tableCount === 1 ? 'people' : `people${String(this.#tableCount)}`
     this.#tables.push(name)
     if (this.#faults.includes('lose-disk') && this.#random.chance(0.3)) this.#planEarlyLoss(atMs)
     this.#plan(atMs, action('table NAME REGIONS?', name, String(this.#random.integer(1, 5))))

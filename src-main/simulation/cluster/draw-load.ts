@@ -24,6 +24,8 @@ const LENGTHS = [0, 300, 5_000, 70_000, 300_000, 5_000_000] as const
 const BYTES_OF_LENGTH = 20_000
 /** Then new keys are used, which keeps the history of each short enough to check. */
 const OPERATIONS_PER_KEY = 12
+/** The keys of a table. Later sets of keys have a number after the name. */
+const NAMES = ['ada', 'bob', 'cal', 'dan', 'eva', 'fay', 'gus', 'hal', 'ian', 'joe', 'kim', 'lou'] as const
 /** Versions are kept for 10 s. */
 const MAX_AGE_MS = 12_000
 
@@ -97,7 +99,11 @@ export class LoadSource {
     const { keys } = this.#mix
     const newest = Math.floor(this.#operations / (keys * OPERATIONS_PER_KEY))
     const set = random.chance(oldKeys) ? random.integer(0, newest) : newest
-    return `${random.pick(this.#tables)}/${String(set)}-${String(random.integer(1, keys))}`
+    return `${random.pick(this.#tables)}/${this.#name()}${set === 0 ? '' : String(set + 1)}`
+  }
+
+  #name(): string {
+    return NAMES[this.#random.integer(1, this.#mix.keys) - 1] ?? ''
   }
 
   /** Draws a value to write, a new one each time. */
@@ -136,10 +142,10 @@ export class LoadSource {
       case 'scan':
         return this.#scan(path)
       case 'delete-range':
-        return action('delete-range KEY to KEY', path, `${path}${random.pick(['0', '~'])}`)
+        return action('delete-range KEY to KEY', path, `${path}${random.pick(['0', 'z'])}`)
       case 'batch-get': {
         // Nearby keys in random order, so that a split can fall between them.
-        const neighbour = () => path.replace(/\d+$/, String(random.integer(1, this.#mix.keys)))
+        const neighbour = () => path.replace(/\/[a-z]+/, `/${this.#name()}`)
         return action('get-many KEY and KEY and KEY', path, neighbour(), neighbour())
       }
       case 'batch':
@@ -150,8 +156,8 @@ export class LoadSource {
   #scan(path: string): Action {
     const random = this.#random
     const table = path.slice(0, path.indexOf('/'))
-    const start = random.chance(0.5) ? `${table}/0` : path
-    const end = random.chance(0.5) ? `${table}/~` : `${start}~`
+    const start = random.chance(0.5) ? `${table}/a` : path
+    const end = random.chance(0.5) ? `${table}/z` : `${start}z`
     const page = random.pick(['', '', 'page=1', 'page=2', 'page=5'])
     const limit = random.pick(['', '', 'limit=1', 'limit=3'])
     const pause = random.pick(['', '', 'pause=20', 'pause=200'])

@@ -189,7 +189,7 @@ export class StopSource {
     if (request === 'as-of') return action('get KEY as of MS', key, '0')
     if (request !== 'scan') return this.#load.request(request, key)
     const [table] = splitPath(key)
-    return action('scan KEY to KEY PAGING? PAGING? PAGING?', `${table}/0`, `${table}/~`, 'page=1')
+    return action('scan KEY to KEY PAGING? PAGING? PAGING?', `${table}/a`, `${table}/z`, 'page=1')
   }
 
   #stopTransaction(transactions: TransactionSource, atMs: number, forMs: number): readonly DrawnAction[] {
