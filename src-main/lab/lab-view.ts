@@ -61,7 +61,11 @@ export interface StorySentence {
   readonly regionId?: number | undefined
   /** The number of an action in its branch, from 1. Undefined for what happens in between. */
   readonly step?: number
-  /** Set on the last sentence, which names the broken rule. `unexplained`: only the check's message explains it. */
+  /** Whether the verdict depends on it. Faults are not marked, because only shortening shows which of them matter. */
+  readonly isReason?: boolean
+  /** On the last sentence, if it is `explained`: the reason in one sentence. */
+  readonly why?: TextValue | undefined
+  /** Set on the last sentence, which names the broken rule, at the event of the mistake. `unexplained`: only the check's message explains it. */
   readonly broken?: 'explained' | 'unexplained'
 }
 

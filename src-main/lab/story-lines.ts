@@ -34,5 +34,6 @@ export async function storyLines(
   const lines = story.map(
     ({ step, text }) => `${(step === undefined ? '' : `${String(step)}.`).padStart(4)} ${english(text)}`,
   )
-  return ['What happened:', ...lines]
+  const why = story.at(-1)?.why
+  return ['What happened:', ...lines, ...(why === undefined ? [] : [`     ${english(why)}`])]
 }

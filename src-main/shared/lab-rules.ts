@@ -1,6 +1,9 @@
 import type { Text } from './words/text'
 import { text } from './words/text'
 
+/** The name of the client that the action `eager-client` adds. */
+export const EXTRA_CLIENT = 'the extra client'
+
 /** Users see groups of checks as rules. */
 const checksOf = {
   writes: [

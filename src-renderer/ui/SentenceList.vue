@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { useMediaQuery } from '@vueuse/core'
 import { computed } from 'vue'
 import { maxOf } from '../../src-main/shared/collections'
 import type { ListedSentence } from './listed-sentence'
@@ -18,7 +19,9 @@ const emit = defineEmits<{ seek: [position: number, place: number] }>()
 
 /** With more sentences, the list is set tighter so that it fits the window. */
 const MOST_AT_EASE = 16
-const tight = computed(() => sentences.length > MOST_AT_EASE)
+const MOST_IN_TALL_WINDOW = 22
+const isTall = useMediaQuery('(min-height: 860px)')
+const tight = computed(() => sentences.length > (isTall.value ? MOST_IN_TALL_WINDOW : MOST_AT_EASE))
 const now = computed(() => maxOf(sentences.map((each) => each.position).filter((each) => each <= position)))
 const digits = computed(() =>
   maxOf(

@@ -9,7 +9,13 @@ defineProps<{ sentence: ListedSentence; isCurrent: boolean; tight: boolean }>()
   <button
     type="button"
     class="sentence-row"
-    :class="{ tight, aside: sentence.number === undefined, alarm: sentence.isAlarm, cause: sentence.isCause }"
+    :class="{
+      tight,
+      aside: sentence.number === undefined,
+      alarm: sentence.isAlarm,
+      cause: sentence.isCause,
+      reason: sentence.isReason,
+    }"
     :aria-current="isCurrent ? 'step' : undefined"
     :title="sentence.hint"
   >
@@ -84,6 +90,11 @@ button.alarm {
 
 button.cause {
   background: var(--color-alarm-surface);
+}
+
+.reason .sentence {
+  color: var(--color-text);
+  font-weight: 600;
 }
 
 .cause .sentence {

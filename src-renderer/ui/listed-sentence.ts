@@ -9,6 +9,8 @@ export interface ListedSentence {
   readonly isAlarm?: boolean
   /** Highlights the step that causes the alarm. */
   readonly isCause?: boolean
+  /** Sets the sentence in bold, because the alarm depends on it. */
+  readonly isReason?: boolean
   /** Lines of code below the sentence. */
   readonly code?: ReadonlyArray<{ readonly number?: number | undefined; readonly text: string }> | undefined
   /** Smaller text below the sentence. */

@@ -1,13 +1,25 @@
 import { expect, it } from 'vitest'
 import type { RecordedReplica } from '../../src-main/lab/recording'
+import type { Explanation } from '../../src-main/lab/story/explain-answer'
+import { explainAnswer, requestSentence } from '../../src-main/lab/story/explain-answer'
 import { explainViolation } from '../../src-main/lab/story/explain-violation'
 import { english, text } from '../../src-main/shared/words/text'
 import type { TextValue } from '../../src-main/shared/words/text'
-import { action } from '../../src-main/simulation/cluster/actions'
 import { replica } from '../renderer/screens/lab/recorded-replica'
 
-const put = action('put KEY VALUE', 'people/ada', '1')
-const actions = [{ event: 10, step: 1, action: put, end: { event: 12, words: undefined, confirmedBy: 20_001 } }]
+const put = {
+  client: 'client 1',
+  kind: 'put',
+  table: 'people',
+  key: 'ada',
+  value: 'x',
+  askedAt: 10,
+  endedAt: 12,
+  outcome: 'done',
+  storeId: 20_001,
+  step: 1,
+} as const
+const noRow = { ...put, kind: 'get', value: null, askedAt: 38, endedAt: 40, mark: 'wrong', step: undefined } as const
 const entries = [{ index: 3, term: 2, kind: 'put' as const, key: 'ada', value: 'x' }]
 const replicas = [
   replica(10, { lastIndex: 3, savedIndex: 3, entries }),
@@ -16,34 +28,42 @@ const replicas = [
   replica(25, { storeId: 20_002, lastIndex: 3, appliedIndex: 3, entries }),
 ]
 
-const noRow = text('violations.noOrder', { client: 'client 3', operation: 'get("people/ada") → nothing' })
 const leadsWithout = text('violations.leadsWithout', {
   ...{ node: 20_002, leads: 3, index: 3, term: 2, held: text('violations.nothing') },
 })
 
 function explained(said: TextValue, shown: readonly RecordedReplica[] = replicas, isTwice = false): readonly string[] {
   const violation = { event: 40, check: '', message: english(said), text: said, nodeId: 20_002, regionId: 1001 }
-  return explainViolation(violation, actions, shown, isTwice).map((each) => `${each.event}: ${english(each.text)}`)
+  return linesOf(explainViolation(violation, [put], shown, isTwice))
 }
 
+const linesOf = (found: Explanation | undefined) =>
+  (found?.sentences ?? []).map((each) => `${each.event}: ${english(each.text)}`)
+
 it('names a wrong answer that belongs to no action', () => {
-  expect(explained(noRow)).toEqual(['40: A client reads people/ada, and gets a wrong answer: there is no such row.'])
+  expect(english(requestSentence(noRow))).toBe('The final check reads people/ada. S1 finds no row.')
 })
 
 it('shows that a store answered before it had committed the write', () => {
   const late = replica(11, { role: 'leader', lastIndex: 3, committedIndex: 2, entries })
   const early = '12: S1 has not committed this write yet.'
-  expect(explained(noRow, [replica(5), late])).toContain(early)
-  expect(explained(noRow, [replica(5), { ...late, committedIndex: 3 }])).not.toContain(early)
+  expect(linesOf(explainAnswer(noRow, [put, noRow], [replica(5), late]))).toContain(early)
+  expect(linesOf(explainAnswer(noRow, [put, noRow], [replica(5), { ...late, committedIndex: 3 }]))).not.toContain(early)
 })
 
 it('shows when a client got the wrong answer, which the checks at the end noticed', () => {
-  const message = text('violations.noOrderAt', {
-    ...{ client: 'client 3', store: 'store 1', region: 80_001 },
-    event: 12,
-    operation: 'put("people/ada", "1") → done',
-  })
-  expect(explained(message)).toEqual(['12: The answer in step 1 is wrong.'])
+  expect(linesOf(explainAnswer(put, [put], []))).toEqual(['12: The answer in step 1 is wrong.'])
+})
+
+it('names the read that has seen an unconfirmed write, if a later read returns the older value', () => {
+  const missed = { ...put, mark: 'missed' } as const
+  const unconfirmed = { ...put, value: 'y', askedAt: 20, outcome: 'unknown' } as const
+  const read = { ...put, kind: 'get', value: 'y', askedAt: 25, endedAt: 26 } as const
+  const wrong = { ...noRow, value: 'x' }
+  const otherTable = { ...unconfirmed, table: 'pets' }
+  const { requests, why } = explainAnswer(wrong, [missed, unconfirmed, otherTable, read, { ...read }, wrong], [])
+  expect(requests).toEqual([missed, unconfirmed, read, wrong])
+  expect(english(why)).toBe('S1 answers x for people/ada, which does not fit the other requests for this row.')
 })
 
 it('lists the results of two stores for the same entry', () => {

@@ -22,7 +22,8 @@ const recorded = (lab: LabRun) =>
 it('prints on standard error how a confirmed write was lost', async () => {
   expect(await told(readFileSync('resources/lab/1-power-cut.lab', 'utf8'))).toMatchInlineSnapshot(`
     "What happened:
-         Setup: 1 coordinator, a disk sync takes 40 ms. Planted bug: stores confirm entries that are not on disk yet.
+         Setup: 1 coordinator, a disk sync takes 40 ms.
+         Planted bug: stores confirm entries that are not on disk yet.
       1. A client creates the table people.
          S1 becomes the leader.
       2. A client writes Knuth to people/donald. S1 confirms.
@@ -39,7 +40,8 @@ it('prints on standard error how a confirmed write was lost', async () => {
      10. S3 starts again.
          S2 becomes the leader.
          S2 leads without entry 6.
-         A confirmed write is lost."
+         A confirmed write is lost.
+         S2 leads without entry 6 (write ada), although that entry was committed."
   `)
 })
 
@@ -58,7 +60,8 @@ it('prints the answers to all kinds of requests, and the end of a split', async 
   expect((await told(twice + actions)).replaceAll(/S\d/g, 'S')).toMatchInlineSnapshot(`
     ""@0/3600ms get nosuch/a" had no effect: there is no table nosuch.
     What happened:
-         Setup: 1 coordinator. Planted bug: stores apply each write twice.
+         Setup: 1 coordinator.
+         Planted bug: stores apply each write twice.
       1. A client creates the table t.
       2. A client creates the table l.
       3. A batch writes 1 to t/a and 2 to t/b. Confirmed.
@@ -73,7 +76,8 @@ it('prints the answers to all kinds of requests, and the end of a split', async 
      10. A client writes 1 to t/c if it is new. S says no.
          The answer in step 10 is wrong.
      11. The final check repairs everything, and tests the cluster.
-         A client got a wrong answer."
+         A client got a wrong answer.
+         S refuses to change t/c, which does not fit the other requests for this row."
   `)
 })
 
@@ -143,8 +147,10 @@ it('lists only the last actions of a long branch, also those of its parent, and 
   const { story = [] } = await recorded(lab)
   const alone = parseRun(lab.branchText(name))
   lab.close()
-  expect(english(story[1]!.text)).toBe('31 earlier actions are not listed.')
-  expect(story[2]).toMatchObject({ step: 32, regionId: 1001, event: main.actions[31]!.event })
-  expect(english(story[2]!.text)).toMatch(/^A client reads t\/k\. S\d finds no row\.$/)
+  expect(english(story[2]!.text)).toBe('30 actions are not listed.')
+  const [table, first] = story.filter(({ step }) => step !== undefined)
+  expect(table?.step).toBe(1)
+  expect(first).toMatchObject({ step: 31, regionId: 1001, event: main.actions[30]!.event })
+  expect(english(first!.text)).toMatch(/^A client reads t\/k\. S\d finds no row\.$/)
   expect([alone.actions.length, alone.violation?.check, alone.branches]).toEqual([43, 'linearizability', []])
 })

@@ -82,6 +82,11 @@ describe('docs/embedding.html on another site', { timeout: 120_000 }, () => {
     await expect.poll(themes, patiently).toEqual(['dark', 'dark', 'dark', 'dark'])
   })
 
+  it('says that the bug of the default run was planted', async () => {
+    await openArticle(`<iframe src="${String(website?.address)}?embed#/lab"></iframe>`)
+    await page.frameLocator('iframe').getByText('This run has a planted bug').waitFor({ timeout: patiently.timeout })
+  })
+
   it("keeps the visitor's cluster out of a frame whose address lacks ?embed", async () => {
     await openArticle(`<iframe src="${String(website?.address)}#/data"></iframe>`)
     const frame = page.frameLocator('iframe')

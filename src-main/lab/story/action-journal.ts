@@ -1,3 +1,4 @@
+import { EXTRA_CLIENT } from '../../shared/lab-rules'
 import { nodeOfMember } from '../../shared/member-id'
 import { SandboxError } from '../../shared/sandbox-error'
 import { LEADER_OF, valuesOf } from '../../shared/statements'
@@ -8,7 +9,9 @@ import { regions } from '../../coordinator/meta/meta-table'
 import type { Action } from '../../simulation/cluster/actions'
 import type { KeyValueAnswer } from '../../simulation/cluster/key-value-workload'
 import type { Replay } from '../../simulation/cluster/replay'
+import type { RunAction } from '../../simulation/cluster/run-file'
 import type { LeadersThen } from './action-sentences'
+import type { ToldRequest } from './explain-answer'
 import { commaList, shownWord } from './story-words'
 
 const MOST_ROWS = 3
@@ -23,8 +26,6 @@ export interface ActionEnd {
   readonly event: number
   /** A clause. Undefined if there is nothing to say. */
   readonly words: Text | undefined
-  /** The store that has confirmed a write of one row. */
-  readonly confirmedBy?: number | undefined
 }
 
 type Rows = ReadonlyMap<string, string | readonly string[]>
@@ -37,6 +38,8 @@ export class ActionJournal {
   readonly #regionIds = new Map<Action, number | undefined>()
   /** The event of each `start`, and whether the node was up at that point. */
   readonly #starts = new Map<Action, { readonly event: number; readonly wasUp: boolean }>()
+  /** For each action in order, how many requests clients had begun before it. */
+  readonly #requestsBefore: number[] = []
   readonly #ends = new Map<Action, ActionEnd>()
 
   /** @param leaderOf the member that leads a region now; 0 if none does */
@@ -50,6 +53,7 @@ export class ActionJournal {
     const nodes = valuesOf(action, 'NODE')
     const led = nodes.filter((name) => name.startsWith(LEADER_OF)).map((name) => name.slice(LEADER_OF.length))
     const { workload, metadata, cluster, event } = this.#replay
+    this.#requestsBefore.push(workload.log.requests.length)
     const [path] = [...valuesOf(action, 'KEY'), ...led]
     if (path !== undefined) this.#regionIds.set(action, workload.regionIdOf(path))
     if (nodes.length === 0) return
@@ -78,7 +82,17 @@ export class ActionJournal {
       typeof output === 'string'
         ? text('story.answer.value', { node, value: shownWord(output) })
         : text(`story.answer.${kind}`, { node })
-    this.#ends.set(action, { event, words, confirmedBy: output === true ? nodeId : undefined })
+    this.#ends.set(action, { event, words })
+  }
+
+  /** The requests of all clients, each with the number of the action that has made it. @param actions all that have begun */
+  requestsOf(actions: readonly RunAction[]): readonly ToldRequest[] {
+    let step = 0
+    return this.#replay.workload.log.requests.map((request, place) => {
+      while ((this.#requestsBefore[step] ?? Infinity) <= place) step += 1
+      const hasAction = request.client !== EXTRA_CLIENT && actions[step - 1]?.action.form !== 'finish'
+      return { ...request, step: hasAction ? step : undefined }
+    })
   }
 
   leadersAt(action: Action): LeadersThen {

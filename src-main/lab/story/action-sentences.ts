@@ -1,5 +1,5 @@
 import type { Survival } from '../../env/simulated/crash-options'
-import { argumentNames, LEADER_OF } from '../../shared/statements'
+import { argumentNames, LEADER_OF, valuesOf } from '../../shared/statements'
 import type { Text, TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import { shortNodeName } from '../../shared/node-number'
@@ -28,6 +28,7 @@ const unknownNetwork: NetworkSettings = { delay: [-1, -1], loss: 0, duplicate: 0
 
 /** An action in plain words, without its answer. */
 export function actionSentence(action: Action, leaders: LeadersThen): Text {
+  if (linksNodeToItself(action, leaders)) return text('story.fault.sameNode')
   const names = argumentNames(action.form)
   const values = typedValuesOf(action).map((value, place) =>
     typeof value === 'string' && ['KEY', 'VALUE', 'NAME'].includes(names[place] ?? '') ? shownWord(value) : value,
@@ -35,6 +36,12 @@ export function actionSentence(action: Action, leaders: LeadersThen): Text {
   const table: Table = { ...requests, ...changes(leaders), ...faults(leaders) }
   // The form determines the types of the arguments, but TypeScript cannot relate the two here.
   return (table[action.form] as (...values: ReadonlyArray<string | number>) => Text)(...values)
+}
+
+/** The leader of a row can turn out to be the node at the other end of a link. The action then does nothing. */
+function linksNodeToItself(action: Action, { named }: LeadersThen): boolean {
+  const [one, other] = valuesOf(action, 'NODE').map((name) => shortNodeName(named.get(name) || name))
+  return other !== undefined && one === other
 }
 
 /** @param place `first` at the beginning of a sentence */

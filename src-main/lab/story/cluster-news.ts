@@ -68,6 +68,17 @@ export function delayedFaultNews(
   })
 }
 
+/** Reports the paused nodes that the final check resumes, because they may give a wrong answer at once. */
+export const resumedNews = (clusters: readonly RecordedCluster[], checksFrom: number): readonly StorySentence[] =>
+  clusters.flatMap(({ at, nodes }, place) => {
+    if (at < checksFrom) return []
+    const wasPaused = (name: string) =>
+      clusters[place - 1]?.nodes.find((each) => each.name === name)?.state === 'paused'
+    return nodes
+      .filter(({ name, state }) => state === 'running' && wasPaused(name))
+      .map(({ name }) => ({ event: at, text: text('story.fault.resume', { node: shortNodeName(name) }) }))
+  })
+
 /** Reports long pauses between two actions. */
 export const waitingNews = (actions: readonly RunAction[]): readonly StorySentence[] =>
   actions.flatMap(({ event, atMs = 0 }, place) => {

@@ -5,74 +5,44 @@ import type { Text, TextId, TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import { resultOfEntry } from '../../shared/lab-rules'
 import { shortNodeName } from '../../shared/node-number'
-import type { RunAction } from '../../simulation/cluster/run-file'
 import type { LabViolation, StorySentence } from '../lab-view'
 import type { RecordedReplica } from '../recording'
-import type { ActionEnd } from './action-journal'
-import { shownWord } from './story-words'
-
-/** An action with its number, from 1. */
-export interface NumberedAction extends RunAction {
-  readonly step: number
-  readonly end: ActionEnd
-}
+import type { Explanation, ToldRequest } from './explain-answer'
+import { isRowWrite } from './explain-answer'
 
 type Replicas = ReadonlyMap<number, readonly RecordedReplica[]>
 
 /**
- * The few events that explain why a rule is broken.
+ * The few events that explain why a rule about log entries is broken.
  *
- * @param actions those that the story lists
+ * @param requests all of the run
  * @param replicas of the region in which the rule is broken
  * @param isTwice whether a planted bug applies each write twice
- * @returns none if only the message of the check explains it
+ * @returns undefined if only the message of the check explains it
  */
 export function explainViolation(
   violation: LabViolation,
-  actions: readonly NumberedAction[],
+  requests: readonly ToldRequest[],
   replicas: readonly RecordedReplica[],
   isTwice: boolean,
-): readonly StorySentence[] {
+): Explanation | undefined {
   const byStore = groupBy(replicas, ({ storeId }) => storeId)
-  return (
-    explainAnswer(violation, actions, byStore) ??
-    explainResults(violation, isTwice, byStore) ??
-    explainLoss(violation, byStore) ??
-    []
+  const found = explainResults(violation, isTwice, byStore) ?? explainLoss(violation, byStore)
+  if (found === undefined) return undefined
+  const { entry, sentences, why } = found
+  const appendedAt = replicas.find(({ entries }) =>
+    entries.some(({ index, term }) => index === entry?.index && term === entry.term),
+  )?.at
+  const writes = requests.filter(
+    (each) => isRowWrite(each) && each.key === entry?.key && each.askedAt <= (appendedAt ?? 0),
   )
-}
-
-/** One answer does not fit the other requests for its row. */
-function explainAnswer(violation: LabViolation, actions: readonly NumberedAction[], byStore: Replicas) {
-  const found =
-    parametersOf(violation, 'violations.noOrder') ??
-    parametersOf(violation, 'violations.noOrderAt') ??
-    parametersOf(violation, 'violations.noOrderSince')
-  const operation = found?.['operation']
-  const [, verb, path, given = ''] =
-    /^([\w-]+)\("([^"]+)".*\) → (.+)$/.exec(typeof operation === 'string' ? operation : '') ?? []
-  if (path === undefined) return undefined
-  const event = Number(found?.['event'] ?? violation.event)
-  const ofRow = actions.filter(({ action }) => action.values.includes(path))
-  const early = ofRow
-    .filter((each) => each.end.event <= event && isAnsweredTooEarly(each, byStore))
-    .slice(-1)
-    .map(({ end }) => ({
-      event: end.event,
-      text: text('lab.story.early', { node: shortNodeName(end.confirmedBy ?? 0) }),
-    }))
-  const own = ofRow.find(({ end }) => end.event === event)
-  const words = new Map([
-    ['nothing', text('story.wrong.nothing')],
-    ['not equal', text('story.answer.no')],
-    ['done', text('story.answer.yes')],
-  ])
-  const said = { key: shownWord(path), answer: words.get(given) ?? shownWord(given.replace(/^"(.*)"$/, '$1')) }
-  const wrong =
-    own === undefined
-      ? text(verb === 'get' ? 'story.wrong.read' : 'story.wrong.write', said)
-      : text('story.wrong.step', { step: own.step })
-  return [...early, { event, text: wrong }]
+  const write = writes.findLast(({ value }) => value === entry?.value) ?? writes.at(-1)
+  // The result of a conditional write depends on the write before it.
+  const before =
+    write?.kind === 'put-if'
+      ? writes.slice(0, writes.indexOf(write)).findLast(({ outcome }) => outcome === 'done')
+      : undefined
+  return { requests: [before, write].filter((each) => each !== undefined), sentences, why }
 }
 
 /** Two stores that applied one entry differently, or one store before and after a restart. */
@@ -82,7 +52,7 @@ function explainResults(violation: LabViolation, isTwice: boolean, byStore: Repl
   const { event } = violation
   const { node: last, peer: first, term, result, peerResult } = found
   const index = Number(found['index'])
-  const entry = nameOfEntry(findEntry(byStore, index, Number(term)))
+  const entry = findEntry(byStore, index, Number(term))
   const step = (member: TextValue | undefined, json: TextValue | undefined): StorySentence => {
     const storeId = nodeOfMember(Number(member))
     const moments = byStore.get(storeId) ?? []
@@ -93,14 +63,15 @@ function explainResults(violation: LabViolation, isTwice: boolean, byStore: Repl
     const names = {
       node: shortNodeName(storeId),
       index,
-      entry,
+      entry: nameOfEntry(entry),
       result: resultOfEntry(typeof json === 'string' ? json : ''),
     }
     const said = isTwice ? text('lab.story.appliedTwice', { ...names, entries }) : text('lab.story.applied', names)
     return { event: applied?.at ?? event, text: said }
   }
   const latest = step(last, result)
-  return [step(first, peerResult), last === first ? { ...latest, event } : latest]
+  const sentences = [step(first, peerResult), last === first ? { ...latest, event } : latest]
+  return { entry, sentences, why: text('story.wrong.results', { index, entry: nameOfEntry(entry) }) }
 }
 
 /** A committed entry that stores have lost. */
@@ -121,10 +92,10 @@ function explainLoss(violation: LabViolation, byStore: Replicas) {
     .filter((moment) => isCommit(moment) && (knownTerm === undefined || has(moment, knownTerm)))
     .sort((one, other) => one.at - other.at)
   const term = knownTerm ?? committed?.entries.find((each) => each.index === index)?.term ?? NaN
-  const entry = nameOfEntry(findEntry(byStore, index, term))
+  const entry = findEntry(byStore, index, term)
   const steps: StorySentence[] = []
   if (committed !== undefined) {
-    const names = { node: shortNodeName(committed.storeId), index, entry }
+    const names = { node: shortNodeName(committed.storeId), index, entry: nameOfEntry(entry) }
     steps.push({ event: committed.at, text: text('lab.story.committed', names) })
   }
   for (const moments of byStore.values()) {
@@ -137,7 +108,13 @@ function explainLoss(violation: LabViolation, byStore: Replicas) {
     steps.push({ event: lost.at, text: text('lab.story.lost', { node: shortNodeName(lost.storeId), index }) })
   }
   const id = found === undefined ? 'lab.story.told' : 'lab.story.leads'
-  return [...steps, { event, text: text(id, { node: shortNodeName(nodeOfMember(nodeId)), index }) }]
+  const node = shortNodeName(nodeOfMember(nodeId))
+  const why = text(found === undefined ? 'story.wrong.lacksEntry' : 'story.wrong.leads', {
+    node,
+    index,
+    entry: nameOfEntry(entry),
+  })
+  return { entry, sentences: [...steps, { event, text: text(id, { node, index }) }], why }
 }
 
 function findEntry(byStore: Replicas, index: number, term: number): ShortEntry | undefined {
@@ -158,15 +135,3 @@ function nameOfEntry(entry: ShortEntry | undefined): TextValue {
 /** Undefined if the violation has another text. */
 const parametersOf = ({ text: said }: LabViolation, id: TextId): Text['parameters'] | undefined =>
   typeof said === 'object' && 'id' in said && said.id === id ? said.parameters : undefined
-
-/** Whether the store had not committed a write when it confirmed it. */
-function isAnsweredTooEarly({ event, action, end }: NumberedAction, byStore: Replicas): boolean {
-  const [path = ''] = action.values
-  const moments = byStore.get(end.confirmedBy ?? 0) ?? []
-  const [before, now] = [event - 1, end.event].map((until) => moments.findLast(({ at }) => at <= until))
-  if (!/^(put|delete) /.test(action.form) || before === undefined || now === undefined) return false
-  // Only the last entries are recorded.
-  if ((now.entries[0]?.index ?? 0) > before.lastIndex + 1) return false
-  const row = path.slice(path.indexOf('/') + 1)
-  return !now.entries.some(({ key, index }) => key === row && index > before.lastIndex && index <= now.committedIndex)
-}

@@ -4,23 +4,27 @@ import type { RunAction } from '../../simulation/cluster/run-file'
 import type { RunSettings } from '../../simulation/cluster/run-settings'
 import type { LabViolation, StorySentence } from '../lab-view'
 import type { RecordedCluster, RegionRecording } from '../recording'
-import type { ActionJournal } from './action-journal'
+import type { ActionEnd, ActionJournal } from './action-journal'
 import { actionSentence } from './action-sentences'
-import { changeNews, delayedFaultNews, leaderNews, waitingNews } from './cluster-news'
-import type { NumberedAction } from './explain-violation'
+import { changeNews, delayedFaultNews, leaderNews, resumedNews, waitingNews } from './cluster-news'
+import { explainAnswer, requestSentence } from './explain-answer'
 import { explainViolation } from './explain-violation'
 import { setupSentences } from './setting-sentences'
 
 /** A story lists all actions if there are at most this many. */
 export const MOST_TOLD_ACTIONS = 30
-/** For a longer run, it lists only the last ones. */
+/** A longer run lists this many actions before the mistake, besides its faults and the requests that the verdict depends on. */
 const LAST_ACTIONS = 12
+/** Far more than a run of a search has. A run from a file can have thousands. */
+const MOST_FAULTS = 500
+/** The actions that only read or write rows. */
+const rowRequests = /^(put|get|insert|delete|scan|batch|append|read|search)\b/
 /** This many sentences fit between the setup and the broken rule in a window 800 px high, even if a few of them wrap. */
 const SENTENCES_ON_SCREEN = 24
 /** If there are no reasons, the check's message takes up as much space as this many sentences. */
 const SENTENCES_OF_MESSAGE = 3
 /** Actions take priority over news. */
-const LEAST_NEWS = 1
+const LEAST_NEWS = 3
 
 /** A recorded branch that breaks a rule. */
 export interface FailedRun {
@@ -34,34 +38,69 @@ export interface FailedRun {
   readonly regions: readonly RegionRecording[]
 }
 
+/** An action with its number, from 1. */
+interface NumberedAction extends RunAction {
+  readonly step: number
+  readonly end: ActionEnd
+}
+
 /** What happened: the settings, each action with its answer, a few events in between, and the broken rule. */
 export function tellStory(run: FailedRun): readonly StorySentence[] {
   const { settings, journal, violation, firstEvent, regions } = run
-  const all = run.actions.map((each, place) => ({ ...each, step: place + 1, end: journal.endOf(each.action) }))
-  const actions = all.length > MOST_TOLD_ACTIONS ? all.slice(-LAST_ACTIONS) : all
-  const count = all.length - actions.length
-  const opening = [setupSentences(settings), count === 0 ? [] : [text('story.earlier', { count })]]
-    .filter((sentences) => sentences.length > 0)
-    .map((sentences) => ({ event: firstEvent, text: sentences }))
-
+  const requests = journal.requestsOf(run.actions)
+  const wrong = ruleOf(violation) === 'reads' ? requests.find(({ mark }) => mark === 'wrong') : undefined
+  const mistakeAt = wrong?.endedAt ?? violation.event
   const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? regions[0] ?? {}
-  const reasons = explainViolation(violation, actions, replicas, settings.bug === 'double-writes')
+  const explanation =
+    wrong === undefined
+      ? explainViolation(violation, requests, replicas, settings.bug === 'double-writes')
+      : explainAnswer(wrong, requests, replicas)
+  const reasonSteps = new Set(explanation?.requests.map(({ step }) => step))
+  const withoutAction = (explanation?.requests ?? [])
+    .filter(({ step }) => step === undefined)
+    .map((each) => ({ event: Math.min(each.endedAt ?? each.askedAt, mistakeAt), text: requestSentence(each) }))
+  const reasons = [...withoutAction, ...(explanation?.sentences ?? [])].map((each) => ({ ...each, isReason: true }))
+
+  const all = run.actions.map((each, place) => ({ ...each, step: place + 1, end: journal.endOf(each.action) }))
+  const actions = all.length > MOST_TOLD_ACTIONS ? chooseActions(all, reasonSteps, mistakeAt) : all
+  const count = all.length - actions.length
+  const opening = [...setupSentences(settings), ...(count === 0 ? [] : [text('story.leftOut', { count })])]
   const room = Math.max(LEAST_NEWS, SENTENCES_ON_SCREEN - actions.length - (reasons.length || SENTENCES_OF_MESSAGE))
-  const news = newsOf(run, actions).filter(({ event }) => count === 0 || event > (actions[0]?.event ?? 0))
-  const steps = actions.map((each) => ({ ...stepOf(each, all, journal), regionId: journal.regionAt(each.action) }))
-  const rule = text('story.broken', { rule: text(`lab.broken.${ruleOf(violation)}`, {}) })
+  const steps = actions.map((each) => ({
+    ...stepOf(each, all, journal),
+    regionId: journal.regionAt(each.action),
+    isReason: reasonSteps.has(each.step),
+  }))
+  const news = newsOf(run, wrong?.endedAt).slice(-room)
+  // An action follows everything that its event has caused, but it may itself cause a loss or a resumption at once.
+  const resumed = resumedNews(run.clusters, checksFrom(run)).filter(({ event }) => event <= (wrong?.endedAt ?? 0))
   return [
-    ...opening,
-    // An action follows everything that its event has caused, but it may itself cause a loss at once.
-    ...inOrder([...news.slice(-room), ...steps, ...about(violation, reasons)]),
+    ...opening.map((said) => ({ event: firstEvent, text: said, isReason: said.id === 'story.setup.bug' })),
+    ...inOrder([...news, ...steps, ...resumed, ...about(violation, reasons)]),
     {
-      event: violation.event,
+      event: mistakeAt,
       regionId: violation.regionId,
-      text: rule,
-      broken: reasons.length > 0 ? 'explained' : 'unexplained',
+      text: text('story.broken', { rule: text(`lab.broken.${ruleOf(violation)}`, {}) }),
+      broken: explanation === undefined ? 'unexplained' : 'explained',
+      why: explanation?.why,
     },
   ]
 }
+
+/** Of a long run: the requests that the verdict depends on, all faults before the mistake, and the last actions before it. */
+function chooseActions(
+  all: readonly NumberedAction[],
+  reasonSteps: ReadonlySet<number | undefined>,
+  mistakeAt: number,
+): readonly NumberedAction[] {
+  const before = all.filter(({ event }) => event <= mistakeAt)
+  const faults = before.filter(({ action }) => !rowRequests.test(action.form))
+  const chosen = new Set([...faults.slice(-MOST_FAULTS), ...before.slice(-LAST_ACTIONS)])
+  return all.filter((each) => chosen.has(each) || reasonSteps.has(each.step))
+}
+
+const checksFrom = ({ actions }: FailedRun): number =>
+  actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
 
 const inOrder = (sentences: readonly StorySentence[]) => sentences.toSorted((one, other) => one.event - other.event)
 
@@ -85,17 +124,17 @@ function stepOf(
   }
 }
 
-function newsOf(
-  { regions, violation, journal, clusters }: FailedRun,
-  actions: readonly RunAction[],
-): readonly StorySentence[] {
+/** @param wrongAt the event of a wrong answer. Nothing after it explains it */
+function newsOf(run: FailedRun, wrongAt: number | undefined): readonly StorySentence[] {
+  const { actions, regions, violation, journal, clusters } = run
   const concerned = regions.filter(({ regionId }) => regionId === (violation.regionId ?? regionId))
-  // The final check restarts all nodes, and their elections explain nothing.
-  const until = actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
+  // The final check restarts all nodes, and their elections explain nothing else.
+  const until = wrongAt ?? checksFrom(run)
   const before = [
     ...concerned.flatMap((region) => about(region, leaderNews(region, regions.length === 1))),
     ...delayedFaultNews(actions, journal, clusters),
     ...waitingNews(actions),
   ].filter(({ event }) => event <= until)
-  return inOrder([...before, ...regions.flatMap((region) => about(region, changeNews(region)))])
+  const changes = regions.flatMap((region) => about(region, changeNews(region)))
+  return inOrder([...before, ...changes.filter(({ event }) => event <= (wrongAt ?? Infinity))])
 }

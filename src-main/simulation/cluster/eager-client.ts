@@ -10,6 +10,7 @@ import { errnoOf } from '../../rpc/dingo-error'
 import { throwIfError } from '../../rpc/response-error'
 import type { FallibleResponse } from '../../rpc/response-error'
 import type { RpcChannels } from '../../rpc/rpc-channel'
+import { EXTRA_CLIENT } from '../../shared/lab-rules'
 import { rangeContains } from '../../shared/model/key-range'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { Replica } from '../../shared/model/replica'
@@ -19,7 +20,6 @@ import type { ClusterWatch } from './cluster-watch'
 import type { KeyValueWorkload, WrittenKey } from './key-value-workload'
 import type { SimulatedCluster } from './simulated-cluster'
 
-const NAME = 'eager client'
 /** A paused node answers when it resumes. */
 const TIMEOUT_MS = 5_000
 const KEYS_PER_VISIT = 2
@@ -52,7 +52,7 @@ export class EagerClient {
     this.#cluster = cluster
     this.#watch = watch
     this.#keyValues = keyValues
-    this.#channels = cluster.createChannels(NAME)
+    this.#channels = cluster.createChannels('eager client')
   }
 
   /** Call it when a node begins to lead a region, or has applied a change of its keys. */
@@ -88,11 +88,15 @@ export class EagerClient {
   async #readEverywhere(written: WrittenKey): Promise<void> {
     const { table, key } = written
     const asked = this.#leadersOf(table.encode(key)).map(({ address, region }) =>
-      this.#keyValues.record(NAME, { table, key, input: (name) => ({ kind: 'get', key: name }) }, async (encoded) => {
-        const request = { context: requestContextOf(region), keys: [encoded] }
-        const { kvs } = await this.#ask(address, StoreService.method.kvBatchGet, request)
-        return { output: kvs[0] === undefined ? null : decodeClientValue(kvs[0].value), from: address }
-      }),
+      this.#keyValues.record(
+        EXTRA_CLIENT,
+        { table, key, input: (name) => ({ kind: 'get', key: name }) },
+        async (encoded) => {
+          const request = { context: requestContextOf(region), keys: [encoded] }
+          const { kvs } = await this.#ask(address, StoreService.method.kvBatchGet, request)
+          return { output: kvs[0] === undefined ? null : decodeClientValue(kvs[0].value), from: address }
+        },
+      ),
     )
     await Promise.all(asked)
   }
@@ -107,7 +111,7 @@ export class EagerClient {
     this.#writes += 1
     const value = `e${String(this.#writes)}`
     const answer = await this.#keyValues.record(
-      NAME,
+      EXTRA_CLIENT,
       { table, key, input: (name) => ({ kind: 'put', key: name, value }) },
       async (encoded) => {
         const request = { context: requestContextOf(region), kv: { key: encoded, value: encodeClientValue(value) } }

@@ -114,7 +114,7 @@ export class KeyValueWorkload {
   ): Promise<KeyValueAnswer | SandboxError> {
     const encoded = table.use(key)
     const asked = input(table.historyKey(key))
-    const open = this.#call(client, key, asked)
+    const open = this.#call(client, { table, key }, asked)
     const { clock } = this.#options
     const calledMs = clock.monotonicMs()
     const before = this.#newestTs.get(asked.key) ?? 0n
@@ -165,7 +165,7 @@ export class KeyValueWorkload {
     const { client, name } = this.#options.clients.next()
     const asked = requests.map(({ table, key, input }) => ({
       key: table.use(key),
-      row: key,
+      row: { table, key },
       input: input(table.historyKey(key)),
     }))
     const operations = asked.map(({ row, input }) => this.#call(name, row, input))
@@ -209,7 +209,7 @@ export class KeyValueWorkload {
   ): Promise<SandboxError | ReadonlyMap<string, string>> {
     const { clients, log } = this.#options
     const { client, name } = clients.next()
-    const request = log.begin(name, 'scan', table.name)
+    const request = log.begin(name, 'scan', table.name, null, table.name)
     const calledAt = this.history.nextPosition()
     const rows = new Map<string, string>()
     const ranges: KeyRange[] = []
@@ -252,7 +252,7 @@ export class KeyValueWorkload {
   async deleteRange(table: UsedTable, [start, end]: KeyNames): Promise<SandboxError | undefined> {
     const { clients, log } = this.#options
     const { client, name } = clients.next()
-    const request = log.begin(name, 'delete-range', table.name)
+    const request = log.begin(name, 'delete-range', table.name, null, table.name)
     const operation = { client: name, table, rows: undefined, calledAt: this.history.nextPosition() }
     const ranges = table.ranges(start, end)
     const erased = this.#versions.erase(table, ranges)
@@ -279,11 +279,12 @@ export class KeyValueWorkload {
     const { client, name } = clients.next()
     const { timestamp, value: written } = version
     const named = { client: name, key: `${table.name}/${key}`, timestamp: String(timestamp), written }
-    const request = log.begin(name, 'get-past', key)
+    const request = log.begin(name, 'get-past', key, null, table.name)
     try {
       const bytes = await client.kv.get(table.encode(key), { timestamp })
       const output = bytes === undefined ? null : decodeClientValue(bytes)
       log.answered(request, output)
+      log.answeredBy(request, clients.lastAddressOf(name))
       if (output !== written && this.#versions.has(table, key, version)) {
         request.mark = 'wrong'
         const value = output ?? text('violations.nothing')
@@ -309,12 +310,14 @@ export class KeyValueWorkload {
     return this.#origins.get(position)
   }
 
-  #call(client: string, key: string, input: KeyValueInput): OpenRequest {
-    return { operation: this.history.call(client, input), request: this.#options.log.beginInput(client, key, input) }
+  #call(client: string, { table, key }: WrittenKey, input: KeyValueInput): OpenRequest {
+    const request = this.#options.log.beginInput(client, table.name, key, input)
+    return { operation: this.history.call(client, input), request }
   }
 
   #answered({ operation, request }: OpenRequest, { output, from }: KeyValueAnswer): void {
     this.#options.log.answered(request, output)
+    this.#options.log.answeredBy(request, from)
     this.#origins.set(this.history.return(operation, output), { event: this.#options.events(), from, request })
   }
 

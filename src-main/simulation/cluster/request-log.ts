@@ -13,6 +13,12 @@ export interface LoggedRequest {
     | ('put-vector' | 'put-vectors' | 'delete-vector' | 'delete-vectors' | 'search' | 'search-odd')
   /** Without its table. Of a range, the table. Of vectors, their ids, such as `3–7`. Of a search, its query. */
   readonly key: string
+  /** Undefined for transactions. */
+  readonly table?: string | undefined
+  /** The store that has answered a request for one row. */
+  storeId?: number | undefined
+  /** The region that had this row then. */
+  regionId?: number | undefined
   /** The value that it writes, or that a `get` has found: null for nothing. Of a scan or search, the number of results. */
   value: string | number | null
   readonly askedAt: number
@@ -33,27 +39,43 @@ export function markWrong(request: LoggedRequest, blocked: KeyValueOperation): v
   request.wrongRow = { key: splitPath(blocked.input.key)[1], value: blocked.output }
 }
 
+/** Finds the store with this `host:port`, and the region that has the row `TABLE/KEY` now. */
+export type LocateAnswer = (address: string, path: string) => Pick<LoggedRequest, 'storeId' | 'regionId'>
+
 /** The requests of all clients with their events, for pictures. It never waits, so it cannot change a run. */
 export class RequestLog {
   /** In the order in which clients asked. */
   readonly requests: LoggedRequest[] = []
   readonly #events: () => number
+  readonly #locate: LocateAnswer
 
   /** @param events the number of events so far */
-  constructor(events: () => number) {
+  constructor(events: () => number, locate: LocateAnswer) {
+    this.#locate = locate
     this.#events = events
   }
 
-  begin(client: string, kind: LoggedRequest['kind'], key: string, value: string | null = null): LoggedRequest {
-    const request = { client, kind, key, value, askedAt: this.#events() }
+  begin(
+    client: string,
+    kind: LoggedRequest['kind'],
+    key: string,
+    value: string | null = null,
+    table?: string,
+  ): LoggedRequest {
+    const request = { client, kind, key, table, value, askedAt: this.#events() }
     this.requests.push(request)
     return request
   }
 
   /** Begins a request for one key. */
-  beginInput(client: string, key: string, input: KeyValueInput): LoggedRequest {
-    if (input.kind === 'compare-and-set') return this.begin(client, 'put-if', key, input.replacement)
-    return this.begin(client, input.kind, key, input.kind === 'put' ? input.value : null)
+  beginInput(client: string, table: string, key: string, input: KeyValueInput): LoggedRequest {
+    if (input.kind === 'compare-and-set') return this.begin(client, 'put-if', key, input.replacement, table)
+    return this.begin(client, input.kind, key, input.kind === 'put' ? input.value : null, table)
+  }
+
+  /** Notes who has answered a request for one row. @param address `host:port` */
+  answeredBy(request: LoggedRequest, address: string): void {
+    Object.assign(request, this.#locate(address, `${request.table ?? ''}/${request.key}`))
   }
 
   /** @param output false if a condition does not hold; a number counts the rows of a scan */

@@ -91,8 +91,8 @@ export class VectorWorkload {
     const verb = point === undefined ? 'delete' : 'put'
     const request =
       ids.length === 1
-        ? log.begin(asker, `${verb}-vector`, key, point === undefined ? null : vectorText(point))
-        : log.begin(asker, `${verb}-vectors`, `${key}–${String(ids.at(-1))}`)
+        ? log.begin(asker, `${verb}-vector`, key, point === undefined ? null : vectorText(point), name)
+        : log.begin(asker, `${verb}-vectors`, `${key}–${String(ids.at(-1))}`, null, name)
     const write = history.write(points)
     try {
       const rows = [...points].map(([id, value = 0]) => ({
@@ -123,7 +123,7 @@ export class VectorWorkload {
     const where = kind === 'search-odd' ? { isOdd: true } : undefined
     // With a place for every vector, HNSW misses none.
     const options = { count: search.k, efSearch: MOST_VECTORS, where, timeoutMs }
-    const request = log.begin(asker, kind, vectorText(search.point))
+    const request = log.begin(asker, kind, vectorText(search.point), null, name)
     let rows: readonly NearRow[]
     try {
       rows = await client.vectors.search(table, Float32Array.of(search.point), options)

@@ -75,7 +75,10 @@ export class Workload {
     this.#options = options
     this.clients = new ClientPool(cluster)
     const events = () => cluster.simulation.clock.eventCount
-    this.log = new RequestLog(events)
+    this.log = new RequestLog(events, (address, path) => ({
+      storeId: cluster.host.nodes().find(({ serverAddress }) => serverAddress === address)?.nodeId,
+      regionId: this.regionIdOf(path),
+    }))
     const { clients, log } = this
     this.keyValues = new KeyValueWorkload({
       ...{ clients, log, clock, safePoint, events },
@@ -266,7 +269,8 @@ export class Workload {
     if (origin !== undefined) markWrong(origin.request, blocked)
     if (before !== undefined) before.request.mark = 'missed'
     const node = this.#cluster.host.nodes().find(({ serverAddress }) => serverAddress === origin?.from)
-    const regionId = this.regionIdOf(path)
+    // The region may have split since the answer.
+    const regionId = origin?.request.regionId ?? this.regionIdOf(path)
     const check =
       blocked.input.kind === 'get' && blocked.input.isScanned === true ? 'complete-scans' : 'linearizability'
     const found = { check, nodeId: node?.nodeId ?? 0, regionId }

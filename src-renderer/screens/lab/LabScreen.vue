@@ -1,5 +1,6 @@
 <script setup lang="ts">
-import { CodeXml, Copy, Link, Search } from '@lucide/vue'
+import { Bug, CodeXml, Copy, Link, Search } from '@lucide/vue'
+import { useMediaQuery } from '@vueuse/core'
 import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '../../../src-main/shared/collections'
@@ -9,6 +10,7 @@ import { useCopyLoaded } from '../../services/copy-loaded'
 import { useLabStore } from '../../services/lab-store'
 import { useLessonStore } from '../../services/lesson-store'
 import { openForLesson } from '../../services/lessons'
+import { NARROW } from '../../services/narrow'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import ActionButton from '../../ui/ActionButton.vue'
 import DropdownMenu from '../../ui/DropdownMenu.vue'
@@ -52,7 +54,7 @@ const isDrawerOpen = ref(false)
 const isOpening = ref(false)
 const { tab, tabs, asideWidth } = useLabTabs()
 
-const { branch, isSimulating, timeline, news, stops, event, stage, headline } = useLabScene()
+const { branch, isSimulating, timeline, news, stops, event, stage, headline, why, planted } = useLabScene()
 const recordedUntil = computed(() => (isSimulating.value ? branch.value?.fromEvent : branch.value?.lastEvent) ?? 0)
 const tracks = computed(() =>
   [...(timeline.value?.byStore ?? [])].map(([storeId, moments]) => ({
@@ -94,6 +96,21 @@ const timeView = useTimeView({
 })
 /** The time bar shows the future, too. */
 const isGuessing = computed(() => lesson.inLab !== undefined && lesson.isGuessing)
+
+const subline = computed(() => {
+  // A lesson explains the run itself, and must not give its answers away.
+  const isNeeded = planted.value !== undefined || lab.branches.some(({ violation }) => violation !== undefined)
+  if (lesson.inLab !== undefined || !isNeeded) return undefined
+  return (lab.compared === undefined ? why.value : undefined) ?? planted.value ?? ''
+})
+const isNarrow = useMediaQuery(NARROW)
+const isStoryHidden = computed(
+  () => isNarrow.value && !isDrawerOpen.value && branch.value?.story !== undefined && lesson.inLab === undefined,
+)
+function showStory(): void {
+  tab.value = 'story'
+  isDrawerOpen.value = true
+}
 
 const { title, runs, looks, searches, regions, regionLabel } = useLabMenus(() => (isOpening.value = true))
 const tableName = computed(
@@ -149,6 +166,9 @@ const retry = () =>
     <template #cluster><span /></template>
     <template #about>
       <RunMenu :label="title" :items="runs" />
+      <span v-if="planted && !lesson.inLab" class="planted inline-row gap-1 small medium nowrap" :title="planted">
+        <Bug :size="13" aria-hidden="true" />{{ t('lab.plantedMark') }}
+      </span>
     </template>
     <template #commands>
       <RunMenu v-if="!lab.view?.search" :label="t('lab.search')" :items="searches">
@@ -185,6 +205,7 @@ const retry = () =>
     <RunPanel
       v-if="branch && timeline"
       :headline="lab.compared ? difference : headline"
+      :subline
       :is-changing="isSimulating"
       :playback
       :time-view="isGuessing ? undefined : timeView"
@@ -196,7 +217,9 @@ const retry = () =>
         {{ formatDurationMs(atMs, locale) }}
       </template>
       <template v-else #place>
-        {{ t('lab.branch') }} <strong>{{ branchLabel(branch.name) }}</strong> ·
+        <template v-if="lab.branches.length > 1"
+          >{{ t('lab.branch') }} <strong>{{ branchLabel(branch.name) }}</strong> ·</template
+        >
         {{ t('lab.at', { event, last: branch.lastEvent, time: formatDurationMs(atMs, locale) }) }}
         <DropdownMenu
           v-if="regions.length > 1"
@@ -207,20 +230,26 @@ const retry = () =>
       <template v-if="lab.compared" #beside>
         <ActionButton large @click="endComparison">{{ t('lab.endCompare') }}</ActionButton>
       </template>
-      <CompareView v-if="lab.compared" :class="{ muted: isSimulating }" :inert="isSimulating" :sides="sides" />
-      <LiveStage
-        v-else
-        :class="{ muted: isSimulating }"
-        :inert="isSimulating"
-        :stores="stage.stores.value"
-        :replicas="stage.replicas.value"
-        :links="stage.links.value"
-        :messages="stage.messages.value"
-        :request="stage.request.value"
-        :own-index="undefined"
-        :is-splitting="false"
-        @split="stage.split"
-      />
+      <template v-else-if="isStoryHidden" #beside>
+        <ActionButton @click="showStory">{{ t('lab.tab.story') }}</ActionButton>
+      </template>
+      <template #default="{ isFitted }">
+        <CompareView v-if="lab.compared" :class="{ muted: isSimulating }" :inert="isSimulating" :sides="sides" />
+        <LiveStage
+          v-else
+          :class="{ muted: isSimulating }"
+          :inert="isSimulating"
+          :stores="stage.stores.value"
+          :replicas="stage.replicas.value"
+          :links="stage.links.value"
+          :messages="stage.messages.value"
+          :request="stage.request.value"
+          :own-index="undefined"
+          :is-splitting="false"
+          :is-fitted
+          @split="stage.split"
+        />
+      </template>
       <template #controls>
         <ActionButton v-if="lab.compared" quiet @click="nextDifference">
           {{ t('lab.nextDifference') }}<kbd>D</kbd>
@@ -279,6 +308,14 @@ const retry = () =>
 
   /* Most branches are done before. */
   transition: opacity var(--motion) 300ms;
+}
+
+.planted {
+  height: 22px;
+  padding: 0 9px;
+  border-radius: 11px;
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
 }
 
 .hidden {

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { ChevronLeft, ChevronRight, Pause, Play } from '@lucide/vue'
+import { useMediaQuery } from '@vueuse/core'
 import { useI18n } from 'vue-i18n'
 import ActionButton from '../../ui/ActionButton.vue'
 import IconButton from '../../ui/IconButton.vue'
@@ -8,8 +9,14 @@ import type { TimeView } from './requests/use-time-view'
 import type { Playback } from './use-playback'
 
 /** The column of an open run, simulated or of a user's Raft: notes, headline, stage, controls and time bar. */
-const { playback, timeView = undefined } = defineProps<{
+const {
+  playback,
+  subline = undefined,
+  timeView = undefined,
+} = defineProps<{
   headline: string
+  /** A sentence below the headline. An empty one keeps its room, so that the stage does not move. */
+  subline?: string | undefined
   /** Screen readers do not announce the headline. */
   isChanging?: boolean
   /** Gives the headline a fixed height, so that long sentences do not move the stage. */
@@ -23,6 +30,10 @@ const { playback, timeView = undefined } = defineProps<{
 const LONG = 56
 
 const { t } = useI18n()
+/** The stage gives way, so that the time bar stays visible. On phones, the page scrolls instead. */
+const isFitted = useMediaQuery(
+  '(min-width: 600px) and (min-height: 480px) and (max-height: 859px), (min-width: 1400px) and (min-height: 480px)',
+)
 </script>
 
 <template>
@@ -41,7 +52,8 @@ const { t } = useI18n()
       </div>
       <slot name="beside" />
     </header>
-    <slot />
+    <p v-if="subline !== undefined" class="subline breaks">{{ subline }}</p>
+    <slot :is-fitted />
     <div class="controls row gap-2 rigid">
       <IconButton :label="t('lab.before')" :icon="ChevronLeft" :size="16" @click="playback.seek(playback.before())" />
       <ActionButton @click="playback.toggle">
@@ -59,17 +71,21 @@ const { t } = useI18n()
 
 <style scoped>
 .lab {
-  min-height: max(100%, 690px);
-  padding: 0 26px 14px 24px;
+  min-height: 100%;
+  padding: 0 26px 12px 24px;
   container-type: inline-size;
 }
 
 header {
-  padding: 2px 0 16px;
+  padding: 2px 0 14px;
 }
 
 header p {
   margin-bottom: 3px;
+}
+
+header p::first-letter {
+  text-transform: uppercase;
 }
 
 header :deep(strong) {
@@ -79,6 +95,18 @@ header :deep(strong) {
 
 .headline {
   min-height: 28px;
+}
+
+.subline {
+  min-height: 20px;
+  margin: -12px 0 10px;
+  color: var(--color-text-muted);
+  line-height: 20px;
+}
+
+/* Any lower, its text would be too small. */
+.lab :deep(.stage.fitted) {
+  min-height: 270px;
 }
 
 /* A second line takes the room below the header. */
@@ -101,7 +129,7 @@ header :deep(.menu-button) {
 }
 
 .controls {
-  padding: 16px 0 12px;
+  padding: 10px 0 8px;
 }
 
 .controls > :deep(.icon-button) {
@@ -120,6 +148,18 @@ header :deep(.menu-button) {
   max-height: 32px;
   overflow: hidden;
   line-height: 16px;
+}
+
+@container (max-width: 620px) {
+  .controls > :deep(.hint) {
+    display: none;
+  }
+}
+
+@container (max-width: 760px) {
+  .controls:has(.time-tools > :not(.icon-button)) > :deep(.hint) {
+    display: none;
+  }
 }
 
 @media (max-width: 599px), (max-height: 479px) {

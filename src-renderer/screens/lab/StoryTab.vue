@@ -18,13 +18,19 @@ const { t } = useI18n()
 const lab = useLabStore()
 const { violationText } = useLabWords()
 const sentences = computed(() =>
-  (branch.story ?? []).map(({ event: at, step, text, broken }): ListedSentence => ({
-    ...{ text: textWords(t, text), position: at, number: step, isAlarm: broken !== undefined },
+  (branch.story ?? []).map(({ event: at, step, text, broken, isReason = false }): ListedSentence => ({
+    text: textWords(t, text),
+    position: at,
+    number: step,
+    isAlarm: broken !== undefined,
+    isReason,
     detail: broken === 'unexplained' && branch.violation !== undefined ? violationText(branch.violation) : undefined,
     hint: t('lab.cursor', { event: at }),
   })),
 )
-const isLong = computed(() => (sentences.value.find(({ number }) => number !== undefined)?.number ?? 1) > 1)
+const isLong = computed(
+  () => sentences.value.filter(({ number }) => number !== undefined).length < branch.actions.length,
+)
 const isShortening = computed(() => lab.view?.search?.opened !== undefined && !lab.view.search.isDone)
 /** Shortening would replace a running search, or the offer of a shorter run. */
 const mayShorten = computed(() => lab.view?.search === undefined && (isLong.value || lab.view?.isFinding !== true))

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { useElementSize } from '@vueuse/core'
+import { useElementSize, useMediaQuery } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '../../../src-main/shared/collections'
@@ -8,6 +8,7 @@ import { storeHue } from '../../ui/store-hue'
 import RequestRows from './requests/RequestRows.vue'
 import type { TimeView } from './requests/use-time-view'
 import type { TrackPart } from './run-picture'
+import { mistakeOf } from './run-picture'
 import type { TimeBarBranch, TimeBarWords } from './time-bar-branch'
 import { splitAtFork } from './time-bar-branch'
 import { labelWidth, timeAxis } from './time-axis'
@@ -43,10 +44,11 @@ const {
 }>()
 const emit = defineEmits<{ seek: [event: number]; choose: [branch: string] }>()
 
-const ROW = 25
 /** Of two lines, from the middle of the row. */
 const LINE = 5
 const LABEL = 92
+/** A shorter time as the leader has no room for its label. */
+const LEADER_WIDTH = 52
 const MOST_BRANCHES = 5
 /** Height of the curve. */
 const RISK = 11
@@ -56,6 +58,9 @@ const labWords = useLabWords()
 const nameOf = (storeId: number) => (words ?? labWords).nameOf(storeId)
 const actionLabel = (text: string) => (words ?? labWords).actionLabel(text)
 const branchLabel = (name: string) => (words ?? labWords).branchLabel(name)
+const isLow = useMediaQuery('(max-height: 859px)')
+/** In px. The buttons of several branches need the full height. */
+const rowHeight = computed(() => ((isLow.value || tracks.length > 3) && branches.length === 1 ? 21 : 25))
 const area = useTemplateRef<HTMLElement>('area')
 const { width } = useElementSize(area)
 
@@ -79,10 +84,22 @@ const bars = computed(() =>
       line.flatMap(partsOfLine).map(({ from, to, state, isSame }) => ({
         ...{ state, isSame },
         ...{ from: x(from), to: Math.max(x(from) + 1, x(to)) },
-        y: row * ROW + ROW / 2 + (compared === undefined ? 0 : (at === 0) === compared.isFirst ? LINE : -LINE),
+        y:
+          row * rowHeight.value +
+          rowHeight.value / 2 +
+          (compared === undefined ? 0 : (at === 0) === compared.isFirst ? LINE : -LINE),
       })),
     ),
   })),
+)
+
+const leaderships = computed(() =>
+  bars.value.flatMap(({ hue, parts }) =>
+    parts
+      .filter(({ state }) => state === 'leader' && compared === undefined)
+      .map(({ from, to, y }) => ({ hue, y, from: Math.max(0, from), to: Math.min(width.value, to) }))
+      .filter(({ from, to }) => to - from >= LEADER_WIDTH),
+  ),
 )
 
 /** A label that would cover the next mark is left out. */
@@ -102,7 +119,7 @@ const rows = computed(() => {
   const listed = newest.includes(shown) ? newest : [shown, ...newest.slice(1)]
   return branches.length <= MOST_BRANCHES ? branches : listed
 })
-const yOf = (row: number) => (tracks.length + 1 + row) * ROW + ROW / 2
+const yOf = (row: number) => (tracks.length + 1 + row) * rowHeight.value + rowHeight.value / 2
 const lines = computed(() =>
   rows.value.map((branch, row) => {
     const parentRow = rows.value.findIndex(({ name }) => name === branch.parent)
@@ -116,7 +133,7 @@ const lines = computed(() =>
       branch,
       y,
       from,
-      brokenAt: x(branch.violation?.event ?? branch.lastEvent),
+      brokenAt: x(mistakeOf(branch) ?? branch.lastEvent),
       hasParent: parentRow >= 0,
       parentY: yOf(parentRow),
       path: `${curve}H${Math.max(from + bend, to)}`,
@@ -129,7 +146,7 @@ const risk = computed(() => {
   const points = (shown.cause?.curve ?? []).map(({ event: at, share }) => `${x(at)} ${y - RISK * share}`)
   return points.length === 0 ? '' : `M${x(first.value)} ${y}L${points.join('L')}V${y}Z`
 })
-const height = computed(() => yOf(rows.value.length) - ROW / 2)
+const height = computed(() => yOf(rows.value.length) - rowHeight.value / 2)
 
 function seek(pointer: PointerEvent): void {
   const { left } = area.value?.getBoundingClientRect() ?? { left: 0 }
@@ -148,7 +165,7 @@ function drag(pointer: PointerEvent): void {
 </script>
 
 <template>
-  <div class="time-bar stack small" :style="{ '--label': `${LABEL}px`, '--row': `${ROW}px` }">
+  <div class="time-bar stack small" :style="{ '--label': `${LABEL}px`, '--row': `${rowHeight}px` }">
     <RequestRows
       v-if="view?.chart?.bars.length"
       :chart="view.chart"
@@ -218,7 +235,7 @@ function drag(pointer: PointerEvent): void {
             :key="place"
             class="action"
             :cx="at"
-            :cy="tracks.length * ROW + ROW / 2"
+            :cy="tracks.length * rowHeight + rowHeight / 2"
             r="4.5"
           >
             <title>{{ label }}</title>
@@ -235,17 +252,24 @@ function drag(pointer: PointerEvent): void {
             <title>{{ t('lab.risk') }}</title>
           </path>
         </g>
-        <line class="cursor" :x1="x(event)" :x2="x(event)" y1="0" :y2="height" />
       </svg>
-      <div v-memo="[actions, tracks.length]">
+      <div v-memo="[actions, leaderships]">
+        <span
+          v-for="({ hue, from, to, y }, place) in leaderships"
+          :key="`leader ${place}`"
+          class="leads"
+          :style="{ '--hue': hue, left: `${from - 4}px`, width: `${to - from + 8}px`, top: `${y - 8}px` }"
+          >{{ t('requestBars.leader') }}</span
+        >
         <span
           v-for="{ place, at, label } in actions.filter(({ hasRoom }) => hasRoom)"
           :key="place"
           class="label nowrap"
-          :style="{ left: `${at + 10}px`, top: `${tracks.length * ROW}px` }"
+          :style="{ left: `${at + 10}px`, top: `${tracks.length * rowHeight}px` }"
           >{{ label }}</span
         >
       </div>
+      <span class="cursor" :style="{ left: `${x(event) - 1}px` }" />
     </div>
   </div>
 </template>
@@ -268,7 +292,7 @@ function drag(pointer: PointerEvent): void {
 b {
   place-items: center;
   min-width: 28px;
-  height: 20px;
+  height: 18px;
   padding: 0 4px;
   border-radius: 6px;
   box-shadow: inset 0 0 0 1.5px var(--hue);
@@ -364,6 +388,17 @@ line {
   pointer-events: none;
 }
 
+.leads {
+  position: absolute;
+  padding-left: 8px;
+  border-radius: 5px;
+  background: color-mix(in srgb, var(--hue) 22%, var(--color-surface));
+  box-shadow: inset 0 0 0 1.5px var(--hue);
+  font-size: max(11px, var(--text-least));
+  line-height: 16px;
+  pointer-events: none;
+}
+
 .branch {
   fill: none;
   stroke: color-mix(in srgb, var(--color-line-strong) 50%, transparent);
@@ -397,7 +432,10 @@ line {
 }
 
 .cursor {
-  stroke: var(--color-accent);
-  stroke-width: 2;
+  position: absolute;
+  top: 0;
+  width: 2px;
+  height: 100%;
+  background: var(--color-accent);
 }
 </style>

@@ -35,6 +35,13 @@ export function placeAfter<Item>(items: ArrayLike<Item>, event: number, eventOf:
   return low
 }
 
+/** The event at which a branch goes wrong. Only the final check notices a wrong answer, much later. Undefined if all rules hold. */
+export const mistakeOf = ({
+  story,
+  violation,
+}: Pick<LabBranch, 'story'> & { readonly violation: { readonly event: number } | undefined }): number | undefined =>
+  story?.at(-1)?.event ?? violation?.event
+
 /** Draws a region at any event without asking the program. */
 export class RegionTimeline {
   readonly byStore: ReadonlyMap<number, readonly RecordedReplica[]>

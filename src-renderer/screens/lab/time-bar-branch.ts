@@ -5,6 +5,7 @@ import type { TrackPart } from './run-picture'
 export interface TimeBarBranch extends Pick<LabBranch, 'name' | 'parent' | 'fromEvent' | 'firstEvent' | 'lastEvent'> {
   readonly actions: ReadonlyArray<{ readonly event: number; readonly text: string }>
   readonly violation: { readonly event: number } | undefined
+  readonly story?: LabBranch['story']
   readonly cause?: LabBranch['cause']
 }
 

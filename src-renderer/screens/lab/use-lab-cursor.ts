@@ -4,6 +4,7 @@ import type { LinkedPosition } from '../../../src-main/shared/links'
 import { useLabStore } from '../../services/lab-store'
 import { useLessonStore } from '../../services/lesson-store'
 import type { RunNews } from './run-picture'
+import { mistakeOf } from './run-picture'
 import type { ShownBranch } from './sight'
 import { findSight, sightAt } from './sight'
 
@@ -22,14 +23,12 @@ export function useLabCursor(news: () => readonly RunNews[], firstLeader: () => 
     return { branch, news: news(), timeAt: (event) => recording.timesMs[event - recording.firstEvent] ?? 0 }
   })
 
-  /** At first, the event at which a rule is broken, a challenge begins, or the region has a leader. */
+  /** At first, the event at which the mistake happens, a challenge begins, or the region has a leader. */
   function goToFirst({ branch }: ShownBranch): void {
-    const { violation, firstEvent } = branch
+    const { firstEvent } = branch
     const opening = openingOf(lab.view?.exampleId, branch) ?? firstLeader()
-    // A finding opens right before the rule breaks.
-    const right = violation === undefined ? opening : violation.event - (lab.view?.isFinding === true ? 1 : 0)
     const lessonAt = lesson.inLab?.lab === lab.view?.exampleId ? lesson.inLab?.position : undefined
-    lab.goTo(lessonAt ?? { event: right ?? firstEvent })
+    lab.goTo(lessonAt ?? { event: mistakeOf(branch) ?? opening ?? firstEvent })
   }
 
   function goToLinked(now: ShownBranch, linked: LinkedPosition): void {

@@ -18,7 +18,9 @@ export function useLabMenus(openText: () => void) {
   const raft = useRaftRunStore()
 
   const inLanguage = (text: RunTitle | undefined) => text?.[locale.value === 'zh-CN' ? 'zh' : 'en']
-  const title = computed(() => inLanguage(lab.view?.title) ?? t('lab.ownRun'))
+  const title = computed(
+    () => inLanguage(lab.view?.title) ?? t(lab.view?.isFinding === true ? 'lab.finding' : 'lab.ownRun'),
+  )
   const runs = computed<readonly MenuItem[]>(() => [
     ...lab.examples.map((example) => ({
       id: example.exampleId,

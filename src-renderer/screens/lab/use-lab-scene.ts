@@ -2,7 +2,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ruleOf } from '../../../src-main/shared/lab-rules'
 import { useLabStore } from '../../services/lab-store'
-import { newsOf, placeAfter, RegionTimeline } from './run-picture'
+import { textWords } from '../../services/text-words'
+import { mistakeOf, newsOf, placeAfter, RegionTimeline } from './run-picture'
 import { useLabCursor } from './use-lab-cursor'
 import { useLabStage } from './use-lab-stage'
 import { useLabWords } from './use-lab-words'
@@ -11,7 +12,7 @@ import { useLabWords } from './use-lab-words'
 export function useLabScene() {
   const { t } = useI18n()
   const lab = useLabStore()
-  const { actionLabel, newsText } = useLabWords()
+  const { actionLabel, newsText, violationText } = useLabWords()
 
   const branch = computed(() => lab.branch)
   /** Until it is done, the stage shows the branch from before. */
@@ -24,13 +25,20 @@ export function useLabScene() {
   )
   /** The events that have a text for users. */
   const readable = computed(() => news.value.filter((each) => newsText(each, branch.value?.violation) !== undefined))
-  const stops = computed(() => [...new Set(readable.value.map(({ event }) => event))])
+  const mistake = computed(() => branch.value && mistakeOf(branch.value))
+  const stops = computed(() => {
+    const events = new Set(readable.value.map(({ event }) => event))
+    if (mistake.value !== undefined) events.add(mistake.value)
+    return [...events].sort((one, other) => one - other)
+  })
   const event = computed(() => lab.position.event)
+  const wrong = computed(() => lab.recording?.requests.find(({ mark }) => mark === 'wrong'))
   const stage = useLabStage(() => ({
     branch: branch.value?.name ?? '',
     timeline: timeline.value,
     clusters: lab.recording?.clusters ?? [],
     actions: branch.value?.actions ?? [],
+    wrong: wrong.value,
     event: event.value,
   }))
 
@@ -38,6 +46,7 @@ export function useLabScene() {
     const { violation, lastEvent = 0 } = branch.value ?? {}
     if (isSimulating.value && lab.view?.run?.pausedAfter !== undefined) return t('lab.waiting')
     if (isSimulating.value) return t('lab.simulating', { events: lastEvent })
+    if (violation !== undefined && mistake.value === event.value) return t(`lab.broken.${ruleOf(violation)}`)
     if (violation?.event === event.value + 1) return t('lab.soon', { news: t(`lab.broken.${ruleOf(violation)}`) })
     const until = placeAfter(news.value, event.value, (each) => each.event)
     for (let place = until - 1; place >= 0; place -= 1) {
@@ -55,9 +64,21 @@ export function useLabScene() {
     return t('lab.started')
   })
 
+  /** Why the rule is broken. Undefined unless the headline says that it is. */
+  const why = computed(() => {
+    const { violation, story } = branch.value ?? {}
+    if (violation === undefined || (event.value !== mistake.value && event.value !== violation.event)) return undefined
+    const reason = story?.at(-1)?.why
+    return reason === undefined ? violationText(violation) : textWords(t, reason)
+  })
+  const planted = computed(() => {
+    const bug = lab.view?.run?.bug
+    return bug && t('lab.planted', { bug: t(`lab.bug.${bug}`) })
+  })
+
   useLabCursor(
     () => readable.value,
     () => news.value.find(({ replica }) => replica?.role === 'leader')?.event,
   )
-  return { branch, isSimulating, timeline, news, stops, event, stage, headline }
+  return { branch, isSimulating, timeline, news, stops, event, stage, headline, why, planted }
 }

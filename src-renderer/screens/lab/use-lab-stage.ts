@@ -5,6 +5,8 @@ import type { LabAction } from '../../../src-main/lab/lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica } from '../../../src-main/lab/recording'
 import { nodeNameOf, storeNumber } from '../../../src-main/shared/node-number'
 import { ownNodeNames } from '../../../src-main/shared/node-names'
+import { splitWords } from '../../../src-main/shared/statements'
+import type { LoggedRequest } from '../../../src-main/simulation/cluster/request-log'
 import { runAction } from '../../services/commands/run-command'
 import { useEntryWords } from '../../services/entry-words'
 import { errorWords } from '../../services/error-words'
@@ -13,18 +15,22 @@ import { textWords } from '../../services/text-words'
 import { formatCount, formatList } from '../../ui/format'
 import type { MenuItem } from '../../ui/menu-item'
 import { linkDelays } from '../live/link-delays'
-import type { StageCall, StageMessageView } from '../live/stage-view'
+import type { StageCall, StageMessageView, StageRequest } from '../live/stage-view'
 import type { StoreLine } from '../live/StoreCard.vue'
 import { isRunningIn, leaderIn, useStage } from '../live/use-stage'
 import { lastVoteRound } from '../live/vote-round'
+import { askedText, foundText } from './requests/request-chart'
 import type { RegionTimeline } from './run-picture'
 import { lastAt, placeAfter } from './run-picture'
+import { useLabWords } from './use-lab-words'
 
 export interface StageSource {
   readonly branch: string
   readonly timeline: RegionTimeline | undefined
   readonly clusters: readonly RecordedCluster[]
   readonly actions: readonly LabAction[]
+  /** The request whose answer is impossible. */
+  readonly wrong?: LoggedRequest | undefined
   readonly event: number
 }
 
@@ -39,6 +45,7 @@ export function useLabStage(source: () => StageSource) {
   const { t, locale } = useI18n()
   const lab = useLabStore()
   const entryWords = useEntryWords()
+  const { actionLabel } = useLabWords()
 
   const event = computed(() => source().event)
   const picture = computed(
@@ -216,15 +223,40 @@ export function useLabStage(source: () => StageSource) {
     ]
   }
 
+  function wrongRequest(wrong: LoggedRequest): StageRequest {
+    const { storeId, outcome } = wrong
+    const found = foundText(wrong)
+    const value = found ? textWords(t, found) : t(outcome === 'done' ? 'story.answer.yes' : 'story.answer.no')
+    const hasArrow = storeId !== undefined && isRunningIn(scene.value, storeId)
+    return {
+      text: textWords(t, askedText(wrong)),
+      state: t('lab.answer.wrong', { value }),
+      isWrong: true,
+      calls: hasArrow ? [{ storeId, answer: { share: 1, isRefusal: false } }] : [],
+    }
+  }
+
+  /** @param statement such as `put people/ada London` */
+  function cardText(statement: string): string {
+    const [verb, path = '', value, ...rest] = splitWords(statement)
+    const key = path.slice(path.indexOf('/') + 1)
+    // The card would cut off the query.
+    if (verb === 'search') {
+      return t(`requestBars.ask.${rest[1] === 'odd' ? 'search-odd' : 'search'}`, { key: `[${String(rest.at(-1))}]` })
+    }
+    if (verb !== 'put') return actionLabel(statement)
+    return t(rest.length === 0 ? 'requestBars.ask.put' : 'requestBars.ask.put-if', { key, value: value || '""' })
+  }
+
   /** The last request of a client. */
-  const request = computed(() => {
+  const request = computed((): StageRequest | undefined => {
     const action = source().actions.findLast((each) => each.event <= event.value && shownRequests.test(each.text))
+    const { wrong } = source()
+    const wrongAt = wrong?.endedAt ?? Infinity
+    if (wrong !== undefined && wrongAt <= event.value && wrongAt >= (action?.event ?? 0)) return wrongRequest(wrong)
     if (action === undefined) return undefined
     const { answer, failure } = action
-    const [verb = '', ...words] = action.text.split(' ')
-    // The card would cut off the query.
-    const search = words[3] === 'odd' ? 'search-odd' : 'search'
-    const text = verb === 'search' ? t(`requestBars.ask.${search}`, { key: `[${String(words.at(-1))}]` }) : action.text
+    const text = cardText(action.text)
     const leaderId = stage.leader.value?.storeId
     const calls: readonly StageCall[] = leaderId === undefined ? [] : [{ storeId: leaderId }]
     if (failure !== undefined && failure.event <= event.value) {
@@ -240,7 +272,7 @@ export function useLabStage(source: () => StageSource) {
     }
     const readState = answer?.value === undefined ? 'nothing' : 'read'
     const writeState = answer?.isRefused === true ? 'refused' : 'written'
-    const state = !isAnswered ? 'waiting' : verb === 'get' ? readState : writeState
+    const state = !isAnswered ? 'waiting' : action.text.startsWith('get ') ? readState : writeState
     const shown = { text, state: t(`lab.answer.${state}`, { value: answer?.value ?? '' }) }
     if (answer?.storeId === undefined) return { ...shown, calls }
     const { storeId } = answer

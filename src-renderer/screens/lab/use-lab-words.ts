@@ -2,6 +2,7 @@ import { useI18n } from 'vue-i18n'
 import { nodeOfMember } from '../../../src-main/shared/member-id'
 import type { LabViolation } from '../../../src-main/lab/lab-view'
 import { resultOfEntry, ruleOf } from '../../../src-main/shared/lab-rules'
+import { ownNodeNames } from '../../../src-main/shared/node-names'
 import { splitWords } from '../../../src-main/shared/statements'
 import { nameNodes } from '../../../src-main/shared/words/name-nodes'
 import { textWords } from '../../services/text-words'
@@ -75,7 +76,7 @@ function wordsOf(text: string): readonly string[] {
 /** Sentences about a simulated run. */
 export function useLabWords() {
   const { t } = useI18n()
-  const { nameOf, eventText } = useLiveWords()
+  const { nameOf, eventText } = useLiveWords(ownNodeNames)
 
   /** Takes a node from the beginning of the words: `store-1`, or `leader of people/ada`. */
   function takeNode(words: string[]): string {

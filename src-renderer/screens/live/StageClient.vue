@@ -51,6 +51,7 @@ const middle = computed(() => layout.you.x + layout.you.width / 2)
     :text="request.text"
     :swatch="request.swatch"
     :state="request.state"
+    :is-wrong="request.isWrong ?? false"
     :version="request.version"
   />
   <template v-for="{ storeId, answer, back } in calls" :key="storeId">

@@ -10,6 +10,8 @@ const {
 } = defineProps<{
   text: string
   state: string
+  /** Whether the answer breaks a rule. */
+  isWrong?: boolean
   /** A CSS colour, shown before the text. */
   swatch?: string | undefined
   /** Shown instead of "You". */
@@ -22,7 +24,7 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <section>
+  <section :class="{ wrong: isWrong }">
     <strong class="row nowrap">
       <User :size="15" aria-hidden="true" />{{ name ?? t('live.you') }}
       <b v-if="version !== undefined" class="version at-end small">{{ t('live.client.version', { version }) }}</b>
@@ -74,5 +76,15 @@ small {
   overflow-wrap: anywhere;
   -webkit-box-orient: vertical;
   -webkit-line-clamp: 3;
+}
+
+.wrong {
+  background: var(--color-alarm-surface);
+  box-shadow: inset 0 0 0 1.5px var(--color-alarm);
+}
+
+.wrong :is(strong, small) {
+  color: var(--color-alarm);
+  font-weight: 600;
 }
 </style>

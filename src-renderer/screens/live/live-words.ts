@@ -4,6 +4,7 @@ import { isRead } from '../../../src-main/shared/request-steps'
 import type { RequestStep } from '../../../src-main/shared/request-steps'
 import type { OperationName } from '../../../src-main/shared/stages'
 import { rowOfKeyText } from '../../../src-main/shared/store-key'
+import type { NodeNames } from '../../../src-main/shared/node-names'
 import { userKeyOf } from '../../../src-main/shared/transaction-rows'
 import { nodeLabel } from '../../services/node-label'
 import { useOverviewStore } from '../../services/overview-store'
@@ -28,13 +29,16 @@ const MOST_CHARACTERS = 24
 export const shortenedValue = (value: string) =>
   value.length > MOST_CHARACTERS ? `${value.slice(0, MOST_CHARACTERS)}…` : value
 
-/** Sentences about what a region's replicas do. */
-export function useLiveWords() {
+/** Sentences about what a region's replicas do. @param names of a cluster other than the open one */
+export function useLiveWords(names?: NodeNames) {
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
   const rowText = useRowTextStore()
   const { reasonOf } = useDecisionWords()
-  const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('live.you')
+  function nameOf(nodeId: number): string {
+    if (names !== undefined && nodeId !== 0) return names.short(nodeId)
+    return nodeLabel(nodeId, overview.overview) ?? t('live.you')
+  }
 
   /**
    * Undefined for events that the others explain.

@@ -39,6 +39,8 @@ export interface StageRequest {
   /** The CSS colour that is searched for. */
   readonly swatch?: string
   readonly state: string
+  /** Whether its answer breaks a rule. */
+  readonly isWrong?: boolean
   /** One for each store. */
   readonly calls: readonly StageCall[]
   /** Only while the client looks up the leader. */

@@ -9,11 +9,11 @@ import type {
 } from '../../../src-main/cluster/cluster-events'
 import type { ReplicaMoment } from '../../../src-main/inspection/live-region'
 import type { BrokenDisk } from '../../../src-main/lab/recording'
+import { ownNodeNames } from '../../../src-main/shared/node-names'
 import { hasData, useEntryWords } from '../../services/entry-words'
 import { useLessonStore } from '../../services/lesson-store'
 import type { MenuItem } from '../../ui/menu-item'
 import type { VoteChip } from '../../ui/VoteChips.vue'
-import { useLiveWords } from './live-words'
 import type { VoteRound } from './vote-round'
 import type { StageLink, StageMessageView, StageStore } from './stage-view'
 import type { StoreLine } from './StoreCard.vue'
@@ -71,7 +71,8 @@ export function useStage(
   { messages, vote, activeId, storeActions, linkActions, card }: StageParts,
 ) {
   const { t } = useI18n()
-  const { nameOf } = useLiveWords()
+  // A stage also shows simulated clusters, while a remote cluster or none is open.
+  const nameOf = ownNodeNames.short
   const entryWords = useEntryWords()
   const lesson = useLessonStore()
 

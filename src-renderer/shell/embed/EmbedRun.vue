@@ -12,7 +12,7 @@ import { useEmbedProgram } from './use-embed-program'
 const lab = useLabStore()
 useEmbedProgram()
 useLabAddress()
-const { timeline, stops, event, stage, headline } = useLabScene()
+const { timeline, stops, event, stage, headline, planted } = useLabScene()
 const error = computed(() => lab.linkError ?? lab.error ?? lab.view?.error)
 /** After a wrong link, the Lab opens another run. */
 const isShown = computed(() => timeline.value !== undefined && error.value === undefined)
@@ -20,9 +20,16 @@ const isShown = computed(() => timeline.value !== undefined && error.value === u
 
 <template>
   <EmbedFrame :text="isShown ? headline : undefined" :error>
+    <p v-if="planted" class="planted small quiet breaks rigid">{{ planted }}</p>
     <EmbedLabStage :stage />
     <template v-if="isShown" #buttons>
       <EmbedSteps :model-value="event" :stops @update:model-value="lab.goTo({ event: $event })" />
     </template>
   </EmbedFrame>
 </template>
+
+<style scoped>
+.planted {
+  padding: 0 4px 4px;
+}
+</style>

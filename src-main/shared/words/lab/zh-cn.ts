@@ -42,6 +42,7 @@ export const zhCN: Texts<typeof en> = {
   paused: '已为这次运行模拟了 {events} 个事件，但尚未完成。剩余部分可能长时间占用一个处理器。是否继续？',
   resume: '继续模拟',
   waiting: '此分支尚未模拟完',
+  finding: '搜索发现的运行',
   ownRun: '未命名的运行',
   copy: '复制为文本',
   copyLink: '复制链接',
@@ -83,6 +84,7 @@ export const zhCN: Texts<typeof en> = {
   search: '查找缺陷',
   searchAsIs: '不植入缺陷，直接测试',
   searchPlanted: '植入缺陷：{bug}',
+  plantedMark: '已植入缺陷',
   planted: '这次运行植入了缺陷：{bug}。',
   bug: {
     'early-answers': 'Store 确认尚未落盘的条目',
@@ -158,6 +160,7 @@ export const zhCN: Texts<typeof en> = {
   added: '{node} 把条目 {index} 加入了日志',
   tab: { story: '事情经过', rules: '规则', break: '制造故障', stop: '跳转到', branches: '分支' },
   answer: {
+    wrong: '错误的应答：{value}',
     waiting: '正在等待应答',
     failed: '没有得到应答：{reason}',
     written: '应答：已写入',
@@ -223,7 +226,7 @@ export const zhCN: Texts<typeof en> = {
     network: '调整消息的延迟和丢失率',
     reseed: '改用其他随机数继续',
     schedulers: '开启所有调度器',
-    'eager-client': '添加一个在每次变更后立即查看的客户端',
+    'eager-client': '添加额外的客户端',
     'pause-client': '让下一个客户端在请求中途暂停',
     'suspend-client': '让下一个客户端所在的机器在请求中途休眠',
     'cancel-changes': '取消 Region 的变更',

@@ -164,13 +164,16 @@ async function share(command: 'view.copyLink' | 'view.copyEmbed'): Promise<void>
         <strong v-else>{{ textWords(t, branch.label) }}</strong>
         · {{ place }}
       </template>
-      <RaftStage
-        :class="{ muted: raft.working?.kind === 'replay' }"
-        :recording
-        :position="raft.position"
-        :waiting-from="branch.waitingFrom"
-        :hand="hand.isPossible.value ? hand.stage : undefined"
-      />
+      <template #default="{ isFitted }">
+        <RaftStage
+          :is-fitted
+          :class="{ muted: raft.working?.kind === 'replay' }"
+          :recording
+          :position="raft.position"
+          :waiting-from="branch.waitingFrom"
+          :hand="hand.isPossible.value ? hand.stage : undefined"
+        />
+      </template>
       <template #controls>
         <template v-if="raft.opened?.subject.run">
           <ActionButton v-if="branch.isByHand" :disabled="!hand.isPossible.value" @click="hand.letItRun">

@@ -19,6 +19,7 @@ const {
   recording,
   position,
   isCompact = false,
+  isFitted = false,
   waitingFrom = undefined,
   hand = undefined,
 } = defineProps<{
@@ -27,6 +28,8 @@ const {
   position: number
   /** Small cards without the client, as high as they need. Otherwise it fills its flex column. */
   isCompact?: boolean
+  /** It shrinks instead of scrolling. */
+  isFitted?: boolean
   /** Messages from this position on that never arrive are not lost yet. Default: the last position. */
   waitingFrom?: number | undefined
   /** Undefined if the run cannot be changed. */
@@ -159,6 +162,7 @@ const request = computed((): StageRequest | undefined => {
     :is-splitting="false"
     :has-straight-links="hasMany"
     :is-read-only="hand === undefined"
+    :is-fitted
     :compact-height="isCompact ? (hasEntries ? 120 : 76) : undefined"
     @split="hand?.split($event.map(nameOf))"
   >

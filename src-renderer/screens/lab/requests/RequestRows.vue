@@ -173,7 +173,6 @@ function onKey(key: KeyboardEvent): void {
 
 .band {
   height: 100%;
-  border-left: 1px solid color-mix(in srgb, var(--color-done-by-person) 35%, transparent);
   background: var(--color-done-by-person-surface);
 }
 

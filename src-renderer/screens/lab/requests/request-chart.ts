@@ -1,5 +1,6 @@
 import type { RecordedCluster } from '../../../../src-main/lab/recording'
 import { groupBy } from '../../../../src-main/shared/collections'
+import { EXTRA_CLIENT } from '../../../../src-main/shared/lab-rules'
 import { printableLine } from '../../../../src-main/shared/visible-text'
 import type { TextValue } from '../../../../src-main/shared/words/text'
 import { text } from '../../../../src-main/shared/words/text'
@@ -39,7 +40,7 @@ export interface RequestChart {
 }
 
 interface Request extends Pick<RequestBar, 'mark' | 'text'> {
-  /** A number from 1, or 0 for the eager client. Others have none. */
+  /** A number from 1, or 0 for the extra client. Others have none. */
   readonly client: number | undefined
   readonly askedAt: number
   readonly end: { readonly at: number; readonly outcome: RequestBar['outcome'] } | undefined
@@ -91,17 +92,27 @@ function shown(word: string): string {
   return printableLine(cut) || '""'
 }
 
-function simulatedText({ kind, key, value, outcome, wrongRow }: LoggedRequest): TextValue {
-  const word = value === null ? text('requestBars.nothing') : shown(String(value))
-  const request = text(`requestBars.ask.${kind}`, { key: shown(key), value: word })
-  const found = (what: TextValue) => text('requestBars.found', { request, value: what })
-  if (outcome !== 'done') return request
-  if (wrongRow?.value === null) return found(text('requestBars.noRow', { key: shown(wrongRow.key) }))
-  if (wrongRow) return found(text('requestBars.row', { key: shown(wrongRow.key), value: shown(wrongRow.value) }))
-  if (typeof value === 'number') {
-    return found(text(kind.startsWith('search') ? 'requestBars.vectors' : 'requestBars.rows', { count: value }))
-  }
-  return kind === 'get' || kind === 'get-past' ? found(word) : request
+const valueText = ({ value }: LoggedRequest): TextValue =>
+  value === null ? text('requestBars.nothing') : shown(String(value))
+
+/** The question of a request in a few words. */
+export const askedText = (request: LoggedRequest): TextValue =>
+  text(`requestBars.ask.${request.kind}`, { key: shown(request.key), value: valueText(request) })
+
+/** What a read, scan or search has found. Undefined for other requests. */
+export function foundText(request: LoggedRequest): TextValue | undefined {
+  const { kind, value, wrongRow } = request
+  if (wrongRow?.value === null) return text('requestBars.noRow', { key: shown(wrongRow.key) })
+  if (wrongRow) return text('requestBars.row', { key: shown(wrongRow.key), value: shown(wrongRow.value) })
+  if (typeof value === 'number')
+    return text(kind.startsWith('search') ? 'requestBars.vectors' : 'requestBars.rows', { count: value })
+  return kind === 'get' || kind === 'get-past' ? valueText(request) : undefined
+}
+
+function simulatedText(logged: LoggedRequest): TextValue {
+  const request = askedText(logged)
+  const value = logged.outcome === 'done' ? foundText(logged) : undefined
+  return value === undefined ? request : text('requestBars.found', { request, value })
 }
 
 /** @param haveRun gets the nodes that run. One that starts for the first time is no fault */
@@ -134,7 +145,7 @@ export function simulatedChart(
       const [, number] = /^client (\d+)$/.exec(client) ?? []
       const end = outcome === undefined || endedAt > last ? undefined : { at: endedAt, outcome }
       return {
-        client: client === 'eager client' ? 0 : number === undefined ? undefined : Number(number),
+        client: client === EXTRA_CLIENT ? 0 : number === undefined ? undefined : Number(number),
         ...{ askedAt, end, mark: end && mark },
         text: () => simulatedText({ ...request, outcome: end?.outcome ?? 'unknown' }),
       }

@@ -31,9 +31,7 @@ export function useTimeView({ run, whole, event, seek, ...source }: TimeViewSour
   const isTall = useMediaQuery('(min-height: 800px)')
   const wantsRows = ref<boolean>()
   // In a low window, the stage needs the room.
-  const hasRows = computed(
-    () => chart.value?.rows.length === 1 || (wantsRows.value ?? (isTall.value || wrong.value !== undefined)),
-  )
+  const hasRows = computed(() => chart.value?.rows.length === 1 || (wantsRows.value ?? isTall.value))
 
   function show(middle: number, wanted: number): void {
     const { from: first, to: last } = whole()
@@ -63,7 +61,7 @@ export function useTimeView({ run, whole, event, seek, ...source }: TimeViewSour
       const from = minOf(marked.value.map((bar) => bar.from))
       const { to, moment } = wrong.value
       show((from + to) / 2, (to - from) * (1 + 2 * MARGIN))
-      wantsRows.value ||= undefined
+      wantsRows.value = true
       seek(moment)
     },
   })

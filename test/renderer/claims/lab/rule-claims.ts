@@ -127,6 +127,7 @@ export const ruleClaims = inLab({
         sight === undefined ? isBroken(rule, truth) : brokenRule(truth) !== rule,
   ),
   ...claimsFor('lab.why', ruleNames, (rule) => (_said, truth) => isBroken(rule, truth)),
+  'lab.answer.wrong': (_said, truth) => isBroken('reads', truth),
   'lab.allHold': (_said, truth) => ruleNames.every((rule) => holds(rule, truth)),
   'lab.noneFound': (_said, truth) => brokenRule(truth) === undefined && !hasFinished(truth),
   'lab.notChecked': (_said, truth) => !hasFinished(truth),

@@ -137,6 +137,25 @@ describe('lab screen', () => {
     expect(screen.get('.long').text()).toBe('This run is long, and is being shortened.')
   })
 
+  it('opens a finding at its wrong answer, which only the final check has noticed', async () => {
+    const why = 'S2 answers 0 for people/ada.'
+    const violation = { ...main.violation!, check: 'linearizability' }
+    const story = [{ event: 28, text: 'Wrong.', broken: 'explained' as const, why }]
+    view = { ...view, isFinding: true, run: { ...view.run!, branches: [{ ...main, violation, story }] } }
+    const recording = api.answers.get('lab.recording')?.(undefined as never) as object
+    const read = { client: 'the extra client', kind: 'get', key: 'ada', value: '0', askedAt: 26, endedAt: 28 }
+    const requests = [{ ...read, outcome: 'done', mark: 'wrong', storeId: 20_002 }]
+    api.answers.set('lab.recording', () => ({ ...recording, requests }))
+    const screen = await open()
+    expect(screen.get('[role=slider]').attributes('aria-valuenow')).toBe('28')
+    expect([screen.get('h2').text(), screen.get('.subline').text()]).toEqual(['A client got a wrong answer', why])
+    expect(screen.get('.stage .you').text()).toMatch(/read ada\s*wrong answer: 0/)
+    useLabStore(api.pinia).goTo({ event: 25 })
+    await flushPromises()
+    expect(screen.get('.stage .you').text()).toMatch(/write ada = 1\s*answer: written/)
+    expect(screen.get('.subline').text()).toMatch(/^This run has a planted bug: /)
+  })
+
   it('informs the program when the user comes and goes', async () => {
     api.answers.set('lab.setShown', () => undefined)
     await api.router.push('/lab')
