@@ -17,7 +17,7 @@ const { t } = useI18n()
 </script>
 
 <template>
-  <header>
+  <header class="title">
     <!-- Beside the name, because the right edge moves with the right column. -->
     <div class="row wrap">
       <h2 class="headline one-line">{{ name }}</h2>
