@@ -98,6 +98,11 @@ const disks = computed(() => running.value.map(({ storeId }) => disk(storeId)))
   background: none;
 }
 
+/* As the other menus here, which have no arrow. */
+.write-load :deep(svg:last-of-type) {
+  display: none;
+}
+
 .tools :deep(svg) {
   color: var(--color-text-muted);
 }

@@ -69,14 +69,17 @@ p {
 }
 
 .code {
-  display: grid;
-  justify-items: end;
-  padding: 10px 4px 4px 12px;
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  justify-content: end;
+  padding: 4px 4px 4px 12px;
   border-radius: 10px;
 }
 
 code {
-  width: 100%;
+  flex: 1 1 240px;
+  padding: 6px 0;
   user-select: text;
 }
 

@@ -3,7 +3,6 @@ import { Crown, Ellipsis } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { maxOf } from '../../../src-main/shared/collections'
 import { roleOfStore } from '../../../src-main/shared/model/store'
 import { FULL_DISK } from '../../../src-main/shared/verdict'
 import EntityChip from '../../services/EntityChip.vue'
@@ -26,23 +25,10 @@ const heartbeatAge = useHeartbeatAge()
 const session = useSessionStore()
 const { itemsOf } = useNodeMenu()
 const isOwn = computed(() => session.remote === undefined)
-const mostLeaders = computed(() =>
-  maxOf(
-    picture.stores.map(({ view }) => view?.leaderCount ?? 0),
-    1,
-  ),
-)
 const count = (value: number) => formatCount(value, locale.value)
 
-function heartbeatOf({ view, isStale, lastHeardMs }: StoreOfPicture): string {
-  if (view?.heartbeatAgeMs === undefined) return t('overview.stores.never')
-  // Without coordinators, the age would stand still.
-  if (isOwn.value && isStale && lastHeardMs !== undefined) return formatTime(lastHeardMs, locale.value)
-  return heartbeatAge(view.heartbeatAgeMs)
-}
-
 function rowOf(node: StoreOfPicture) {
-  const { freeBytes, totalBytes, leaderCount = 0, regionCount = 0 } = node.view ?? {}
+  const { freeBytes, totalBytes, heartbeatAgeMs, leaderCount = 0, regionCount = 0 } = node.view ?? {}
   const isNormal = node.view?.state === 'STORE_NORMAL' && !(isOwn.value && node.isStale)
   const used = freeBytes === undefined || totalBytes === undefined ? undefined : 1 - freeBytes / totalBytes
   // The coordinators still name it as the leader of its regions.
@@ -54,11 +40,12 @@ function rowOf(node: StoreOfPicture) {
     role: roleOfStore(node.view ?? {}),
     isNormal,
     leads: t('overview.stores.leadsOf', { leaders: count(leaders), count: count(regionCount) }, regionCount),
-    leadsPart: (90 * leaders) / mostLeaders.value,
+    leadsPart: (100 * leaders) / Math.max(1, regionCount),
     used: used === undefined ? undefined : Math.round(100 * used),
     free: used === undefined ? undefined : t('overview.stores.free', { free, total }),
     isFull: (used ?? 0) >= FULL_DISK,
-    heartbeat: heartbeatOf(node),
+    heartbeat: heartbeatAgeMs === undefined ? t('overview.stores.never') : heartbeatAge(heartbeatAgeMs),
+    lastHeard: node.lastHeardMs === undefined ? undefined : formatTime(node.lastHeardMs, locale.value),
   }
 }
 
@@ -98,7 +85,7 @@ function onKey(event: KeyboardEvent, at: number): void {
     <table class="stores numbers full-width" role="grid" :aria-label="t('overview.stores.label')">
       <thead>
         <tr>
-          <th scope="col">{{ t('overview.stores.store') }}</th>
+          <th scope="col">{{ t('overview.stores.label') }}</th>
           <th scope="col">{{ t('overview.stores.address') }}</th>
           <th scope="col">{{ t('overview.stores.state') }}</th>
           <th scope="col">{{ t('overview.stores.leads') }}</th>
@@ -139,7 +126,7 @@ function onKey(event: KeyboardEvent, at: number): void {
             </template>
             <span v-else class="quiet">{{ t(row.isNormal ? 'reported.notYet' : 'overview.stores.unknown') }}</span>
           </td>
-          <td class="end heartbeat quiet">{{ row.heartbeat }}</td>
+          <td class="end heartbeat quiet" :title="row.lastHeard">{{ row.heartbeat }}</td>
           <td v-if="isOwn" class="end" @click.stop>
             <DropdownMenu :label="t('cluster.menu', { node: row.node.name })" :items="itemsOf(row.node)">
               <Ellipsis :size="16" aria-hidden="true" />
@@ -148,10 +135,10 @@ function onKey(event: KeyboardEvent, at: number): void {
         </tr>
       </tbody>
     </table>
-    <table class="coordinators numbers full-width" :aria-label="t('overview.stores.coordinator')">
+    <table class="coordinators numbers full-width" :aria-label="t('overview.stores.coordinators')">
       <thead>
         <tr>
-          <th scope="col">{{ t('overview.stores.coordinator') }}</th>
+          <th scope="col">{{ t('overview.stores.coordinators') }}</th>
           <th scope="col">{{ t('overview.stores.address') }}</th>
           <th scope="col">{{ t('overview.stores.state') }}</th>
           <th scope="col">{{ t('overview.stores.role') }}</th>
@@ -182,14 +169,14 @@ function onKey(event: KeyboardEvent, at: number): void {
 <style scoped>
 .nodes {
   grid-template-columns: minmax(0, 1fr);
-  gap: var(--space-4);
-  margin-top: var(--space-4);
+  gap: var(--space-6);
+  margin-top: var(--space-6);
   overflow-x: auto;
   container-type: inline-size;
 }
 
 table {
-  min-width: 720px;
+  min-width: 740px;
   border-spacing: 0;
   border-collapse: separate;
   table-layout: fixed;
@@ -197,7 +184,7 @@ table {
 
 th,
 td {
-  height: 32px;
+  height: 34px;
   padding: 0 8px;
   overflow: hidden;
   text-overflow: ellipsis;
@@ -205,14 +192,17 @@ td {
 }
 
 th {
-  height: 26px;
+  border-bottom: 1px solid var(--color-line);
   color: var(--color-text-muted);
   font-size: var(--text-small);
   font-weight: 400;
 }
 
 th:nth-child(1) {
-  width: 92px;
+  width: 112px;
+  color: var(--color-text);
+  font-size: inherit;
+  font-weight: 620;
 }
 
 th:nth-child(2) {
@@ -247,6 +237,12 @@ td:first-child {
 td:last-child {
   padding-right: 10px;
   border-radius: 0 7px 7px 0;
+}
+
+tbody::before {
+  display: block;
+  height: 4px;
+  content: '';
 }
 
 .stores tbody tr:hover td {

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { CircleCheck, Grid3x3, RefreshCw, Server, TriangleAlert, Unplug } from '@lucide/vue'
+import { useMediaQuery } from '@vueuse/core'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
@@ -9,6 +10,7 @@ import { useDataAge } from '../../services/data-age'
 import { useHeartbeatAge } from '../../services/heartbeat-age'
 import { useHostNowMs } from '../../services/host-age'
 import { useLastHourStore } from '../../services/last-hour-store'
+import { NARROW } from '../../services/narrow'
 import { useOverviewStore } from '../../services/overview-store'
 import { useRemoteOverviewStore } from '../../services/remote-overview-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
@@ -59,6 +61,9 @@ const isReady = computed(() => isOwn.value || (regions.value !== undefined && ov
 const picture = computed(() =>
   clusterPicture({ nodes: session.view?.nodes ?? [] }, past.value?.overview ?? overview.overview),
 )
+const addresses = computed(() => picture.value.coordinators.map(({ serverAddress }) => serverAddress))
+/** Then the right column is closed at first. */
+const isNarrow = useMediaQuery(NARROW)
 const hasCards = computed(() => {
   const count = overview.overview?.regionCount ?? 0
   return isOwn.value && count > 0 && count <= MOST_CARDS
@@ -182,6 +187,7 @@ function refresh(): void {
       />
       <ErrorCard v-if="isOwn && store.error && problems.length === 0" :error="store.error" :retry="refresh" />
       <NodeTable v-model:selected="selectedStoreId" :picture />
+      <ConnectClient v-if="!session.isSaved && isNarrow" :addresses />
     </template>
     <template v-if="isReady" #aside>
       <h3>{{ t('overview.attention') }}</h3>
@@ -239,10 +245,7 @@ function refresh(): void {
         <template v-if="session.isSaved">{{ t('savedCluster.noLocks') }}</template>
         <RouterLink v-else to="/data/all?view=locks">{{ t('overview.locks') }}</RouterLink>
       </p>
-      <ConnectClient
-        v-if="!session.isSaved"
-        :addresses="picture.coordinators.map(({ serverAddress }) => serverAddress)"
-      />
+      <ConnectClient v-if="!session.isSaved && !isNarrow" :addresses />
     </template>
   </ScreenFrame>
 </template>
@@ -260,6 +263,11 @@ header {
   align-items: start;
   column-gap: var(--space-4);
   padding-bottom: var(--space-4);
+}
+
+/* Without changing the height of the header. */
+header button {
+  margin-top: -4px;
 }
 
 header p {

@@ -29,6 +29,7 @@ function cardOf({ tile, roles }: PictureRegion) {
     regionId: tile.regionId,
     keys: tile.keys === undefined ? tile.name : keysText(tile.keys, 'sentence'),
     problems: tile.concerns.map((concern) => t(`problem.${concern}.label`)).join(', '),
+    leader: picture.stores.find(({ nodeId, isStale }) => nodeId === tile.leaderStoreId && !isStale)?.mark,
     isElsewhere: storeId !== undefined && !roles.has(storeId),
     replicas,
   }
@@ -47,32 +48,36 @@ const tables = computed(() =>
 </script>
 
 <template>
-  <div class="regions canvas flex wrap">
+  <div class="regions canvas stack gap-4">
     <section v-for="{ tableId, name, cards } in tables" :key="tableId ?? 0" :aria-label="name">
       <p class="one-line">
         <strong>{{ name }}</strong>
         <span class="quiet small">{{ t('overview.regions', { count: cards.length }, cards.length) }}</span>
       </p>
-      <ul class="flex wrap gap-2">
+      <ul>
         <li v-for="card in cards" :key="card.regionId" :class="{ elsewhere: card.isElsewhere }">
-          <RouterLink :to="`/regions/${card.regionId}`" :class="{ troubled: card.problems }">
-            <span class="quiet small numbers">{{ t('overview.region', { region: String(card.regionId) }) }}</span>
-            <span class="keys medium one-line" :title="card.keys">{{ card.keys }}</span>
+          <RouterLink :to="`/regions/${card.regionId}`">
+            <span class="keys bold one-line" :title="card.keys">{{ card.keys }}</span>
+            <span class="row spread gap-2 small">
+              <span class="quiet numbers nowrap">{{ t('overview.region', { region: String(card.regionId) }) }}</span>
+              <span class="problems medium one-line" :title="card.problems">{{ card.problems }}</span>
+            </span>
             <span class="replicas row wrap">
               <span
                 v-for="{ nodeId, role, isStale, title } in card.replicas"
                 :key="nodeId"
-                class="relative inline-row"
+                class="inline-row"
                 :class="[role, { stale: isStale }]"
                 role="img"
                 :aria-label="title"
                 :title
               >
-                <Crown v-if="role === 'leader' && !isStale" :size="12" aria-hidden="true" />
                 <StoreBadge :store-id="nodeId" />
               </span>
+              <span v-if="card.leader" class="inline-row gap-1 at-end quiet small nowrap">
+                <Crown :size="13" aria-hidden="true" />{{ t('overview.leads', { store: card.leader }) }}
+              </span>
             </span>
-            <span v-if="card.problems" class="problems small medium">{{ card.problems }}</span>
           </RouterLink>
         </li>
       </ul>
@@ -82,12 +87,14 @@ const tables = computed(() =>
 
 <style scoped>
 .regions {
-  gap: var(--space-4) var(--space-6);
+  grid-template-columns: minmax(0, 1fr);
   padding: 14px 16px 16px;
 }
 
-section {
-  max-width: 100%;
+ul {
+  display: grid;
+  grid-template-columns: repeat(auto-fill, minmax(210px, 1fr));
+  gap: 10px;
 }
 
 p {
@@ -101,9 +108,8 @@ p span {
 a {
   display: flex;
   flex-direction: column;
-  width: 190px;
   height: 100%;
-  padding: 10px 12px 12px;
+  padding: 12px 14px 14px;
   border-radius: 10px;
   background: var(--color-raised);
   box-shadow: var(--shadow-card);
@@ -120,14 +126,8 @@ a:hover {
 }
 
 .replicas {
-  gap: 14px 6px;
-  margin-top: 16px;
-}
-
-.replicas svg {
-  position: absolute;
-  top: -13px;
-  left: calc(50% - 6px);
+  gap: 6px;
+  margin-top: var(--space-3);
 }
 
 .stale :deep(.store-mark),
@@ -149,7 +149,6 @@ a:hover {
 }
 
 .problems {
-  margin-top: var(--space-2);
   color: var(--color-alarm);
 }
 </style>

@@ -8,6 +8,7 @@ import { useFullDiskWords } from '../../services/full-disks'
 import { nodeLabel } from '../../services/node-label'
 import { useOverviewStore } from '../../services/overview-store'
 import type { ClusterProblem } from '../../services/problem-words'
+import { useProblemHeadings } from '../../services/problem-words'
 import { useSessionStore } from '../../services/session-store'
 import { formatDurationMs, formatList } from '../../ui/format'
 
@@ -23,6 +24,7 @@ export function useAttention(): ComputedRef<readonly Attention[]> {
   const session = useSessionStore()
   const overview = useOverviewStore()
   const problems = useClusterProblems()
+  const { countWord } = useProblemHeadings()
   const diskWords = useFullDiskWords()
 
   const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? ''
@@ -57,7 +59,7 @@ export function useAttention(): ComputedRef<readonly Attention[]> {
       return delayMs === undefined ? link : `${link} (${delay(delayMs)})`
     })
     const count = names.length
-    return count === 0 ? [] : [fault(kind, t(`overview.fault.${kind}`, { count }, count), names.join(', '))]
+    return count === 0 ? [] : [fault(kind, t(`overview.fault.${kind}`, { count: countWord(count) }, count), names.join(', '))]
   }
 
   function ofOwnCluster(): readonly Attention[] {

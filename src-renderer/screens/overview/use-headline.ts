@@ -23,9 +23,7 @@ export function useHealthHeadline(
   function healthy({ regionCount, replicas, degraded }: RemoteOverview): string {
     if (regionCount === 0) return t('overview.noRegions')
     const count = formatCount(regionCount, locale.value)
-    // The coordinators notice a fault only after some seconds.
-    const hasFault = problems().some(({ isFault }) => isFault)
-    if (hasFault || degraded.count > 0 || replicas === undefined) return t('overview.allLed', { count }, regionCount)
+    if (degraded.count > 0 || replicas === undefined) return t('overview.allLed', { count }, regionCount)
     const replicasText = t(
       'overview.replicas',
       { count: t('regions.numbers').split(' ')[replicas - 1] ?? replicas },
@@ -38,7 +36,9 @@ export function useHealthHeadline(
     const known = regions()
     const alarms = problems().filter(({ tone }) => tone === 'alarm')
     const [first] = problems()
-    const cause = first?.isFault === true && alarms.length > 0 ? [first] : []
+    // The coordinators notice a fault only after some seconds, so nothing is called healthy while there is one.
+    const faults = problems().filter(({ isFault }) => isFault)
+    const cause = alarms.length > 0 ? faults.slice(0, 1) : faults
     const sentences = [...cause, ...alarms].slice(0, MOST_SENTENCES).map(({ title }) => title)
     const stores = overview.overview?.stores ?? []
     if (session.remote && stores.length > 0 && stores.every(({ answers }) => !answers))

@@ -4,9 +4,8 @@ export const en = {
   stores: {
     was: 'was {share} %',
     label: 'Stores',
-    store: 'Store',
     address: 'Address',
-    coordinator: 'Coordinator',
+    coordinators: 'Coordinators',
     state: 'State',
     role: 'Role',
     raft: 'Address for Raft: {address}',
@@ -21,6 +20,7 @@ export const en = {
   },
   temporary: 'Temporary cluster',
   region: 'Region {region}',
+  leads: '{store} leads',
   replicaOn: '{store}: {role}',
   whatToDo: 'What to do',
   fault: {
@@ -28,7 +28,7 @@ export const en = {
     killed: '{nodes} was killed | {nodes} were killed',
     stopped: '{nodes} is stopped | {nodes} are stopped',
     paused: '{nodes} is paused | {nodes} are paused',
-    majority: 'A region works while most of its replicas run. So do the coordinators.',
+    majority: 'Regions and coordinators keep working as long as a majority of their replicas runs.',
     cut: '{count} link is cut | {count} links are cut',
     delayed: '{count} link is slow | {count} links are slow',
     slowDisk: 'The disk of {node} is slow',

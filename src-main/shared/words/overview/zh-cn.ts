@@ -7,9 +7,8 @@ export const zhCN: Texts<typeof en> = {
   stores: {
     was: '曾为 {share} %',
     label: 'Store',
-    store: 'Store',
     address: '地址',
-    coordinator: 'Coordinator',
+    coordinators: 'Coordinator',
     state: '状态',
     role: '角色',
     raft: 'Raft 地址：{address}',
@@ -24,6 +23,7 @@ export const zhCN: Texts<typeof en> = {
   },
   temporary: '临时集群',
   region: 'Region {region}',
+  leads: '{store} 是 leader',
   replicaOn: '{store}：{role}',
   whatToDo: '如何处理',
   fault: {

@@ -432,10 +432,10 @@ describe('Overview of our own cluster', () => {
       slowDisks: [{ nodeId: 20_001, delayMs: 500 }],
       needsRepair: true,
     })
-    expect(page.get('h2').text()).toBe('S2 was killed. All 3 regions have a leader.')
+    expect(page.get('h2').text()).toBe('S2 was killed. One link is cut.')
     expect(page.findAll('aside li strong').map((title) => title.text())).toEqual([
       'S2 was killed',
-      '1 link is cut',
+      'One link is cut',
       'The disk of S1 is slow',
     ])
     api.answers.set('nodes.repairAll', () => undefined)
