@@ -11,6 +11,7 @@ import { storeOf } from '../../src-main/rpc/messages/store'
 import { mappedRegionOf } from '../../src-main/rpc/messages/mapped-region'
 import { factsOfMaps, tableNameIn } from '../../src-main/inspection/region-facts'
 import { readRemoteOverview } from '../../src-main/inspection/remote-overview'
+import { squareStates } from '../../src-main/shared/region-choices'
 import { countingClock } from '../rpc/support/counting-clock'
 import { noCoordinators, reportsOfLeaders } from './support/maps'
 
@@ -100,6 +101,16 @@ describe('overview of a remote cluster', () => {
     expect([...overview.states]).toEqual([0, 0, 0])
     expect(overview.replicas).toBe(3)
   })
+
+  it.each(['index-failed', 'index-not-ready', 'index-incomplete', 'replication-lag'] as const)(
+    'does not give a healthy square to a region with the problem %s',
+    async (concern) => {
+      const { facts: known } = await overviewOf([{ ...users, startKey: 'ra' }])
+      const facts = known.facts.map((region) => ({ ...region, concerns: [concern] }))
+      const { states } = await readRemoteOverview({ ...known, facts }, countingClock())
+      expect(squareStates[states[0] ?? 0]).toBe(concern)
+    },
+  )
 
   it('marks regions without a leader, and those with replicas on a silent store', async () => {
     const { overview } = await overviewOf(

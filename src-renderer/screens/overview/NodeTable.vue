@@ -39,7 +39,7 @@ function rowOf(node: StoreOfPicture) {
     storeId: node.nodeId,
     role: roleOfStore(node.view ?? {}),
     isNormal,
-    leads: t('overview.stores.leadsOf', { leaders: count(leaders), count: count(regionCount) }, regionCount),
+    leads: t('overview.stores.leadsOf', { leaders: count(leaders), all: count(regionCount) }),
     leadsPart: (100 * leaders) / Math.max(1, regionCount),
     used: used === undefined ? undefined : Math.round(100 * used),
     free: used === undefined ? undefined : t('overview.stores.free', { free, total }),
@@ -292,8 +292,16 @@ td :deep(.menu-button) {
 }
 
 .leads {
-  min-width: 112px;
+  min-width: 56px;
   width: auto;
+}
+
+.nodes:not(.own) .leads {
+  min-width: 96px;
+}
+
+.nodes:not(.own) .leads + .meter {
+  width: calc(100% - 104px);
 }
 
 .meter {
@@ -308,7 +316,7 @@ td :deep(.menu-button) {
 }
 
 .leads + .meter {
-  width: calc(100% - 120px);
+  width: calc(100% - 64px);
 }
 
 .meter i {

@@ -169,7 +169,7 @@ function refresh(): void {
       <header>
         <p>{{ facts }}</p>
         <h2 class="headline" aria-live="polite">{{ headline }}</h2>
-        <ActionButton v-if="session.view?.needsRepair" primary @click="repair">{{
+        <ActionButton v-if="session.view?.needsRepair" class="repair" primary @click="repair">{{
           t('live.tool.repairAll')
         }}</ActionButton>
       </header>
@@ -196,7 +196,7 @@ function refresh(): void {
       </p>
       <ul v-else>
         <li
-          v-for="problem in problems"
+          v-for="(problem, at) in problems"
           :key="problem.id"
           :data-problem="problem.id"
           class="stack"
@@ -206,15 +206,14 @@ function refresh(): void {
           <strong>{{ problem.title }}</strong>
           <template v-if="problem.lines">
             <p v-for="line in problem.lines.effect" :key="line" class="point quiet">{{ line }}</p>
-            <details>
-              <summary>{{ t('overview.whatToDo') }}</summary>
-              <p v-for="line in problem.lines.advice" :key="line" class="advice"><AdviceText :text="line" /></p>
-            </details>
           </template>
-          <template v-else>
-            <p class="quiet">{{ problem.effect }}</p>
-            <p v-if="problem.advice" class="advice quiet"><AdviceText :text="problem.advice" /></p>
-          </template>
+          <p v-else class="quiet">{{ problem.effect }}</p>
+          <details v-if="problem.advice" :open="at === 0 && !problem.lines">
+            <summary class="medium">{{ t('overview.whatToDo') }}</summary>
+            <p v-for="line in problem.lines?.advice ?? [problem.advice]" :key="line" class="advice">
+              <AdviceText :text="line" />
+            </p>
+          </details>
           <RouterLink v-if="problem.link" :to="problem.link.address">{{ problem.link.label }}</RouterLink>
         </li>
       </ul>
@@ -266,7 +265,7 @@ header {
 }
 
 /* Without changing the height of the header. */
-header button {
+.repair {
   margin-top: -4px;
 }
 
@@ -318,13 +317,12 @@ li svg {
   list-style: disc;
 }
 
-summary {
-  color: var(--color-accent);
-  font-weight: 550;
+details {
+  margin-top: 2px;
 }
 
 details p {
-  margin-top: 6px;
+  margin: 4px 0;
 }
 
 strong {

@@ -24,6 +24,8 @@ type MapState = (typeof mapStates)[number]
 /** Of the pitch; the rest separates the squares. */
 const SQUARE = 0.82
 const SMALL_SQUARE = 0.36
+/** From this pitch in px on, a single square is easy to see. */
+const CLEAR_PITCH = 10
 /** The width of a character in the names of tables, assuming wide letters. */
 const CHARACTER_PX = 8.5
 const LINE_PX = 16
@@ -196,7 +198,8 @@ function draw(): void {
 function fillSquares(context: CanvasRenderingContext2D, look: number, part: number): void {
   const { pitch, rows, groups } = layout.value
   // A single region without a leader must not be overlooked.
-  const size = pitch * part + (look >= 2 * mapStates.indexOf('no-leader') ? Math.min(4, pitch * 0.4) : 0)
+  const isEnlarged = pitch < CLEAR_PITCH && look >= 2 * mapStates.indexOf('no-leader')
+  const size = pitch * part + (isEnlarged ? Math.min(4, pitch * 0.4) : 0)
   const inset = (pitch * SQUARE - size) / 2
   const looksNow = looks.value
   for (const { x, first, count: squares } of groups) {

@@ -59,7 +59,9 @@ export function useAttention(): ComputedRef<readonly Attention[]> {
       return delayMs === undefined ? link : `${link} (${delay(delayMs)})`
     })
     const count = names.length
-    return count === 0 ? [] : [fault(kind, t(`overview.fault.${kind}`, { count: countWord(count) }, count), names.join(', '))]
+    return count === 0
+      ? []
+      : [fault(kind, t(`overview.fault.${kind}`, { count: countWord(count) }, count), names.join(', '))]
   }
 
   function ofOwnCluster(): readonly Attention[] {

@@ -60,7 +60,11 @@ const remoteState = computed(() => {
     const answering = nodes.filter(({ answers }) => answers).length
     if (answering === nodes.length) continue
     const all = t(COUNT_TEXTS[role], { count: nodes.length }, nodes.length)
-    return t(session.isSaved ? 'sideBar.storesAnswered' : 'sideBar.storesAnswer', { answering, all }, answering)
+    return t(
+      session.isSaved ? 'sideBar.storesAnswered' : 'sideBar.storesAnswer',
+      { answering, all },
+      nodes.length === 1 ? 1 : answering,
+    )
   }
   if (standingCount.value > 0) return t('sideBar.problems', standingCount.value)
   return t(session.isSaved ? 'sideBar.allAnswered' : 'sideBar.allAnswer')

@@ -51,6 +51,33 @@ describe('remote cluster in the frame', () => {
     expect(screens()).toContain('Storage')
   })
 
+  it('counts stores and index nodes separately', async () => {
+    const { page } = await open('/data', remoteSession())
+    const overview = someOverview([])
+    const shownWithSilent = async (silent: number) => {
+      const stores = overview.stores.map((store, at) => ({
+        ...store,
+        ...(at === 2 && { type: 'NODE_TYPE_INDEX' }),
+        answers: at !== silent,
+      }))
+      useOverviewStore(api.pinia).receive({ ...overview, stores })
+      await flushPromises()
+      return page.get('footer .state').text()
+    }
+    expect(await shownWithSilent(0)).toBe('1 of 2 stores answers')
+    expect(await shownWithSilent(2)).toBe('0 of 1 index node answers')
+  })
+
+  it('gives Ctrl+1 to Overview only where there is no Learn', async () => {
+    const { screens } = await open('/data', remoteSession())
+    expect(findCommand('view.overview')?.keys).toEqual(['Ctrl+1'])
+    useSessionStore(api.pinia).receive(someSession())
+    await flushPromises()
+    expect(screens().slice(0, 3)).toEqual(['Learn', 'Live', 'Overview'])
+    expect(findCommand('view.overview')?.keys).toEqual([])
+    expect(findCommand('view.learn')?.keys).toEqual(['Ctrl+1'])
+  })
+
   it('has only the screens that show a cluster of the Lab', async () => {
     const lab = { branch: 'main', event: 399 }
     const session = remoteSession({ savedAtMs: 9_700, lab })

@@ -28,6 +28,7 @@ export const screens: readonly ShownScreen[] = [
   { name: 'learn', address: '/learn', ready: 'li h3' },
   { name: 'learn-raft', address: '/learn/raft?step=3', ready: '.sentence-row' },
   { name: 'live', address: '/live', ready: 'article li' },
+  { name: 'overview', address: '/overview', ready: '.regions a, canvas' },
   { name: 'data', address: '/data', ready: rows },
   { name: 'data-row', address: ({ keyHex }) => `/data?key=${keyHex}`, ready: 'text=green' },
   { name: 'data-table', address: ({ tableId }) => `/data/${String(tableId)}?view=structure`, ready: rows },

@@ -83,9 +83,9 @@ export const zhCN: Texts<typeof en> = {
     storesRunning: '{running}/{all} 个 Store 在运行',
     problems: '{count} 个问题',
     allAnswer: '所有 Store 均有应答',
-    storesAnswer: '有应答：{answering}/{all}',
+    storesAnswer: '{answering}/{all} 有应答',
     allAnswered: '保存时所有 Store 都有应答',
-    storesAnswered: '保存时有应答：{answering}/{all}',
+    storesAnswered: '保存时 {answering}/{all} 有应答',
     showPanel: '显示事件、问题和任务',
   },
   clusterMenu: {
