@@ -22,8 +22,6 @@ import { textWords } from './text-words'
 
 /** More rows are not named in a problem. */
 const MOST_ROWS = 3
-/** More are shown as a list. */
-const MOST_SENTENCES = 4
 
 /** The verdict on the open cluster in the user's language, the most serious problem first. All screens show this list. */
 export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
@@ -83,8 +81,8 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     const isWatched = seen !== undefined && !session.isSaved && session.remote !== undefined
     const since = isWatched ? [text('conditions.seenSince', { time: formatTime(seen.seenSinceMs, locale.value) })] : []
     const words = { title: textWords(t, title), effect: textWords(t, [...since, effect]), advice: textWords(t, advice) }
-    const lines = { effect: linesOf([effect, ...since]), advice: linesOf(advice) }
-    return lines.effect.length + lines.advice.length > MOST_SENTENCES ? { ...words, lines } : words
+    if (condition.kind !== 'switched-off') return words
+    return { ...words, lines: { effect: linesOf([effect, ...since]), advice: linesOf(advice) } }
   }
 
   function ofCluster(kind: NodeProblem, count: number): ProblemTexts {

@@ -16,7 +16,7 @@ export interface ClusterProblem {
   readonly title: string
   readonly effect: string
   readonly advice?: string
-  /** The sentences of effect and advice, if they are too many for one paragraph. */
+  /** The sentences of effect and advice, if they are about several separate things. */
   readonly lines?: { readonly effect: readonly string[]; readonly advice: readonly string[] }
   readonly link?: { readonly label: string; readonly address: string }
 }

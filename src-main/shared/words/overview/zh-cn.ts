@@ -43,7 +43,7 @@ export const zhCN: Texts<typeof en> = {
     remote: '这些是 Coordinator 公布的地址。客户端还必须能访问各个 Store 的地址。',
     inTab: '此集群运行在浏览器标签页中，其他程序无法访问。要连接客户端，请先安装本程序。',
     terminal: '终端',
-    java: 'Java',
+    java: 'Java 代码',
     addresses: '地址',
   },
   twoFacts: '{first}，{second}',
