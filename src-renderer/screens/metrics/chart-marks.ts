@@ -39,7 +39,7 @@ export function labelSides(marks: readonly ChartMark[], chartPx: number): readon
       const toPx = fromPx + widthOf(mark.label)
       const isCovered =
         taken.some((label) => label.fromPx < toPx && label.toPx > fromPx) ||
-        lines.some(({ leftPx }) => leftPx > fromPx && leftPx < toPx)
+        lines.some((line) => line !== mark && line.leftPx > fromPx && line.leftPx < toPx)
       if (sides.has(mark) || isCovered || fromPx < 0 || toPx > chartPx) continue
       taken.push({ fromPx, toPx })
       sides.set(mark, side)

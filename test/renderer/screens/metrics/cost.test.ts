@@ -113,6 +113,12 @@ describe('marks', () => {
     expect(sides(200, 210, 220, 475)).toEqual(['left', undefined, 'right', 'left'])
   })
 
+  it('finds room left of a mark at any fraction of a pixel', () => {
+    const places = Array.from({ length: 200 }, (_none, at) => 470 + at / 7)
+    const sides = places.map((leftPx) => labelSides([{ leftPx, label: 'S1 leads in people +1', isByUser: false }], 500))
+    expect(new Set(sides.flat())).toEqual(new Set(['left']))
+  })
+
   it('names what the user did, also where elections follow at once', () => {
     const marks = [
       { leftPx: 60, label: 'S3 leads', isByUser: false },
