@@ -76,7 +76,7 @@ it('moves the focus to the next step also if the request was paused before the r
 it('shows the first sentence of the explanation in a narrow window, in which the right column is closed', async () => {
   const { screen } = await mountScreen()
   const summary = { traceId: 'a1', operation: 'KvPut', key: 'people/ada', state: 'held' }
-  const step = { number: 9, phase: 'commit', kind: 'commit' }
+  const step = { number: 9, phase: 'commit', kind: 'commit', nodeId: 20_001 }
   const request = {
     summary,
     step,
