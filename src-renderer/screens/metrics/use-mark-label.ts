@@ -22,6 +22,7 @@ export function useMarkLabel(): (event: ListedEvent) => string {
 
 function kindOf(event: ListedEvent) {
   if (event.source === 'history') return event.history.kind
+  if (event.source === 'hour') return event.tone === 'alarm' ? 'failure' : event.hour.kind === 'gap' ? 'gap' : 'change'
   if (event.source === 'seen') return event.seen.what.kind
   return event.change.state === 'failed' ? 'failed' : event.change.kind
 }

@@ -5,8 +5,10 @@ import { decisionSentence } from '../../../src-main/shared/words/decisions'
 import { formatList } from '../../ui/format'
 import { entityLabel } from '../entity-label'
 import { useHistoryWords } from '../history-words'
+import { eventLabel } from '../last-hour-words'
 import { nodeLabel } from '../node-label'
 import { useOverviewStore } from '../overview-store'
+import { textWords } from '../text-words'
 import type { ListedEvent } from './list-events'
 import { COORDINATORS } from './list-events'
 import type { SeenEvent } from './seen-events'
@@ -82,6 +84,7 @@ export function useEventWords() {
   /** @param shownRegionId the region that the screen is about, which elections then do not name */
   return (event: ListedEvent, shownRegionId?: number): string => {
     if (event.source === 'history') return historyText(event.history, shownRegionId)
+    if (event.source === 'hour') return textWords(t, eventLabel(event.hour))
     if (event.source === 'seen') return seenText(event.seen)
     const what = changeText(event.change)
     return event.tone === 'user' && event.change.state === 'done' ? t('history.change.asked', { what }) : what

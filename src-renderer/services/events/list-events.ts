@@ -1,6 +1,8 @@
 import type { RegionHistoryEvent } from '../../../src-main/inspection/region-history'
 import type { HistoryEvent, RegionTerm } from '../../../src-main/session/cluster-history'
 import { groupBy } from '../../../src-main/shared/collections'
+import type { HourEvent } from '../../../src-main/shared/last-hour'
+import { isFailure } from '../../../src-main/shared/last-hour'
 import type { LoggedEvent } from './seen-events-store'
 
 /** The id under which the coordinators' own Raft group reports its elections. */
@@ -9,6 +11,11 @@ export const COORDINATORS = 0
 const CAUSED_WITHIN_MS = 10_000
 /** The page and the program notice a change of a remote cluster at different times. */
 const NOTICED_WITHIN_MS = 60_000
+
+/** The last hour only counts these. A saved cluster has nothing else. */
+const listedAsChanges: ReadonlyArray<HourEvent['kind']> = ['split', 'merged', 'moved', 'led']
+/** The last hour has these, too, with their durations. */
+const recordedKinds: ReadonlyArray<LoggedEvent['what']['kind']> = ['storeSilent', 'noCoordinatorLeader']
 
 /** Something that happened in the cluster. Lists, charts and the heat map all show these. */
 export type ListedEvent = EventSource & {
@@ -25,6 +32,7 @@ export type ListedEvent = EventSource & {
 type EventSource =
   | { readonly source: 'history'; readonly history: HistoryEvent }
   | { readonly source: 'change'; readonly change: RegionHistoryEvent }
+  | { readonly source: 'hour'; readonly hour: HourEvent }
   | { readonly source: 'seen'; readonly seen: LoggedEvent }
 
 /** The inputs of {@link listEvents}. */
@@ -33,24 +41,29 @@ export interface EventSources {
   readonly history: readonly HistoryEvent[]
   /** Splits, merges, moves and handovers, newest first. */
   readonly changes: readonly RegionHistoryEvent[]
+  /** What the program has recorded of a remote or saved cluster; undefined for other clusters. */
+  readonly hour: readonly HourEvent[] | undefined
   /** The events that the page has found itself, newest first. */
   readonly seen: readonly LoggedEvent[]
   /** In the program's own cluster, the user has asked for each change that no scheduler decided. */
   readonly isOwnCluster: boolean
+  readonly isSaved: boolean
   /** If false, the first election of a new region counts as a part of its creation or split. */
   readonly hasFirstElections: boolean
 }
 
 /** Returns one event for each thing that happened, newest first, even if several sources know of it. */
 export function listEvents(sources: EventSources): ListedEvent[] {
-  const { changes, seen, isOwnCluster } = sources
+  const { changes, hour, seen, isOwnCluster } = sources
   const changesOf = changesByRegion(changes)
   const folded = foldElections(sources.history, changesOf)
   const history = sources.hasFirstElections ? folded : withoutFirstElections(folded, changesOf)
+  const isRecorded = ({ what }: LoggedEvent) => hour !== undefined && recordedKinds.includes(what.kind)
   const events = [
     ...history.map(historyEvent).reverse(),
     ...changes.map((change) => changeEvent(change, isOwnCluster)),
-    ...seen.filter((each) => !isExplained(each, changesOf)).map(seenEvent),
+    ...(hour ?? []).filter(({ kind }) => sources.isSaved || !listedAsChanges.includes(kind)).map(hourEvent),
+    ...seen.filter((each) => !isExplained(each, changesOf) && !isRecorded(each)).map(seenEvent),
   ]
   return events.sort((one, other) => (other.atMs ?? 0) - (one.atMs ?? 0))
 }
@@ -159,6 +172,15 @@ function changeEvent(change: RegionHistoryEvent, isOwnCluster: boolean): ListedE
     nodeIds: [...before.storeIds, ...after.storeIds],
     regionIds: regionsOf(change),
   }
+}
+
+function hourEvent(hour: HourEvent): ListedEvent {
+  const { id, fromMs, kind, subject } = hour
+  // The other subjects are addresses and names of tables.
+  const isOfStores = /^(store|short|replica)-|^(restarted|moved|led)$/.test(kind)
+  const nodeIds = isOfStores ? (subject.match(/\d+/g) ?? []).map(Number) : []
+  const tone = isFailure(hour) ? 'alarm' : 'plain'
+  return { source: 'hour', hour, id: `hour-${id}`, atMs: fromMs, tone, nodeIds, regionIds: [] }
 }
 
 function seenEvent(seen: LoggedEvent): ListedEvent {

@@ -4,6 +4,7 @@ import type { RegionHistoryEvent } from '../../../src-main/inspection/region-his
 import { useInView } from '../../ui/in-view'
 import { useApiClient } from '../api-client'
 import { useHistoryStore } from '../history-store'
+import { useLastHourStore } from '../last-hour-store'
 import { LatestRequest } from '../latest-request'
 import { useOverviewStore } from '../overview-store'
 import { useSessionStore } from '../session-store'
@@ -29,6 +30,7 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
   const session = useSessionStore()
   const overview = useOverviewStore()
   const history = useHistoryStore()
+  const lastHour = useLastHourStore()
   const seen = useSeenEventsStore()
   const isInView = useInView()
   const changes = shallowRef<readonly RegionHistoryEvent[]>([])
@@ -68,7 +70,9 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
     listEvents({
       history: history.events,
       changes: changes.value,
+      hour: lastHour.hour?.events,
       seen: seen.events,
+      isSaved: session.isSaved,
       hasFirstElections: regionId.value !== undefined,
       isOwnCluster: session.remote === undefined,
     }),

@@ -25,8 +25,8 @@ export const en = {
   'leader-lost': { one: '{node} no longer leads', several: '{node} no longer leads {count} regions' },
   list: {
     title: 'Events',
-    none: 'Nothing has happened yet. Elections, splits, merges, moves and faults appear here.',
-    noneThen: 'Nothing happened in this period.',
+    none: 'The program has seen no events yet. Elections, splits, merges, moves and faults appear here.',
+    noneThen: 'The program saw no events in this period.',
     more: 'Show {count} older event | Show {count} older events',
     unread: 'Splits, merges and moves may be missing. {why}',
     job: 'Job {job}',

@@ -19,8 +19,8 @@ export const zhCN: Texts<typeof en> = {
   'leader-lost': { one: '{node} 不再是 leader', several: '{node} 不再是 {count} 个 Region 的 leader' },
   list: {
     title: '事件',
-    none: '还没有发生任何事件。选举、分裂、合并、迁移和故障会显示在这里。',
-    noneThen: '这段时间内没有发生事件。',
+    none: '程序还没有观察到任何事件。选举、分裂、合并、迁移和故障会显示在这里。',
+    noneThen: '程序在这段时间内没有观察到事件。',
     more: '显示更早的 {count} 个事件',
     unread: '分裂、合并和迁移可能不完整。{why}',
     job: '任务 {job}',

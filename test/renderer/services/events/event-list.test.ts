@@ -4,10 +4,12 @@ import type { RegionHistoryEvent } from '../../../../src-main/inspection/region-
 import type { HistoryEvent } from '../../../../src-main/session/cluster-history'
 import EventList from '../../../../src-renderer/services/events/EventList.vue'
 import { useHistoryStore } from '../../../../src-renderer/services/history-store'
+import { useLastHourStore } from '../../../../src-renderer/services/last-hour-store'
 import { useOverviewStore } from '../../../../src-renderer/services/overview-store'
 import { useSessionStore } from '../../../../src-renderer/services/session-store'
 import { someOverview, someSession, someTile } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
+import { someHourEvent } from '../../support/hour-event'
 import { someChange, someSplit } from '../../support/region-changes'
 
 let api: FakeApi
@@ -86,6 +88,14 @@ it('lists the first election of a new region only in the events of that region',
   expect(sentences(await open(elections, { regionId: 80_003 }))).toHaveLength(3)
 })
 
+it('lists the recorded failures of a remote store, also from before the page was opened', async () => {
+  const list = await open([], { nodeId: 20_003 })
+  const events = [20_002, 20_003].map((id) => someHourEvent({ id, kind: 'store-down', subject: String(id) }))
+  useLastHourStore().receive({ sinceMs: 0, untilMs: 60_000, events })
+  await flushPromises()
+  expect(list.findAll('li.alarm')).toHaveLength(1)
+})
+
 it('does not say that a failed change was made', async () => {
   changes = [{ ...someSplit(1500), state: 'failed', error: 'No leader.' }]
   expect(sentences(await open([]))[0]).toMatch(/^Split region 80001 at people\/m\s+· failed\s+· No leader\.$/)
@@ -96,7 +106,7 @@ it('reads the changes again when the regions have changed, and not otherwise', a
   changes = [someSplit(1500)]
   useOverviewStore().receive(someOverview(tiles))
   await flushPromises()
-  expect(list.text()).toContain('Nothing has happened yet.')
+  expect(list.text()).toContain('The program has seen no events yet.')
   useOverviewStore().receive(someOverview([...tiles, someTile(80_003)]))
   await flushPromises()
   expect(sentences(list)).toHaveLength(1)
