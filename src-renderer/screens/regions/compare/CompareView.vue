@@ -221,8 +221,8 @@ provideCommands(
         <p v-if="explained" class="explained" aria-live="polite">
           <strong :class="{ alarm: explained.severity === 'error' }">{{
             t('overview.sentence', { text: explained.title })
-          }}</strong>
-          <AdviceText :text="explained.text" />
+          }}</strong
+          >{{ ' ' }}<AdviceText :text="explained.text" />
         </p>
         <DropOrphan
           v-if="explained?.orphanId && session.view?.capabilities.write"

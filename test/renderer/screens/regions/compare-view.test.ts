@@ -102,7 +102,7 @@ describe('comparison of the coordinators with the stores', () => {
   it('says what to do about the clicked difference, and shows its region', async () => {
     const view = await open()
     expect(view.get('.explained').text()).toMatch(
-      /^1 region has a missing replica\. .* For region 1055 on store 20001: /,
+      /^1 region has a missing replica\. .* For region 1055 on store 20001, run /,
     )
     await view.findAll('[role=row]')[2]?.trigger('click')
     await flushPromises()
