@@ -125,7 +125,7 @@ describe('the processes of a raw engine', () => {
 
   it('end after a crash, also those that the engine has started', async () => {
     const { findings } = await run('crash')
-    expect(findings).toMatchObject([{ crash: { end: 'SIGABRT' } }])
+    expect(findings).toMatchObject([{ crash: { end: 'SIGABRT' }, steps: [{}] }])
     expect(ended.length).toBeGreaterThan(0)
     await Promise.all(ended)
   })

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { parseOperations } from '../../../src-main/raw-engines/operations/operation-text'
+import { explainFinding } from '../../../src-main/shared/finding-steps'
 import { english } from '../../../src-main/shared/words/text'
 import type { RunName } from '../../../src-main/workbench/run-events'
 import { createTranslator } from '../../support/translator'
@@ -37,6 +38,13 @@ export function refuseDefects(runs: readonly RunName[], tickMs: number): readonl
       const measuresMemory = defect === 'flushed entries stay in memory'
       const { findings } = await runOn(engine, run, [firstSeeds[defect] ?? 1, ...SEEDS], { tickMs, measuresMemory })
       expect(findings).not.toEqual([])
+      for (const finding of findings) {
+        const { steps, expected, actual } = explainFinding(finding)
+        expect([expected, actual]).not.toContain(undefined)
+        // The operations alone do not show what a fault or many rounds have done.
+        if (['power-loss', 'disk-faults', 'corruption', 'resources'].includes(run))
+          expect(steps.length).toBeGreaterThan(1)
+      }
       for (const { operations, seed = 0, title, rule } of findings) {
         const isOwnMessage = english(title).startsWith('“')
         if (rule === undefined && !isOwnMessage) expect(textWords(chinese, title)).toMatch(/\p{Script=Han}/u)
