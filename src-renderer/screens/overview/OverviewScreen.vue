@@ -152,7 +152,7 @@ function refresh(): void {
       <span v-if="session.remote?.savedAtMs !== undefined" class="age nowrap numbers">{{
         t('savedCluster.savedAt', { at: formatDateTime(session.remote.savedAtMs, locale) })
       }}</span>
-      <AddStoreButton v-else-if="isOwn" quiet />
+      <AddStoreButton v-else-if="isOwn" class="add" quiet />
       <template v-else>
         <span v-if="regions" class="age nowrap numbers">{{ t('overview.updated', { age }) }}</span>
         <IconButton :label="t('overview.refresh')" :icon="RefreshCw" :size="15" @click="refresh" />
@@ -375,6 +375,10 @@ li a:hover,
   display: grid;
 }
 
+.tables li > span:last-child {
+  flex: none;
+}
+
 .fails {
   color: var(--color-alarm);
   font-weight: 600;
@@ -385,5 +389,21 @@ li a:hover,
   color: var(--color-text-muted);
   font-size: 12.5px;
   line-height: 18px;
+}
+
+@media (max-width: 599px) {
+  /* The title row has no room for it, and Live has it, too. */
+  button.add {
+    display: none;
+  }
+
+  header {
+    grid-template-columns: minmax(0, 1fr);
+  }
+
+  .repair {
+    justify-self: start;
+    margin-top: var(--space-2);
+  }
 }
 </style>
