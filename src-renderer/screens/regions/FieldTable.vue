@@ -27,11 +27,11 @@ const doAllAnswer = computed(() => replicas.every(({ fields }) => fields !== und
 
 <template>
   <div class="scroll relative" tabindex="0" role="group" :aria-label="label">
-    <table class="full-width numbers" :class="{ raw: isRaw }" :style="{ '--nodes': replicas.length + 1 }">
+    <table class="full-width numbers" :class="{ raw: isRaw }" :style="{ '--stores': replicas.length }">
       <thead>
         <tr>
           <th scope="col"><span class="unseen">{{ t('regions.fields.field') }}</span></th>
-          <th v-if="hasCoordinators" scope="col" class="medium">{{ t('regions.fields.coordinators') }}</th>
+          <th v-if="hasCoordinators" scope="col" class="coordinators medium">{{ t('regions.fields.coordinators') }}</th>
           <th v-for="replica in replicas" :key="replica.storeId" scope="col">
             <span class="node row wrap">
               <EntityChip :entity="{ kind: 'store', storeId: replica.storeId }" />
@@ -71,7 +71,7 @@ const doAllAnswer = computed(() => replicas.every(({ fields }) => fields !== und
 
 <style scoped>
 table {
-  min-width: calc(152px + var(--nodes) * 88px);
+  min-width: calc(152px + 124px + var(--stores) * 64px);
   table-layout: fixed;
 }
 
@@ -86,6 +86,10 @@ td {
 th:first-child {
   width: 152px;
   padding-left: 0;
+}
+
+.coordinators {
+  width: 124px;
 }
 
 td {

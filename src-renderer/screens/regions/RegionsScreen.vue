@@ -4,6 +4,7 @@ import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { provideCommands } from '../../services/commands/command-registry'
+import { NARROW } from '../../services/narrow'
 import { useOverviewStore } from '../../services/overview-store'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import { useSessionStore } from '../../services/session-store'
@@ -48,6 +49,8 @@ const session = useSessionStore()
 const overview = useOverviewStore()
 const { tables, titleOf, headingOf } = useRegionNames()
 const isNarrow = useMediaQuery('(max-width: 1099px)')
+const isAsideADrawer = useMediaQuery(NARROW)
+const isWide = useMediaQuery('(min-width: 1400px)')
 
 const askedId = computed(() => idInAddress(route.params['regionId']))
 const lastId = ref<number>()
@@ -148,6 +151,11 @@ watch(
   { immediate: true },
 )
 
+/** A small window has room for the list or the right column, but not for both. */
+const isListAMenu = computed(
+  () => isNarrow.value || (isAsideADrawer.value && isDrawerOpen.value && aside.value !== undefined),
+)
+
 provideCommands(
   [{ id: 'regions.refresh', title: () => t('regions.command.refresh'), group: 'view', run: region.load }],
   () => !session.neverChanges,
@@ -159,11 +167,11 @@ provideCommands(
     v-model:drawer="isDrawerOpen"
     :title="t('screen.regions')"
     :aside-label="aside && asideLabels[aside]"
-    :aside-width="aside === 'entry' ? 300 : 344"
+    :aside-width="aside === 'scheduling' || (aside === 'record' && isWide) ? 344 : 300"
     flush
   >
     <template #about>
-      <DropdownMenu v-if="isNarrow && hasList" :label="t('regions.choose')" :items="choices" />
+      <DropdownMenu v-if="isListAMenu && hasList" :label="t('regions.choose')" :items="choices" />
     </template>
     <template #commands>
       <RegionChangeMenu v-if="!isOfAll && detail && canChange" :detail />
@@ -171,7 +179,7 @@ provideCommands(
     </template>
 
     <div class="flex full-height">
-      <RegionList v-if="!isNarrow && hasList" :selected-id="regionId" :tab />
+      <RegionList v-if="!isListAMenu && hasList" :selected-id="regionId" :tab />
       <div v-if="isOfAll && tab === 'history'" class="content grow scroll">
         <p class="quiet">{{ t('regions.allRegions') }}</p>
         <h2 class="headline history">{{ t('regions.historyOfAll') }}</h2>

@@ -12,6 +12,7 @@ export const en = {
   allRegions: 'All regions',
   historyOfAll: 'What happened in this cluster',
   historyOfOne: 'What happened to this region',
+  advice: 'What to do',
   tab: { label: 'View', metadata: 'Metadata', log: 'Log', history: 'History' },
   title: '{table}, {keys}',
   heading: 'Region {region}: {about}',

@@ -14,6 +14,7 @@ export const zhCN: Texts<typeof en> = {
   allRegions: '全部 Region',
   historyOfAll: '这个集群发生过什么',
   historyOfOne: '这个 Region 发生过什么',
+  advice: '如何处理',
   tab: { label: '视图', metadata: '元数据', log: '日志', history: '历史' },
   title: '{table}，{keys}',
   heading: 'Region {region}：{about}',

@@ -1,11 +1,13 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { RouterLink, useRoute } from 'vue-router'
+import { RouterLink } from 'vue-router'
 import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
 import { isMissing } from '../../../../src-main/shared/region-metadata'
+import { useComparisonStore } from '../../../services/comparison-store'
 import { useOverviewStore } from '../../../services/overview-store'
 import { rawJson } from '../../../services/raw-json'
+import { regionProblems } from '../../../services/region-problems'
 import RegionProblems from '../../../services/RegionProblems.vue'
 import { useReportedFigures } from '../../../services/reported-figures'
 import { useSessionStore } from '../../../services/session-store'
@@ -17,17 +19,18 @@ import SilentReplicas from '../SilentReplicas.vue'
 import { rawFieldRows } from './raw-field-rows'
 import StateRows from './StateRows.vue'
 import { useRegionMetadata } from './use-region-metadata'
+import { useViewSwitch } from './use-view-switch'
 
 /** The tab Metadata: whether the nodes agree about a region, its state on each of them, and its fields. */
 const { detail } = defineProps<{ detail: RegionDetail }>()
 
 const { t } = useI18n()
-const route = useRoute()
 const session = useSessionStore()
 const overview = useOverviewStore()
+const comparison = useComparisonStore()
 const reported = useReportedFigures()
 const { metadata, rows } = useRegionMetadata(() => detail)
-const isRaw = ref(route.query['view'] === 'fields')
+const isRaw = useViewSwitch('fields')
 
 const size = computed(() => {
   const { row } = detail
@@ -35,6 +38,10 @@ const size = computed(() => {
   if (row.index !== undefined) return t('regions.fields.size', { bytes })
   return t('regions.fields.rowsAndSize', { rows: reported.keys(row), bytes })
 })
+const silent = computed(() => detail.replicas.filter((each) => each.fields === undefined && !isMissing(each)))
+const hasAdvice = computed(
+  () => silent.value.length > 0 || regionProblems(detail, comparison.comparison?.differences ?? []).size > 0,
+)
 const canWatch = computed(
   () => !metadata.value.agrees && detail.row.hasRaft && session.remote === undefined && !session.neverChanges,
 )
@@ -80,8 +87,12 @@ const canMove = computed(() => {
         <span class="at-end small quiet numbers">{{ size }}</span>
       </footer>
     </div>
-    <SilentReplicas :replicas="detail.replicas.filter((each) => each.fields === undefined && !isMissing(each))" />
-    <RegionProblems :detail />
+    <!-- Open if the headline does not name the problem, such as that of an index. -->
+    <details v-if="hasAdvice" :open="metadata.agrees">
+      <summary class="heavy">{{ t('regions.advice') }}</summary>
+      <RegionProblems :detail />
+      <SilentReplicas :replicas="silent" />
+    </details>
     <ReplicaPlaces v-if="canMove" :detail />
   </div>
 </template>
@@ -89,6 +100,11 @@ const canMove = computed(() => {
 <style scoped>
 .metadata {
   grid-template-columns: minmax(0, 1fr);
+}
+
+summary {
+  margin-bottom: var(--space-3);
+  font-size: var(--text-large);
 }
 
 .reason {

@@ -1,23 +1,22 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRoute } from 'vue-router'
 import type { RegionDetail, StateMachineView } from '../../../../src-main/inspection/region-detail'
 import type { RegionMetadata } from '../../../../src-main/shared/region-metadata'
 import EntityChip from '../../../services/EntityChip.vue'
 import type { Entity } from '../../../services/entity'
 import { entityWord } from '../../../services/entity'
 import { useOverviewStore } from '../../../services/overview-store'
+import { useViewSwitch } from './use-view-switch'
 
-/** The state of a region in the coordinators and on each store. Each node stands below its state. */
+/** The state of a region in the coordinators and on each store. Each node is shown below its state. */
 const { detail, metadata } = defineProps<{ detail: RegionDetail; metadata: RegionMetadata }>()
 
 const usualStates = ['NEW', 'NORMAL', 'SPLITTING', 'DELETING', 'DELETED']
 
 const { t } = useI18n()
-const route = useRoute()
 const overview = useOverviewStore()
-const showsAll = ref(route.query['view'] === 'states')
+const showsAll = useViewSwitch('states')
 
 interface NodeInState {
   readonly entity: Entity
@@ -160,7 +159,7 @@ button {
   color: var(--color-accent);
 }
 
-@container (max-width: 460px) {
+@container (max-width: 539px) {
   .line {
     grid-template-columns: minmax(0, 1fr);
   }

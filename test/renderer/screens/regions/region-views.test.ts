@@ -96,6 +96,18 @@ describe('the tabs of a region', () => {
     expect(await cellsOfEngine()).toEqual(['RaftKvEngine'])
   })
 
+  it("switches to all fields with DingoDB's names, and keeps that in the address", async () => {
+    const screen = await open()
+    expect(screen.get('table').text()).not.toContain('epoch.conf_version')
+    await screen
+      .findAll('button')
+      .find((button) => button.text().startsWith('All fields'))
+      ?.trigger('click')
+    await flushPromises()
+    expect(screen.get('table').text()).toContain('epoch.conf_version')
+    expect(door.router.currentRoute.value.fullPath).toBe('/regions/80001?view=fields')
+  })
+
   it('shows the record of the chosen store, and the states that it had before', async () => {
     const record = { key: 'META_REGION_80001', bytes: Uint8Array.of(8, 1), json: '{}' }
     const saved = { record, recordEpoch: 3, earlierStates: ['NEW', 'NORMAL', 'SPLITTING'] }
