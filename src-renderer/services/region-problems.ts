@@ -4,8 +4,6 @@ import type { RegionDifference } from '../../src-main/shared/region-differences'
 import { isMissing } from '../../src-main/shared/region-metadata'
 import { useComparisonStore } from './comparison-store'
 
-export { isMissing }
-
 const differ = (left: ReplicaFields, right: ReplicaFields, ...names: ReadonlyArray<keyof ReplicaFields>): boolean =>
   names.some((name) => left[name] !== right[name])
 
