@@ -12,5 +12,8 @@ export function nodeLabel(nodeId: number, overview: ClusterOverview | undefined)
   if (overview?.coordinators.some((coordinator) => coordinator.nodeId === nodeId) === true) {
     return entityLabel({ kind: 'coordinator', nodeId }, overview)
   }
-  return overview?.stores.find(({ storeId }) => storeId === nodeId)?.name ?? new NodeNames(overview?.hasOwnNodes !== false).short(nodeId)
+  return (
+    overview?.stores.find(({ storeId }) => storeId === nodeId)?.name ??
+    new NodeNames(overview?.hasOwnNodes !== false).short(nodeId)
+  )
 }
