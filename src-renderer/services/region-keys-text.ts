@@ -16,3 +16,18 @@ export function useRegionKeysText() {
     return to === '' ? t(`regionKeys.${form}.from`, { from }) : t(`regionKeys.${form}.between`, { from, to })
   }
 }
+
+interface RegionEnds {
+  readonly tableName?: string | undefined
+  readonly keys: RegionKeys
+  readonly startKey: { readonly text: string }
+  readonly endKey: { readonly text: string }
+}
+
+/** Returns one end of a region with its table, such as `people/g` or `people/+∞`, also where a partition ends at `r/1002`. */
+export function regionEndText({ tableName, keys, startKey, endKey }: RegionEnds, end: 'from' | 'to'): string {
+  const { text } = end === 'from' ? startKey : endKey
+  if (tableName === undefined || keys === undefined || !/^[rwtx]\/\d+$/.test(text)) return text
+  const key = 'hashPart' in keys ? '' : keys[end]
+  return `${tableName}/${key || (end === 'from' ? '−∞' : '+∞')}`
+}

@@ -26,7 +26,7 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
     expect(status.stderr).toBe('')
     expect(status.stdout).toContain(`\nDingoDB ${release}\nRegions: ${String(cluster.regions.size)} NORMAL;`)
     expect((await run('table', 'list')).stdout).toMatch(/\n1105 +SHOP +ORDERS +3 /)
-    expect((await run('table', 'show', 'shop.orders')).stdout).toMatch(/ 1056 .* NORMAL .* 10\.0\.0\.10\d:/)
+    expect((await run('table', 'show', 'shop.orders')).stdout).toMatch(/ 1056 .* NORMAL +20002 +ORDERS\/h /)
     // Earlier releases have no indexes of the SQL layer.
     const indexes = /\nINDEX .*\nMEMBERS\.BY_CITY +1113 /.test((await run('table', 'show', 'SHOP.MEMBERS')).stdout)
     expect(indexes).toBe(release !== '0.8.0')
@@ -218,7 +218,7 @@ describe('commands about regions', () => {
     const { cluster, run } = await setUp()
     addDefects(cluster)
     expect((await run('region', 'show', '1011')).stdout).toMatch(
-      /: NORMAL, no leader, epoch 1-1\nfrom t\/\d+ up to t\/\d+\n/,
+      /: NORMAL, no leader, epoch 1-1\nfrom start of GC_DELETE_RANGE up to end of GC_DELETE_RANGE\n/,
     )
     expect((await run('region', 'list')).stdout).toMatch(
       /\n *1013 .* start of DINGO_DDL_HISTORY +end of DINGO_DDL_HISTORY\n/,

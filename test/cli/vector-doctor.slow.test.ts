@@ -99,7 +99,7 @@ describe('a cluster of DingoDB with index nodes', () => {
     const { run } = await clusterWith({ stored: 20 })
     const output = await run('doctor')
     expect(output).toMatch(/^Error: 1 region has vectors that are not in its index/)
-    expect(output).toContain('on store 20004: VectorCount 20, index 19')
+    expect(output).toContain('on index node 20004: VectorCount 20, index 19')
     expect(output).toContain('dingo-sandbox region rebuild-index 80025')
     expect(await run('region show 80025')).toContain('Index: lacks vectors: searches find 19 of 20')
     expect(await run('region rebuild-index 80025')).toBe('Rebuilt the index of region 80025: ready, 20 vectors.\n')
@@ -243,7 +243,7 @@ describe('region rebuild-index', () => {
       'is not repaired. Index: ready, but the last build failed',
     )
     expect(await run('region rebuild-index 80025 --timeout 20000')).toContain(
-      'After 20 seconds, store 20004 has no new',
+      'After 20 seconds, index node 20004 has no new',
     )
   })
 })

@@ -63,7 +63,7 @@ watch(
 )
 
 const options = computed(() =>
-  nodes.value.map(({ nodeId, mark, name }) => ({ value: nodeId, label: mark === name ? mark : `${mark} ${name}` })),
+  nodes.value.map(({ nodeId, mark }) => ({ value: nodeId, label: mark })),
 )
 const ends = computed(() =>
   one.value === undefined || other.value === undefined || one.value === other.value

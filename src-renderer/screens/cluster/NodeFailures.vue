@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { ownNodeNames } from '../../../src-main/shared/node-names'
+import { shortNodeName } from '../../../src-main/shared/node-number'
 import { useNodeControlStore } from '../../services/node-control-store'
 import { useSessionStore } from '../../services/session-store'
 import { textWords } from '../../services/text-words'
@@ -24,9 +26,9 @@ const failures = computed(() =>
       v-for="{ node, error } in failures"
       :key="node.nodeId"
       :words="{
-        what: t('cluster.failed', { node: node.name }),
-        where: `${node.name} (${node.nodeId}), ${node.serverAddress}`,
-        why: textWords(t, error.text ?? error.message),
+        what: t('cluster.failed', { node: shortNodeName(node.name) }),
+        where: `${shortNodeName(node.name)}, ${node.serverAddress}`,
+        why: ownNodeNames.inText(textWords(t, error.text ?? error.message)),
         next: t('cluster.failedNext', { folder: node.directory }),
       }"
       :error

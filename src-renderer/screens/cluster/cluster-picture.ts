@@ -12,10 +12,8 @@ interface NodeOfPicture {
   readonly nodeId: number
   /** From 1, in order of ids. Determines position and colour. */
   readonly ordinal: number
-  /** A short name: `C1`, `S1`. */
+  /** `C1`, `S1`, or the id of a store of DingoDB. */
   readonly mark: string
-  /** `store-1`, or the short name of a remote node. */
-  readonly name: string
   readonly condition: NodeCondition
   /** The node is down or did not answer. */
   readonly isStale: boolean
@@ -100,7 +98,6 @@ function coordinatorOf(
     nodeId,
     ordinal,
     mark: `C${ordinal}`,
-    name: info?.name ?? `C${ordinal}`,
     condition,
     isStale,
     serverAddress: info?.serverAddress ?? view?.serverAddress ?? '',
@@ -125,8 +122,7 @@ function storeOf(
     role: 'store',
     nodeId,
     ordinal: view?.ordinal ?? ordinal,
-    mark: `S${view?.ordinal ?? ordinal}`,
-    name: info?.name ?? `S${view?.ordinal ?? ordinal}`,
+    mark: view?.name ?? `S${ordinal}`,
     condition,
     isStale: condition !== 'running' || view?.answers === false,
     serverAddress: info?.serverAddress ?? view?.serverAddress ?? '',

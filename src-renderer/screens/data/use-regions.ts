@@ -4,7 +4,7 @@ import type { KeySegment } from '../../../src-main/inspection/key-line'
 import type { TableDetail } from '../../../src-main/inspection/table-answers'
 import { useKeyLineStore } from '../../services/key-line-store'
 import { useOverviewStore } from '../../services/overview-store'
-import { useRegionKeysText } from '../../services/region-keys-text'
+import { regionEndText, useRegionKeysText } from '../../services/region-keys-text'
 import { useTablesStore } from '../../services/tables-store'
 import { tableIdOf } from './key-ranges'
 
@@ -44,10 +44,9 @@ export function useRegions(tableId: () => number | undefined): Regions {
     return known !== undefined && known.table.tableId === tableId() ? known : undefined
   })
 
-  /** Outside of a table, whole keys of the store. */
-  // Outside of a table, the user sees whole keys of the store.
-  const keysOf = ({ keys, startKey, endKey }: KeySegment) =>
-    tableId() === undefined || keys === undefined ? { from: startKey.text, to: endKey.text } : keys
+  /** Outside of a table, keys have the name of their table. */
+  const keysOf = (segment: KeySegment) =>
+    tableId() === undefined || segment.keys === undefined ? { from: regionEndText(segment, 'from'), to: regionEndText(segment, 'to') } : segment.keys
   /** `g to m` */
   const rangeText = (segment: KeySegment) => keysText(keysOf(segment), 'short')
   /** `keys from g to m` */

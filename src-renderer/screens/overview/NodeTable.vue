@@ -128,7 +128,7 @@ function onKey(event: KeyboardEvent, at: number): void {
           </td>
           <td class="end heartbeat quiet" :title="row.lastHeard">{{ row.heartbeat }}</td>
           <td v-if="isOwn" class="end" @click.stop>
-            <DropdownMenu :label="t('cluster.menu', { node: row.node.name })" :items="itemsOf(row.node)">
+            <DropdownMenu :label="t('cluster.menu', { node: row.node.mark })" :items="itemsOf(row.node)">
               <Ellipsis :size="16" aria-hidden="true" />
             </DropdownMenu>
           </td>
@@ -156,7 +156,7 @@ function onKey(event: KeyboardEvent, at: number): void {
             /></span>
           </td>
           <td v-if="isOwn" class="end">
-            <DropdownMenu :label="t('cluster.menu', { node: node.name })" :items="itemsOf(node)">
+            <DropdownMenu :label="t('cluster.menu', { node: node.mark })" :items="itemsOf(node)">
               <Ellipsis :size="16" aria-hidden="true" />
             </DropdownMenu>
           </td>

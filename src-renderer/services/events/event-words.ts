@@ -69,7 +69,7 @@ export function useEventWords() {
       case 'phase':
         return t(`event.phase.${what.phase}`)
       case 'warning':
-        return what.message
+        return overview.names.inText(what.message)
       case 'regionLeader':
         return what.term === undefined
           ? t('event.regionLeaderWithoutTerm', { region: name, store: nameOf(what.storeId) })

@@ -4,11 +4,12 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import type { DifferenceKind, RegionDifference } from '../../../../src-main/shared/region-differences'
 import { differencesAsCsv } from '../../../../src-main/shared/differences-csv'
-import { differenceKinds, filterDifferences, storeSays } from '../../../../src-main/shared/region-differences'
+import { differenceKinds, filterDifferences, storeSays, withNamedStores } from '../../../../src-main/shared/region-differences'
 import { provideCommands } from '../../../services/commands/command-registry'
 import { useComparisonStore } from '../../../services/comparison-store'
 import { entityWord } from '../../../services/entity'
 import { useUpdatedAgo } from '../../../services/host-age'
+import { useOverviewStore } from '../../../services/overview-store'
 import { useProblemWords } from '../../../services/problem-words'
 import { useSessionStore } from '../../../services/session-store'
 import StoreBadge from '../../../services/StoreBadge.vue'
@@ -36,6 +37,7 @@ const route = useRoute()
 const router = useRouter()
 const store = useComparisonStore()
 const session = useSessionStore()
+const overview = useOverviewStore()
 const wordsOf = useProblemWords()
 const tables = useTablesStore()
 const isInView = useInView()
@@ -119,7 +121,7 @@ const columns = computed<ReadonlyArray<GridColumn<RegionDifference>>>(() => [
     title: t('regions.compare.column.store'),
     width: 76,
     mono: true,
-    text: (row) => String(row.storeId ?? '–'),
+    text: (row) => (row.storeId === undefined ? '–' : overview.storeName(row.storeId)),
   },
   {
     id: 'coordinators',
@@ -127,7 +129,7 @@ const columns = computed<ReadonlyArray<GridColumn<RegionDifference>>>(() => [
     width: 170,
     grow: true,
     mono: true,
-    text: (row) => row.coordinators || '–',
+    text: (row) => withNamedStores(row, overview.names).coordinators || '–',
   },
   {
     id: 'said',
@@ -135,7 +137,7 @@ const columns = computed<ReadonlyArray<GridColumn<RegionDifference>>>(() => [
     width: 170,
     grow: true,
     mono: true,
-    text: (row) => storeSays(row) || '–',
+    text: (row) => storeSays(withNamedStores(row, overview.names)) || '–',
   },
 ])
 

@@ -3,6 +3,7 @@ import type { ReplicaRaft } from '../../../../src-main/inspection/replica-raft'
 import { epochText } from '../../../../src-main/shared/model/epoch'
 import type { RegionSortField } from '../../../../src-main/shared/region-choices'
 import type { en } from '../../../../src-main/shared/words/regions/en'
+import { regionEndText } from '../../../services/region-keys-text'
 import type { ColumnSet } from './region-query'
 
 /** Each column has a tooltip under `hint` in shared/words/regions. */
@@ -132,7 +133,7 @@ export const regionColumns: readonly RegionColumn[] = [
     kind: 'text',
     sortBy: 'startKey',
     sets: ['basics'],
-    value: ({ startKey, keys }) => (idEnd(keys, 'from') ?? startKey.text) || '−∞',
+    value: (row) => (idEnd(row.keys, 'from') ?? regionEndText(row, 'from')) || '−∞',
   },
   {
     id: 'endKey',
@@ -141,7 +142,7 @@ export const regionColumns: readonly RegionColumn[] = [
     grow: true,
     kind: 'text',
     sets: ['basics'],
-    value: ({ endKey, keys }) => (idEnd(keys, 'to') ?? endKey.text) || '+∞',
+    value: (row) => (idEnd(row.keys, 'to') ?? regionEndText(row, 'to')) || '+∞',
   },
   {
     id: 'table',

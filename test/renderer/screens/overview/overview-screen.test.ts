@@ -342,7 +342,7 @@ describe('screen Overview', () => {
     ])
     const leaderless = page.get('aside li:nth-child(2)').text()
     expect(leaderless).toContain('2 of the 3 replicas of region 81 answer, which is enough to elect a leader.')
-    expect(leaderless).toContain('store S1 (Raft address 127.0.0.1:20101) and store S2')
+    expect(leaderless).toContain('store 20001 (Raft address 127.0.0.1:20101) and store 20002')
     const panel = mount(
       defineComponent(() => {
         const { problems } = useProblems()
