@@ -100,7 +100,7 @@ describe('texts of the program, in all languages', () => {
     )
     const lines = suggestions.map(({ path, line }) => `${path}: ${line}`)
     expect(lines).toContain('src-main/shared/words/advice/zh-cn.ts: cluster --host ADDRESS')
-    expect(lines).toContain('src-main/cli/scheduling-commands.ts: drain {quoted_typed_} --undo')
+    expect(lines).toContain('src-main/cli/scheduling-commands.ts: drain {word} --undo')
     expect(lines).toContain('src-main/cli/doctor/findings.ts: lock resolve --hex {lockedKey}')
     expect(await refused(suggestions)).toEqual([])
   })

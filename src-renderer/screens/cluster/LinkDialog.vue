@@ -62,9 +62,7 @@ watch(
   { immediate: true },
 )
 
-const options = computed(() =>
-  nodes.value.map(({ nodeId, mark }) => ({ value: nodeId, label: mark })),
-)
+const options = computed(() => nodes.value.map(({ nodeId, mark }) => ({ value: nodeId, label: mark })))
 const ends = computed(() =>
   one.value === undefined || other.value === undefined || one.value === other.value
     ? undefined

@@ -46,7 +46,9 @@ export function useRegions(tableId: () => number | undefined): Regions {
 
   /** Outside of a table, keys have the name of their table. */
   const keysOf = (segment: KeySegment) =>
-    tableId() === undefined || segment.keys === undefined ? { from: regionEndText(segment, 'from'), to: regionEndText(segment, 'to') } : segment.keys
+    tableId() === undefined || segment.keys === undefined
+      ? { from: regionEndText(segment, 'from'), to: regionEndText(segment, 'to') }
+      : segment.keys
   /** `g to m` */
   const rangeText = (segment: KeySegment) => keysText(keysOf(segment), 'short')
   /** `keys from g to m` */

@@ -1,7 +1,12 @@
 import { expect, it } from 'vitest'
 import { regionEndText } from '../../../src-renderer/services/region-keys-text'
 
-const region = { tableName: 'people', keys: { from: 'g', to: '' }, startKey: { text: 'r/1002' }, endKey: { text: 'r/1003' } }
+const region = {
+  tableName: 'people',
+  keys: { from: 'g', to: '' },
+  startKey: { text: 'r/1002' },
+  endKey: { text: 'r/1003' },
+}
 
 it('shows the ends of a partition as keys of its table', () => {
   expect(regionEndText(region, 'from')).toBe('people/g')

@@ -4,7 +4,12 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import type { DifferenceKind, RegionDifference } from '../../../../src-main/shared/region-differences'
 import { differencesAsCsv } from '../../../../src-main/shared/differences-csv'
-import { differenceKinds, filterDifferences, storeSays, withNamedStores } from '../../../../src-main/shared/region-differences'
+import {
+  differenceKinds,
+  filterDifferences,
+  storeSays,
+  withNamedStores,
+} from '../../../../src-main/shared/region-differences'
 import { provideCommands } from '../../../services/commands/command-registry'
 import { useComparisonStore } from '../../../services/comparison-store'
 import { entityWord } from '../../../services/entity'
