@@ -263,7 +263,12 @@ provideCommands(
 <style scoped>
 header {
   gap: var(--space-1) var(--space-3);
+  align-items: end;
   min-height: 28px;
+}
+
+header > span {
+  line-height: 32px;
 }
 
 .quiet {
@@ -272,6 +277,7 @@ header {
 }
 
 .choice {
+  order: -1;
   flex: 0 1 240px;
 }
 
