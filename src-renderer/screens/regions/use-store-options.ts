@@ -9,9 +9,7 @@ export function useStoreOptions() {
   return computed(() => [
     { value: '', label: t('regions.filters.allStores') },
     ...[...overview.storesById.values()].map(({ storeId, name, answers }) => {
-      const id = String(storeId)
-      const label = name === id ? id : `${name} · ${id}`
-      return { value: id, label: answers ? label : t('regions.filters.silentStore', { store: label }) }
+      return { value: String(storeId), label: answers ? name : t('regions.filters.silentStore', { store: name }) }
     }),
   ])
 }

@@ -3,7 +3,6 @@ import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionRow } from '../../../../src-main/inspection/region-row'
 import IndexState from '../../../services/IndexState.vue'
-import { useOverviewStore } from '../../../services/overview-store'
 import { useRowProblems } from '../../../services/region-problems'
 import { useRegionRowsStore } from '../../../services/region-rows-store'
 import StoreBadge from '../../../services/StoreBadge.vue'
@@ -25,7 +24,6 @@ const emit = defineEmits<{
 
 const { t, locale } = useI18n()
 const rows = useRegionRowsStore()
-const overview = useOverviewStore()
 const problemsOf = useRowProblems()
 const grid = useTemplateRef('grid')
 const columns = useRegionColumns(() => choices.columns)
@@ -102,12 +100,7 @@ defineExpose({ scrollToTop: () => grid.value?.scrollTo(0) })
     </template>
     <template #cell-leader="{ row: line }">
       <template v-if="line.kind === 'region'">
-        <template v-if="line.row.leaderStoreId !== undefined">
-          <StoreBadge :store-id="line.row.leaderStoreId" />
-          {{
-            overview.storeName(line.row.leaderStoreId) === String(line.row.leaderStoreId) ? '' : line.row.leaderStoreId
-          }}
-        </template>
+        <StoreBadge v-if="line.row.leaderStoreId !== undefined" :store-id="line.row.leaderStoreId" />
         <template v-else>–</template>
       </template>
     </template>
