@@ -218,7 +218,7 @@ function failWithoutNodes(host: ClusterHost, stopping: AbortSignal): Promise<nev
       if (stopping.aborted || nodes.some(({ state }) => !endedStates.has(state))) return
       const failed = nodes.filter(({ state }) => state === 'failed').map(({ name }) => name)
       const cause =
-        failed.length === 0 ? 'All were stopped.' : `These have failed: ${failed.map(shortNodeName).join(', ')}.`
+        failed.length === 0 ? 'All were stopped.' : `These nodes failed: ${failed.map(shortNodeName).join(', ')}.`
       const message = `No node of the cluster is running any more. ${cause} Start the cluster again.`
       reject(new SandboxError('CLUSTER_NOT_READY', message, { details: { failed } }))
     }

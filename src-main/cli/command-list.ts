@@ -26,7 +26,7 @@ export interface ListedCommand {
   readonly words: string
   /** One line, without a full stop. */
   readonly summary: string
-  /** Its results are data, such as values or a file, whose lines must not be broken to fit a terminal. */
+  /** Whether its results are data, such as values or a file, whose lines must not be broken to fit a terminal. */
   readonly printsData?: true
   /** Loads its code, which takes longer than most commands run. */
   load(): Promise<Command>
@@ -70,7 +70,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['doctor'],
     task: 'examine',
     words: '',
-    summary: 'find problems of a cluster, and how to solve them',
+    summary: 'find problems in a cluster, and suggest fixes',
     load: async () => (await import('./doctor/doctor-command')).doctorCommand,
   },
   {
@@ -98,7 +98,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['schedulers'],
     task: 'operate',
     words: `[${schedulerModes.join('|')}]`,
-    summary: 'explain or control automatic changes of regions',
+    summary: 'explain or control automatic region changes',
     load: async () => (await import('./scheduling-commands')).schedulingCommands.schedulers,
   },
   {
@@ -112,7 +112,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['table', 'list'],
     task: 'rows',
     words: '',
-    summary: "list the tables, also those of DingoDB's SQL layer",
+    summary: "list the tables, including DingoDB's SQL tables",
     load: async () => (await import('./table-commands')).tableCommands.list,
   },
   {
@@ -162,7 +162,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['region', 'create'],
     task: 'regions',
     words: 'NAME START END',
-    summary: 'create a region outside of any table',
+    summary: 'create a region outside any table',
     load: async () => (await import('./region-commands')).regionCommands.create,
   },
   {
@@ -363,7 +363,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['engine', 'test'],
     task: 'engine',
     words: '[ENGINE]',
-    summary: 'find defects of a raw engine',
+    summary: 'find defects in a raw engine',
     load: async () => (await import('./engine/test-command')).testCommand,
   },
   {
@@ -392,7 +392,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['engine', 'bench'],
     task: 'engine',
     words: 'ENGINE',
-    summary: 'measure a raw engine, also beside others',
+    summary: 'measure a raw engine, or compare its speed',
     load: async () => (await import('./engine/bench-command')).benchCommand,
   },
   {

@@ -279,6 +279,6 @@ async function checkMove(
     reason,
     free.length === 0
       ? 'No other store is free. Add one with: dingo-sandbox store add'
-      : `Without a replica ${free.length === 1 ? 'is' : 'are'} ${nodes.list(free)}`,
+      : `${capitalized(nodes.list(free))} ${free.length === 1 ? 'has' : 'have'} no replica of it yet`,
   )
 }

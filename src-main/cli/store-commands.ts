@@ -55,5 +55,5 @@ export const explainStore =
 export function parseStore(text: string): number {
   const storeId = /^c/i.test(text) ? undefined : parseNodeName(text)
   if (storeId !== undefined) return storeId
-  throw refused(`"${text}" is no store`, 'Write its name or id, such as S4 or 20004; see "status"')
+  throw refused(`"${text}" is not a store`, 'Write its name or id, such as S4 or 20004; see "status"')
 }

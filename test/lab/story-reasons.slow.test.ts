@@ -41,7 +41,7 @@ ${stores.map((store) => `@0/7300ms start ${store}`).join('\n')}
       'S has not committed this write yet.',
       'The final check reads people/ada. S finds no row.',
     ],
-    why: 'S finds no row people/ada, although the write of London was confirmed before.',
+    why: 'S finds no row people/ada, although the write of London was confirmed earlier.',
   },
   'long-leases': {
     run: `${begin('long-leases')}@0/1000ms table people
@@ -54,7 +54,7 @@ ${stores.map((store) => `@0/7300ms start ${store}`).join('\n')}
       'The extra client writes e1 to people/ada. S confirms.',
       'The extra client reads people/ada. S answers London.',
     ],
-    why: 'S answers London for people/ada, although the write of e1 was confirmed before.',
+    why: 'S answers London for people/ada, although the write of e1 was confirmed earlier.',
   },
   'lost-vectors': {
     run: `${begin('lost-vectors')}@0/1000ms vector-table points flat
@@ -63,7 +63,7 @@ ${stores.map((store) => `@0/7300ms start ${store}`).join('\n')}
 @0/5000ms search points for 2 near 10
 @0/6000ms finish`,
     reasons: ['A client writes the vector [10] to points/1. Confirmed.'],
-    why: 'The answer lacks points/1, although the write of [10] was confirmed before.',
+    why: 'The answer is missing points/1, although the write of [10] was confirmed earlier.',
   },
   'double-writes': {
     run: `${begin('double-writes')}@0/1000ms table people
@@ -91,7 +91,7 @@ async function record(run: string) {
 
 const ofAnyStore = (sentence: string) => sentence.replaceAll(/S\d/g, 'S')
 
-/** Adds so many requests for another table that the story cannot list all. They come shortly before the mistake. */
+/** Adds more requests for another table than the story can list. They come shortly before the mistake. */
 function withNoise(run: string): string {
   const lines = run.trimEnd().split('\n')
   const msOf = (line: string) => Number(/^@0\/(\d+)ms/.exec(line)?.[1] ?? 0)

@@ -83,7 +83,7 @@ describe('the metadata of a region', () => {
 
   it('marks the coordinators if the stores have a newer epoch', () => {
     const { headline, fields: rows } = metadataOf({ coordinator: { version: 1 } })
-    expect(english(headline)).toBe('The coordinators do not know of the last change yet')
+    expect(english(headline)).toBe('The coordinators do not know about the last change yet')
     expect(rows.filter(({ coordinator }) => coordinator?.differs).map(({ field }) => field)).toEqual(['version'])
     expect(rows.flatMap(({ stores }) => stores).some((cell) => cell?.differs)).toBe(false)
   })
@@ -96,7 +96,7 @@ describe('the metadata of a region', () => {
     ['S3 has not applied the change of peers yet', { third: { fields: { ...fields, confVersion: 0 } } }],
     ['S3 disagrees with the coordinators', { third: { fields: { ...fields, tableId: 9 } } }],
     ['S3 is in the state SPLITTING', { third: { fields: { ...fields, state: 'SPLITTING' } } }],
-    ['The coordinators have this region in the state NEW', { coordinator: { state: 'REGION_NEW' } }],
+    ['The coordinators list this region in the state NEW', { coordinator: { state: 'REGION_NEW' } }],
     ['S3 is cut off from the leader', { isReached: false }],
     ['S3 is behind the leader', { third: { raft: { ...raft, appliedIndex: -991 } } }],
     ['S3 does not know the new leader yet', { third: { raft: { ...raft, state: 'STATE_LEADER', term: 1 } } }],

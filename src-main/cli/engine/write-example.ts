@@ -69,7 +69,7 @@ export async function writeExample(world: CommandWorld, file: string): Promise<r
   })
   const cargoHint = `To use crates, run this in a Cargo package instead: ${programCommand(world, 'engine new examples/adapter/main.rs')}`
   return [
-    `${file} is a complete raw engine. Change its functions, or let them call your own engine.`,
+    `${file} is a complete raw engine. Change its functions, or make them call your own engine.`,
     `${language.protocol} beside it describes them. Do not edit that file.`,
     ...(commands.build[0]?.[0] === 'rustc' ? [cargoHint] : []),
     commands.build.length === 0 ? 'Test it whenever you save it:' : 'Build it, and test it after each build:',

@@ -41,6 +41,6 @@ export function requireCount(count: number, what: string, max = MAX_COUNT): numb
 export function replicaCount(engine: StorageEngine, asked: number): number {
   if (engine === StorageEngine.STORE_ENG_RAFT_STORE) return asked === 0 ? DEFAULT_REPLICAS : asked
   if (asked <= 1) return asked === 0 ? 1 : asked
-  const message = `A region of the engine ${StorageEngine[engine]} has one replica, not ${String(asked)}. Request one, or use STORE_ENG_RAFT_STORE.`
+  const message = `A region with the engine ${StorageEngine[engine]} has one replica, not ${String(asked)}. Request one, or use STORE_ENG_RAFT_STORE.`
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { replicas: asked } })
 }

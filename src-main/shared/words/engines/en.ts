@@ -1,4 +1,4 @@
-/** What src-main/workbench and src-main/raw-engines say about raw engines. */
+/** The texts of src-main/workbench and src-main/raw-engines about raw engines. */
 export const en = {
   about: '{what}: {detail}',
   quoted: '“{text}”',
@@ -151,7 +151,7 @@ export const en = {
     listIngests: 'count the incomplete ingests',
     discardIngest: 'discard the incomplete ingest',
     abandon: 'close without a flush',
-    repeat: 'repeat this many times',
+    repeat: 'repeat these steps many times',
     measure: 'measure its files',
     powerLoss: 'The power was lost',
     readAll: 'open, and read all rows',

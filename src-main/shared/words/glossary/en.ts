@@ -185,7 +185,7 @@ export const glossary = {
   },
   columnFamily: {
     name: 'Column family',
-    text: 'A separate set of sorted keys in a raw engine, such as that for rows or that for locks.',
+    text: 'A separate set of sorted keys in a raw engine, such as one for rows and one for locks.',
   },
   sst: { name: 'SST file', text: 'A file of sorted keys that never changes. A flush or a compaction writes it.' },
   latency: { name: 'Latency (p99)', text: 'How long a request takes. Only 1 request in 100 takes longer than p99.' },

@@ -15,9 +15,9 @@ export const en = {
   lessons: 'Short lessons',
   chapter: {
     store: { title: 'The store', about: 'How one store keeps your rows.' },
-    replication: { title: 'Replication', about: 'How Raft keeps the copies equal when stores fail.' },
+    replication: { title: 'Replication', about: 'How Raft keeps the replicas in sync when stores fail.' },
     regions: { title: 'Regions', about: 'How a table spreads over many stores.' },
-    transactions: { title: 'Transactions', about: 'How several rows change as one.' },
+    transactions: { title: 'Transactions', about: 'How several rows change together, or not at all.' },
     vectors: { title: 'Vectors', about: 'How an index finds similar rows.' },
     own: { title: 'Build your own', about: 'Write Raft yourself, or break ours.' },
   },

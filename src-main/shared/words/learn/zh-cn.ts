@@ -22,7 +22,7 @@ export const zhCN: Texts<typeof en> = {
     regions: { title: '认识 Region', about: '一张表如何分布到多个 Store。' },
     transactions: { title: '事务', about: '多行数据如何一起改变。' },
     vectors: { title: '向量', about: '索引如何找到相似的行。' },
-    own: { title: '自己动手', about: '自己写一个 Raft，或者攻破我们的。' },
+    own: { title: '自己动手', about: '自己写一个 Raft，或者找出我们的 Raft 的漏洞。' },
   },
   challenges: '实验室挑战',
   doneOf: '已完成 {done}/{all}',

@@ -59,7 +59,7 @@ export const en = {
   loadNote: {
     steady: 'Writes a few keys in each region',
     maximum: 'Writes as fast as the cluster answers',
-    even: 'Writes and reads all keys alike',
+    even: 'Writes and reads all keys evenly',
     'hot-range': 'Most requests go to one range of keys',
     'hot-key': 'Most requests go to one key',
     append: 'Each new key comes after the last one',
@@ -81,7 +81,7 @@ export const en = {
     split: '{figures} during a split',
     merge: '{figures} during a merge',
     move: '{figures} while a replica moved',
-    leader: '{figures} during a change of leader',
+    leader: '{figures} during a leader change',
   },
   cause: {
     'node-killed': 'Killing {node}',

@@ -7,10 +7,10 @@ export const en = {
     vectors: 'Lists of numbers, to search for similar ones.',
   },
   about: {
-    name: 'All else is optional.',
-    kind: 'The form of your data.',
+    name: 'Everything else is optional.',
+    kind: 'The kind of data that you store.',
     engine: 'How your rows survive the failure of a store.',
-    regions: 'The parts of the table. Each can be on other stores.',
+    regions: 'The parts of the table. Each can be on different stores.',
   },
   engine: { raft: 'RaftKvEngine', rocks: 'RocksEngine', memory: 'MemEngine' },
   engineName: {

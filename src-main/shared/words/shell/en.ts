@@ -306,7 +306,7 @@ export const en = {
     regionCreated: '{name} was created',
     regionGone: '{name} was deleted',
     regionMoved: 'The replicas of {name} have changed',
-    manyRegions: '{count} changes of regions at once',
+    manyRegions: '{count} region changes at once',
   },
   problem: {
     node: '{node} failed',

@@ -211,7 +211,7 @@ export const en = {
   },
 
   speed: {
-    title: 'Speed beside other raw engines',
+    title: 'Speed compared with other raw engines',
     running: 'Measuring. The engines take turns, so that other programs slow all of them.',
     relative: '{name} reaches {ratio} times the speed of {other}',
     text: 'Points on the right are better than {other}. A line through a point contains half of the rounds.',
