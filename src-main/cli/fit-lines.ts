@@ -4,7 +4,7 @@ import { textWidth } from './text-width'
 /** A narrower column would have only a word or two on each line. */
 const NARROWEST_COLUMN = 24
 
-/** A word with the spaces before it. A suggested command counts as one word, because a line break would spoil a copy of it. */
+/** A word with the spaces before it. A suggested command counts as one word, because a line break would break it when it is pasted. */
 const WORD = / *(?:["(]?(?:dingo-sandbox|dingodb_cli|npx) (?:"[^"]*"|'[^']*'|.)*?(?:[.,;](?= )|$)|[^ ]+)/g
 
 /** Breaks lines between words so that they fit into a terminal, which would break them anywhere. Longer words stay whole. */

@@ -16,7 +16,7 @@ interface KnownCluster {
   readonly tables: TableReader | undefined
 }
 
-/** Returns the error with `S1` for `store 20001` and `people/ada` for `r/1002/ada`, as far as the cluster answers soon. */
+/** Returns the error with `S1` for `store 20001` and `people/ada` for `r/1002/ada`, if the cluster answers in time. */
 export async function withReadableNames(
   error: SandboxError,
   cluster: KnownCluster,

@@ -123,7 +123,7 @@ export class InspectionClient {
     return versionInfo?.gitTagName ?? ''
   }
 
-  /** Returns how users call the nodes of this cluster. */
+  /** Returns the names that users see for the nodes of this cluster. */
   async nodeNames(options: OperationOptions = {}): Promise<NodeNames> {
     if (isSandboxVersion(await this.versionTag(options))) return ownNodeNames
     return new NodeNames(false, await this.stores(options))

@@ -7,7 +7,7 @@ interface NamedStore {
   readonly type?: string | undefined
 }
 
-/** A noun with one id or a list of them, in English or Chinese. An address such as `10.0.0.1` is no id. */
+/** A noun with one id or a list of them, in English or Chinese. An address such as `10.0.0.1` is not an id. */
 const MENTION =
   /((?<![\w-])(?:[Ss]tore|[Nn]ode|[Cc]oordinator)s?|节点) (\d+(?:(?:, and |, | and |、| ?和 ?)\d+)*)(?![\w]|[.:-]\d)/g
 
@@ -41,7 +41,7 @@ export class NodeNames {
 
   /**
    * Replaces `store 20001` by the phrase for that node. Nodes and the client write their messages with ids, which scripts and logs
-   * need. Do not pass keys or values of the user.
+   * need. Do not pass the user's keys or values.
    */
   readonly inText = (words: string): string =>
     words.replace(MENTION, (mention, noun: string, ids: string) => {
@@ -64,7 +64,7 @@ export class NodeNames {
   }
 }
 
-/** Returns whether {@link NodeNames.inText} may change the text, so that callers need not ask a cluster for nothing. */
+/** Returns whether {@link NodeNames.inText} may change the text, so that callers can skip a needless call to the cluster. */
 export const mentionsNodes = (words: string): boolean => words.search(MENTION) >= 0
 
 /** The names of the nodes in a cluster that this program runs or simulates. */

@@ -24,7 +24,7 @@ export const startOptionsUsage: readonly OptionHelp[] = [
   },
 ]
 
-/** The options that matter when a browser shows the screens. The window chooses code of the user in a file dialog. */
+/** The options that matter when a browser shows the screens. In the window, users choose their code in a file dialog. */
 export const serverOptionsUsage: readonly OptionHelp[] = [
   { name: 'user-data-dir', placeholder: 'DIR', help: 'where preferences and the default workspace are stored' },
   { name: 'port', placeholder: 'N', help: 'in a browser: the port of the screens (default: any free port)' },

@@ -18,7 +18,7 @@ import { textWords } from './text-words'
 /** One line with the time of a request. It opens to show where the time went, between the slots `choice` and default. */
 const { times, name = undefined } = defineProps<{
   times: RequestTimes
-  /** Of the request, if the screen has made several. */
+  /** Identifies the request if the screen has made several. */
   name?: string | undefined
 }>()
 const isOpen = defineModel<boolean>('open', { default: false })

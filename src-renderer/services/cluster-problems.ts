@@ -149,7 +149,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
         const { kind, severity, about } = problem
         const texts = textsOf(problem)
         return {
-          // The texts about locks have keys of the user.
+          // The texts about locks contain the user's keys.
           ...(about === 'cluster' ? texts : withNames(texts)),
           id: `${severity} ${kind}`,
           kind,

@@ -35,7 +35,7 @@ const MOST_NAMED = 3
 /** Puts a problem into words, with its details. Only `verdictOf` decides what is a problem, and how serious it is. */
 export function findingOf(problem: FoundProblem, examined: Examined): DoctorFinding {
   const found = findingWithIds(problem, examined)
-  // Its details are keys of the user.
+  // Its details contain the user's keys.
   if (problem.about === 'cluster') return found
   const { inText } = examined.nodes
   return { ...found, message: inText(found.message), details: found.details.map(inText), advice: inText(found.advice) }

@@ -53,7 +53,7 @@ export const replayCommand: Command = engineCommand({
     const text = exactTextOfFile(await world.readFile(file))
     const json = options.flag('json')
     const found = readFoundBy(text)
-    // Only its test can repeat a finding without operations. The user then steps through what the test has noted.
+    // Only its test can repeat a finding without operations. The user then steps through the steps that the test recorded.
     const isNoted = options.flag('step') && found !== undefined && !hasOperations(text)
     const stepping = options.flag('step') && !isNoted
     const { output } = world
@@ -234,7 +234,7 @@ class Steps {
     if (event.kind === 'waiting' && !this.#isContinuing) this.#showWait(event.pid)
   }
 
-  /** Shows steps that have already happened, one after each key. */
+  /** Shows steps that have already happened, one per key press. */
   async showNoted(noted: readonly FindingStep[]): Promise<void> {
     for (const step of noted) {
       if (this.signal.aborted) return

@@ -70,7 +70,7 @@ export function layOutRows(
   const idleHeight = Math.max(1, Math.floor(most * Math.min(IDLE_ROW_SHARE, ALL_IDLE_SHARE / idleCount)))
   const busyHeight = most - idleCount * idleHeight
   const busyCount = runs.reduce((sum, { isIdle, members }) => (isIdle ? sum : sum + members.length), 0)
-  // Each run needs a row, also if its share is less.
+  // Each run needs a row, even if its share is smaller.
   const sharedRows = busyHeight - (runs.length - idleCount)
   for (const { isIdle, members } of runs) {
     if (isIdle) add(members, idleHeight)

@@ -31,8 +31,8 @@ export const isRowWrite = ({ kind }: LoggedRequest): boolean =>
 /**
  * Explains an answer that does not fit the other requests for its row.
  *
- * @param requests all of the run, in the order in which clients asked
- * @param replicas of the region that has answered
+ * @param requests all requests of the run, in the order in which clients asked
+ * @param replicas the replicas of the region that answered
  */
 export function explainAnswer(
   wrong: ToldRequest,

@@ -15,7 +15,7 @@ type Replicas = ReadonlyMap<number, readonly RecordedReplica[]>
 /**
  * The few events that explain why a rule about log entries is broken.
  *
- * @param requests all of the run
+ * @param requests all requests of the run
  * @param replicas of the region in which the rule is broken
  * @param isTwice whether a planted bug applies each write twice
  * @returns undefined if only the message of the check explains it

@@ -87,7 +87,7 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
   ]
 }
 
-/** Of a long run: the requests that the verdict depends on, all faults before the mistake, and the last actions before it. */
+/** For a long run: the requests that the verdict depends on, all faults before the mistake, and the last actions before it. */
 function chooseActions(
   all: readonly NumberedAction[],
   reasonSteps: ReadonlySet<number | undefined>,

@@ -12,7 +12,7 @@ const engineMethods = ['get', 'write', 'scan', 'close']
 /**
  * Adapts what the `open` of a module returned, which its methods identify.
  *
- * @throws SandboxError ENGINE_OPEN_FAILED if it is no raw engine; the error of a database that does not open
+ * @throws SandboxError ENGINE_OPEN_FAILED if it is not a raw engine; the error of a database that does not open
  */
 export async function storageEngineFrom(
   opened: unknown,

@@ -22,7 +22,7 @@ export interface OpenEngineOptions {
 }
 
 /**
- * A raw engine of a user: an ordered map of bytes in each column family. Keys are ordered byte by byte, unsigned, a
+ * A user's raw engine: an ordered map of bytes in each column family. Keys are ordered byte by byte, unsigned, a
  * prefix first.
  *
  * - A read sees all writes that resolved before it.

@@ -124,7 +124,7 @@ export class Workbench {
   /** Runs the operations of a defect again. @returns the engine's answers, rows and files after each */
   async replay(run: string, at: number): Promise<readonly ShownStep[]> {
     const finding = this.#state.runs.find((each) => each.run === run)?.result?.findings[at]
-    // The test has noted the steps of a finding without operations. Only their code is missing.
+    // The test has recorded the steps of a finding without operations. Only their code is missing.
     const steps = (finding?.steps ?? []).map(({ operation }, index, all): ReplayStep => {
       const answer = index === all.length - 1 ? (finding?.actual ?? '') : ''
       return { operation: english(operation), answer, expected: undefined, files: [], contents: [], rows: undefined }

@@ -73,7 +73,7 @@ export class RequestLog {
     return this.begin(client, input.kind, key, input.kind === 'put' ? input.value : null, table)
   }
 
-  /** Notes who has answered a request for one row. @param address `host:port` */
+  /** Records which store answered a request for one row. @param address `host:port` */
   answeredBy(request: LoggedRequest, address: string): void {
     Object.assign(request, this.#locate(address, `${request.table ?? ''}/${request.key}`))
   }

@@ -19,14 +19,14 @@ interface LoggedCall {
   error?: unknown
 }
 
-/** Notes the calls of a rule, so that its finding can list them. The engine's results and their timing stay as they are. */
+/** Records the calls of a rule, so that its finding can list them. The engine's results and their timing stay as they are. */
 export class RuleLog {
   readonly #calls: LoggedCall[] = []
   readonly #onCall: (operation: TextValue) => void
   readonly #snapshots = new WeakMap<RawSnapshot, RawSnapshot>()
   #snapshotCount = 0
 
-  /** @param onCall is called before the engine is, which may crash */
+  /** @param onCall runs before each call, because the call may crash the engine */
   constructor(onCall: (operation: TextValue) => void) {
     this.#onCall = onCall
   }
@@ -41,7 +41,7 @@ export class RuleLog {
     return this.#stepsTo(this.#calls.findLastIndex(({ answer }) => answer !== undefined))
   }
 
-  /** Opens an engine whose calls are noted. */
+  /** Opens an engine whose calls are recorded. */
   async open(openEngine: () => Promise<RawEngine>): Promise<RawEngine> {
     const engine = await this.#call(text('engines.open'), openEngine)
     return overridden<RawEngine>(engine, {
@@ -183,7 +183,7 @@ export class RuleLog {
     }
   }
 
-  /** Notes an error of a stream at the call that has created it. */
+  /** Records a stream's error on the call that created the stream. */
   #watched(stream: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
     const call = this.#calls.at(-1)
     if (call === undefined) return stream

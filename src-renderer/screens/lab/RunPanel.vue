@@ -15,7 +15,7 @@ const {
   timeView = undefined,
 } = defineProps<{
   headline: string
-  /** A sentence below the headline. An empty one keeps its room, so that the stage does not move. */
+  /** A sentence below the headline. An empty one keeps its space, so that the stage does not move. */
   subline?: string | undefined
   /** Screen readers do not announce the headline. */
   isChanging?: boolean
@@ -104,7 +104,7 @@ header :deep(strong) {
   line-height: 20px;
 }
 
-/* Any lower, its text would be too small. */
+/* If it were any shorter, its text would be too small. */
 .lab :deep(.stage.fitted) {
   min-height: 270px;
 }

@@ -98,7 +98,7 @@ const disks = computed(() => running.value.map(({ storeId }) => disk(storeId)))
   background: none;
 }
 
-/* As the other menus here, which have no arrow. */
+/* Like the other menus here, which have no arrow. */
 .write-load :deep(svg:last-of-type) {
   display: none;
 }

@@ -161,7 +161,7 @@ export function layOutCompactStage(storeIds: readonly number[], available: numbe
   return { ...layout, height, leastHeight: height, places }
 }
 
-/** How far badges reach over the upper and lower edge of a card, with some air, in px. */
+/** How far badges reach over the upper and lower edge of a card, plus a margin, in px. */
 const BADGE = 13
 /** Between two rows, for a link. */
 const LEAST_LINK = 16

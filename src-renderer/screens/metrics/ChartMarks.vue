@@ -107,7 +107,7 @@ i,
   border-left: 1px dashed color-mix(in srgb, var(--color-line-strong) 60%, transparent);
 }
 
-/* It has the tooltip also where there is no room for a label. */
+/* It has the tooltip even where no label fits. */
 .event::before {
   position: absolute;
   top: -4px;

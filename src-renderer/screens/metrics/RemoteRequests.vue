@@ -17,7 +17,7 @@ import { remoteFigures, requestTotals, sampleOfRequests } from './remote-request
 import RequestGrid from './RequestGrid.vue'
 import TimeCursor from './TimeCursor.vue'
 
-/** What the nodes of a remote cluster publish about their requests, after the user has switched that on. */
+/** Shows the request metrics that the nodes of a remote cluster publish, once the user has switched them on. */
 const { t, locale } = useI18n()
 const client = useApiClient()
 const session = useSessionStore()

@@ -15,7 +15,7 @@ export interface ChartMark {
   readonly isByUser: boolean
 }
 
-/** Groups marks that are too close to tell apart. In each group, those of the user come first. @param marks from left to right */
+/** Groups marks that are too close to distinguish. In each group, the user's marks come first. @param marks from left to right */
 export function groupMarks<Mark extends Omit<ChartMark, 'label'>>(marks: readonly Mark[]): Array<[Mark, ...Mark[]]> {
   const groups: Array<[Mark, ...Mark[]]> = []
   let startPx = -Infinity

@@ -39,7 +39,7 @@ import { useHealthHeadline } from './use-headline'
 import { useReport } from './use-report'
 import { roleOfStore } from '../../../src-main/shared/model/store'
 
-/** Whether a cluster is healthy, in five seconds, which nodes and regions it has, and how a client connects. */
+/** Shows at a glance whether a cluster is healthy, which nodes and regions it has, and how a client connects. */
 const MOST_TABLES = 5
 /** More regions are drawn as squares. */
 const MOST_CARDS = 12
@@ -56,7 +56,7 @@ const past = computed(() => lastHour.past)
 const returnToNow = onEscape(() => past.value !== undefined, lastHour.showNow)
 const regions = computed(() => store.regions)
 const isOwn = computed(() => session.remote === undefined)
-/** Our own nodes can be started again also while no coordinator answers. */
+/** Our own nodes can be restarted even while no coordinator answers. */
 const isReady = computed(() => isOwn.value || (regions.value !== undefined && overview.overview !== undefined))
 const picture = computed(() =>
   clusterPicture({ nodes: session.view?.nodes ?? [] }, past.value?.overview ?? overview.overview),

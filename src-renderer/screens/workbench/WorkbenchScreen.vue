@@ -105,7 +105,7 @@ function show(query: Readonly<Record<string, string | undefined>>): void {
   void router.replace({ query: { ...route.query, ...query } })
 }
 
-/** A finding opens at its wrong step, but the user steps through it from the first one. That also follows the last. */
+/** A finding opens at its wrong step, but the user steps through it from the first one. After the last step, it starts over. */
 function nextStep(): void {
   const isBeginning = route.query['step'] === undefined && step.value > 0
   show({ step: String(isBeginning || step.value === steps.value.length - 1 ? 1 : step.value + 2) })

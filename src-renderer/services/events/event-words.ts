@@ -56,7 +56,7 @@ export function useEventWords() {
       key: key ?? '',
     }
     if (state !== 'done') return t(`history.attempt.${kind}`, parameters)
-    // Of a change without a job, only the result is known.
+    // For a change without a job, only the result is known.
     if (change.jobId === 0) return t(`history.change.${kind}`, parameters)
     if (kind === 'split' || kind === 'merge') return t(`history.change.${kind}Into`, parameters)
     if (kind === 'move' || kind === 'leader') return t(`history.change.${kind}From`, parameters)

@@ -41,7 +41,7 @@ export interface EventSources {
   readonly history: readonly HistoryEvent[]
   /** Splits, merges, moves and handovers, newest first. */
   readonly changes: readonly RegionHistoryEvent[]
-  /** What the program has recorded of a remote or saved cluster; undefined for other clusters. */
+  /** The recorded last hour of a remote or saved cluster; undefined for other clusters. */
   readonly hour: readonly HourEvent[] | undefined
   /** The events that the page has found itself, newest first. */
   readonly seen: readonly LoggedEvent[]

@@ -99,7 +99,7 @@ const valueText = ({ value }: LoggedRequest): TextValue =>
 export const askedText = (request: LoggedRequest): TextValue =>
   text(`requestBars.ask.${request.kind}`, { key: shown(request.key), value: valueText(request) })
 
-/** What a read, scan or search has found. Undefined for other requests. */
+/** The result of a read, scan or search. Undefined for other requests. */
 export function foundText(request: LoggedRequest): TextValue | undefined {
   const { kind, value, wrongRow } = request
   if (wrongRow?.value === null) return text('requestBars.noRow', { key: shown(wrongRow.key) })

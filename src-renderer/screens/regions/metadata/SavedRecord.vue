@@ -14,7 +14,7 @@ import SegmentedControl from '../../../ui/SegmentedControl.vue'
 import TabStrip from '../../../ui/TabStrip.vue'
 import { useMetadataNames } from './use-region-metadata'
 
-/** The record that one store has saved about a region, and how it came to be. */
+/** The record that one store has saved about a region, and how it changed. */
 const { detail } = defineProps<{ detail: RegionDetail }>()
 const storeId = defineModel<number | undefined>('storeId', { required: true })
 
