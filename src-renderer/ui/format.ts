@@ -83,7 +83,19 @@ export function formatCharacter(byte: number): string {
   return byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·'
 }
 
-/** `S1, S2 and S3`. */
-export function formatList(items: readonly string[], locale: string): string {
-  return new Intl.ListFormat(locale).format(items)
+/** Returns `S1, S2 and S3`. In Chinese, a space separates the conjunction from numbers and Latin names: `S1 和 S2`. */
+export function formatList(
+  items: readonly string[],
+  locale: string,
+  type: Intl.ListFormatType = 'conjunction',
+): string {
+  const parts = new Intl.ListFormat(locale, { type }).formatToParts(items)
+  const spaceIf = (pattern: RegExp, place: number) => (pattern.test(parts[place]?.value ?? '') ? ' ' : '')
+  return parts
+    .map(({ type: kind, value }, place) =>
+      kind === 'literal' && /\p{Script=Han}/u.test(value)
+        ? `${spaceIf(/[!-~]$/, place - 1)}${value}${spaceIf(/^[!-~]/, place + 1)}`
+        : value,
+    )
+    .join('')
 }

@@ -10,7 +10,7 @@ import { nodeLabel } from '../../services/node-label'
 import { useOverviewStore } from '../../services/overview-store'
 import type { RequestMoment } from '../../services/request-moment'
 import { useRowTextStore } from '../../services/row-text-store'
-import { formatSeconds } from '../../ui/format'
+import { formatList, formatSeconds } from '../../ui/format'
 import { useDecisionWords } from '../regions/scheduling/use-decision-words'
 import { isDeletion, tracedKeyOf, writtenValueOf } from './read-answer'
 import { stepTextId } from './step-text-ids'
@@ -124,7 +124,7 @@ export function useLiveWords(names?: NodeNames) {
   }
 
   function listOf(names: readonly string[]): string {
-    return new Intl.ListFormat(locale.value, { type: 'conjunction' }).format(names)
+    return formatList(names, locale.value)
   }
 
   return { nameOf, listOf, eventText, stepText, changeText, requestText }

@@ -43,7 +43,7 @@ export function useAffectedTables() {
     const named = ranges.slice(0, MOST_RANGES).map((keys) => keysText(keys, 'sentence'))
     if (hashes[0] !== undefined) {
       const parts = hashes.map(({ hashPart }) => hashPart).sort((one, other) => one - other)
-      const part = new Intl.ListFormat(locale.value, { type: 'disjunction' }).format(parts.map(String))
+      const part = formatList(parts.map(String), locale.value, 'disjunction')
       named.unshift(t('regionKeys.sentence.hash', { part, parts: hashes[0].hashParts }))
     }
     if (named.length > 0 && (!isComplete || ranges.length > MOST_RANGES)) named.push(t('overview.affected.others'))

@@ -18,7 +18,7 @@ describe('sentences about the history of a cluster', () => {
   it('names the node that was cut off, and the nodes that it cannot reach', () => {
     const links = [link(3, 1), link(1, 3), link(3, 2), link(2, 3)]
     expect(sentence({ kind: 'links-cut', links })).toBe('You cut S3 off from S1 and S2')
-    expect(sentence({ kind: 'links-cut', links }, 'zh-CN')).toBe('你断开了 S3 与 S1和S2 的连接')
+    expect(sentence({ kind: 'links-cut', links }, 'zh-CN')).toBe('你断开了 S3 与 S1 和 S2 的连接')
     expect(sentence({ kind: 'links-cut', links: [...links, link(1, 4)] })).toBe('You split the network')
     const all = [1, 2, 4, 5, 6].map((other) => link(3, other))
     expect(sentence({ kind: 'links-repaired', links: all })).toBe('You reconnected S3 to the others')

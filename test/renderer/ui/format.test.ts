@@ -6,6 +6,7 @@ import {
   formatDateTime,
   formatDurationMs,
   formatFigure,
+  formatList,
   formatMoment,
   formatShare,
   formatTime,
@@ -59,4 +60,12 @@ it.each([2 ** 63, -(2 ** 63), Infinity, NaN])('shows a dash for %d, which is not
     expect(format(atMs, 'en')).toBe('–')
   }
   expect(formatDurationMs(Infinity - atMs, 'en')).toBe('–')
+})
+
+it('separates the words of a Chinese list from numbers and Latin names', () => {
+  expect(formatList(['20001', '20002', '20003'], 'zh-CN')).toBe('20001、20002 和 20003')
+  expect(formatList(['1', '2'], 'zh-CN', 'disjunction')).toBe('1 或 2')
+  expect(formatList(['日志', 'S1'], 'zh-CN')).toBe('日志和 S1')
+  expect(formatList(['a和b', '快照'], 'zh-CN')).toBe('a和b 和快照')
+  expect(formatList(['S1', 'S2'], 'en')).toBe('S1 and S2')
 })
