@@ -62,6 +62,8 @@ export interface MetadataNames {
   readonly store: (storeId: number) => string
   /** Gets the range in terms of the table, if that is known, and as its two decoded ends. */
   readonly keys: (keys: TableRegionKeys | undefined, ends: Pick<ReplicaFields, 'startKey' | 'endKey'>) => string
+  /** The raw engine that the stores really run, such as `LevelDB`; undefined if it is unknown. */
+  readonly rawEngine?: string | undefined
 }
 
 /** The facts of the tab Metadata. */
@@ -184,11 +186,13 @@ const engineClasses: Readonly<Record<string, string>> = {
   STORE_ENG_MEMORY: 'MemEngine',
 }
 
-/** Definitions name RocksDB even if a store of this program runs another raw engine, so only other values are shown. */
-function engineText({ storeEngine, rawEngine }: ReplicaFields): TextValue {
+/** Definitions name RocksDB even if a store of this program runs another raw engine, so the caller says which one that is. */
+function engineText({ storeEngine, rawEngine }: ReplicaFields, names: MetadataNames): TextValue {
   const engine = engineClasses[storeEngine] ?? storeEngine
-  if (rawEngine === 'RAW_ENG_ROCKSDB') return engine
-  return text('regionMetadata.engine', { engine, rawEngine: rawEngine.replace(/^RAW_ENG_/, '') })
+  const running = rawEngine === 'RAW_ENG_ROCKSDB' ? names.rawEngine : rawEngine.replace(/^RAW_ENG_/, '')
+  // MemEngine has its own raw engine.
+  if (running === undefined || storeEngine === 'STORE_ENG_MEMORY') return engine
+  return text('regionMetadata.engine', { engine, rawEngine: running })
 }
 
 function peersText({ peers }: ReplicaFields, names: MetadataNames): TextValue {
@@ -246,7 +250,7 @@ function rowsOf(comparison: Comparison): readonly MetadataRow[] {
     definitionRow('version', ({ version }) => String(version)),
     definitionRow('confVersion', ({ confVersion }) => String(confVersion)),
     definitionRow('peers', (fields) => peersText(fields, names)),
-    definitionRow('engine', engineText),
+    definitionRow('engine', (fields) => engineText(fields, names)),
   ]
   const ofRaft = [
     rowOf('leader', leaderCell(coordinator), ({ fields }) => fields && leaderCell(fields)),
@@ -335,13 +339,14 @@ function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): Metada
     (named) => text('regionMetadata.headline.missing', named),
     ({ storeId }) => text('regionMetadata.reason.missing', { store: names.store(storeId) }),
   )
+  const others = comparison.answered.length > 0 ? [text('regionMetadata.reason.othersAgree')] : []
   const silent = about(
     replicas.filter((replica) => answerOf(replica) === 'silent'),
     comparison,
     (named) => text('regionMetadata.headline.silent', named),
     ({ storeId }) => [
       text('regionMetadata.reason.silent', { store: names.store(storeId) }),
-      ...(difference === undefined ? [text('regionMetadata.reason.othersAgree')] : [difference.reason]),
+      ...(difference === undefined ? others : [difference.reason]),
     ],
   )
   const agreement = {

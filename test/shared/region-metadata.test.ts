@@ -27,9 +27,10 @@ interface Changes {
   readonly coordinator?: Partial<ReplicaFields>
   readonly row?: Partial<ComparedRegion['row']>
   readonly isReached?: boolean
+  readonly rawEngine?: string
 }
 
-function metadataOf({ third, coordinator, row, isReached = true }: Changes) {
+function metadataOf({ third, coordinator, row, isReached = true, rawEngine }: Changes) {
   const replica = (storeId: number): Report => ({ storeId, role: 'voter', fields, error: undefined, raft })
   const leading = { ...raft, state: 'STATE_LEADER', followers: [{ storeId: 3, isReached }] }
   const reports = {
@@ -40,6 +41,7 @@ function metadataOf({ third, coordinator, row, isReached = true }: Changes) {
   return regionMetadata(reports, {
     store: (storeId) => `S${String(storeId)}`,
     keys: (_, { startKey, endKey }) => `${startKey} to ${endKey}`,
+    rawEngine,
   })
 }
 
@@ -63,6 +65,31 @@ describe('the metadata of a region', () => {
       'S1',
     ])
     expect(rows.flatMap(({ stores }) => stores).some((cell) => cell?.differs)).toBe(false)
+  })
+
+  it('names the raw engine that the stores run, except for MemEngine, which has its own', () => {
+    const engineOf = (storeEngine: string) => {
+      const row = metadataOf({ rawEngine: 'LevelDB', coordinator: { storeEngine } }).fields.find(
+        ({ field }) => field === 'engine',
+      )
+      return english(row?.coordinator?.value ?? '')
+    }
+    expect(engineOf('STORE_ENG_RAFT_STORE')).toBe('RaftKvEngine on LevelDB')
+    expect(engineOf('STORE_ENG_MEMORY')).toBe('MemEngine')
+  })
+
+  it('does not say that the other stores agree if none of them answers', () => {
+    const replicas = [1, 2].map((storeId) => ({ storeId, role: 'voter', ...noAnswer({}) }) as Report)
+    const { headline, reason } = regionMetadata(
+      {
+        row: { hasRaft: true, leaderStoreId: 1, keys: undefined },
+        coordinator: { ...fields, state: 'REGION_NORMAL' },
+        replicas,
+      },
+      { store: String, keys: () => '' },
+    )
+    expect(english(headline)).toBe('1, 2 do not answer')
+    expect(english(reason)).not.toContain('agree')
   })
 
   it('marks the store that has not applied a split, and says why', () => {

@@ -7,16 +7,25 @@ import type { TextValue } from '../../../../src-main/shared/words/text'
 import { useHeartbeatAge } from '../../../services/heartbeat-age'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRegionKeysText } from '../../../services/region-keys-text'
+import { useSessionStore } from '../../../services/session-store'
 import { textWords } from '../../../services/text-words'
+import { useEngineName } from '../../workbench/engine-name'
 import type { FieldRow } from '../field-row'
 
-/** Returns how the window writes the stores and the range of a region. */
+/** Returns how the window writes the stores, the range and the raw engine of a region. */
 export function useMetadataNames(): MetadataNames {
   const overview = useOverviewStore()
+  const session = useSessionStore()
   const keysText = useRegionKeysText()
+  const engineName = useEngineName()
   return {
     store: overview.storeName,
     keys: (keys, { startKey, endKey }) => keysText(keys ?? { from: startKey, to: endKey }, 'short'),
+    get rawEngine() {
+      // DingoDB runs what its definitions name. Our own nodes in another program do not say what they run.
+      const title = overview.overview?.hasOwnNodes === false ? 'rocksdb' : session.view?.engine
+      return title === undefined ? undefined : engineName(title)
+    },
   }
 }
 

@@ -96,6 +96,13 @@ describe('the tabs of a region', () => {
     expect(await cellsOfEngine()).toEqual(['RaftKvEngine'])
   })
 
+  it('names the raw engine that the cluster runs', async () => {
+    const screen = await open()
+    useSessionStore().receive({ ...someSession(), engine: 'level' })
+    await flushPromises()
+    expect(screen.text()).toContain('RaftKvEngine on LevelDB')
+  })
+
   it("switches to all fields with DingoDB's names, and keeps that in the address", async () => {
     const screen = await open()
     expect(screen.get('table').text()).not.toContain('epoch.conf_version')
