@@ -1,11 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { findingText } from '../../src-main/cli/engine/findings'
+import { findingText, saveFinding } from '../../src-main/cli/engine/findings'
 import type { EngineModule } from '../../src-main/raw-engines/module/storage-engine'
 import { parseOperations } from '../../src-main/raw-engines/operations/operation-text'
 import type { RawEngine } from '../../src-main/raw-engines/raw-engine'
 import { explainFinding } from '../../src-main/shared/finding-steps'
 import { english } from '../../src-main/shared/words/text'
+import { fileTask } from '../../src-main/workbench/finding-file'
 import { replay } from '../../src-main/workbench/replay/replay'
 import type { TaskContext } from '../../src-main/workbench/task'
 import type { Finding } from '../../src-main/workbench/run-events'
@@ -36,6 +37,17 @@ describe('an engine that saves on sync only if the batch has a put', () => {
       'expected more than 0 bytes on disk',
       'got      0 bytes on disk',
     ])
+  })
+
+  it('saves the steps of a broken rule as comments, so that a replay still repeats the rule', async () => {
+    const rule = 'figures: has its data on disk after a flush'
+    const { findings } = await runOn(await engine(), 'conformance', [], { rule })
+    let saved = ''
+    const createFile = async (_path: string, bytes: Uint8Array) => void (saved = new TextDecoder().decode(bytes))
+    const ignore = async () => undefined
+    await saveFinding({ createFile, replaceFile: ignore, replaceFolder: ignore }, 'conformance', findings[0]!, String)
+    expect(saved).toContain("#   open\n#   put default 'a' '1'\n#   flush\n")
+    expect(fileTask(saved).run).toMatchObject({ kind: 'repeat', rule, operations: undefined })
   })
 
   it('loses a row in a replay that kills it, as in the test that has found that', async () => {

@@ -48,7 +48,13 @@ export async function saveFinding(
   sharedRepeat?: string,
 ): Promise<SavedFinding> {
   const { title, expected, actual, details = [] } = findingInEnglish(finding)
-  const lines = [title, ...(expected === undefined ? [] : comparison(expected, actual)), ...details]
+  const steps = (finding.steps ?? []).map((step) => `  ${findingStepLine(step)}`)
+  const lines = [
+    title,
+    ...(expected === undefined ? [] : comparison(expected, actual)),
+    ...(steps.length === 0 ? [] : ['after these steps:', ...steps]),
+    ...details,
+  ]
   const comments = lines.flatMap((line) => line.split('\n')).map((line) => shortenedLine(line, LONGEST_COMMENT))
   const content = findingFile(run, finding, comments)
   const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(content)).toString(16).padStart(8, '0')}.ops`
