@@ -45,6 +45,21 @@ export function explainViolation(
   return { requests: [before, write].filter((each) => each !== undefined), sentences, why }
 }
 
+/** Returns the transactions that the message of a check names, by their start timestamps or by the values that they append. */
+export function transactionsBehind(
+  { text: said }: Pick<LabViolation, 'text'>,
+  requests: readonly ToldRequest[],
+): readonly ToldRequest[] {
+  const { start, transaction, value, other } = typeof said === 'object' && 'id' in said ? said.parameters : {}
+  const starts = new Set([start, transaction, other])
+  const values = new Set([value, other])
+  return requests.filter(
+    (each) =>
+      each.startTs !== undefined &&
+      (starts.has(each.startTs) || (each.kind === 'append' && values.has(String(each.value)))),
+  )
+}
+
 /** Two stores that applied one entry differently, or one store before and after a restart. */
 function explainResults(violation: LabViolation, isTwice: boolean, byStore: Replicas) {
   const found = parametersOf(violation, 'violations.otherResult')

@@ -8,7 +8,7 @@ import type { ActionEnd, ActionJournal } from './action-journal'
 import { actionSentence } from './action-sentences'
 import { changeNews, delayedFaultNews, leaderNews, resumedNews, waitingNews } from './cluster-news'
 import { explainAnswer, requestSentence } from './explain-answer'
-import { explainViolation } from './explain-violation'
+import { explainViolation, transactionsBehind } from './explain-violation'
 import { setupSentences } from './setting-sentences'
 
 /** A story lists all actions if there are at most this many. */
@@ -55,7 +55,8 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
     wrong === undefined
       ? explainViolation(violation, requests, replicas, settings.bug === 'double-writes')
       : explainAnswer(wrong, requests, replicas)
-  const reasonSteps = new Set(explanation?.requests.map(({ step }) => step))
+  const involved = explanation?.requests ?? transactionsBehind(violation, requests)
+  const reasonSteps = new Set(involved.map(({ step }) => step))
   const withoutAction = (explanation?.requests ?? [])
     .filter(({ step }) => step === undefined)
     .map((each) => ({ event: Math.min(each.endedAt ?? each.askedAt, mistakeAt), text: requestSentence(each) }))

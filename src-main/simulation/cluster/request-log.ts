@@ -15,6 +15,8 @@ export interface LoggedRequest {
   readonly key: string
   /** Undefined for transactions. */
   readonly table?: string | undefined
+  /** The start timestamp of a transaction that has begun. */
+  startTs?: string
   /** The store that has answered a request for one row. */
   storeId?: number | undefined
   /** The region that had this row then. */

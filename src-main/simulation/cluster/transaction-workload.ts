@@ -249,6 +249,7 @@ export class TransactionWorkload {
       throw thrown
     }
     const { startTs } = transaction
+    request.startTs = String(startTs)
     const readsNewest = options.isPessimistic === true
     const recorded = this.history.begin({ beganAt, value, startTs, readsNewest, keys: keys.map(({ path }) => path) })
     try {
