@@ -216,7 +216,7 @@ export const en = {
     },
     NODE_NOT_FOUND: {
       what: 'The cluster has no such node',
-      next: 'Choose a node from the list “All nodes” on the Live screen.',
+      next: 'Choose one of the nodes on the Overview screen.',
     },
     NODE_WRONG_STATE: {
       what: 'The node cannot do this in its current state',
