@@ -47,7 +47,14 @@ it('shows the paused request if the address names none', async () => {
 
 it('shows the request of a breakpoint that was hit while another screen was in front', async () => {
   const { api } = await mountScreen()
-  const pause = { pauseId: 'p', traceId: 'b2', stageId: '1.1', stage: 'coordinator.validateDrop', breakpointId: '2' }
+  const pause = {
+    pauseId: 'p',
+    traceId: 'b2',
+    stageId: '1.1',
+    stage: 'coordinator.validateDrop',
+    nodeId: 22_001,
+    breakpointId: '2',
+  }
   await api.router.push('/live?trace=a1')
   await api.router.push('/data?trace=a1')
   useTracingStore().receive({ pauses: [pause], traces: [], breakpoints: [] } as unknown as TracingState)
