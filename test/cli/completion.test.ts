@@ -97,7 +97,7 @@ describe('quoting', () => {
   it('gives bash descriptions only when it cannot insert them', async () => {
     const list = async (typed: string) =>
       linesOf(await new CommandLine().run(...ask(`lock ${typed}`, 'bash'), typed, '63'))
-    expect((await list(''))[0]).toMatch(/^list +\(list the rows/)
+    expect((await list(''))[0]).toMatch(/^list +\(list the locked rows/)
     expect(await list('l')).toEqual(['list'])
   })
 

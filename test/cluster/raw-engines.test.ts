@@ -60,7 +60,7 @@ describe('raw engines that do not load', () => {
     'No native build was found for platform=linux',
   ])('reports that an engine is not installed, or not for this machine: %s', async (words) => {
     const [status] = await failing(new Error(words)).statuses()
-    expect(status?.error?.message).toMatch(/is not installed.* npm ci/)
+    expect(status?.error?.message).toMatch(/is not installed.* "npm ci"/)
   })
 
   it('keeps the message of the loader for unknown errors', async () => {

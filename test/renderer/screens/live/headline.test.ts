@@ -271,8 +271,13 @@ it('shows the build of a small index in slow motion, and keeps its moments', asy
   await vi.advanceTimersByTimeAsync(1_000)
   expect(headline.text.value).toBe('S2 builds the index from the 139 vectors on its disk')
   await settle()
-  expect(headline.lines.value.map(({ text }) => text)).toEqual([
-    'S2 has built the index of 139 vectors in 4.00 ms',
+  const earlier: string[] = []
+  for (const { id } of live.moments) {
+    live.show(id)
+    earlier.push(headline.text.value)
+  }
+  expect(earlier.slice(-2)).toEqual([
     'S2 builds the index from the 139 vectors on its disk',
+    'S2 has built the index of 139 vectors in 4.00 ms',
   ])
 })
