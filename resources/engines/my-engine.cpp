@@ -1,4 +1,4 @@
-// A storage engine to start from, for Linux and macOS. protocol.hpp describes its five functions.
+// A raw engine to start from, for Linux and macOS. protocol.hpp describes its five functions.
 //
 //   c++ -std=c++17 -g -O1 my-engine.cpp -o my-engine && dingo-sandbox engine test --exec ./my-engine
 //

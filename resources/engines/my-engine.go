@@ -1,4 +1,4 @@
-// A storage engine to start from, for Linux and macOS. protocol.go describes its six functions.
+// A raw engine to start from, for Linux and macOS. protocol.go describes its six functions.
 //
 //	go build -o my-engine my-engine.go protocol.go && dingo-sandbox engine test --exec ./my-engine
 //

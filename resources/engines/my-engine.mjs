@@ -1,4 +1,4 @@
-// A storage engine to start from: all pairs sorted in memory, saved as one file. Change it, then test it:
+// A raw engine to start from: all pairs sorted in memory, saved as one file. Change it, then test it:
 //   dingo-sandbox engine test ./my-engine.mjs
 
 /** The position of the first pair whose key is not smaller. */

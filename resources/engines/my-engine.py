@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A storage engine to start from. protocol.py describes its six functions.
+"""A raw engine to start from. protocol.py describes its six functions.
 
     dingo-sandbox engine test --exec "python3 my-engine.py"
 

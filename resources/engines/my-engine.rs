@@ -1,4 +1,4 @@
-//! A storage engine to start from, for Rust 1.89 or later. protocol.rs describes its five functions.
+//! A raw engine to start from, for Rust 1.89 or later. protocol.rs describes its five functions.
 //!
 //!     rustc --edition 2021 -g -C opt-level=1 my-engine.rs && dingo-sandbox engine test --exec ./my-engine
 //!

@@ -1,7 +1,7 @@
 import { text } from './words/text'
 import type { Text, TextId, TextValue } from './words/text'
 
-/** One thing that happened to a storage engine in a test. */
+/** One thing that happened to a raw engine in a test. */
 export interface FindingStep {
   /** A string is a line of docs/engine-operations.md. */
   readonly operation: TextValue
