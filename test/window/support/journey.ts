@@ -116,6 +116,18 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
     expect(await live.headline.innerText()).not.toContain(`${killed} leads`)
   })
 
+  it('shows the votes of that election again', async (context) => {
+    const live = await theLiveScreen(context)
+    const moments = live.page.getByRole('slider', { name: 'Moments' })
+    const earlierHeadline = async () => {
+      // The report of a voter can arrive after that of the new leader, so the search begins again at the end.
+      await moments.press((await moments.getAttribute('aria-valuenow')) === '1' ? 'End' : 'ArrowLeft')
+      return await live.headline.innerText()
+    }
+    await expect.poll(earlierHeadline, { timeout: PATIENCE_MS }).toMatch(/^S\d votes for S\d/)
+    await moments.press('End')
+  })
+
   it('repairs everything', async (context) => {
     const live = await theLiveScreen(context)
     await live.page.getByRole('button', { name: 'Repair everything' }).click()
