@@ -10,6 +10,7 @@ import { useOverviewStore } from '../overview-store'
 import { textWords } from '../text-words'
 import type { ListedEvent } from './list-events'
 import { COORDINATORS } from './list-events'
+import { eventIcon } from './event-icon'
 import { useEventWords } from './event-words'
 import { useEvents } from './use-events'
 
@@ -24,6 +25,8 @@ const props = defineProps<{
   untilMs?: number | undefined
   /** Shows only this many events, each on one line, and without links. */
   latest?: number | undefined
+  /** Draws a timeline with icons, for a list that has a screen to itself. */
+  roomy?: boolean
 }>()
 
 const PAGE = 50
@@ -66,7 +69,7 @@ const rows = computed(() =>
 </script>
 
 <template>
-  <div class="event-list" :class="{ brief: latest !== undefined }">
+  <div class="event-list" :class="{ brief: latest !== undefined, roomy }">
     <p v-if="error && latest === undefined" class="quiet" role="status">
       {{ t('history.list.unread', { why: errorWords(t, error).what }) }}
     </p>
@@ -80,24 +83,26 @@ const rows = computed(() =>
           :title="event.atMs === undefined ? undefined : formatDateTime(event.atMs, locale)"
           >{{ timeOf(event.atMs) }}</time
         >
-        <i aria-hidden="true" />
-        <span class="sentence" :class="{ 'one-line': latest !== undefined }" :title="latest ? sentence : undefined">
-          {{ sentence }}
-          <small v-if="change && change.state !== 'done'" class="quiet">
-            · {{ t(`history.list.${change.state}`) }}
-            <template v-if="change.error">· {{ textWords(t, change.error) }}</template>
-          </small>
-        </span>
-        <span v-if="latest === undefined" class="links row">
-          <slot :event>
-            <EntityChip
-              v-if="change?.jobId"
-              :entity="{ kind: 'job', jobId: change.jobId }"
-              :label="t('history.list.job', { job: change.jobId })"
-            />
-            <EntityChip v-if="subject" :entity="subject" />
-          </slot>
-        </span>
+        <i aria-hidden="true"><component :is="eventIcon(event)" v-if="roomy" :size="15" /></i>
+        <div class="what">
+          <span class="sentence" :class="{ 'one-line': latest !== undefined }" :title="latest ? sentence : undefined">
+            {{ sentence }}
+            <small v-if="change && change.state !== 'done'" class="quiet">
+              · {{ t(`history.list.${change.state}`) }}
+              <template v-if="change.error">· {{ textWords(t, change.error) }}</template>
+            </small>
+          </span>
+          <span v-if="latest === undefined" class="links row">
+            <slot :event>
+              <EntityChip
+                v-if="change?.jobId"
+                :entity="{ kind: 'job', jobId: change.jobId }"
+                :label="t('history.list.job', { job: change.jobId })"
+              />
+              <EntityChip v-if="subject" :entity="subject" />
+            </slot>
+          </span>
+        </div>
       </li>
     </ol>
     <ActionButton v-if="olderCount > 0 && latest === undefined" quiet @click="pages += 1">{{
@@ -142,6 +147,10 @@ i {
   background: var(--color-line-strong);
 }
 
+.what {
+  display: contents;
+}
+
 .sentence {
   overflow-wrap: anywhere;
 }
@@ -151,12 +160,12 @@ i {
   gap: var(--space-1);
 }
 
-.user {
-  color: var(--color-done-by-person);
+.user i {
+  background: var(--color-done-by-person);
 }
 
-.user i {
-  background: currentColor;
+.brief .user {
+  color: var(--color-done-by-person);
 }
 
 .alarm i {
@@ -172,9 +181,58 @@ i {
   color: var(--color-text-muted);
 }
 
+.roomy ol {
+  grid-template-columns: max-content 30px minmax(0, 1fr);
+}
+
+.roomy li {
+  position: relative;
+  padding: 10px 0;
+  border: 0;
+}
+
+.roomy time,
+.roomy .what {
+  padding-top: 5px;
+}
+
+.roomy .what {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1) var(--space-3);
+}
+
+.roomy i {
+  display: grid;
+  place-items: center;
+  height: 30px;
+  margin: 0;
+  background: var(--color-hover);
+  color: var(--color-text-muted);
+}
+
+.roomy .user i {
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+}
+
+.roomy .alarm i {
+  background: var(--color-alarm-surface);
+  color: var(--color-alarm);
+}
+
+/* The line to the next icon. */
+.roomy li:not(:last-child) i::after {
+  content: '';
+  position: absolute;
+  top: 42px;
+  bottom: -8px;
+  border-left: 2px solid var(--color-line);
+}
+
 /* The sentence gets the whole width, below its time. */
 @container (max-width: 440px) {
-  .event-list:not(.brief) li {
+  .event-list:not(.brief, .roomy) li {
     align-items: center;
   }
 

@@ -1,0 +1,52 @@
+import {
+  ArrowRightLeft,
+  Cable,
+  CircleDot,
+  Crown,
+  Gauge,
+  Merge,
+  Minus,
+  Pause,
+  Play,
+  Plus,
+  Power,
+  Split,
+  TriangleAlert,
+  Vote,
+} from '@lucide/vue'
+import type { Component } from 'vue'
+import type { RegionHistoryEvent } from '../../../src-main/inspection/region-history'
+import type { HistoryEventKind } from '../../../src-main/session/cluster-history'
+import type { ListedEvent } from './list-events'
+
+const icons: Readonly<Record<HistoryEventKind | RegionHistoryEvent['kind'], Component>> = {
+  'node-killed': Power,
+  'node-stopped': Power,
+  'node-started': Play,
+  'node-paused': Pause,
+  'node-resumed': Play,
+  'node-failed': TriangleAlert,
+  'links-cut': Cable,
+  'links-slowed': Gauge,
+  'links-repaired': Cable,
+  'disk-slowed': Gauge,
+  'disk-repaired': Gauge,
+  'election-started': Vote,
+  'leader-elected': Crown,
+  'leader-lost': TriangleAlert,
+  create: Plus,
+  delete: Minus,
+  split: Split,
+  merge: Merge,
+  move: ArrowRightLeft,
+  add: Plus,
+  remove: Minus,
+  leader: Crown,
+}
+
+/** Returns the icon for the kind of an event. */
+export function eventIcon(event: ListedEvent): Component {
+  if (event.source === 'history') return icons[event.history.kind]
+  if (event.source === 'change') return icons[event.change.kind]
+  return event.tone === 'alarm' ? TriangleAlert : CircleDot
+}
