@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Crown } from '@lucide/vue'
+import { Check, Crown } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ReplicaView } from '../../../src-main/inspection/region-detail'
@@ -56,11 +56,16 @@ const doAllAnswer = computed(() => replicas.every(({ fields }) => fields !== und
             <span class="node row wrap">
               <StoreBadge v-for="storeId in row.shared.storeIds" :key="storeId" :store-id />
               <span :class="{ quiet: row.shared.storeIds }">{{ row.shared.text }}</span>
+              <span v-if="!isRaw" class="same row gap-1 grow small quiet nowrap">
+                <Check :size="13" aria-hidden="true" />{{ t('regions.fields.same') }}
+              </span>
             </span>
           </td>
           <template v-else>
             <td v-for="(cell, at) in cellsOf(row)" :key="at" :class="{ differs: cell?.differs, quiet: !cell }">
-              <span v-if="cell?.differs" class="unseen">{{ t('regions.fields.differs') }} </span>{{ cell?.text ?? '–' }}
+              <span v-if="cell?.differs" class="unseen">{{ t('regions.fields.differs') }} </span>
+              <StoreBadge v-if="cell?.storeId !== undefined" :store-id="cell.storeId" />
+              <template v-else>{{ cell?.text ?? '–' }}</template>
             </td>
           </template>
         </tr>
@@ -98,6 +103,18 @@ td {
 
 .node {
   gap: 2px 6px;
+}
+
+.same {
+  flex: 1 0 auto;
+}
+
+/* Leads the value across the columns that share it. */
+.same::before {
+  content: '';
+  flex: 1;
+  margin: 0 var(--space-1);
+  border-top: 1px dotted color-mix(in srgb, var(--color-line-strong) 60%, transparent);
 }
 
 .raw tbody {

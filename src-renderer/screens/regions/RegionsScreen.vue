@@ -3,6 +3,7 @@ import { useMediaQuery } from '@vueuse/core'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
+import { regionMetadata } from '../../../src-main/shared/region-metadata'
 import { provideCommands } from '../../services/commands/command-registry'
 import { NARROW } from '../../services/narrow'
 import { useOverviewStore } from '../../services/overview-store'
@@ -26,6 +27,7 @@ import RegionLogs from './logs/RegionLogs.vue'
 import { useRegionLogs } from './logs/use-region-logs'
 import RegionMetadata from './metadata/RegionMetadata.vue'
 import SavedRecord from './metadata/SavedRecord.vue'
+import { useMetadataNames } from './metadata/use-region-metadata'
 import type { RegionTab } from './region-view'
 import { regionTabAddress, asksForAll, regionTabOf } from './region-view'
 import RegionList from './RegionList.vue'
@@ -48,6 +50,7 @@ const router = useRouter()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const { tables, titleOf, headingOf } = useRegionNames()
+const names = useMetadataNames()
 const isNarrow = useMediaQuery('(max-width: 1099px)')
 const isAsideADrawer = useMediaQuery(NARROW)
 const isWide = useMediaQuery('(min-width: 1400px)')
@@ -85,14 +88,16 @@ function select({ storeId, index }: SelectedEntry): void {
   void router.replace({ path: `/regions/${regionId.value}`, query })
 }
 
-/** The store whose record is shown: the chosen one, or else the leader. */
+/** The store whose record is shown: the chosen one, or one that differs, or else the leader. */
 const storeId = computed({
   get: () => {
     const replicas = detail.value?.replicas ?? []
     const on = (id: number | undefined) => replicas.find((replica) => replica.storeId === id)
-    const answering = replicas.find(({ fields }) => fields !== undefined)
-    return (on(idInAddress(route.query['store'])) ?? on(detail.value?.row.leaderStoreId) ?? answering ?? replicas[0])
-      ?.storeId
+    const answering = replicas.filter(({ fields }) => fields !== undefined)
+    const concerned = detail.value === undefined ? [] : regionMetadata(detail.value, names).concernedStoreIds
+    const differing = answering.find((replica) => concerned.includes(replica.storeId))
+    const usual = on(detail.value?.row.leaderStoreId) ?? answering[0] ?? replicas[0]
+    return (on(idInAddress(route.query['store'])) ?? differing ?? usual)?.storeId
   },
   set: (store) => void router.replace({ path: `/regions/${regionId.value}`, query: { ...route.query, store } }),
 })
@@ -105,8 +110,8 @@ const tab = computed<RegionTab>({
   set: (next) => void router.push(regionTabAddress(regionId.value, next)),
 })
 const tabs = computed(() => {
-  const names: readonly RegionTab[] = isOfAll.value ? ['metadata', 'history'] : ['metadata', 'log', 'history']
-  return names.map((value) => ({ value, label: t(`regions.tab.${value}`) }))
+  const offered: readonly RegionTab[] = isOfAll.value ? ['metadata', 'history'] : ['metadata', 'log', 'history']
+  return offered.map((value) => ({ value, label: t(`regions.tab.${value}`) }))
 })
 const changes = useRegionChangeStore()
 /** The region that has taken over the keys, if the user has merged the shown one. */
@@ -183,7 +188,7 @@ provideCommands(
       <div v-if="isOfAll && tab === 'history'" class="content grow scroll">
         <p class="quiet">{{ t('regions.allRegions') }}</p>
         <h2 class="headline history">{{ t('regions.historyOfAll') }}</h2>
-        <EventList />
+        <EventList roomy />
       </div>
       <RegionTable v-else-if="isOfAll" class="content grow scroll" />
       <div v-else class="content grow scroll">
@@ -222,7 +227,7 @@ provideCommands(
             <RegionMetadata v-if="tab === 'metadata'" :detail />
             <template v-else-if="tab === 'history'">
               <h2 class="headline history">{{ t('regions.historyOfOne') }}</h2>
-              <EventList :key="detail.row.regionId" :region-id="detail.row.regionId" />
+              <EventList :key="detail.row.regionId" :region-id="detail.row.regionId" roomy />
             </template>
             <RegionLogs v-else-if="hasLog" :region :detail :selected @select="select" @open="isShowingBytes = true" />
             <NoLog v-else :detail />

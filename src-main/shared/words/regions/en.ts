@@ -176,7 +176,18 @@ export const en = {
   group: { none: 'No groups', table: 'By table', leader: 'By leader' },
   groupHeading: '{label} ({count})',
   set: { basics: 'Basics', raft: 'Raft', metrics: 'Metrics', all: 'All' },
-  column: { concerns: 'Problems', index: 'Index', lag: 'Lag' },
+  column: {
+    id: 'Region',
+    name: 'Name',
+    concerns: 'Problems',
+    leader: 'Leader',
+    replica: 'Replicas',
+    epoch: 'Epoch',
+    state: 'State',
+    size: 'Size',
+    index: 'Index',
+    lag: 'Lag',
+  },
   hint: {
     id: 'Id of the region',
     name: 'Name of the region',
@@ -229,6 +240,7 @@ export const en = {
     field: 'Field',
     coordinators: 'Coordinators',
     differs: 'Differs:',
+    same: 'same on all',
     allVote: 'all are voters',
     rowsAndSize: 'Rows: {rows} · Size: {bytes}',
     size: 'Size: {bytes}',
@@ -246,7 +258,7 @@ export const en = {
     next: 'can become {states}',
     last: 'final state',
     showAll: 'All states and transitions',
-    showUsual: 'Only the usual states',
+    showCurrent: 'Only the current states',
   },
   record: {
     label: 'Saved record',
@@ -273,6 +285,7 @@ export const en = {
   },
   raft: {
     title: 'Raft on each store',
+    showAll: 'All fields',
     noEntries: 'These stores report where they are in the log, but not its entries.',
     position: {
       firstIndex: 'First entry',

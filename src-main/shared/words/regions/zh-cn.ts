@@ -170,7 +170,18 @@ export const zhCN: Texts<typeof en> = {
   group: { none: '不分组', table: '按表', leader: '按 leader' },
   groupHeading: '{label}（{count}）',
   set: { basics: '基本', raft: 'Raft', metrics: '指标', all: '全部' },
-  column: { concerns: '问题', index: '索引', lag: '落后' },
+  column: {
+    id: 'Region',
+    name: '名称',
+    concerns: '问题',
+    leader: 'Leader',
+    replica: '副本',
+    epoch: 'Epoch',
+    state: '状态',
+    size: '大小',
+    index: '索引',
+    lag: '落后',
+  },
   hint: {
     id: 'Region 的 ID',
     name: 'Region 的名称',
@@ -223,6 +234,7 @@ export const zhCN: Texts<typeof en> = {
     field: '字段',
     coordinators: 'Coordinator',
     differs: '不一致：',
+    same: '各节点相同',
     allVote: '都参与投票',
     rowsAndSize: '行数：{rows} · 大小：{bytes}',
     size: '大小：{bytes}',
@@ -240,7 +252,7 @@ export const zhCN: Texts<typeof en> = {
     next: '可变为 {states}',
     last: '没有后续状态',
     showAll: '全部状态与转移',
-    showUsual: '只看常见状态',
+    showCurrent: '只显示当前状态',
   },
   record: {
     label: '保存的记录',
@@ -267,6 +279,7 @@ export const zhCN: Texts<typeof en> = {
   },
   raft: {
     title: '各 Store 上的 Raft',
+    showAll: '全部字段',
     noEntries: '这些 Store 只上报自己在日志中的位置，不提供日志条目。',
     position: {
       firstIndex: '第一个条目',

@@ -16,7 +16,7 @@ import type { RegionLogs } from './use-region-logs'
 const { region, selected } = defineProps<{ region: RegionLogs; selected: SelectedEntry | undefined }>()
 const emit = defineEmits<{ select: [entry: SelectedEntry]; open: [] }>()
 
-const NAMES_PX = 121
+const NAMES_PX = 118
 
 const { t, locale } = useI18n()
 const id = useId()
@@ -203,7 +203,7 @@ watch(
 
 <style scoped>
 .logs {
-  padding: 14px 16px 18px 18px;
+  padding: 14px 22px 20px 18px;
 }
 
 .lanes {
@@ -217,7 +217,7 @@ watch(
 .line {
   display: grid;
   grid-template-columns: 118px repeat(var(--columns), minmax(0, 1fr));
-  gap: 3px;
+  gap: 8px;
 }
 
 .bands {
@@ -333,25 +333,25 @@ watch(
 
 .cell.selected {
   outline: 2px solid var(--color-accent);
-  outline-offset: 1px;
+  outline-offset: -2px;
   color: var(--color-text);
 }
 
 .boundary {
   position: absolute;
-  top: 54px;
-  bottom: 0;
-  left: calc(121px + (100% - 118px) * var(--committed) / var(--columns) - 2.5px);
+  top: 50px;
+  bottom: -4px;
+  left: calc(121px + (100% - 118px) * var(--committed) / var(--columns));
   width: 2px;
   border-radius: 1px;
-  background: var(--color-text);
+  background: var(--color-line-strong);
   pointer-events: none;
 }
 
 .boundary span {
   position: absolute;
-  top: -4px;
-  right: 7px;
+  top: -2px;
+  right: 4px;
   padding: 0 3px;
   background: var(--color-canvas);
   font-size: max(11px, var(--text-least));
@@ -361,9 +361,9 @@ watch(
 
 .position {
   display: block;
-  width: calc(100% - 121px);
+  width: calc(100% - 126px);
   height: 8px;
-  margin: 14px 0 -6px 121px;
+  margin: 14px 0 -6px 126px;
   appearance: none;
   background: none;
 }

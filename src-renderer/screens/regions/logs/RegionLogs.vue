@@ -1,6 +1,7 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
 import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
 import { useSessionStore } from '../../../services/session-store'
 import { formatCount, formatList } from '../../../ui/format'
@@ -26,6 +27,7 @@ const { t, locale } = useI18n()
 const session = useSessionStore()
 const verdict = useVerdict(region)
 const rows = usePositionRows(() => detail)
+const showsAll = ref(useRoute().query['view'] === 'positions')
 
 /** `12 and 13`, `12–20` */
 function entryNumbers(indexes: readonly number[]): string {
@@ -63,16 +65,24 @@ const repairs = computed(() => {
     <h3>{{ t('regions.raft.title') }}</h3>
     <FieldTable
       :label="t('regions.raft.title')"
-      :rows
+      :rows="rows.filter(({ isMain }) => showsAll || isMain)"
       :replicas="detail.replicas"
       :leader-store-id="region.comparison.value.leader?.storeId"
     />
+    <button class="medium" type="button" :aria-expanded="showsAll" @click="showsAll = !showsAll">
+      {{ t(showsAll ? 'regions.fields.showMain' : 'regions.raft.showAll') }}
+    </button>
   </div>
 </template>
 
 <style scoped>
 .entries {
   margin-top: var(--space-3);
+}
+
+button {
+  min-height: 32px;
+  color: var(--color-accent);
 }
 
 h3 {

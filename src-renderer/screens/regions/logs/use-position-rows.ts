@@ -30,7 +30,7 @@ export function usePositionRows(detail: () => RegionDetail) {
       0,
     )
     const stores = replicas.map(({ raft }) => raft && { text: count(raft.term), differs: raft.term < newest })
-    return { label: t('regions.raft.term'), stores }
+    return { label: t('regions.raft.term'), stores, isMain: true }
   }
 
   /** After a partition, two stores can call themselves the leader. */
@@ -58,9 +58,12 @@ export function usePositionRows(detail: () => RegionDetail) {
   }
 
   return computed<readonly FieldRow[]>(() => [
-    ofEach(t('regions.raft.state'), ({ state }) => state.replace(/^STATE_/, '')),
+    { ...ofEach(t('regions.raft.state'), ({ state }) => state.replace(/^STATE_/, '')), isMain: true },
     termRow(),
-    ...positions.map((position) => ofEach(t(`regions.raft.position.${position}`), (raft) => count(raft[position]))),
+    ...positions.map((position) => ({
+      ...ofEach(t(`regions.raft.position.${position}`), (raft) => count(raft[position])),
+      isMain: position === 'appliedIndex' || position === 'committedIndex',
+    })),
     ofEach(t('regions.raft.pending'), ({ pendingQueueSize }) => count(pendingQueueSize)),
     ofEach(t('regions.raft.votedFor'), (_, { votedFor }) => storeText(votedFor)),
     ofEach(t('regions.raft.follows'), ({ leaderStoreId }) => storeText(leaderStoreId)),

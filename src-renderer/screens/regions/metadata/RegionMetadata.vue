@@ -62,6 +62,13 @@ const canMove = computed(() => {
         }}</RouterLink>
       </p>
     </header>
+    <details v-if="hasAdvice" class="advice" open>
+      <summary class="heavy">{{ t('regions.advice') }}</summary>
+      <div class="stack gap-2">
+        <RegionProblems class="problems" :detail />
+        <SilentReplicas :replicas="silent" />
+      </div>
+    </details>
     <StateRows :detail :metadata />
     <div>
       <FieldTable
@@ -87,12 +94,6 @@ const canMove = computed(() => {
         <span class="at-end small quiet numbers">{{ size }}</span>
       </footer>
     </div>
-    <!-- Open if the headline does not name the problem, such as that of an index. -->
-    <details v-if="hasAdvice" :open="metadata.agrees">
-      <summary class="heavy">{{ t('regions.advice') }}</summary>
-      <RegionProblems :detail />
-      <SilentReplicas :replicas="silent" />
-    </details>
     <ReplicaPlaces v-if="canMove" :detail />
   </div>
 </template>
@@ -102,9 +103,18 @@ const canMove = computed(() => {
   grid-template-columns: minmax(0, 1fr);
 }
 
-summary {
-  margin-bottom: var(--space-3);
-  font-size: var(--text-large);
+.advice {
+  padding: var(--space-3) var(--space-4);
+  border: 1px solid var(--color-alarm-line);
+  border-radius: var(--radius-panel);
+}
+
+.advice > div {
+  margin-top: var(--space-2);
+}
+
+.advice .problems {
+  padding: 0;
 }
 
 .reason {

@@ -95,14 +95,11 @@ const steps = computed(() => detail.changes.filter((change) => change.storeId ==
       <template v-if="record || states.length > 1">
         <h3>{{ t('regions.record.changes', { store }) }}</h3>
         <ol class="stack gap-1">
-          <li v-for="{ state, epoch } in states" :key="epoch" class="flex gap-3">
-            <span
-              v-if="replica.recordEpoch !== undefined"
-              class="epoch numbers quiet"
-              :title="t('jobPicture.recordEpoch')"
-              >{{ epoch }}</span
-            >
+          <li v-for="{ state, epoch } in states" :key="epoch" class="row spread gap-3">
             <span>{{ state }}</span>
+            <span v-if="replica.recordEpoch !== undefined" class="small numbers quiet"
+              >{{ t('jobPicture.recordEpoch') }} {{ epoch }}</span
+            >
           </li>
         </ol>
       </template>
@@ -167,10 +164,6 @@ pre {
   justify-self: start;
   min-height: 24px;
   color: var(--color-accent);
-}
-
-.epoch {
-  min-width: 16px;
 }
 
 .step {

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { RegionDetail } from '../../../../src-main/inspection/region-detail'
+import type { RegionDetail, ReplicaFields } from '../../../../src-main/inspection/region-detail'
 import type { MetadataCell, MetadataNames, MetadataRow } from '../../../../src-main/shared/region-metadata'
 import { regionMetadata } from '../../../../src-main/shared/region-metadata'
 import type { TextValue } from '../../../../src-main/shared/words/text'
@@ -42,7 +42,10 @@ export function useRegionMetadata(detail: () => RegionDetail) {
     if (typeof value !== 'object' || 'id' in value) return textWords(t, value)
     return value.map(wordsOf).join(', ')
   }
-  const cellOf = (cell: MetadataCell | undefined) => cell && { text: wordsOf(cell.value), differs: cell.differs }
+  function cellOf({ field }: MetadataRow, cell: MetadataCell | undefined, fields: ReplicaFields | undefined) {
+    const storeId = field === 'leader' ? fields?.leaderStoreId : undefined
+    return cell && { text: wordsOf(cell.value), differs: cell.differs, storeId }
+  }
 
   function sharedOf({ field, shared }: MetadataRow): FieldRow['shared'] {
     if (shared === undefined) return undefined
@@ -62,12 +65,12 @@ export function useRegionMetadata(detail: () => RegionDetail) {
   }
 
   const rows = computed<readonly FieldRow[]>(() => {
-    const { replicas } = detail()
+    const { coordinator, replicas } = detail()
     const compared = metadata.value.fields.map((each) => ({
       label: textWords(t, each.label),
       shared: sharedOf(each),
-      coordinator: cellOf(each.coordinator),
-      stores: each.stores.map(cellOf),
+      coordinator: cellOf(each, each.coordinator, coordinator),
+      stores: each.stores.map((cell, at) => cellOf(each, cell, replicas[at]?.fields)),
     }))
     return [
       ...compared,

@@ -16,9 +16,11 @@ const { chosen, counts } = defineProps<{
 const emit = defineEmits<{ change: [concerns: readonly RegionConcern[]]; compare: [isOn: boolean] }>()
 
 const { t, locale } = useI18n()
-/** Most clusters have no vectors. */
+/** A filter that would leave no region is not offered. */
 const offered = computed(() =>
-  regionConcerns.filter((each) => !isIndexConcern(each) || chosen.includes(each) || (counts?.[each] ?? 0) > 0),
+  regionConcerns.filter(
+    (each) => chosen.includes(each) || (counts === undefined ? !isIndexConcern(each) : counts[each] > 0),
+  ),
 )
 
 function toggle(concern: RegionConcern): void {
@@ -58,10 +60,10 @@ function toggle(concern: RegionConcern): void {
 
 <style scoped>
 button {
-  height: 28px;
+  height: 30px;
   padding: 0 10px;
   border: 1px solid var(--color-line);
-  border-radius: 14px;
+  border-radius: var(--radius-large);
   background: var(--color-surface);
 }
 

@@ -49,71 +49,101 @@ defineExpose({ focus: () => textField.value?.focus() })
 </script>
 
 <template>
-  <div class="stack gap-2" role="search" :aria-label="t('regions.filters.label')">
-    <div class="line row wrap">
-      <TextField
-        ref="textField"
-        class="text"
-        mono
-        :label="t('regions.filters.text')"
-        :title="t('regions.filters.textHint')"
-        :model-value="choices.text"
-        @update:model-value="emit('change', { text: $event })"
-        @keydown.enter="emit('enter')"
-      />
+  <div class="filters row gap-2 wrap" role="search" :aria-label="t('regions.filters.label')">
+    <TextField
+      ref="textField"
+      class="text"
+      :placeholder="t('regions.filters.text')"
+      :label="t('regions.filters.text')"
+      :title="t('regions.filters.textHint')"
+      :model-value="choices.text"
+      @update:model-value="emit('change', { text: $event })"
+      @keydown.enter="emit('enter')"
+    />
+    <SelectField
+      class="choice"
+      :label="t('regions.filters.table')"
+      :options="tableOptions"
+      :model-value="String(choices.tableId ?? '')"
+      @update:model-value="emit('change', { tableId: numberInAddress($event) })"
+    />
+    <SelectField
+      class="choice"
+      :label="t('regions.filters.store')"
+      :options="storeOptions"
+      :model-value="String(choices.storeId ?? '')"
+      @update:model-value="emit('change', { storeId: numberInAddress($event) })"
+    />
+    <ConcernToggles
+      :chosen="choices.concerns"
+      :counts
+      :is-comparing
+      @change="emit('change', { concerns: $event })"
+      @compare="emit('compare', $event)"
+    />
+    <template v-if="!isComparing">
       <SelectField
         class="choice"
-        :label="t('regions.filters.table')"
-        :options="tableOptions"
-        :model-value="String(choices.tableId ?? '')"
-        @update:model-value="emit('change', { tableId: numberInAddress($event) })"
-      />
-      <SelectField
-        class="choice"
-        :label="t('regions.filters.store')"
-        :options="storeOptions"
-        :model-value="String(choices.storeId ?? '')"
-        @update:model-value="emit('change', { storeId: numberInAddress($event) })"
-      />
-    </div>
-    <div class="line row wrap">
-      <ConcernToggles
-        :chosen="choices.concerns"
-        :counts
-        :is-comparing
-        @change="emit('change', { concerns: $event })"
-        @compare="emit('compare', $event)"
-      />
-    </div>
-    <div v-if="!isComparing" class="line row spread wrap">
-      <SegmentedControl
         :label="t('regions.filters.group')"
         :options="groupOptions"
         :model-value="choices.groupBy"
-        @update:model-value="emit('change', { groupBy: $event })"
+        @update:model-value="emit('change', { groupBy: $event ?? 'none' })"
       />
       <SegmentedControl
+        class="at-end"
         :label="t('regions.filters.columns')"
         :options="columnOptions"
         :model-value="choices.columns"
         @update:model-value="emit('change', { columns: $event })"
       />
-    </div>
+    </template>
   </div>
 </template>
 
 <style scoped>
-.line {
-  gap: var(--space-2) var(--space-4);
-}
-
 .text {
-  flex: 1 1 240px;
-  max-width: 480px;
+  flex: 1 1 200px;
+  max-width: 320px;
 }
 
 .choice {
-  flex: 1 1 160px;
-  max-width: 240px;
+  position: relative;
+  flex: 0 1 120px;
+}
+
+/* The placeholder and the chosen options say the same as the labels. */
+.filters :deep(.field > label) {
+  position: absolute;
+  width: 1px;
+  height: 1px;
+  overflow: hidden;
+  clip-path: inset(50%);
+}
+
+.filters :deep(.control) {
+  height: 30px;
+  padding-left: 10px;
+  border-color: var(--color-line);
+  border-radius: var(--radius-large);
+}
+
+.choice :deep(.control) {
+  padding-right: var(--space-6);
+  appearance: none;
+  background-image: none;
+  text-overflow: ellipsis;
+}
+
+.choice::after {
+  content: '';
+  position: absolute;
+  top: calc(50% - 5px);
+  right: 11px;
+  width: 6px;
+  height: 6px;
+  border: solid var(--color-text-muted);
+  border-width: 0 1.5px 1.5px 0;
+  rotate: 45deg;
+  pointer-events: none;
 }
 </style>

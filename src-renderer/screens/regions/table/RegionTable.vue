@@ -170,7 +170,6 @@ header {
 .grid {
   flex: 1 1 240px;
   min-height: 200px;
-  border: 1px solid var(--color-line);
   border-radius: var(--radius);
 }
 </style>

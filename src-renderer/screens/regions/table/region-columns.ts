@@ -11,9 +11,11 @@ export type RegionColumnId = keyof typeof en.hint
 
 export interface RegionColumn {
   readonly id: RegionColumnId
-  /** The heading: DingoDB's name of the field. Undefined for the columns whose headings are translated. */
+  /** DingoDB's name of the field, if it has one. It is the heading in all views but "Basics". */
   readonly fieldName: string | undefined
   readonly width: number
+  /** The width in the view "Basics", if its shorter heading needs less. */
+  readonly basicWidth?: number
   readonly grow?: boolean
   readonly kind: 'text' | 'count' | 'bytes' | 'time' | 'list'
   readonly sortBy?: RegionSortField
@@ -45,6 +47,7 @@ export const regionColumns: readonly RegionColumn[] = [
     id: 'id',
     fieldName: 'REGION_ID',
     width: 96,
+    basicWidth: 84,
     kind: 'text',
     sortBy: 'regionId',
     sets: ['basics', 'raft', 'metrics'],
@@ -54,6 +57,8 @@ export const regionColumns: readonly RegionColumn[] = [
     id: 'name',
     fieldName: 'REGION_NAME',
     width: 232,
+    basicWidth: 200,
+    grow: true,
     kind: 'text',
     sortBy: 'name',
     sets: ['basics', 'raft', 'metrics'],
@@ -68,17 +73,10 @@ export const regionColumns: readonly RegionColumn[] = [
     value: ({ concerns }) => concerns.join(','),
   },
   {
-    id: 'index',
-    fieldName: undefined,
-    width: 220,
-    kind: 'text',
-    sets: ['basics', 'metrics'],
-    value: ({ index }) => index?.state,
-  },
-  {
     id: 'leader',
     fieldName: 'LEADER_ID',
     width: 104,
+    basicWidth: 80,
     kind: 'text',
     sortBy: 'leaderStoreId',
     sets: ['basics', 'raft'],
@@ -112,6 +110,7 @@ export const regionColumns: readonly RegionColumn[] = [
     id: 'state',
     fieldName: 'REGION_STATE',
     width: 120,
+    basicWidth: 96,
     kind: 'text',
     sortBy: 'state',
     sets: ['basics'],
@@ -122,7 +121,7 @@ export const regionColumns: readonly RegionColumn[] = [
     fieldName: 'BRAFT_STATUS',
     width: 120,
     kind: 'text',
-    sets: ['basics'],
+    sets: ['raft'],
     value: ({ raftStatus }) => withoutPrefix(raftStatus, 'REGION_RAFT_'),
   },
   {
@@ -132,7 +131,7 @@ export const regionColumns: readonly RegionColumn[] = [
     grow: true,
     kind: 'text',
     sortBy: 'startKey',
-    sets: ['basics'],
+    sets: [],
     value: (row) => (idEnd(row.keys, 'from') ?? regionEndText(row, 'from')) || '−∞',
   },
   {
@@ -141,7 +140,7 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 184,
     grow: true,
     kind: 'text',
-    sets: ['basics'],
+    sets: [],
     value: (row) => (idEnd(row.keys, 'to') ?? regionEndText(row, 'to')) || '+∞',
   },
   {
@@ -289,6 +288,7 @@ export const regionColumns: readonly RegionColumn[] = [
     id: 'size',
     fieldName: 'REGION_SIZE',
     width: 144,
+    basicWidth: 120,
     kind: 'bytes',
     sortBy: 'sizeBytes',
     sets: ['basics', 'metrics'],
@@ -300,8 +300,16 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 144,
     kind: 'count',
     sortBy: 'keyCount',
-    sets: ['basics', 'metrics'],
+    sets: ['metrics'],
     value: ({ keyCount }) => keyCount,
+  },
+  {
+    id: 'index',
+    fieldName: undefined,
+    width: 180,
+    kind: 'text',
+    sets: ['basics', 'metrics'],
+    value: ({ index }) => index?.state,
   },
   {
     id: 'metricsIndex',

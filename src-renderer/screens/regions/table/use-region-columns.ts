@@ -3,6 +3,7 @@ import type { ComputedRef, MaybeRefOrGetter } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '../../../../src-main/shared/collections'
 import type { RegionRow } from '../../../../src-main/inspection/region-row'
+import { useComparisonStore } from '../../../services/comparison-store'
 import { useIndexWords } from '../../../services/index-words'
 import { useOverviewStore } from '../../../services/overview-store'
 import { useRowProblems } from '../../../services/region-problems'
@@ -10,6 +11,7 @@ import { useRegionRowsStore } from '../../../services/region-rows-store'
 import { useReportedFigures } from '../../../services/reported-figures'
 import type { GridColumn } from '../../../ui/data-grid'
 import { formatCount, formatDateTime } from '../../../ui/format'
+import { useRegionNames } from '../use-region-names'
 import { columnsInSet } from './region-columns'
 import type { RegionColumn } from './region-columns'
 import type { RegionLine } from './region-lines'
@@ -22,19 +24,25 @@ const CHARACTER_PX = 8
 /** A boundary of the region in hex, for the tooltip. */
 const hexOf = (end: 'startKey' | 'endKey') => (line: RegionLine) => (line.kind === 'region' ? line.row[end].hex : '')
 
+const nameOf = (line: RegionLine) => (line.kind === 'region' ? line.row.name : '')
+
 export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<ReadonlyArray<GridColumn<RegionLine>>> {
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
+  const comparison = useComparisonStore()
   const problemsOf = useRowProblems()
   const reported = useReportedFigures()
   const indexWords = useIndexWords()
   const rows = useRegionRowsStore()
+  const { titleOf } = useRegionNames()
+  const isBasic = computed(() => toValue(set) === 'basics')
 
   function textOf(column: RegionColumn, row: RegionRow): string {
     if (column.id === 'concerns')
       return problemsOf(row)
         .map((concern) => t(`problem.${concern}.label`))
         .join(', ')
+    if (column.id === 'name' && isBasic.value && row.keys !== undefined) return titleOf(row)
     if (column.id === 'index') return row.index === undefined ? UNKNOWN : indexWords.state(row.index)
     if (column.id === 'size') return reported.bytes(row.sizeBytes)
     if (column.id === 'keys') return reported.keys(row)
@@ -55,22 +63,31 @@ export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<
     return 3 * (CHARACTER_PX * longest + 14) + 16
   })
 
+  function widthOf({ id, width, basicWidth = width }: RegionColumn): number {
+    if (id === 'replica') return Math.max(width, replicasWidth.value)
+    return isBasic.value ? basicWidth : width
+  }
+
   const hasVectors = computed(() => rows.facts?.hasVectors === true)
+  const hasDifferences = computed(() => (comparison.comparison?.differences.length ?? 0) > 0)
+  const hasProblems = computed(() => Object.values(rows.facts?.concerns ?? {}).some((count) => count > 0))
 
   return computed(() =>
     columnsInSet(toValue(set))
       .filter(({ id }) => id !== 'index' || hasVectors.value)
+      .filter(({ id }) => id !== 'concerns' || !isBasic.value || hasProblems.value || hasDifferences.value)
       .map((column) => ({
         id: column.id,
-        title: column.fieldName ?? t(`regions.column.${column.id}`),
+        title: (isBasic.value ? undefined : column.fieldName) ?? t(`regions.column.${column.id}`),
         hint: t(`regions.hint.${column.id}`),
-        width: column.id === 'replica' ? Math.max(column.width, replicasWidth.value) : column.width,
+        width: widthOf(column),
         ...(column.grow === true ? { grow: true } : {}),
         align: column.kind === 'count' || column.kind === 'bytes' ? 'end' : 'start',
-        mono: column.id !== 'concerns' && column.id !== 'index',
+        mono: !isBasic.value && column.id !== 'concerns' && column.id !== 'index',
         sortable: column.sortBy !== undefined,
         stateless: true,
         ...(column.id === 'startKey' || column.id === 'endKey' ? { detail: hexOf(column.id) } : {}),
+        ...(column.id === 'name' ? { detail: nameOf } : {}),
         text: (line: RegionLine) => (line.kind === 'region' ? textOf(column, line.row) : ''),
       })),
   )

@@ -48,14 +48,20 @@ const cells = (row: { findAll(selector: string): Array<{ text(): string }> }) =>
   row.findAll('[role=gridcell]').map((cell) => cell.text())
 
 describe('table of regions', () => {
-  it('names columns like DingoDB', async () => {
+  it('shows a few columns with plain headings at first', async () => {
     const screen = await open()
+    const titles = screen.findAll('[role=columnheader]').map((title) => title.text().replace(/[↑↓]$/, ''))
+    expect(titles).toEqual(['Region', 'Name', 'Problems', 'Leader', 'Replicas', 'Epoch', 'State', 'Size'])
+  })
+
+  it('names all columns like DingoDB', async () => {
+    const screen = await open('/regions?columns=all')
     const titles = screen.findAll('[role=columnheader]').map((title) => title.text().replace(/[↑↓]$/, ''))
     expect(titles).toEqual(expect.arrayContaining(['REGION_ID', 'REGION_NAME', 'EPOCH', 'LEADER_ID', 'START_KEY']))
     const [first, second] = screen.findAll('[role=row][aria-rowindex]').slice(1)
     expect(cells(first!).slice(0, 3)).toEqual(['80001', 'region_80001', ''])
     // Leader and replicas come first.
-    expect(cells(first!).slice(5, 7)).toEqual(['1-2', 'NORMAL'])
+    expect(cells(first!).slice(5, 8)).toEqual(['1-2', expect.any(String), 'NORMAL'])
     expect(cells(second!)).toContain('no leader')
     const key = first!.findAll('[role=gridcell]').find((cell) => cell.text() === 'users/a')
     expect(key?.attributes('title')).toBe('75736572732f61')

@@ -93,7 +93,7 @@ describe('the tabs of a region', () => {
     }
     expect(await cellsOfEngine()).toEqual(['RaftKvEngine', 'RaftKvEngine', 'RaftKvEngine', '–'])
     detail = someDetail()
-    expect(await cellsOfEngine()).toEqual(['RaftKvEngine'])
+    expect(await cellsOfEngine()).toEqual([expect.stringMatching(/^RaftKvEngine\s*same on all$/)])
   })
 
   it('names the raw engine that the cluster runs', async () => {
@@ -122,10 +122,19 @@ describe('the tabs of a region', () => {
     const screen = await open('/regions/80001?store=20002')
     const aside = screen.get('aside')
     expect(aside.text()).toMatch(/What 20002 has saved.*META_REGION_80001.*record_epoch: 3.* version: 2/s)
-    expect(aside.findAll('ol li').map((line) => line.text())).toEqual(['3NORMAL', '2SPLITTING', '1NORMAL', '0NEW'])
+    expect(aside.findAll('ol li').map((line) => line.text())).toEqual([
+      'NORMALRecord epoch 3',
+      'SPLITTINGRecord epoch 2',
+      'NORMALRecord epoch 1',
+      'NEWRecord epoch 0',
+    ])
     await aside.get('input[value="20003"]').setValue()
     await flushPromises()
     expect(aside.text()).toContain('20003 does not answer, so its record cannot be read.')
+  })
+
+  it('shows the record of the store that differs at first', async () => {
+    expect((await open()).get('aside h2').text()).toBe('What 20002 reports')
   })
 
   it('reads the history of a region, which can be many, only to show them', async () => {
@@ -164,10 +173,10 @@ describe('the tabs of a region', () => {
     expect(screen.get('section[aria-label=States] footer').text()).toMatch(/^State unknown.*20003/)
   })
 
-  it('adds an unusual state to the usual ones while a node is in it', async () => {
+  it('shows only the states that nodes are in', async () => {
     detail = someDetail({}, [someFields(), someFields({ state: 'TOMBSTONE' })])
     const states = (await open()).findAll('ul[aria-label="State on each store"] .state').map((each) => each.text())
-    expect(states).toEqual(['NEW', 'NORMAL', 'SPLITTING', 'DELETING', 'DELETED', 'TOMBSTONE'])
+    expect(states).toEqual(['NORMAL', 'TOMBSTONE'])
   })
 
   it('shows where each replica is in its log', async () => {
