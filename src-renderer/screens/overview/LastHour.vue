@@ -24,21 +24,29 @@ const { width } = useElementSize(host)
 
 const JUST_BEFORE_MS = 5 * 60_000
 const QUARTERS = 4
+/** While the record is short, the axis is too, so that the events are not pressed against its end. */
+const SHORT_SPANS_MS = [60_000, 4 * 60_000, 20 * 60_000]
 /** The most lines of failures that get a label. The list has all events. */
 const FAILURE_LINES = 6
 const CHANGE_LINES = 4
-const LINE_PX = 18
+const LINE_PX = 20
 const LEAST_PX = 8
 /** Of the labels; wide letters. Chinese characters count twice. */
 const CHARACTER_PX = 6.6
 /** Requests still work, or another failure is the cause. */
 const paleKinds: ReadonlyArray<HourEvent['kind']> = ['no-leader', 'gc-stopped', 'safe-point-stuck', 'switched-off']
 
-const fromMs = computed(() => props.hour.untilMs - HOUR_MS)
+const spanMs = computed(() => {
+  const { sinceMs, untilMs, events } = props.hour
+  const firstMs = events.reduce((first, event) => Math.min(first, event.fromMs), sinceMs)
+  return SHORT_SPANS_MS.find((span) => untilMs - firstMs <= span) ?? HOUR_MS
+})
+const fromMs = computed(() => props.hour.untilMs - spanMs.value)
 const plotPx = computed(() => width.value || 760)
-const place = (atMs: number) => (Math.max(0, atMs - fromMs.value) / HOUR_MS) * plotPx.value
+const place = (atMs: number) => (Math.max(0, atMs - fromMs.value) / spanMs.value) * plotPx.value
 /** `22:43`. */
 const clock = (atMs: number) => formatTime(atMs, locale.value).slice(0, -3)
+const tickText = (atMs: number) => (spanMs.value < HOUR_MS ? formatTime(atMs, locale.value) : clock(atMs))
 const since = computed(() => clock(props.hour.sinceMs))
 
 function markOf(row: HourRow) {
@@ -82,14 +90,14 @@ const gaps = computed(() => rows.value.filter(({ event }) => event.kind === 'gap
 const crowded = computed(() => [...failures.value.marks, ...changes.value.marks].filter(({ isCrowded }) => isCrowded))
 const justBefore = computed(() => {
   const newest = props.hour.events.findLast((event) => isFailure(event) && event.afterMs !== undefined)
-  if (newest === undefined) return undefined
+  if (newest === undefined || changes.value.marks.length === 0) return undefined
   const leftPx = place(Math.max(props.hour.sinceMs, newest.fromMs - JUST_BEFORE_MS))
   return { left: `${leftPx}px`, width: `${place(newest.fromMs) - leftPx}px` }
 })
 const ticks = computed(() =>
   Array.from({ length: QUARTERS }, (_, at) => ({
     leftPx: (plotPx.value * at) / QUARTERS,
-    text: clock(fromMs.value + (HOUR_MS * at) / QUARTERS),
+    text: tickText(fromMs.value + (spanMs.value * at) / QUARTERS),
   })),
 )
 </script>
@@ -117,8 +125,8 @@ const ticks = computed(() =>
         </button>
       </li>
     </ul>
-    <span class="quiet changed">{{ t('overview.hour.changed') }}</span>
-    <ul class="relative changes" :style="{ height: changes.height }">
+    <span v-if="changes.marks.length > 0" class="quiet changed">{{ t('overview.hour.changed') }}</span>
+    <ul v-if="changes.marks.length > 0" class="relative changes" :style="{ height: changes.height }">
       <li
         v-for="change in changes.marks"
         :key="change.event.id"
@@ -132,7 +140,7 @@ const ticks = computed(() =>
     </ul>
     <div ref="host" class="relative axis quiet numbers">
       <span v-for="tick in ticks" :key="tick.leftPx" :style="{ left: `${tick.leftPx}px` }">{{ tick.text }}</span>
-      <span class="now">{{ session.isSaved ? clock(hour.untilMs) : t('overview.hour.now') }}</span>
+      <span class="now">{{ session.isSaved ? tickText(hour.untilMs) : t('overview.hour.now') }}</span>
     </div>
     <details>
       <summary>
@@ -161,7 +169,6 @@ const ticks = computed(() =>
 .hour {
   display: grid;
   grid-template-columns: 76px minmax(0, 1fr);
-  gap: 6px 0;
   padding-bottom: 14px;
 }
 
@@ -282,12 +289,15 @@ ul {
 
 .axis {
   grid-area: 3 / 2;
-  height: 16px;
+  height: 22px;
+  margin-top: var(--space-1);
+  border-top: 1px solid var(--color-line);
   font-size: max(11px, var(--text-least));
 }
 
 .axis span {
   position: absolute;
+  top: 2px;
 }
 
 .axis .now {
@@ -295,7 +305,8 @@ ul {
 }
 
 details {
-  grid-area: 4 / 2;
+  grid-area: 4 / 1 / auto / -1;
+  margin-top: var(--space-1);
 }
 
 summary {

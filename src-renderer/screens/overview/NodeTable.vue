@@ -206,7 +206,7 @@ th:nth-child(1) {
 }
 
 th:nth-child(2) {
-  width: 224px;
+  width: 232px;
 }
 
 .own th:nth-child(2) {
@@ -323,7 +323,7 @@ td :deep(.menu-button) {
   display: block;
   height: 100%;
   border-radius: 3px;
-  background: var(--color-text-muted);
+  background: var(--color-line-strong);
 }
 
 .full + .meter i {
@@ -337,7 +337,7 @@ td :deep(.menu-button) {
 }
 
 /* Figures without their bars. */
-@container (max-width: 820px) {
+@container (max-width: 850px) {
   .meter {
     display: none;
   }

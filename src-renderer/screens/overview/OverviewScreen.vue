@@ -321,6 +321,10 @@ details {
   margin-top: 2px;
 }
 
+summary {
+  color: var(--color-text-muted);
+}
+
 details p {
   margin: 4px 0;
 }
@@ -368,11 +372,14 @@ li a:hover,
 
 .tables li {
   gap: var(--space-3);
-  padding: 5px 0;
+  padding: 3px 0;
 }
 
 .tables li > span:first-child {
-  display: grid;
+  display: flex;
+  flex-wrap: wrap;
+  align-items: baseline;
+  column-gap: var(--space-2);
 }
 
 .tables li > span:last-child {
@@ -381,7 +388,7 @@ li a:hover,
 
 .fails {
   color: var(--color-alarm);
-  font-weight: 600;
+  font-size: var(--text-small);
 }
 
 .compared {

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { Crown } from '@lucide/vue'
-import { computed } from 'vue'
+import { useElementSize } from '@vueuse/core'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { groupBy } from '../../../src-main/shared/collections'
@@ -15,7 +16,12 @@ const { picture, storeId } = defineProps<{
   storeId: number | undefined
 }>()
 
+/** The least width of a card, with its gap. */
+const CARD_PX = 220
+
 const { t } = useI18n()
+const { width } = useElementSize(useTemplateRef<HTMLElement>('host'))
+const columns = computed(() => Math.max(1, Math.floor(width.value / CARD_PX)))
 const keysText = useRegionKeysText()
 
 function cardOf({ tile, roles }: PictureRegion) {
@@ -48,8 +54,13 @@ const tables = computed(() =>
 </script>
 
 <template>
-  <div class="regions canvas stack gap-4">
-    <section v-for="{ tableId, name, cards } in tables" :key="tableId ?? 0" :aria-label="name">
+  <div ref="host" class="regions canvas stack" :style="{ '--columns': columns }">
+    <section
+      v-for="{ tableId, name, cards } in tables"
+      :key="tableId ?? 0"
+      :aria-label="name"
+      :style="{ '--span': Math.min(columns, cards.length) }"
+    >
       <p class="one-line">
         <strong>{{ name }}</strong>
         <span class="quiet small">{{ t('overview.regions', { count: cards.length }, cards.length) }}</span>
@@ -87,13 +98,19 @@ const tables = computed(() =>
 
 <style scoped>
 .regions {
-  grid-template-columns: minmax(0, 1fr);
+  grid-template-columns: repeat(var(--columns), minmax(0, 1fr));
+  gap: var(--space-4) 10px;
   padding: 14px 16px 16px;
+}
+
+/* Small tables share a line. */
+section {
+  grid-column: span var(--span);
 }
 
 ul {
   display: grid;
-  grid-template-columns: repeat(auto-fill, minmax(210px, 1fr));
+  grid-template-columns: repeat(var(--span), minmax(0, 1fr));
   gap: 10px;
 }
 

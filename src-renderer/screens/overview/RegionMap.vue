@@ -8,7 +8,7 @@ import { isIndexConcern, squareStates } from '../../../src-main/shared/region-ch
 import { useComparisonStore } from '../../services/comparison-store'
 import { useRowProblems } from '../../services/region-problems'
 import { formatCount, formatList } from '../../ui/format'
-import { layOutSquares, placeOf, squareAt } from './region-map-layout'
+import { layOutSquares, placeOf, squareAt, TABLE_NAME_PX } from './region-map-layout'
 
 /** One square per region. A canvas, because there can be thousands. */
 const { regions, storeId } = defineProps<{
@@ -26,10 +26,8 @@ const SQUARE = 0.82
 const SMALL_SQUARE = 0.36
 /** From this pitch in px on, a single square is easy to see. */
 const CLEAR_PITCH = 10
-/** The width of a character in the names of tables, assuming wide letters. */
-const CHARACTER_PX = 8.5
-const LINE_PX = 16
-const MOST_LINES = 3
+/** The width of a character in the names of tables. */
+const CHARACTER_PX = 7.5
 
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -43,6 +41,7 @@ const layout = computed(() =>
   layOutSquares(
     regions.tables.map(({ squareCount }) => squareCount),
     width.value,
+    regions.tables.map((table) => `${nameOf(table)} ${table.regionCount}`.length * CHARACTER_PX),
   ),
 )
 /** Under the pointer, or chosen with the arrow keys. */
@@ -57,26 +56,16 @@ function nameOf({ tableId, tableName, otherTables }: TableSquares): string {
   if (otherTables > 0) return t(others, { count: count(otherTables) }, otherTables)
   return tableName ?? (tableId === undefined ? t('overview.map.withoutTable') : String(tableId))
 }
-/** Names of narrow tables take turns in several lines, to have more room. */
-const labels = computed(() => {
-  const { groups } = layout.value
-  const names = regions.tables.map(nameOf)
-  const roomFor = (at: number, lines: number) => (groups[at + lines]?.x ?? width.value) - (groups[at]?.x ?? 0) - 6
-  const fits = (lines: number) => names.every((name, at) => name.length * CHARACTER_PX <= roomFor(at, lines))
-  const lines = [1, 2].find(fits) ?? MOST_LINES
-  const all = names.map((name, at) => {
-    const room = roomFor(at, lines)
-    const regionCount = count(regions.tables[at]?.regionCount ?? 0)
-    const hasCount = (name.length + regionCount.length + 1) * CHARACTER_PX <= room
+const labels = computed(() =>
+  regions.tables.map((table, at) => {
+    const { x = 0, y = 0, width: room = 0 } = layout.value.groups[at] ?? {}
     return {
-      text: `${name}: ${regionCount}`,
-      name,
-      count: hasCount ? regionCount : '',
-      style: { left: `${groups[at]?.x ?? 0}px`, top: `${(at % lines) * LINE_PX}px`, maxWidth: `${room}px` },
+      name: nameOf(table),
+      count: count(table.regionCount),
+      style: { left: `${x}px`, top: `${y - TABLE_NAME_PX}px`, maxWidth: `${room - 4}px` },
     }
-  })
-  return { all, heightPx: lines * LINE_PX + 4 }
-})
+  }),
+)
 const tableOf = (index: number) => regions.tables[layout.value.groups.findLastIndex(({ first }) => first <= index)]
 /** The table of a square, also if its table is joined with others. */
 function tableNameAt(index: number): string {
@@ -184,8 +173,8 @@ function draw(): void {
     [colour('--color-term-1'), 1],
     [accent, 0.3],
     [accent, 0.5],
-    [colour('--color-alarm'), 0.45],
-    [colour('--color-alarm'), 1],
+    [colour('--color-alarm'), 0.35],
+    [colour('--color-alarm'), 0.8],
   ] as const
   for (const [state, [fill, alpha]] of styles.entries()) {
     context.fillStyle = fill
@@ -196,16 +185,24 @@ function draw(): void {
 }
 
 function fillSquares(context: CanvasRenderingContext2D, look: number, part: number): void {
-  const { pitch, rows, groups } = layout.value
+  const { pitch, columns, groups } = layout.value
   // A single region without a leader must not be overlooked.
   const isEnlarged = pitch < CLEAR_PITCH && look >= 2 * mapStates.indexOf('no-leader')
   const size = pitch * part + (isEnlarged ? Math.min(4, pitch * 0.4) : 0)
   const inset = (pitch * SQUARE - size) / 2
   const looksNow = looks.value
-  for (const { x, first, count: squares } of groups) {
+  for (const { x, y, first, count: squares } of groups) {
     for (let at = 0; at < squares; at++) {
       if (looksNow[first + at] !== look) continue
-      context.fillRect(x + Math.floor(at / rows) * pitch + inset, (at % rows) * pitch + inset, size, size)
+      const left = x + (at % columns) * pitch + inset
+      const top = y + Math.floor(at / columns) * pitch + inset
+      // Round corners are slow for thousands of squares, and too small to see.
+      if (pitch < CLEAR_PITCH) context.fillRect(left, top, size, size)
+      else {
+        context.beginPath()
+        context.roundRect(left, top, size, size, size / 4)
+        context.fill()
+      }
     }
   }
 }
@@ -233,8 +230,10 @@ function open(): void {
 function onKey(event: KeyboardEvent): void {
   const last = regions.regionIds.length - 1
   const at = square.value ?? -1
-  const { rows } = layout.value
-  const next = { ArrowDown: at + 1, ArrowUp: at - 1, ArrowRight: at + rows, ArrowLeft: at - rows, Home: 0, End: last }[
+  const { columns, groups } = layout.value
+  // In a table with one line of squares, all arrows go to the neighbour.
+  const down = (groups.findLast(({ first }) => first <= at)?.count ?? 0) > columns ? columns : 1
+  const next = { ArrowRight: at + 1, ArrowLeft: at - 1, ArrowDown: at + down, ArrowUp: at - down, Home: 0, End: last }[
     event.key
   ]
   if (event.key === 'Enter') open()
@@ -247,13 +246,13 @@ function onKey(event: KeyboardEvent): void {
 <template>
   <figure class="map canvas">
     <div ref="host" class="shrinkable">
-      <div class="labels relative" aria-hidden="true" :style="{ height: `${labels.heightPx}px` }">
+      <div class="labels relative" aria-hidden="true">
         <span
-          v-for="(label, at) in labels.all"
+          v-for="(label, at) in labels"
           :key="at"
           class="one-line quiet"
           :style="label.style"
-          :title="label.text"
+          :title="`${label.name}: ${label.count}`"
           ><strong>{{ label.name }}</strong> {{ label.count }}</span
         >
       </div>
@@ -288,13 +287,15 @@ function onKey(event: KeyboardEvent): void {
 
 .labels span {
   position: absolute;
-  font-size: max(11.5px, var(--text-least));
+  z-index: 1;
+  font-size: var(--text-small);
   line-height: 16px;
   word-spacing: 3px;
 }
 
 .labels strong {
   color: var(--color-text);
+  font-weight: 550;
   word-spacing: normal;
 }
 
@@ -311,7 +312,7 @@ canvas {
 
 figcaption {
   gap: 2px 18px;
-  margin-top: 11px;
+  margin-top: var(--space-3);
 }
 
 figcaption i {
@@ -335,10 +336,10 @@ figcaption i {
 }
 
 .differs {
-  background: color-mix(in srgb, var(--color-alarm) 45%, var(--color-canvas));
+  background: color-mix(in srgb, var(--color-alarm) 35%, var(--color-canvas));
 }
 
 .no-leader {
-  background: var(--color-alarm);
+  background: color-mix(in srgb, var(--color-alarm) 80%, var(--color-canvas));
 }
 </style>

@@ -1,7 +1,7 @@
-/** Where the squares of a table are. They go down, then right. */
+/** Where the squares of a table are, in px. They go right, then down, and the name of the table is above them. */
 export interface SquareGroup {
-  /** In px. */
   readonly x: number
+  readonly y: number
   readonly width: number
   /** Index of its first square. */
   readonly first: number
@@ -9,7 +9,8 @@ export interface SquareGroup {
 }
 
 export interface RegionMapLayout {
-  readonly rows: number
+  /** The most squares in a line. */
+  readonly columns: number
   /** From one square to the next, in px. */
   readonly pitch: number
   /** In px. */
@@ -17,48 +18,66 @@ export interface RegionMapLayout {
   readonly groups: readonly SquareGroup[]
 }
 
-/** In px. */
-const MOST_HEIGHT = 288
-const LARGEST_PITCH = 24
+/** The height of the name of a table, in px. */
+export const TABLE_NAME_PX = 21
+/** Of all squares together, in px. */
+const MOST_HEIGHT = 240
+const LARGEST_PITCH = 20
 const SMALLEST_PITCH = 2
-const GAP = 14
-/** Room for the name of a table. */
-const LEAST_GROUP = 52
+const GAP = 12
+/** Small tables share a line, in slots of at least this width. */
+const LEAST_SLOT = 128
 
-/** Squares as large as possible. @param counts squares of each table @param width in px */
-export function layOutSquares(counts: readonly number[], width: number): RegionMapLayout {
-  const gap = Math.min(GAP, width / (6 * counts.length))
-  const least = Math.min(LEAST_GROUP, width / (2 * counts.length))
-  const widthOf = (count: number, rows: number, pitch: number) => Math.max(least, Math.ceil(count / rows) * pitch)
-  const fits = (rows: number, pitch: number) =>
-    counts.reduce((sum, count) => sum + widthOf(count, rows, pitch) + gap, -gap) <= width
-  let rows = MOST_HEIGHT / LARGEST_PITCH
-  while (rows < MOST_HEIGHT / SMALLEST_PITCH && !fits(rows, MOST_HEIGHT / rows)) rows += 1
-  const pitch = MOST_HEIGHT / rows
-  // Few regions need less height.
-  while (rows > 1 && fits(rows - 1, pitch)) rows -= 1
-  let [x, first] = [0, 0]
-  const groups = counts.map((count) => {
-    const group = { x, width: widthOf(count, rows, pitch), first, count }
-    x += group.width + gap
+/**
+ * Makes the squares as large as possible.
+ *
+ * @param counts squares of each table
+ * @param width in px
+ * @param nameWidths of each table, in px
+ */
+export function layOutSquares(
+  counts: readonly number[],
+  width: number,
+  nameWidths: readonly number[] = [],
+): RegionMapLayout {
+  const total = counts.reduce((sum, count) => sum + count, 0)
+  const fitting = Math.floor(Math.sqrt((MOST_HEIGHT * width) / total))
+  const pitch = Math.max(SMALLEST_PITCH, Math.min(LARGEST_PITCH, fitting))
+  const columns = Math.max(1, Math.floor(width / pitch))
+  const slots = Math.max(1, Math.floor(width / LEAST_SLOT))
+  const slotPx = Math.floor(width / slots)
+  let slot = 0
+  let y = TABLE_NAME_PX
+  let height = 0
+  let first = 0
+  const groups = counts.map((count, at) => {
+    const needed = Math.max(count * pitch, nameWidths[at] ?? 0) + GAP
+    const span = Math.min(slots, Math.ceil(needed / slotPx))
+    if (slot + span > slots) {
+      slot = 0
+      y = height + GAP + TABLE_NAME_PX
+    }
+    const group = { x: slot * slotPx, y, width: span === slots ? width : span * slotPx, first, count }
+    height = y + Math.ceil(count / columns) * pitch
+    slot += span
     first += count
     return group
   })
-  return { rows, pitch, height: rows * pitch, groups }
+  return { columns, pitch, height, groups }
 }
 
 /** In px from the top left. */
-export function placeOf({ rows, pitch, groups }: RegionMapLayout, square: number): { x: number; y: number } {
-  const group = groups.findLast(({ first }) => first <= square)
-  const at = square - (group?.first ?? 0)
-  return { x: (group?.x ?? 0) + Math.floor(at / rows) * pitch, y: (at % rows) * pitch }
+export function placeOf({ columns, pitch, groups }: RegionMapLayout, square: number): { x: number; y: number } {
+  const { x = 0, y = 0, first = 0 } = groups.findLast((group) => group.first <= square) ?? {}
+  const at = square - first
+  return { x: x + (at % columns) * pitch, y: y + Math.floor(at / columns) * pitch }
 }
 
 /** Undefined between the squares of two tables. */
-export function squareAt({ rows, pitch, groups }: RegionMapLayout, x: number, y: number): number | undefined {
-  const group = groups.findLast((each) => each.x <= x)
-  const row = Math.floor(y / pitch)
-  if (group === undefined || row < 0 || row >= rows) return undefined
-  const at = Math.floor((x - group.x) / pitch) * rows + row
-  return at < group.count ? group.first + at : undefined
+export function squareAt({ columns, pitch, groups }: RegionMapLayout, x: number, y: number): number | undefined {
+  const group = groups.findLast((each) => each.x <= x && each.y <= y)
+  if (group === undefined) return undefined
+  const column = Math.floor((x - group.x) / pitch)
+  const at = Math.floor((y - group.y) / pitch) * columns + column
+  return column < columns && at < group.count ? group.first + at : undefined
 }

@@ -485,6 +485,16 @@ describe('layout of the region map', () => {
   })
 
   it('needs less height for few regions', () => {
-    expect(layOutSquares([6], 870)).toMatchObject({ rows: 1, height: 24 })
+    expect(layOutSquares([6], 870)).toMatchObject({ pitch: 20, height: 41 })
+  })
+
+  it('puts small tables side by side with room for their names, and a large one below them', () => {
+    const layout = layOutSquares([3, 1, 61], 870, [200, 40, 100])
+    const [first, second, third] = layout.groups
+    expect(second!.y).toBe(first!.y)
+    expect(second!.x).toBeGreaterThan(200)
+    expect(third).toMatchObject({ x: 0, width: 870 })
+    expect(squareAt(layout, second!.x + 1, second!.y + 1)).toBe(3)
+    expect(squareAt(layout, 1, third!.y - 1)).toBeUndefined()
   })
 })
