@@ -46,6 +46,10 @@ function roomIn({ left, width }: FileBlock): 'left' | 'right' | undefined {
   return at < 0 || at > 1 ? undefined : at < 0.4 ? 'left' : 'right'
 }
 const nameOf = (file: TableFileView) => t('storage.file', { number: numberOfFile(file) })
+/** The timestamp would leave no room for the last key. The tooltip has it. */
+const withoutVersion = (key: string) => key.replace(/ @ \d+$/, '')
+const keysOf = (file: TableFileView) =>
+  t('storage.range', { from: withoutVersion(file.smallestText), to: withoutVersion(file.largestText) })
 const describe = (file: TableFileView) =>
   t('storage.fileLabel', {
     file: nameOf(file),
@@ -105,8 +109,11 @@ function onKey(event: KeyboardEvent): void {
       :style="styleOf(block)"
       @click="emit('choose', block.file.name)"
     >
-      <strong>{{ nameOf(block.file) }}</strong>
-      <span class="quiet">{{ bytes(block.file.bytes) }}</span>
+      <p class="one-line">
+        <strong>{{ nameOf(block.file) }}</strong>
+        <span class="size quiet">{{ bytes(block.file.bytes) }}</span>
+      </p>
+      <span class="one-line quiet">{{ keysOf(block.file) }}</span>
     </div>
   </TransitionGroup>
 </template>
@@ -122,16 +129,16 @@ function onKey(event: KeyboardEvent): void {
 .block {
   position: absolute;
   display: flex;
-  align-items: center;
-  justify-content: space-between;
-  gap: 8px;
+  flex-direction: column;
+  justify-content: center;
   min-width: 6px;
   padding: 0 12px;
-  border-radius: 10px;
+  border-radius: var(--radius-large);
   background: var(--color-surface);
   box-shadow: var(--shadow-card);
   container-type: inline-size;
   font-size: var(--text-small);
+  line-height: 17px;
   overflow: hidden;
   pointer-events: auto;
   transition: all calc(var(--motion) * 2.5);
@@ -139,12 +146,11 @@ function onKey(event: KeyboardEvent): void {
 }
 
 .left {
-  justify-content: flex-end;
+  text-align: end;
 }
 
-.left span,
-.right span {
-  display: none;
+.size {
+  margin-left: var(--space-2);
 }
 
 @container (max-width: 100px) {

@@ -37,10 +37,10 @@ provideCommands([
 
 <template>
   <div class="search row gap-3 rigid" role="search" @click="field?.focus()">
-    <Search :size="17" aria-hidden="true" />
+    <Search class="quiet" :size="15" aria-hidden="true" />
     <input
       ref="field"
-      class="mono full-height"
+      class="full-height"
       type="text"
       spellcheck="false"
       autocomplete="off"
@@ -57,11 +57,11 @@ provideCommands([
 
 <style scoped>
 .search {
-  height: 48px;
-  margin-bottom: 18px;
-  padding: 0 12px 0 16px;
-  border-radius: 13px;
-  box-shadow: inset 0 0 0 1px var(--color-line-strong);
+  height: 38px;
+  margin: var(--space-2) 0 var(--space-4);
+  padding: 0 6px 0 var(--space-3);
+  border-radius: 10px;
+  box-shadow: inset 0 0 0 1px color-mix(in srgb, var(--color-line-strong) 45%, transparent);
 }
 
 .search:focus-within {
@@ -76,13 +76,12 @@ input {
   outline: none;
   background: none;
   color: var(--color-text);
-  font-size: 14.5px;
-  font-weight: 600;
+  font: inherit;
+  font-weight: 550;
 }
 
 input::placeholder {
   color: var(--color-text-muted);
-  font-family: var(--font-ui);
   font-weight: 400;
   opacity: 1;
 }

@@ -52,11 +52,19 @@ const menuLabel = computed(() => others.value.find(({ id }) => id === chosen.val
   padding: 0 5px;
 }
 
+/* Only the chosen store has its colour. */
+.stores :deep(label:not(.chosen) .store-mark) {
+  background: none;
+  box-shadow: none;
+  color: inherit;
+}
+
 .down {
   --hue: var(--color-stale) !important;
   --hue-soft: var(--color-hover) !important;
 
   color: var(--color-text-muted);
+  text-decoration: line-through;
 }
 
 .others :deep(.menu-button) {

@@ -6,14 +6,15 @@ import { MEMORY_HEIGHT, MEMORY_TOP } from './tree-layout'
 import type { LevelRow } from './tree-layout'
 
 /** Goes down from memory to the file that has the key, with a mark at each place that was checked. */
-const { left, steps, levels } = defineProps<{
+const { left, keyText, steps, levels } = defineProps<{
   /** The horizontal position of the key on the key axis. */
   left: number
+  keyText: string
   steps: readonly SearchStep[]
   levels: readonly LevelRow[]
 }>()
 
-const TOP_PX = 60
+const TOP_PX = 64
 
 const marks = computed(() => {
   const blocks = new Map(levels.flatMap((level) => level.blocks).map((block) => [block.file.name, block]))
@@ -45,6 +46,7 @@ const search = computed(() => `${String(left)} ${marks.value.map(({ id }) => id)
         <Check v-if="isFound" :size="14" :stroke-width="3" />
         <X v-else :size="11" :stroke-width="3" />
       </i>
+      <span class="key one-line small medium" :style="{ translate: `${-left * 100}%` }">{{ keyText }}</span>
     </div>
   </div>
 </template>
@@ -52,7 +54,7 @@ const search = computed(() => `${String(left)} ${marks.value.map(({ id }) => id)
 <style scoped>
 .search-line {
   top: 0;
-  bottom: 54px;
+  bottom: 46px;
   pointer-events: none;
 }
 
@@ -80,6 +82,16 @@ const search = computed(() => `${String(left)} ${marks.value.map(({ id }) => id)
   opacity: 0.4;
 }
 
+.key {
+  position: absolute;
+  bottom: 6px;
+  max-width: 240px;
+  padding: 0 var(--space-2);
+  border-radius: var(--radius);
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+}
+
 .mark {
   position: absolute;
   place-items: center;
@@ -94,8 +106,8 @@ const search = computed(() => `${String(left)} ${marks.value.map(({ id }) => id)
 }
 
 .found {
-  width: 26px;
-  height: 26px;
+  width: 22px;
+  height: 22px;
   background: var(--color-done-by-person);
   color: var(--color-surface);
 }

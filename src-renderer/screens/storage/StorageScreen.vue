@@ -247,6 +247,7 @@ provideCommands(
             :family="family"
             :tables="tableRanges"
             :stored-key="storedKey"
+            :key-text="location?.key.text ?? ''"
             :steps="steps"
             :chosen="file?.name"
             :work="engines.work"

@@ -15,13 +15,14 @@ import { FLUSH_TOP, layOutTree, MEMORY_HEIGHT, MEMORY_TOP } from './tree-layout'
 import { whyNoFiles } from './why-no-files'
 
 /** The LSM tree of a column family: log, memory, and the files of each level over one key axis. */
-const { view, family, tables, storedKey, steps, chosen, work, isOld, isDown, canWrite } = defineProps<{
+const { view, family, tables, storedKey, keyText, steps, chosen, work, isOld, isDown, canWrite } = defineProps<{
   view: EngineView
   family: ColumnFamilyView
   /** Named at the foot; empty for keys that do not belong to tables. */
   tables: readonly TableStart[]
   /** The key that is searched. */
   storedKey: Uint8Array | undefined
+  keyText: string
   steps: readonly SearchStep[]
   /** Name of the open file. */
   chosen: string | undefined
@@ -39,7 +40,7 @@ const router = useRouter()
 const { bytes, count } = useEngineFigures()
 
 /** Room for the names of the tables. */
-const FOOT_PX = 56
+const FOOT_PX = 48
 const MAX_LOG_BLOCKS = 160
 
 const axis = computed(() => keyAxis(family.files, tables))
@@ -48,12 +49,6 @@ const reason = computed(() => whyNoFiles(view))
 const unflushed = computed(() => family.memtable.activeEntries ?? 0)
 const offersFirstFile = computed(() => canWrite && !isOld && family.files.length === 0)
 const flushText = computed(() => t(work === 'flush' ? 'storage.flushing' : 'storage.flush'))
-const fill = computed(() => {
-  const { activeBytes = 0, capacityBytes } = family.memtable
-  if (isDown) return 0
-  if (reason.value !== undefined) return 1
-  return unflushed.value === 0 || capacityBytes === undefined ? 0 : Math.max(0.08, activeBytes / capacityBytes)
-})
 const memory = computed(() => {
   const { activeBytes, capacityBytes } = family.memtable
   if (isDown) return { size: bytes(0), rows: 0 }
@@ -64,6 +59,13 @@ const memory = computed(() => {
   }
 })
 const keyAt = computed(() => storedKey && axis.value.position(storedKey))
+/** Without files and without a search, nothing has a place on it. */
+const hasAxis = computed(() => tables.length > 0 && (family.files.length > 0 || keyAt.value !== undefined))
+const heightPx = computed(
+  () =>
+    (reason.value ? FLUSH_TOP + FOOT_PX : layout.value.height) +
+    (hasAxis.value || keyAt.value !== undefined ? FOOT_PX : 0),
+)
 const names = computed(() =>
   tables.map(({ name, start }, at) => {
     const left = at === 0 ? 0 : axis.value.position(start)
@@ -78,28 +80,27 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
 
 <template>
   <div class="tree stack canvas" :class="{ old: isOld }" role="group" :aria-label="t('screen.storage')" tabindex="0">
-    <div class="stage relative" :style="{ minHeight: `${(reason ? FLUSH_TOP + FOOT_PX : layout.height) + FOOT_PX}px` }">
+    <div class="stage relative" :style="{ minHeight: `${heightPx}px` }">
       <template v-if="view.writeAheadLog">
         <div class="label" :style="{ top: '22px' }">
           <strong>{{ t('storage.log') }}</strong>
           <span>{{ t('storage.onDisk', { size: bytes(view.writeAheadLog.bytes) }) }}</span>
         </div>
-        <div
-          class="track log flex clipped"
-          role="img"
-          :aria-label="t('storage.inLog', { count: count(unflushed) }, unflushed)"
-          :title="t('storage.inLog', { count: count(unflushed) }, unflushed)"
-        >
-          <i v-for="at in Math.min(unflushed, MAX_LOG_BLOCKS)" :key="at" class="rigid" />
+        <div v-if="unflushed > 0" class="track log row gap-3">
+          <span class="records flex clipped" aria-hidden="true">
+            <i v-for="at in Math.min(unflushed, MAX_LOG_BLOCKS)" :key="at" class="rigid" />
+          </span>
+          <span v-if="!isDown" class="rigid small quiet">{{
+            t('storage.inLog', { count: count(unflushed) }, unflushed)
+          }}</span>
         </div>
       </template>
 
-      <div class="label" :style="{ top: `${MEMORY_TOP + 16}px` }">
+      <div class="label" :style="{ top: `${MEMORY_TOP + 11}px` }">
         <strong>{{ reason && reason !== 'memory' ? view.engine : t('storage.memory') }}</strong>
         <span>{{ memory.size }}</span>
       </div>
       <div class="track memory clipped" :style="{ top: `${MEMORY_TOP}px`, height: `${MEMORY_HEIGHT}px` }">
-        <i :style="{ height: share(fill) }" />
         <p class="row gap-2 small" :class="{ end: keyAt !== undefined && keyAt < 0.4 }">
           <strong>{{ t(reason ? 'storage.allRows' : 'storage.newestRows') }}</strong>
           <span v-if="memory.rows !== undefined" class="quiet">{{
@@ -163,32 +164,49 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
         </ActionButton>
       </template>
 
-      <div
-        v-for="{ level, blocks, bytes: size, top, height } in layout.levels"
-        :key="level"
-        class="label"
-        :style="{ top: `${top + height / 2 - 20}px` }"
-      >
-        <strong>{{ t('storage.level', { level }) }}</strong>
-        <span>{{
-          level === 0 && blocks.length > 1
-            ? t('storage.overlapping', { count: blocks.length })
-            : t('storage.filesOf', { count: blocks.length, size: bytes(size) }, blocks.length)
-        }}</span>
-      </div>
+      <template v-for="{ level, emptyFrom, blocks, bytes: size, top, height } in layout.levels" :key="level">
+        <div v-if="emptyFrom !== undefined" class="label" :style="{ top: `${top - 41}px` }">
+          <span>{{
+            t(emptyFrom === level - 1 ? 'storage.skippedLevel' : 'storage.skippedLevels', {
+              from: emptyFrom,
+              to: level - 1,
+            })
+          }}</span>
+        </div>
+        <div class="label" :style="{ top: `${top + height / 2 - 20}px` }">
+          <strong>{{ t('storage.level', { level }) }}</strong>
+          <span>{{
+            level === 0 && blocks.length > 1
+              ? t('storage.overlapping', { count: blocks.length })
+              : t('storage.filesOf', { count: blocks.length, size: bytes(size) }, blocks.length)
+          }}</span>
+        </div>
+        <div class="track lane" :style="{ top: `${top - 8}px`, height: `${height + 16}px` }" />
+      </template>
       <FileBlocks
         v-if="layout.levels.length > 0"
         :key="`${view.nodeId} ${family.name}`"
-        class="track"
+        class="keys"
         :levels="layout.levels"
         :chosen="chosen"
         :key-at="keyAt"
         :found="steps.find(({ outcome }) => outcome === 'found')?.file?.name"
         @choose="emit('choose', $event)"
       />
-      <SearchLine v-if="keyAt !== undefined" class="track" :left="keyAt" :steps="steps" :levels="layout.levels" />
+      <SearchLine
+        v-if="keyAt !== undefined"
+        class="keys"
+        :left="keyAt"
+        :key-text
+        :steps="steps"
+        :levels="layout.levels"
+      />
 
-      <div class="track foot">
+      <div v-if="hasAxis" class="label axis-name">
+        <strong>{{ t('storage.axis') }}</strong>
+        <span>{{ t('storage.axisOrder') }}</span>
+      </div>
+      <div v-if="hasAxis" class="keys foot">
         <span
           v-for="{ name, hasKey, style } in names"
           :key="name"
@@ -247,30 +265,38 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
 }
 
 .log {
-  top: 26px;
-  gap: 2px;
-  justify-content: flex-end;
-  height: 26px;
-  border-radius: 3px;
+  top: 30px;
+  height: 22px;
 }
 
-.log i {
+.records {
+  gap: 2px;
+  min-width: 0;
+  height: 100%;
+}
+
+.records i {
   width: 9px;
   border-radius: 3px;
-  background: var(--color-term-1);
+  background: color-mix(in srgb, var(--color-accent) 30%, var(--color-canvas));
+}
+
+/* Leaves room for the mark of the search inside the lanes. */
+.keys {
+  position: absolute;
+  right: 44px;
+  left: 172px;
+}
+
+.lane {
+  border-radius: 12px;
+  background: color-mix(in srgb, var(--color-hover) 70%, transparent);
 }
 
 .memory {
   border-radius: 12px;
   background: var(--color-surface);
-  box-shadow: inset 0 0 0 1.5px color-mix(in srgb, var(--color-line-strong) 45%, transparent);
-}
-
-.memory i {
-  position: absolute;
-  inset: auto 1.5px 1.5px;
-  background: var(--color-term-1);
-  transition: height calc(var(--motion) * 2.5);
+  box-shadow: var(--shadow-card);
 }
 
 .memory p {
@@ -294,7 +320,7 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
   align-items: center;
   justify-content: center;
   padding: 0 var(--space-4);
-  border: 1.5px dashed color-mix(in srgb, var(--color-line-strong) 45%, transparent);
+  border: 1px dashed color-mix(in srgb, var(--color-line-strong) 45%, transparent);
   border-radius: 12px;
   text-align: center;
 }
@@ -320,6 +346,10 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
   transform: rotate(180deg);
 }
 
+.axis-name {
+  bottom: 20px;
+}
+
 .foot {
   bottom: 16px;
   height: 30px;
@@ -328,11 +358,11 @@ const share = (value: number) => `${(value * 100).toFixed(3)}%`
 .foot span {
   position: absolute;
   padding-top: 6px;
-  border-top: 3px solid var(--color-line);
+  border-top: 2px solid color-mix(in srgb, var(--color-line-strong) 45%, transparent);
 }
 
 .foot .on {
-  border-color: var(--color-text);
+  border-color: var(--color-line-strong);
   color: var(--color-text);
 }
 </style>

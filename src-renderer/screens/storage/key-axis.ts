@@ -22,7 +22,7 @@ export interface TableStart {
 const END_OF_FILE = 0.15
 const IN_FILES = 1
 const EMPTY_TABLE = 0.5
-const EMPTY = 0.03
+const EMPTY = 0.1
 
 /**
  * Shows the order of keys, not distances, so that overlaps of files are visible even if their keys are close together.

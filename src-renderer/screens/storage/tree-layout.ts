@@ -15,6 +15,8 @@ export interface FileBlock {
 /** A level with files. */
 export interface LevelRow {
   readonly level: number
+  /** The first of the empty levels directly above it, not counting level 0; undefined if there are none. */
+  readonly emptyFrom: number | undefined
   readonly bytes: number
   /** In the order of a search. */
   readonly blocks: readonly FileBlock[]
@@ -38,17 +40,17 @@ export interface TreeLayout {
 }
 
 export const MEMORY_TOP = 76
-export const MEMORY_HEIGHT = 76
-export const FLUSH_TOP = 166
-const LEVELS_TOP = 208
+export const MEMORY_HEIGHT = 60
+export const FLUSH_TOP = 146
+const LEVELS_TOP = 192
 /** Files of level 0 overlap, so each has its own line. */
-const OVERLAPPING = { height: 42, distance: 48 }
-const SORTED_HEIGHT = 66
+const OVERLAPPING = { height: 48, distance: 54 }
+const SORTED_HEIGHT = 48
 /** Has room for a button. */
 const FIRST_FLUSH_HEIGHT = 116
 const EMPTY_DISTANCE = 32
 const LEVEL_DISTANCE = 64
-const COMPACT_DISTANCE = 14
+const COMPACT_DISTANCE = 18
 
 /** Places the files of a column family below each other by level. Empty levels between others are left out. */
 export function layOutTree(files: readonly TableFileView[], axis: KeyAxis): TreeLayout {
@@ -60,7 +62,7 @@ export function layOutTree(files: readonly TableFileView[], axis: KeyAxis): Tree
   if (!byLevel.has(0)) {
     const height = files.length === 0 ? FIRST_FLUSH_HEIGHT : OVERLAPPING.height
     empty.push({ kind: 'first', top, height })
-    top += height + EMPTY_DISTANCE
+    top += height + (files.length === 0 ? EMPTY_DISTANCE : LEVEL_DISTANCE)
   }
   for (const [level, ofLevel] of byLevel) {
     const height = level === 0 ? ofLevel.length * OVERLAPPING.distance - 6 : SORTED_HEIGHT
@@ -70,7 +72,9 @@ export function layOutTree(files: readonly TableFileView[], axis: KeyAxis): Tree
       top: level === 0 ? top + at * OVERLAPPING.distance : top,
       height: level === 0 ? OVERLAPPING.height : SORTED_HEIGHT,
     }))
-    levels.push({ level, bytes: ofLevel.reduce((sum, { bytes }) => sum + bytes, 0), blocks, top, height })
+    const next = (levels.at(-1)?.level ?? 0) + 1
+    const emptyFrom = next < level ? next : undefined
+    levels.push({ level, emptyFrom, bytes: ofLevel.reduce((sum, { bytes }) => sum + bytes, 0), blocks, top, height })
     if (levels.length === 1 && (level === 0 || byLevel.size > 1)) compactTop = top + height + COMPACT_DISTANCE
     top += height + LEVEL_DISTANCE
   }

@@ -32,6 +32,10 @@ export const en = {
   addRows: 'Add rows',
   deeperLevels: 'Deeper levels',
   emptyLevel: 'no files',
+  skippedLevel: 'Level {from}: no files',
+  skippedLevels: 'Levels {from} to {to}: no files',
+  axis: 'Keys',
+  axisOrder: 'smallest to largest',
   fills: {
     first: 'A flush writes a new file here.',
     deeper: 'A compaction merges the files of level 0, and puts them here.',

@@ -35,6 +35,10 @@ export const zhCN: Texts<typeof en> = {
   addRows: '添加数据',
   deeperLevels: '更深的层',
   emptyLevel: '没有文件',
+  skippedLevel: '第 {from} 层没有文件',
+  skippedLevels: '第 {from} 至 {to} 层没有文件',
+  axis: 'Key',
+  axisOrder: '从小到大',
   fills: { first: '刷盘会在这里写入一个新文件。', deeper: '合并文件时，第 0 层的文件会移到这里。' },
   reason: {
     memory: '该底层引擎把所有行都放在内存里，没有层级，也没有文件。',
