@@ -10,7 +10,7 @@ import { useMetricsWindow } from './metrics-window'
 import TimeChart from './TimeChart.vue'
 
 /** One of the four charts of the whole cluster. */
-const { figure } = defineProps<{ figure: Figure }>()
+const { figure } = defineProps<{ figure: Figure; hasLabels: boolean }>()
 
 const { t, locale } = useI18n()
 const { samples, at, cursorAtMs } = useMetricsWindow()
@@ -48,7 +48,7 @@ const value = computed(() => {
         {{ value }}<small class="small quiet">{{ t(`metrics.unit.${figure.unit}`) }}</small>
       </strong>
     </header>
-    <div class="room"><TimeChart :figure /></div>
+    <div class="room"><TimeChart :figure :has-labels /></div>
   </section>
 </template>
 

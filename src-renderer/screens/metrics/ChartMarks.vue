@@ -9,11 +9,12 @@ import type { Period } from './cost'
 import { useMarkLabel } from './use-mark-label'
 
 /** Marks events above the plot area of a chart or the cells of the heat map. */
-const { events, shown, widthPx } = defineProps<{
+const { events, shown, widthPx, hasLabels } = defineProps<{
   /** Newest first. */
   events: readonly ListedEvent[]
   shown: Period
   widthPx: number
+  hasLabels: boolean
   leaderless?: Period | undefined
   selected?: Period | undefined
 }>()
@@ -74,7 +75,7 @@ const marks = computed(() => {
       :style="{ left: `${leftPx}px` }"
       :title="lines.join('\n')"
     >
-      <b v-if="side" class="nowrap" :class="[side, { lower: isLower }]">{{ label }}</b>
+      <b v-if="side && hasLabels" class="nowrap" :class="[side, { lower: isLower }]">{{ label }}</b>
     </span>
   </div>
 </template>
@@ -104,7 +105,15 @@ i,
 }
 
 .event {
-  border-left: 1px dashed color-mix(in srgb, var(--color-line-strong) 60%, transparent);
+  border-left: 1px dashed transparent;
+}
+
+.event:not(.user):is(:hover, :has(b)) {
+  border-left-color: color-mix(in srgb, var(--color-line-strong) 60%, transparent);
+}
+
+.event:not(.user, :hover, :has(b)) {
+  color: var(--color-line-strong);
 }
 
 /* It has the tooltip even where no label fits. */

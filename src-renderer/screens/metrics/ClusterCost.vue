@@ -26,6 +26,7 @@ const { stores, minutes } = defineProps<{ stores: readonly StorePlace[]; minutes
 
 /** Fewer are not worth a chart, such as the rows of the example table. */
 const LEAST_CALLS = 60
+const ROWS = ['writes', 'errors', 'slowest'] as const
 
 const { t, locale } = useI18n()
 const { samples, at, shown, measured, range, cost, selected, cursorAtMs, events } = useMetricsWindow()
@@ -94,16 +95,24 @@ const about = computed(() => {
       </div>
       <WriteLoadMenu />
     </header>
-    <dl class="flex wrap">
-      <div v-for="{ id, title, writes, slowest } in phases" :key="id" :class="id">
-        <dt class="small">{{ title }}</dt>
-        <dd>{{ writes }}<small class="small">{{ slowest }}</small></dd>
-      </div>
-    </dl>
+    <table class="phases numbers">
+      <thead>
+        <tr class="small quiet">
+          <td />
+          <th v-for="{ id, title } in phases" :key="id" scope="col" :class="id">{{ title }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="row in ROWS" :key="row">
+          <th scope="row" class="small quiet">{{ t(`metrics.phaseRow.${row}`) }}</th>
+          <td v-for="phase in phases" :key="phase.id" :class="phase.id">{{ phase[row] }}</td>
+        </tr>
+      </tbody>
+    </table>
     <p class="shortfall small">{{ shortfall }}</p>
     <div class="charts stack gap-4 relative">
       <TimeCursor />
-      <ChartCard v-for="figure in figures" :key="figure.id" :figure />
+      <ChartCard v-for="(figure, place) in figures" :key="figure.id" :figure :has-labels="place === 0" />
     </div>
   </div>
 </template>
@@ -123,9 +132,7 @@ header {
   min-width: 320px;
 }
 
-p,
-dt,
-small {
+p {
   color: var(--color-text-muted);
 }
 
@@ -146,34 +153,40 @@ small {
   line-height: 18px;
 }
 
-dl {
-  gap: var(--space-2) var(--space-6);
+.phases {
+  width: 100%;
   margin-top: var(--space-3);
+  border-collapse: collapse;
+  table-layout: fixed;
 }
 
-dl div {
-  min-width: 132px;
-}
-
-dl div + div {
-  padding-left: var(--space-4);
-  border-left: 1px solid var(--color-line);
-}
-
-dd {
-  font-size: var(--text-large);
-  font-weight: 600;
-  font-variant-numeric: tabular-nums;
-}
-
-small {
-  display: block;
-  min-height: 18px;
+th,
+td {
+  padding: 1px var(--space-3);
   font-weight: 400;
-  line-height: 18px;
+  line-height: 20px;
+  text-align: start;
 }
 
-.leaderless dd {
+tbody tr {
+  border-top: 1px solid var(--color-line);
+}
+
+tbody td {
+  font-weight: 600;
+}
+
+tbody th {
+  padding-left: 0;
+}
+
+thead td {
+  width: 24%;
+}
+
+/* The same colour as this period has in the charts. */
+.leaderless {
+  background: color-mix(in srgb, var(--color-done-by-person) 9%, transparent);
   color: var(--color-done-by-person);
 }
 
@@ -190,6 +203,11 @@ small {
 }
 
 @media (max-width: 799px) {
+  th,
+  td {
+    padding-inline: var(--space-1);
+  }
+
   .charts {
     grid-template-columns: minmax(0, 1fr);
   }

@@ -13,7 +13,11 @@ import { useMetricsWindow } from './metrics-window'
 import 'uplot/dist/uPlot.min.css'
 
 /** The chart fills its parent element. */
-const { figure } = defineProps<{ figure: Figure }>()
+const { figure, hasLabels = true } = defineProps<{
+  figure: Figure
+  /** Whether the marks of events have their names. */
+  hasLabels?: boolean
+}>()
 
 const { t, locale } = useI18n()
 const { timesMs, shown, range, cursorAtMs, selected, isSelecting, events, cost } = useMetricsWindow()
@@ -166,6 +170,7 @@ watch(cursorAtMs, placeCursor)
       :events
       :shown
       :selected
+      :has-labels
       :leaderless="cost?.leaderless"
       :width-px="widthPx - yAxisPx - RIGHT_PX"
       :style="{ left: `${yAxisPx}px`, right: `${RIGHT_PX}px`, bottom: `${X_AXIS_PX}px` }"

@@ -57,13 +57,14 @@ export function useCostWords() {
     if (leaderless !== undefined) {
       const { regionCount, isOver } = leaderless
       const time = timeText(runningMs(leaderless.fromMs, leaderless.toMs))
-      const parameters = { cause, time, count: regionCount }
-      if (writesBefore < 1) return t('metrics.cost.leaderless', parameters, regionCount)
+      const allRegions = overview.overview?.regionCount
+      const parameters = { cause, time, count: regionCount, all: allRegions }
+      if (writesBefore < 1 || allRegions === undefined) return t('metrics.cost.leaderless', parameters, regionCount)
       // Other regions may have had a leader all the time.
-      const isAll = regionCount >= (overview.overview?.regionCount ?? Infinity)
+      const isAll = regionCount >= allRegions
       const hasStopped = isAll || (phaseOf('leaderless')?.writesPerSecond ?? Infinity) < writesBefore / 10
       if (hasStopped) return t(isOver ? 'metrics.cost.stopped' : 'metrics.cost.stoppedStill', parameters)
-      return t(isOver ? 'metrics.cost.stoppedSome' : 'metrics.cost.stoppedSomeStill', parameters, regionCount)
+      return t(isOver ? 'metrics.cost.stoppedSome' : 'metrics.cost.stoppedSomeStill', parameters)
     }
     const before = phaseOf('before')?.slowestMs ?? 0
     const after = phaseOf('disturbed')?.slowestMs ?? 0
@@ -87,17 +88,11 @@ export function useCostWords() {
       : t('metrics.phase.without', { node })
   }
 
-  function figures({ writesPerSecond, errors = 0, slowestMs }: PeriodFigures): { writes: string; slowest: string } {
-    if (writesPerSecond === undefined) return { writes: '–', slowest: '' }
-    const writes = t('metrics.writes', { writes: count(writesPerSecond) })
-    const failed = Math.round(errors)
-    const other = t('metrics.errors', { errors: count(failed) }, failed)
-    const time = formatDurationMs(slowestMs ?? 0, locale.value)
-    return {
-      writes: failed === 0 ? writes : t('metrics.figures', { writes, other }),
-      slowest: slowestMs === undefined ? '' : t('metrics.slowestTime', { time }),
-    }
-  }
+  const figures = ({ writesPerSecond, errors, slowestMs }: PeriodFigures) => ({
+    writes: writesPerSecond === undefined ? '–' : count(writesPerSecond),
+    errors: errors === undefined ? '–' : count(errors),
+    slowest: slowestMs === undefined ? '–' : formatDurationMs(slowestMs, locale.value),
+  })
 
   return { headline, phaseText, figures }
 }

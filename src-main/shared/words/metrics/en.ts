@@ -96,10 +96,8 @@ export const en = {
   cost: {
     stopped: '{cause} stopped writes for {time}',
     stoppedStill: '{cause} stopped writes. No new leader for {time}.',
-    stoppedSome:
-      '{cause} stopped writes to {count} region for {time} | {cause} stopped writes to {count} regions for {time}',
-    stoppedSomeStill:
-      '{cause} stopped writes to {count} region. No new leader for {time}. | {cause} stopped writes to {count} regions. No new leader for {time}.',
+    stoppedSome: '{cause} stopped writes to {count} of {all} regions for {time}',
+    stoppedSomeStill: '{cause} stopped writes to {count} of {all} regions. No new leader for {time}.',
     leaderless:
       '{cause} left {count} region without a leader for {time} | {cause} left {count} regions without a leader for {time}',
     slower: '{cause} made answers slower: {to} instead of {from}',
@@ -117,11 +115,8 @@ export const en = {
     'disk-slowed': 'With a slow disk',
     afterRepair: 'After the repair',
   },
-  figures: '{writes}, {other}',
-  writes: '{writes} writes/s',
-  errors: '{errors} error | {errors} errors',
-  slowest: 'slowest 1 in 100',
-  slowestTime: 'slowest 1 in 100: {time}',
+  phaseRow: { writes: 'Writes per second, all regions', errors: 'Errors', slowest: 'Response time (p99)' },
+  slowest: 'p99, the slowest 1 in 100',
   mark: {
     'node-killed': '{node} killed',
     'node-stopped': '{node} stopped',

@@ -46,7 +46,7 @@ const open = (wanted: Change) =>
 </script>
 
 <template>
-  <ActionButton v-if="change" :disabled="changes.change?.isFinished === false" @click="open(change)">
+  <ActionButton v-if="change" primary :disabled="changes.change?.isFinished === false" @click="open(change)">
     {{ t(`heatAdvice.button.${change.kind === 'move-to-lead' ? 'move' : change.kind}`) }}
   </ActionButton>
   <SplitDialog

@@ -62,7 +62,7 @@ const isIncomplete = computed(() => {
     <div class="advice flex wrap gap-2">
       <p class="breaks">
         {{ advice ? words.advice(advice, map) : whyNoAdvice }}
-        <span class="quiet">
+        <span class="cost quiet small">
           {{ advice && words.cost(advice, map) }}
           {{ hasFinding ? words.time(map) : '' }}
           {{ isIncomplete ? t('heatAdvice.incomplete') : '' }}
@@ -95,5 +95,9 @@ const isIncomplete = computed(() => {
 
 p {
   flex: 1 1 320px;
+}
+
+.cost {
+  display: block;
 }
 </style>

@@ -134,7 +134,6 @@ const age = (ms: number) => formatAge(ms, locale.value)
         {{ t('busyKeys.sharedRows') }}
         {{ map.groups.some(({ tableCount }) => tableCount > 1) ? t('busyKeys.sharedTables') : '' }}
       </p>
-      <p v-else-if="map.source === 'own'" class="small quiet">{{ t('busyKeys.ownRows') }}</p>
     </HeatAside>
   </div>
 </template>

@@ -16,7 +16,7 @@ import { signKindOf, spotOfCell } from './heat-view'
 import HeatMarkSign from './HeatMarkSign.vue'
 import { useHeatWords } from './use-heat-words'
 
-/** The figures of the selected spot, or how to read the map; and the events of its period. */
+/** The figures of the selected spot, how to read the map, and the events of its period. */
 const { layout, selected, spot } = defineProps<{
   layout: HeatLayout
   selected: HeatSpotQuery | undefined
@@ -58,6 +58,7 @@ const chosenMarks = computed(() => marks.value.filter((mark) => layout.isAt(mark
 /** Zeros beside a mark would seem to be about its region, but are only about the cell under it. */
 const figures = computed(() => spot?.figures.filter(({ count }) => count > 0 || chosenMarks.value.length === 0) ?? [])
 const isOwn = computed(() => layout.map.source === 'own')
+const hasSharedRows = computed(() => layout.map.rows.some(({ regionCount }) => regionCount > 1))
 </script>
 
 <template>
@@ -93,16 +94,19 @@ const isOwn = computed(() => layout.map.source === 'own')
         </p>
       </section>
     </div>
-    <section v-if="!selected || !spot" class="stack gap-2">
-      <h3>{{ t('busyKeys.howToRead') }}</h3>
-      <p class="quiet">{{ t('busyKeys.reading') }}</p>
-      <p v-for="shape in isOwn ? SHAPES : []" :key="shape" class="row gap-3 small">
-        <i class="rigid" :class="shape" />{{ t(`busyKeys.shape.${shape}`) }}
-      </p>
-    </section>
+    <details>
+      <summary class="bold">{{ t('busyKeys.howToRead') }}</summary>
+      <div class="reading stack gap-2 small">
+        <p class="quiet">{{ t('busyKeys.reading') }}</p>
+        <p v-for="shape in isOwn ? SHAPES : []" :key="shape" class="row gap-3">
+          <i class="rigid" :class="shape" />{{ t(`busyKeys.shape.${shape}`) }}
+        </p>
+        <p v-if="isOwn && !hasSharedRows" class="quiet">{{ t('busyKeys.ownRows') }}</p>
+        <p class="quiet mouse">{{ t('busyKeys.mouse') }}</p>
+        <p class="quiet touch">{{ t('busyKeys.touch') }}</p>
+      </div>
+    </details>
     <slot />
-    <p class="quiet small mouse">{{ t('busyKeys.mouse') }}</p>
-    <p class="quiet small touch">{{ t('busyKeys.touch') }}</p>
     <section class="stack gap-2">
       <h3>{{ t('history.list.title') }}</h3>
       <EventList
@@ -136,6 +140,15 @@ const isOwn = computed(() => layout.map.source === 'own')
   padding: 14px 16px;
 }
 
+summary {
+  padding-block: 6px;
+  cursor: pointer;
+}
+
+.reading {
+  margin-top: var(--space-1);
+}
+
 strong {
   font-size: var(--text-large);
 }
@@ -165,7 +178,7 @@ i {
 }
 
 .changes {
-  max-height: 260px;
+  max-height: max(260px, 100vh - 340px);
 }
 
 .changes button {

@@ -184,8 +184,19 @@ function onKey(event: KeyboardEvent): void {
         :events="lineEvents"
         :shown="{ fromMs: layout.fromMs, toMs: layout.map.untilMs }"
         :width-px="width"
+        has-labels
       />
       <slot />
+    </div>
+    <div class="spans relative quiet numbers" aria-hidden="true">
+      <span
+        v-for="span in layout.regionSpans(height || 400)"
+        :key="span.regionId"
+        class="row one-line"
+        :style="{ top: percent(span.top), bottom: percent(1 - span.bottom) }"
+      >
+        R{{ span.regionId }}
+      </span>
     </div>
     <span class="corner quiet one-line" aria-hidden="true">{{ t('busyKeys.axes') }}</span>
     <div class="times relative quiet numbers" aria-hidden="true">
@@ -201,7 +212,7 @@ function onKey(event: KeyboardEvent): void {
 
 <style scoped>
 .picture {
-  grid-template: clamp(300px, min(100vh - 340px, 110vw), 900px) 24px / clamp(84px, 16%, 180px) minmax(0, 1fr);
+  grid-template: clamp(300px, min(100vh - 356px, 110vw), 900px) 24px / clamp(84px, 13%, 180px) minmax(0, 1fr) 56px;
   margin-top: 26px;
 }
 
@@ -224,6 +235,15 @@ function onKey(event: KeyboardEvent): void {
   padding-right: var(--space-2);
   background: linear-gradient(var(--color-line-strong) 0 0) top right / 5px 1px no-repeat;
   line-height: 16px;
+}
+
+.spans span {
+  position: absolute;
+  right: 0;
+  left: 4px;
+  margin-block: 2px;
+  padding-left: 5px;
+  border-left: 2px solid var(--color-line-strong);
 }
 
 .key {
@@ -323,5 +343,15 @@ b {
 .end {
   right: 0;
   color: var(--color-text);
+}
+
+@media (max-width: 599px) {
+  .picture {
+    grid-template-columns: 84px minmax(0, 1fr);
+  }
+
+  .spans {
+    display: none;
+  }
 }
 </style>

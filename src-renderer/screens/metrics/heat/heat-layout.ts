@@ -125,6 +125,17 @@ export class HeatLayout {
     return { tables: tables.length > MOST_LINES ? [] : tables, regions: regions.length > MOST_LINES ? [] : regions }
   }
 
+  /** The regions that have their own rows, and enough room for their names. */
+  regionSpans(heightPx: number): ReadonlyArray<{ regionId: number; top: number; bottom: number }> {
+    const { rows } = this.map
+    return rows.flatMap(({ regionId, regionCount }, first) => {
+      if (regionCount !== 1 || regionId === rows[first - 1]?.regionId) return []
+      const top = this.y(first)
+      const bottom = this.y(rows.findLastIndex((row) => row.regionId === regionId) + 1)
+      return (bottom - top) * heightPx < LABEL_PX ? [] : { regionId, top, bottom }
+    })
+  }
+
   /** Fills the space in this order: busy tables, large tables, small ones, the starts of regions, and then other keys. */
   labels(heightPx: number): readonly HeatLabel[] {
     const { rows, groups } = this.map

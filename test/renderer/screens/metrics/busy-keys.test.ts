@@ -291,6 +291,8 @@ describe('heat map', () => {
   it('labels rows without a first key with their regions', () => {
     const rows = rowsOf(4).map((row) => ({ ...row, label: '' }))
     expect(new HeatLayout(someMap({ rows })).labels(400).map(({ text }) => text)).toContain('R80002')
+    const spans = new HeatLayout(someMap({ rows })).regionSpans(400)
+    expect(spans.at(-1)).toMatchObject({ regionId: rows.at(-1)?.regionId, bottom: 1 })
   })
 
   it('offers the loads while the cluster is idle', async () => {

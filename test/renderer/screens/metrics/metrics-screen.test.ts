@@ -91,7 +91,7 @@ describe('metrics screen', () => {
     await flushPromises()
     expect(screen.get('h2').text()).toBe('100 writes per second, no errors')
     expect(screen.get('header p').text()).toBe('Since the write load started, whole cluster')
-    expect(screen.get('dl').text()).toMatch(/100 writes\/s\s*slowest 1 in 100: 1.50 ms/)
+    expect(screen.findAll('.phases tbody td').map((cell) => cell.text())).toEqual(['100', '0', '1.50 ms'])
   })
 
   it('says why the steady load makes fewer writes, and later why the average is low', async () => {
@@ -127,7 +127,7 @@ describe('metrics screen', () => {
     useHistoryStore().receive(someEvent(1, 'node-paused', START_MS + 1000))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Pausing S1 did not stop any writes')
-    expect(screen.get('dl').text()).toContain('Before')
+    expect(screen.get('.phases').text()).toContain('Before')
   })
 
   it('marks a split in each chart, and says that the errors came with it', async () => {
@@ -154,14 +154,14 @@ describe('metrics screen', () => {
     history.receive(someEvent(1, 'node-killed', killedMs))
     history.receive({ ...someEvent(2, 'leader-lost', killedMs), regions })
     await flushPromises()
-    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 region. No new leader for 10.0 seconds.')
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions. No new leader for 10.0 seconds.')
     history.receive({ ...someEvent(3, 'leader-elected', killedMs + 1600), regions })
     await flushPromises()
-    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 region for 1.6 seconds')
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 1.6 seconds')
     // Then nobody could lead.
     useTracingStore().receive(someTracing({ frozenTimes: [{ fromMs: killedMs - 5, toMs: killedMs + 1000 }] }))
     await flushPromises()
-    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 region for 0.6 seconds')
+    expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 0.6 seconds')
   })
 
   it('moves one cursor over all charts by keyboard, and freezes them while a period is selected', async () => {
