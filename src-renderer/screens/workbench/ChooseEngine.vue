@@ -1,5 +1,7 @@
 <script setup lang="ts">
+import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
+import AdviceText from '../../services/AdviceText.vue'
 import { inBrowser, onWebsite } from '../../services/commands/platform'
 import ActionButton from '../../ui/ActionButton.vue'
 
@@ -16,29 +18,49 @@ export default {
 
 <template>
   <section class="choose stack">
-    <h2 class="headline">{{ t('workbench.choose.title') }}</h2>
-    <p>{{ t('workbench.choose.text') }}</p>
-    <div class="actions flex gap-2 wrap">
-      <ActionButton v-if="isWindow" primary large @click="emit('chooseFile')">
-        {{ t('workbench.chooseFile') }}
-      </ActionButton>
-      <ActionButton :primary="!isWindow" large @click="emit('choose', 'example')">
-        {{ t('workbench.example') }}
-      </ActionButton>
-      <ActionButton v-if="!onWebsite()" large @click="emit('choose', 'level')">{{
-        t('workbench.tryLevel')
-      }}</ActionButton>
-    </div>
-    <p v-if="onWebsite()" class="small">{{ t('workbench.choose.inTab') }}</p>
-    <template v-else>
-      <p class="small">{{ t('workbench.choose.fits') }}</p>
-      <pre class="scroll small copyable canvas" tabindex="0">{{ abstractLevel }}</pre>
-      <i18n-t v-if="!isWindow" class="small" tag="p" keypath="workbench.choose.inBrowser" scope="global">
-        <template #option><code>--test-engine</code></template>
-      </i18n-t>
+    <header class="hero stack">
+      <div class="stack gap-2">
+        <h2>{{ t('workbench.choose.title') }}</h2>
+        <p class="what">{{ t('workbench.choose.what') }}</p>
+        <p>{{ t('workbench.choose.text') }}</p>
+        <button class="watch" type="button" @click="emit('watch')">{{ t('workbench.calls.watch') }}</button>
+      </div>
+      <figure class="stack gap-2">
+        <figcaption class="small quiet">{{ t('workbench.choose.sample') }}</figcaption>
+        <ol class="stack gap-2">
+          <li v-for="step in [1, 2, 3]" :key="step" class="row gap-3">{{ t(`workbench.choose.step.${step}`) }}</li>
+        </ol>
+        <strong class="row gap-3 alarm bold">
+          <X class="rigid" :size="14" aria-hidden="true" />{{ t('workbench.choose.wrong') }}
+        </strong>
+      </figure>
+    </header>
+    <article class="column canvas gap-3">
+      <h3>{{ t('workbench.choose.first') }}</h3>
+      <p>{{ t(onWebsite() ? 'workbench.choose.inTab' : 'workbench.choose.examples') }}</p>
+      <div class="flex gap-2 wrap">
+        <ActionButton primary large @click="emit('choose', 'example')">{{ t('workbench.example') }}</ActionButton>
+        <ActionButton v-if="!onWebsite()" large @click="emit('choose', 'level')">
+          {{ t('workbench.tryLevel') }}
+        </ActionButton>
+      </div>
+    </article>
+    <article v-if="!onWebsite()" class="column canvas gap-3">
+      <h3>{{ t('workbench.choose.own') }}</h3>
+      <p>{{ t('workbench.choose.fits') }}</p>
+      <div v-if="isWindow">
+        <ActionButton large @click="emit('chooseFile')">{{ t('workbench.chooseFile') }}</ActionButton>
+      </div>
+      <p v-else>
+        {{ t('workbench.choose.inBrowser') }}<br />
+        <AdviceText text="dingo-sandbox --test-engine ./my-engine.mjs" />
+      </p>
       <p class="small">{{ t('workbench.choose.rights') }}</p>
-    </template>
-    <ActionButton quiet @click="emit('watch')">{{ t('workbench.calls.watch') }}</ActionButton>
+      <details class="small">
+        <summary>{{ t('workbench.choose.level') }}</summary>
+        <pre class="scroll copyable" tabindex="0">{{ abstractLevel }}</pre>
+      </details>
+    </article>
   </section>
 </template>
 

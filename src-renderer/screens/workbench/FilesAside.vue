@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { FileContent } from '../../../src-main/workbench/run-events'
 import { formatBytes } from '../../ui/format'
 import type { CaseStep } from './case-steps'
+import { filesOf } from './case-steps'
 import { byteChips } from './byte-chips'
 import FileCard from './FileCard.vue'
 import type { TextBytes } from './operation-text'
@@ -14,11 +14,7 @@ const { steps, step } = defineProps<{ steps: readonly CaseStep[]; step: number }
 const { t, locale } = useI18n()
 const MOST_OPEN = 3
 
-/** Without the folder and the file of this program. */
-const filesAt = (at: number): readonly FileContent[] =>
-  (steps[at]?.replayed?.contents ?? [])
-    .filter(({ path }) => path !== 'engine.json')
-    .map((file) => ({ ...file, path: file.path.replace(/^data\//, '') }))
+const filesAt = (at: number) => filesOf(steps[at])
 
 const changed = computed(() => {
   const before = new Map(filesAt(step - 1).map((file) => [file.path, file]))
@@ -69,10 +65,8 @@ const size = (bytes: number) => formatBytes(bytes, locale.value)
 }
 
 h2 {
-  font-size: 18px;
-  font-weight: 620;
-  letter-spacing: -0.014em;
-  line-height: 26px;
+  font-size: var(--text-large);
+  font-weight: 600;
 }
 
 .bytes,

@@ -127,11 +127,11 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
     <div v-if="answers" class="answers stack gap-3">
       <div class="canvas shrinkable">
         <h3 class="small quiet">{{ t('workbench.expected') }}</h3>
-        <p class="mono scroll breaks copyable" tabindex="0" :class="{ long: isLong }">{{ answers.expected }}</p>
+        <p class="scroll breaks copyable" tabindex="0" :class="isLong ? 'long' : 'mono'">{{ answers.expected }}</p>
       </div>
       <div class="wrong canvas shrinkable">
         <h3 class="small quiet">{{ t('workbench.returned', { name }) }}</h3>
-        <p class="mono scroll breaks copyable alarm" tabindex="0" :class="{ long: isLong }">{{ answers.actual }}</p>
+        <p class="scroll breaks copyable" tabindex="0" :class="isLong ? 'long' : 'mono alarm'">{{ answers.actual }}</p>
       </div>
     </div>
     <ul v-if="!finding.crash && notes.length > 0" class="notes quiet breaks copyable">
@@ -195,7 +195,7 @@ h2 + .quiet {
 }
 
 .answers > div {
-  padding: 16px 18px 17px;
+  padding: var(--space-3) var(--space-4);
 }
 
 .answers > .wrong {
@@ -217,7 +217,7 @@ h3 {
 
 .answers .long {
   font-size: var(--text);
-  font-weight: 550;
+  font-weight: 400;
   line-height: 20px;
 }
 

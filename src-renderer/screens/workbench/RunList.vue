@@ -52,7 +52,7 @@ const rows = computed(() =>
       look === 'running'
         ? progress === undefined
           ? '…'
-          : `${String(Math.round(100 * progress))} %`
+          : t('workbench.progress', { percent: Math.round(100 * progress) })
         : look === 'passed'
           ? formatCount(result?.checks ?? 0, locale.value)
           : look === 'bugs' || look === 'partial'

@@ -26,7 +26,7 @@ import type { RunName } from '../../../src-main/workbench/run-events'
 import type { MenuItem } from '../../ui/menu-item'
 import CallAside from './calls/CallAside.vue'
 import CallsView from './calls/CallsView.vue'
-import { firstDifferentStep } from './case-steps'
+import { filesOf, firstDifferentStep } from './case-steps'
 import ChooseEngine from './ChooseEngine.vue'
 import CrashCard from './CrashCard.vue'
 import { useEngineName } from './engine-name'
@@ -83,6 +83,9 @@ const { run, findings, at, finding, steps, step } = useChosenFinding()
 /** The last step so far that has run code of the engine; -1 if there is none. A power loss runs none. */
 const codeStep = computed(() =>
   steps.value.findLastIndex(({ replayed }, index) => index <= step.value && replayed?.source !== undefined),
+)
+const hasFiles = computed(
+  () => finding.value?.remains !== undefined || steps.value.some((each) => filesOf(each).length > 0),
 )
 const isAllDone = computed(() => runs.value.every(({ state }) => state === 'ended') && !hasBugs.value)
 /** Until the user chooses a test. */
@@ -308,6 +311,15 @@ provideCommands(
             </ActionButton>
             <ActionButton v-if="run.result" large @click="testAgain">{{ t('workbench.testAgain') }}</ActionButton>
           </RunOutcome>
+          <EngineCode
+            v-if="engine.location && (!onWebsite() || codeStep >= 0)"
+            class="code"
+            :engine
+            :step="codeStep"
+            :source="steps[codeStep]?.replayed?.source"
+            :is-wrong="codeStep === firstDifferentStep(steps)"
+            @open="openCode"
+          />
           <FileSystemChoice
             v-if="
               !withheld && !view.error && (isShowingAll || run?.run === 'power-loss' || view.fileSystem === 'strict')
@@ -326,25 +338,21 @@ provideCommands(
     </div>
 
     <template v-if="isShowingCalls" #aside><CallAside :call /></template>
-    <template v-else-if="engine && !isShowingSpeed && !file" #aside>
+    <template v-else-if="engine && hasFiles && !isShowingSpeed && !file" #aside>
       <div class="aside stack">
-        <EngineCode
-          v-if="engine.location && (!onWebsite() || codeStep >= 0)"
-          :engine
-          :step="codeStep"
-          :source="steps[codeStep]?.replayed?.source"
-          :is-wrong="codeStep === firstDifferentStep(steps)"
-          @open="openCode"
-        />
         <PowerLossRemains v-if="finding?.remains && !steps[step]?.replayed" :remains="finding.remains" />
         <FilesAside v-else-if="finding?.operations && steps[step]?.replayed" :steps :step />
         <p v-else-if="finding?.operations && !workbench.steps" class="quiet loading-text">
           {{ t('workbench.files.loading') }}
         </p>
-        <p v-else-if="!finding" class="quiet">{{ t('workbench.files.unknown') }}</p>
       </div>
     </template>
   </ScreenFrame>
 </template>
 
 <style scoped src="./layout.css"></style>
+<style scoped>
+.code {
+  margin-top: var(--space-6);
+}
+</style>

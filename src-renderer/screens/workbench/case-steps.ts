@@ -7,7 +7,7 @@ import { english } from '../../../src-main/shared/words/text'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import type { ShownStep } from '../../../src-main/session/workbench/workbench-view'
 import type { KnownBug } from '../../../src-main/session/workbench/engine-history'
-import type { ComparedRow, Finding } from '../../../src-main/workbench/run-events'
+import type { FileContent, ComparedRow, Finding } from '../../../src-main/workbench/run-events'
 import type { TextPair, TextRange, OperationPart, TextBytes } from './operation-text'
 import { operationLines, readAnswer, parseOperationLine } from './operation-text'
 
@@ -122,3 +122,9 @@ function differenceOf(parts: readonly OperationPart[], expected: string, actual:
     }),
   }
 }
+
+/** The files of the engine after a step, without the folder and the file of this program. */
+export const filesOf = (step: CaseStep | undefined): readonly FileContent[] =>
+  (step?.replayed?.contents ?? [])
+    .filter(({ path }) => path !== 'engine.json')
+    .map((file) => ({ ...file, path: file.path.replace(/^data\//, '') }))

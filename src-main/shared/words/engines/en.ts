@@ -285,7 +285,7 @@ export const en = {
   callsInstead: 'calls {call} instead',
   nothingInstead: 'does nothing instead',
   keepsValues: 'keeps the old values itself',
-  deleteRange: 'For "delete-range", the program calls scan, and then deletes each key.',
+  deleteRange: 'To clear a range ("delete-range"), the program calls scan, and then deletes each key.',
 
   // Limits of a test, and why it was skipped.
   withKeys: 'This needs many keys: here, {count} were written or deleted.',

@@ -268,7 +268,7 @@ export const zhCN: Texts<typeof en> = {
   callsInstead: '改为调用 {call}',
   nothingInstead: '此时什么也不做',
   keepsValues: '会自行保留旧值',
-  deleteRange: '对于 delete-range，程序先调用 scan，再逐个删除 key。',
+  deleteRange: '清除一个范围（delete-range）时，程序先调用 scan，再逐个删除 key。',
 
   withKeys: '需要大量 key 才会出现：这里写入或删除了 {count} 个 key。',
   upToKeys: '最多用 {count} 个 key 进行了尝试。',

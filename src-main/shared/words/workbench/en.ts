@@ -15,15 +15,24 @@ export const en = {
   choose: {
     title: 'Test your own raw engine',
     text: 'The program looks for the shortest list of steps that breaks it, also after a crash, a power loss or a disk error.',
-    rights: 'A raw engine runs with your rights: it can read and change all your files.',
+    what: 'A raw engine is the lowest layer of a store: it saves keys and values, as RocksDB does.',
+    sample: 'Example of a finding',
+    step: { 1: 'Put a = 1, and sync it', 2: 'The power fails', 3: 'Get a' },
+    wrong: 'The engine returns no value instead of 1',
+    first: 'Try it first',
+    examples:
+      'The example is a small, complete engine. Change it, and the tests run again when you save. Or see how LevelDB does in the same tests.',
+    own: 'Test your file',
+    rights: 'The code runs with your rights: it can read and change all your files.',
     inTab:
       'You write it here. It runs in this tab, without network and without access to your data. The desktop program also tests engines in files and in other languages, and runs a whole cluster on them.',
-    inBrowser:
-      'A browser cannot choose a file of this machine. Start the program with {option} and the path of your engine.',
-    fits: 'A raw engine is a module with four functions, or a program in any language. For a database of an abstract-level package, these lines are enough:',
+    inBrowser: 'Start the program with the path of your file:',
+    fits: 'A module with four functions, or a program in any language.',
+    level: 'Five lines are enough for an abstract-level package',
   },
 
   runs: 'Tests',
+  progress: '{percent} % done',
   total: '{checks} checks, {time}',
   run: {
     differential: { name: 'Random steps', text: 'Random steps, compared with an engine that is always right' },
@@ -197,7 +206,6 @@ export const en = {
     value: 'Value',
     more: '{count} more byte | {count} more bytes',
     loading: 'Repeating the steps …',
-    unknown: 'If a test finds a bug, you see here what each step does to the files of the engine.',
   },
 
   code: {

@@ -18,14 +18,23 @@ export const zhCN: Texts<typeof en> = {
   choose: {
     title: '测试你自己的底层引擎',
     text: '程序会找出能让底层引擎出错的最短步骤，包括崩溃、断电和磁盘出错之后的问题。',
-    rights: '底层引擎以你的权限运行，可以读取和修改你的所有文件。',
+    what: '底层引擎是 Store 的最底层，像 RocksDB 一样保存 key 和 value。',
+    sample: '发现的问题示例',
+    step: { 1: '写入 a = 1 并同步到磁盘', 2: '断电', 3: '读取 a' },
+    wrong: '底层引擎没有返回值，而应返回 1',
+    first: '先试一试',
+    examples: '示例是一个小而完整的底层引擎。修改并保存后，测试会重新运行。也可以看看 LevelDB 在同样测试中的表现。',
+    own: '测试你的文件',
+    rights: '代码以你的权限运行，可以读取和修改你的所有文件。',
     inTab:
       '代码就在这里编写，并在此标签页中运行，不能访问网络和你的数据。桌面程序还可以测试文件中的底层引擎和其他语言的底层引擎，并用它们运行整个集群。',
-    inBrowser: '浏览器无法选择本机上的文件。请在启动程序时加上 {option} 和底层引擎的路径。',
-    fits: '底层引擎可以是包含四个函数的模块，或用任何语言编写的程序。对于 abstract-level 软件包的数据库，只需以下几行：',
+    inBrowser: '启动程序时加上文件的路径：',
+    fits: '可以是包含四个函数的模块，或用任何语言编写的程序。',
+    level: '对于 abstract-level 软件包，只需五行',
   },
 
   runs: '测试',
+  progress: '已完成 {percent}%',
   total: '{checks} 项检查，{time}',
   run: {
     differential: { name: '随机步骤', text: '执行随机步骤，并与始终正确的底层引擎比较' },
@@ -189,7 +198,6 @@ export const zhCN: Texts<typeof en> = {
     value: '值',
     more: '还有 {count} 字节',
     loading: '正在重复这些步骤……',
-    unknown: '如果测试发现错误，这里会显示每一步如何改变底层引擎的文件。',
   },
 
   code: {

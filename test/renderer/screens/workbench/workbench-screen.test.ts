@@ -231,8 +231,8 @@ describe('workbench screen', () => {
 
   it('shows the code that the step has called', async () => {
     const screen = await open(withFindings(lostRow))
-    expect(screen.get('aside .called').text()).toBe('7 open() {')
-    expect(screen.get('aside article').attributes('title')).toBe('/home/me/mine.mjs:7')
+    expect(screen.get('.code .called').text()).toBe('7 open() {')
+    expect(screen.get('.code article').attributes('title')).toBe('/home/me/mine.mjs:7')
   })
 
   it('shows what the engine printed below its step', async () => {
