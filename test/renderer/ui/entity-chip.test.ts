@@ -42,7 +42,7 @@ describe('entity chip', () => {
   })
 
   it('shows ids if there is no overview', () => {
-    expect(entityLabel({ kind: 'store', storeId: 20001 }, undefined)).toBe('S-20001')
+    expect(entityLabel({ kind: 'store', storeId: 20001 }, undefined)).toBe('20001')
     expect(entityLabel({ kind: 'key', hex: '72'.repeat(40) }, undefined)).toBe(`0x${'72'.repeat(12)}…`)
     expect(entityLabel({ kind: 'entry', regionId: 1, storeId: 2, index: 7 }, undefined)).toBe('#7')
   })
