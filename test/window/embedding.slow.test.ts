@@ -66,7 +66,7 @@ describe('docs/embedding.html on another site', { timeout: 120_000 }, () => {
     await openArticle(html.replaceAll('http://127.0.0.1:4173/', website.address))
     for (const frame of frames()) {
       const step = frame.getByRole('button', { name: /^(?:Back|Next step|Continue)/, disabled: false }).last()
-      await step.waitFor()
+      await step.waitFor({ timeout: patiently.timeout })
       const text = frame.locator('main > p[aria-live]')
       const before = await text.innerText()
       await step.click()
