@@ -24,7 +24,7 @@ const offered = lessons.filter(({ picture }) => picture !== 'storage').map(({ le
  */
 const courses = isThorough
   ? [offered]
-  : [['catch-up'], ['split-a-region', 'move-a-replica', 'all-or-nothing', 'two-transfers', 'confirmed-too-early']]
+  : [['catch-up'], ['split-a-region', 'move-a-replica', 'all-or-nothing', 'two-transfers'], ['confirmed-too-early']]
 
 describe('the website', () => {
   let program: RunningProgram | undefined
