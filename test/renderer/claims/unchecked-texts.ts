@@ -72,6 +72,7 @@ export const onlyExplain = idsOf({
   'jobPicture.request': 'other-create other-drop',
   inside: 'label stores follow you writeThere creating noLog families newest snapshot holds',
   'inside.name': 'client coordinators stateMachine',
+  'inside.plain': 'service storage raft raftNodes raw controller meta',
   'inside.short': 'service storage raft raftNodes stateMachine rocks memory ownRaw controller serverMeta regionMeta',
   'inside.family': 'default meta',
   'inside.lookUp': 'lock write',

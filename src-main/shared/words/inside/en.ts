@@ -9,6 +9,15 @@ export const en = {
   writeThere: 'Write there',
   creating: 'Creating a table …',
   name: { client: 'Clients', coordinators: 'Coordinators', stateMachine: 'State machine' },
+  plain: {
+    service: 'Requests',
+    storage: 'Choice of engine',
+    raft: 'Engine with Raft',
+    raftNodes: 'Logs',
+    raw: 'Raw engine',
+    controller: 'Commands',
+    meta: 'Metadata',
+  },
   short: {
     service: 'checks each request',
     storage: 'chooses the engine of the region',

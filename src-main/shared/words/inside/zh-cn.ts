@@ -10,6 +10,15 @@ export const zhCN: typeof en = {
   writeThere: '写到这里',
   creating: '正在建表…',
   name: { client: '客户端', coordinators: 'Coordinator', stateMachine: '状态机' },
+  plain: {
+    service: '请求',
+    storage: '选择引擎',
+    raft: '使用 Raft 的引擎',
+    raftNodes: '日志',
+    raw: '底层引擎',
+    controller: '命令',
+    meta: '元数据',
+  },
   short: {
     service: '检查每个请求',
     storage: '选择 Region 的引擎',

@@ -32,7 +32,13 @@ const heartbeatAge = useHeartbeatAge()
 const writeThere = useWriteThere(view)
 
 const path = computed(() => pathOfVisit(view.visit.value))
-const box = (part: StorePart) => ({ part, title: view.titleOf(part), line: lines.value.get(part) })
+const WITH_PLAIN_NAME: readonly StorePart[] = ['service', 'storage', 'raft', 'raftNodes', 'raw', 'controller', 'meta']
+const box = (part: StorePart) => ({
+  part,
+  title: view.titleOf(part),
+  plainName: WITH_PLAIN_NAME.includes(part) ? t(`inside.plain.${part}`) : undefined,
+  line: lines.value.get(part),
+})
 const isUnused = (part: EnginePart) => view.countOf(part) === 0
 /** A lesson chooses its own requests. */
 const canWrite = computed(() => live.isNow && live.shown?.lesson === undefined)
@@ -70,8 +76,21 @@ const reportNote = computed(() => {
 const isReporting = computed(() => view.visit.value.now?.stage.startsWith('region.report') === true)
 const isCommanded = computed(() => view.visit.value.reached.some(({ stage }) => stage.startsWith('region.validate')))
 
-const you = computed(() => (view.request.value === undefined ? undefined : client.request.value))
-const answer = computed(() => you.value?.calls.find((call) => call.storeId === storeId.value)?.answer?.text)
+/** A request for rows leaves the metadata alone, so its boxes show only their names. A lesson may speak about them. */
+const isFolded = computed(() => {
+  const stages = view.request.value?.stages
+  if (stages === undefined || live.shown?.lesson !== undefined) return false
+  return view.jobRegion.value === undefined && !stages.some(({ stage }) => /^(region|coordinator)\./.test(stage))
+})
+
+const request = computed(() => (view.request.value === undefined ? undefined : client.request.value))
+/** A follower gets the request from its leader, not from the user. */
+const you = computed(() => {
+  const { reached } = view.visit.value
+  const isIndirect = reached.length > 0 && !reached.some(({ stage }) => stage === 'service.validate')
+  return isIndirect && partOfStep.value !== 'client' ? undefined : request.value
+})
+const answer = computed(() => request.value?.calls.find((call) => call.storeId === storeId.value)?.answer?.text)
 const trouble = computed(() => {
   if (!view.isRunning.value) return t('inside.notRunning', { store: name.value })
   return view.isSilent.value ? t('inside.silent', { store: name.value }) : undefined
@@ -97,7 +116,7 @@ watch(
 
 <template>
   <div ref="picture" class="inside column canvas scroll" role="group" :aria-label="t('inside.label', { store: name })">
-    <div class="parts stack" :class="[`on-${engine}`, { down: trouble }]">
+    <div class="parts stack" :class="[`on-${engine}`, { down: trouble, folded: isFolded }]">
       <div class="stores row wrap" role="group" :aria-label="t('inside.stores')">
         <button
           v-for="store in stores"
@@ -129,15 +148,6 @@ watch(
         <span v-if="answer" class="answer one-line heavy small">{{ answer }}</span>
       </div>
 
-      <span
-        v-for="layer in ['Service', 'Storage', 'Engine', 'RawEngine']"
-        :key="layer"
-        class="layer"
-        :style="{ gridRow: layer }"
-      >
-        {{ layer }}
-      </span>
-
       <PathArrows class="to-service" :crossing="path.service" />
       <PartBox class="service" v-bind="box('service')" :note="t('inside.short.service')" />
       <PathArrows class="to-storage" :crossing="path.storage" />
@@ -148,7 +158,7 @@ watch(
           <PathArrows :crossing="part === engine ? path.engine : undefined" />
           <PartBox
             v-bind="box(part)"
-            class="grow"
+            :class="{ grow: part === engine }"
             :note="engineNote(part)"
             :is-dashed="isUnused(part)"
             :is-stacked="part !== engine"
@@ -192,12 +202,15 @@ watch(
               <RegionRanges :view="view" :engines="['memory']" />
             </PartBox>
           </PartBox>
-          <PathArrows :class="{ absent: part === 'memory' }" :crossing="part === engine ? path.raw : undefined" />
+          <PathArrows
+            :class="{ absent: part === 'memory', long: part !== engine }"
+            :crossing="part === engine ? path.raw : undefined"
+          />
         </div>
       </div>
 
       <PartBox class="raw" v-bind="box('raw')" :note="rawNote">
-        <RawEngineWork :view="view" is-shared />
+        <RawEngineWork :view="view" is-shared :is-folded />
         <p v-if="ownCalls">{{ ownCalls }}</p>
         <RegionRanges :view="view" :engines="['raft', 'rocks']" />
       </PartBox>
@@ -205,14 +218,14 @@ watch(
       <PartBox class="coordinators" v-bind="box('coordinators')" :note="reportNote" is-dashed is-stacked />
       <div class="commands column">
         <PathArrows :crossing="{ isDown: isCommanded, isUp: false }" />
-        <PartBox class="grow" v-bind="box('controller')" :note="t('inside.short.controller')" is-stacked />
-        <PathArrows :crossing="{ isDown: isCommanded, isUp: false }" />
+        <PartBox v-bind="box('controller')" :note="t('inside.short.controller')" is-stacked />
+        <PathArrows class="long" :crossing="{ isDown: isCommanded, isUp: false }" />
       </div>
       <i class="reports" :class="{ taken: isReporting }" aria-hidden="true" />
       <i class="saves" :class="{ taken: partOfStep === 'regionMeta' && !isReporting }" aria-hidden="true" />
       <PartBox class="meta" v-bind="box('meta')">
-        <PartBox v-bind="box('serverMeta')" is-inner is-stacked>
-          <p v-if="contents">
+        <PartBox :class="{ grow: isFolded }" v-bind="box('serverMeta')" is-inner is-stacked>
+          <p v-if="contents && !isFolded">
             {{
               t('inside.server', {
                 store: name,
@@ -221,10 +234,16 @@ watch(
               })
             }}
           </p>
-          <p>{{ t('inside.short.serverMeta') }}</p>
+          <p v-if="!isFolded">{{ t('inside.short.serverMeta') }}</p>
         </PartBox>
-        <PartBox class="grow" v-bind="box('regionMeta')" :note="t('inside.short.regionMeta')" is-inner is-stacked>
-          <SavedRecords :view="view" />
+        <PartBox
+          class="grow"
+          v-bind="box('regionMeta')"
+          :note="isFolded ? undefined : t('inside.short.regionMeta')"
+          is-inner
+          is-stacked
+        >
+          <SavedRecords v-if="!isFolded" :view="view" />
         </PartBox>
       </PartBox>
     </div>
@@ -233,7 +252,7 @@ watch(
 
 <style scoped>
 .inside {
-  --gap: 14px;
+  --gap: 18px;
   --log-row: 26px;
   --box-padding: 7px;
 
@@ -244,15 +263,15 @@ watch(
 .parts {
   flex: 1 0 auto;
   grid-template:
-    'stores stores . coordinators' auto
-    '. to-service . commands' auto
-    'Service service . commands' auto
-    '. to-storage . commands' auto
-    'Storage storage . commands' auto
-    '. engines . commands' var(--gap)
-    'Engine engines . meta' auto
-    'RawEngine raw saves meta' minmax(min-content, 1fr)
-    / 72px minmax(0, 1fr) 16px 192px;
+    'stores . coordinators' auto
+    'to-service . commands' auto
+    'service . commands' auto
+    'to-storage . commands' auto
+    'storage . commands' auto
+    'engines . commands' var(--gap)
+    'engines . meta' auto
+    'raw saves meta' minmax(min-content, 1fr)
+    / minmax(0, 1fr) 24px 208px;
   padding: 10px 14px 12px;
 }
 
@@ -261,7 +280,7 @@ watch(
   grid-area: stores;
   gap: 0 3px;
   justify-self: start;
-  max-width: 38%;
+  max-width: 32%;
 }
 
 .stores button {
@@ -304,8 +323,8 @@ watch(
 
 .edge {
   display: grid;
-  grid-area: 1 / 2;
-  grid-template-columns: minmax(0, 1fr) fit-content(44%) minmax(0, 1fr);
+  grid-area: stores;
+  grid-template-columns: minmax(0, 1fr) fit-content(36%) minmax(0, 1fr);
   align-self: end;
 }
 
@@ -345,15 +364,6 @@ watch(
   color: var(--color-done-by-person);
 }
 
-.layer {
-  grid-column: 1;
-  padding-top: calc(var(--box-padding) + 1px);
-  color: var(--color-text-muted);
-  font-size: max(11.5px, var(--text-least));
-  font-weight: 600;
-  line-height: 17px;
-}
-
 .to-service {
   grid-area: to-service;
 }
@@ -374,7 +384,7 @@ watch(
 .engines {
   grid-area: engines;
   grid-template-columns: minmax(0, 1fr) 102px 102px;
-  column-gap: 7px;
+  column-gap: 10px;
 }
 
 .on-rocks .engines {
@@ -383,6 +393,10 @@ watch(
 
 .on-memory .engines {
   grid-template-columns: 160px 102px minmax(0, 1fr);
+}
+
+.parts .long {
+  flex: 1 0 auto;
 }
 
 /* MemEngine does not use the shared raw engine. */
@@ -404,6 +418,15 @@ watch(
   gap: 5px;
 }
 
+/* The regions take the room that is kept for the batch. */
+.folded .raw > .ranges {
+  flex: 1 0 auto;
+}
+
+.folded .meta > .inner {
+  justify-content: center;
+}
+
 .parts > .coordinators {
   grid-area: coordinators;
   padding-block: 3px;
@@ -418,6 +441,12 @@ watch(
   grid-area: meta;
   gap: 6px;
   padding-inline: 7px;
+}
+
+.folded .meta > .inner :deep(button) {
+  color: var(--color-text-muted);
+  font-size: var(--text-small);
+  font-weight: 400;
 }
 
 .meta > :deep(header) {
@@ -460,17 +489,23 @@ watch(
   }
 }
 
-@container (max-width: 799px) {
+@container (min-width: 830px) {
   .parts {
-    grid-template-columns: 0 minmax(0, 1fr) 14px 192px;
+    grid-template-columns: minmax(0, 1fr) 20px 224px;
   }
 
-  .layer {
-    display: none;
+  .on-raft .engines {
+    grid-template-columns: minmax(0, 1fr) 102px 112px;
+  }
+}
+
+@container (min-width: 700px) {
+  .folded > :is(.commands, .reports) {
+    grid-row-end: engines;
   }
 
-  .stores {
-    max-width: 28%;
+  .folded > .meta {
+    grid-row-start: raw;
   }
 }
 
@@ -503,6 +538,7 @@ watch(
 
   .edge {
     grid-area: edge;
+    grid-template-columns: minmax(0, 1fr) fit-content(44%) minmax(0, 1fr);
   }
 
   .saves {

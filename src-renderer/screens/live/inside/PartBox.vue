@@ -5,9 +5,15 @@ import type { StorePart } from './store-parts'
 import type { PartLine } from './use-part-lines'
 
 /** One part of a store. A click on it opens its explanation. */
-const { line = undefined, note = undefined } = defineProps<{
+const {
+  plainName = undefined,
+  line = undefined,
+  note = undefined,
+} = defineProps<{
   part: StorePart
   title: string
+  /** Comes before the title, which is the name of a class. */
+  plainName?: string | undefined
   /** Replaces the note. */
   line?: PartLine | undefined
   note?: string | undefined
@@ -32,7 +38,10 @@ const inside = useInsideStore()
     @click.stop="inside.selected = inside.selected === part ? undefined : part"
   >
     <header class="flex wrap" :class="{ stacked: isStacked }">
-      <button type="button" class="heavy" :aria-pressed="inside.selected === part">{{ title }}</button>
+      <span class="names flex wrap">
+        <b v-if="plainName" class="heavy">{{ plainName }}</b>
+        <button type="button" class="heavy" :aria-pressed="inside.selected === part">{{ title }}</button>
+      </span>
       <p v-if="line" class="line flex" :class="line.kind">
         <Check v-if="line.kind === 'done'" class="rigid" :size="12" :stroke-width="2.6" aria-hidden="true" />
         <X v-else-if="line.kind === 'refused'" class="rigid" :size="12" :stroke-width="2.6" aria-hidden="true" />
@@ -96,6 +105,12 @@ header {
   flex-direction: column;
 }
 
+.names {
+  align-items: baseline;
+  column-gap: 7px;
+}
+
+b,
 button {
   padding: 0;
   color: var(--color-text);
@@ -104,7 +119,13 @@ button {
   text-align: start;
 }
 
-.dashed > header button {
+.names b + button {
+  color: var(--color-text-muted);
+  font-size: var(--text-small);
+  font-weight: 400;
+}
+
+.dashed > header :is(b, button) {
   color: var(--color-text-muted);
 }
 

@@ -18,6 +18,8 @@ const { view, isShared } = defineProps<{
   view: InsideView
   /** Whether this is the raw engine of the store, and not that of MemEngine. */
   isShared?: boolean
+  /** Shows nothing while the request has no work for the raw engine. */
+  isFolded?: boolean
 }>()
 
 const { t } = useI18n()
@@ -94,7 +96,7 @@ const work = computed(() => {
 </script>
 
 <template>
-  <div class="work" :class="{ idle: !stage }">
+  <div v-if="stage || !isFolded" class="work" :class="{ idle: !stage }">
     <p class="row gap-1 heavy">
       <Check v-if="isDone" :size="12" :stroke-width="2.6" aria-hidden="true" />{{ work.title }}
     </p>

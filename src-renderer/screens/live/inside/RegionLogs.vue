@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Crown } from '@lucide/vue'
+import { ArrowLeft, Crown } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShortEntry } from '../../../../src-main/inspection/log-entry'
@@ -8,6 +8,7 @@ import { nearbyRegions } from '../../../../src-main/shared/nearby-regions'
 import { rowOfKeyText } from '../../../../src-main/shared/store-key'
 import { hasData, hasRow, useEntryWords } from '../../../services/entry-words'
 import { useRowTextStore } from '../../../services/row-text-store'
+import StoreBadge from '../../../services/StoreBadge.vue'
 import { shortenedValue } from '../live-words'
 import { tracedKeyOf, writtenValueOf } from '../read-answer'
 import type { InsideView } from './use-inside-view'
@@ -36,6 +37,12 @@ const ownRow = computed(() => {
   if (summary === undefined || written === undefined) return undefined
   const value = shortenedValue(rowText.textOf(tracedKeyOf(stages), written))
   return t('logEntry.row', { key: rowOfKeyText(summary.key), value })
+})
+
+/** The store whose entry arrives in the shown step. That entry is not in the log yet. */
+const senderId = computed(() => {
+  const { now } = view.visit.value
+  return now?.stage === 'raft.receive' && own.value?.isInLog === false ? now.peerId : undefined
 })
 
 function entriesOf({ id, entries }: RegionInStore) {
@@ -88,6 +95,11 @@ const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
           {{ chip.text }}
         </li>
       </ol>
+      <span v-if="senderId !== undefined && id === own?.regionId" class="arriving row gap-1 rigid heavy">
+        <ArrowLeft :size="16" aria-hidden="true" />
+        <span v-if="ownRow" class="one-line">{{ ownRow }}</span>
+        <StoreBadge :store-id="senderId" />
+      </span>
     </li>
     <li v-if="more > 0">{{ t('inside.more', { store: view.name.value, of: 'raft', count: more }) }}</li>
   </ul>
@@ -133,6 +145,15 @@ const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
 
 .other .entries li {
   background: var(--color-hover);
+}
+
+.arriving {
+  max-width: 60%;
+  margin-left: 6px;
+  padding: 1px 1px 1px 5px;
+  border-radius: 7px;
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
 }
 
 .deleted {

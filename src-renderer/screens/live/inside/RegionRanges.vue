@@ -48,6 +48,7 @@ function nameOf({ keys, tableName }: RegionInStore): string | undefined {
 }
 
 li {
+  align-content: center;
   padding: 0 6px;
   border: 1.5px solid transparent;
   text-align: center;
@@ -55,15 +56,15 @@ li {
 
 .range {
   flex: 1 1 auto;
+  border-color: var(--color-line);
   border-radius: 7px;
-  background: var(--color-term-1);
+  background: var(--color-canvas);
   color: var(--color-text);
   font-size: max(11.5px, var(--text-least));
 }
 
 .own {
   border-color: var(--color-done-by-person);
-  background: var(--color-done-by-person-surface);
   color: var(--color-done-by-person);
   font-weight: 700;
 }

@@ -82,6 +82,17 @@ describe('the view inside a store', () => {
       expect(page.texts('.work dd')).not.toEqual(batch)
     }))
 
+  it('shows that a follower gets the entry from the leader, and not from the user', () =>
+    play(async (user) => {
+      const { page } = user
+      await user.createTable()
+      await user.put('ada', 'blue')
+      await user.walk(() => page.live.shown?.request?.stage?.stage === 'raft.receive')
+      expect(page.texts('.arriving').join()).toContain('ada = blue')
+      expect(page.texts('[data-part=client]')).toEqual(['Clients'])
+      await user.walk()
+    }))
+
   it('brings the value of a read up, and shows a delete as a new version', () =>
     play(async (user) => {
       const { page } = user
