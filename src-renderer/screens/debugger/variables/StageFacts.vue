@@ -104,8 +104,8 @@ p {
 
 dl {
   display: grid;
-  grid-template-columns: 88px minmax(0, 1fr);
-  gap: 5px 10px;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: 5px 16px;
   font-size: 12.5px;
 }
 

@@ -7,6 +7,7 @@ import { useOverviewStore } from '../../../services/overview-store'
 import type { RequestMoment } from '../../../services/request-moment'
 import StoreBadge from '../../../services/StoreBadge.vue'
 import { moveFocus } from '../../../ui/move-focus'
+import { storeHue } from '../../../ui/store-hue'
 import { useSelectedStage } from '../../debugger/use-selected-stage'
 import { useLiveWords } from '../live-words'
 import { axisTicks, formatStageMs } from './stage-times'
@@ -21,7 +22,7 @@ const { t, locale } = useI18n()
 const overview = useOverviewStore()
 const { nameOf } = useLiveWords()
 const { selected, select } = useSelectedStage()
-const { rows, endMs, filter, knowsPath, setOpen } = useStageRows(
+const { rows, gap, endMs, filter, knowsPath, setOpen } = useStageRows(
   () => request,
   () => selected.value,
 )
@@ -35,6 +36,14 @@ const tabStopId = computed(() => (rows.value.find(({ id }) => id === shownId.val
 
 const share = (ms: number) => `${String((100 * ms) / (endMs.value || 1))}%`
 const barOf = (fromMs: number, toMs: number) => ({ left: share(fromMs), width: share(Math.max(0, toMs - fromMs)) })
+
+const ticks = computed(() => axisTicks(endMs.value))
+
+function hueOf({ event: { nodeId } }: StageRow): string {
+  const store = overview.storesById.get(nodeId)
+  if (store !== undefined) return storeHue(store.ordinal).line
+  return nodeId === 0 ? 'var(--color-done-by-person)' : 'var(--color-line-strong)'
+}
 
 function noteOf({ event, isPaused }: StageRow): string | undefined {
   if (isPaused) return t('tracing.state.held')
@@ -78,7 +87,7 @@ watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.
   </header>
   <div class="line axis rigid small quiet numbers" aria-hidden="true">
     <div class="track">
-      <span v-for="tick in axisTicks(endMs)" :key="tick" class="nowrap" :style="{ left: share(tick) }">{{
+      <span v-for="tick in ticks" :key="tick" class="nowrap" :style="{ left: share(tick) }">{{
         tick === 0 ? 0 : formatStageMs(tick, locale)
       }}</span>
     </div>
@@ -95,6 +104,7 @@ watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.
         paused: row.isPaused,
         failed: row.event.error,
       }"
+      :style="{ '--hue': hueOf(row), '--tick': share(ticks[1] ?? endMs) }"
       role="treeitem"
       :aria-level="row.depth + 1"
       :aria-expanded="row.isOpen"
@@ -116,10 +126,17 @@ watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.
         <span v-if="noteOf(row)" class="note nowrap medium"> · {{ noteOf(row) }}</span>
         <span v-if="row.isCritical" class="unseen"> · {{ t('tracing.stages.waitedFor') }}</span>
       </span>
-      <span class="track"
-        ><span v-if="row.isCritical && row.nextMs" class="wait" :style="barOf(row.toMs, row.nextMs)" /><i
-          :style="barOf(row.fromMs, row.toMs)"
-      /></span>
+      <span class="track">
+        <span
+          v-if="gap?.rowId === row.id"
+          class="gap small quiet numbers one-line"
+          :style="barOf(gap.fromMs, gap.toMs)"
+        >
+          {{ t('tracing.stages.gap', { time: formatStageMs(gap.toMs - gap.fromMs, locale) }) }}
+        </span>
+        <span v-if="row.isCritical && row.nextMs" class="wait" :style="barOf(row.toMs, row.nextMs)" />
+        <i :style="barOf(row.fromMs, row.toMs)" />
+      </span>
       <span class="time small quiet numbers nowrap">{{
         row.isPaused ? '' : formatStageMs(row.toMs - row.fromMs, locale)
       }}</span>
@@ -163,9 +180,9 @@ input {
 
 .line {
   display: grid;
-  grid-template-columns: 30px minmax(0, 46%) minmax(0, 1fr) 64px;
+  grid-template-columns: 30px minmax(0, 43%) minmax(0, 1fr) 64px;
   align-items: center;
-  min-height: 26px;
+  min-height: 30px;
   padding: 0 6px 0 14px;
   outline-offset: -2px;
 }
@@ -229,8 +246,22 @@ input {
 .track {
   position: relative;
   grid-column: 3;
-  height: 10px;
   margin-right: 4px;
+}
+
+.list .track {
+  display: flex;
+  align-items: center;
+  align-self: stretch;
+  background: linear-gradient(to right, var(--color-line) 1px, transparent 1px) 0 0 / var(--tick) 100%;
+}
+
+.gap {
+  position: absolute;
+  border-radius: 4px;
+  background: var(--color-hover);
+  line-height: 20px;
+  text-align: center;
 }
 
 .axis .track {
@@ -239,7 +270,6 @@ input {
 
 .wait {
   position: absolute;
-  top: 4px;
   height: 2px;
   background: var(--color-line-strong);
 }
@@ -251,23 +281,19 @@ input {
 
 i {
   position: absolute;
-  min-width: 4px;
-  height: 10px;
+  min-width: 5px;
+  height: 14px;
   border-radius: 3px;
-  background: var(--color-line-strong);
-}
-
-.critical i {
-  background: var(--color-text);
+  background: var(--hue);
 }
 
 .beside i {
   background: none;
-  box-shadow: inset 0 0 0 1.3px var(--color-line-strong);
+  box-shadow: inset 0 0 0 1.3px var(--hue);
 }
 
 .paused i {
-  background: var(--color-done-by-person);
+  background: var(--hue);
   box-shadow: none;
 }
 

@@ -29,6 +29,17 @@ export function stageSpans(
   })
 }
 
+/** Returns the longest span in which none of the stages ran, or undefined if there is none. */
+export function longestGap(spans: readonly StageSpan[]): StageSpan | undefined {
+  let longest = { fromMs: 0, toMs: 0 }
+  let reachedMs = 0
+  for (const { fromMs, toMs } of spans.toSorted((one, other) => one.fromMs - other.fromMs)) {
+    if (fromMs - reachedMs > longest.toMs - longest.fromMs) longest = { fromMs: reachedMs, toMs: fromMs }
+    reachedMs = Math.max(reachedMs, toMs)
+  }
+  return longest.toMs > 0 ? longest : undefined
+}
+
 /** Formats the time of a stage, which can be too short for two decimals. */
 export const formatStageMs = (ms: number, locale: string): string =>
   ms > 0 && ms < 0.005 ? '<0.01 ms' : formatDurationMs(Math.max(0, ms), locale)

@@ -7,7 +7,7 @@ import type { RequestMoment } from '../../../services/request-moment'
 import { useTracingStore } from '../../../services/tracing-store'
 import { useLiveWords } from '../live-words'
 import { useStageSentence } from '../stage-sentence'
-import { stageSpans } from './stage-times'
+import { longestGap, stageSpans } from './stage-times'
 import type { StageSpan } from './stage-times'
 import { branchesBelow, isPartOfStage, stageTree } from './stage-tree'
 import type { StageBranch } from './stage-tree'
@@ -28,6 +28,9 @@ export interface StageRow extends StageSpan {
   readonly nextMs: number | undefined
   readonly isPaused: boolean
 }
+
+/** A shorter gap has no room for its label. */
+const LEAST_GAP_SHARE = 0.4
 
 /** Returns the rows of a request's stages, the end of its time axis, and the controls to filter and fold them. */
 export function useStageRows(request: () => RequestMoment, selected: () => StageEvent | undefined) {
@@ -113,8 +116,16 @@ export function useStageRows(request: () => RequestMoment, selected: () => Stage
       })
   })
 
+  /** A gap that takes much of the axis, and the row that ends it. */
+  const gap = computed(() => {
+    const span = longestGap(request().stages.map(spanOf.value))
+    if (span === undefined || span.toMs - span.fromMs < LEAST_GAP_SHARE * endMs.value) return undefined
+    return { ...span, rowId: rows.value.find(({ fromMs }) => fromMs === span.toMs)?.id }
+  })
+
   return {
     rows,
+    gap,
     endMs,
     filter,
     knowsPath: computed(() => critical.value !== undefined),

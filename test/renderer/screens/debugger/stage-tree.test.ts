@@ -2,7 +2,12 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { stageNames } from '../../../../src-main/shared/stages'
 import { text } from '../../../../src-main/shared/words/text'
-import { axisTicks, formatStageMs, stageSpans } from '../../../../src-renderer/screens/live/stages/stage-times'
+import {
+  axisTicks,
+  formatStageMs,
+  longestGap,
+  stageSpans,
+} from '../../../../src-renderer/screens/live/stages/stage-times'
 import { branchesBelow, stageTree } from '../../../../src-renderer/screens/live/stages/stage-tree'
 import { FOLLOWERS, LEADER, SomeTrace, someSummary } from './some-trace'
 
@@ -42,6 +47,12 @@ it('leaves out a pause that its stage has not reported yet', () => {
   const write = trace.pass('rawEngine.write', LEADER, { startedAtMs: 9002, endedAtMs: 9002 })
   const request = { summary: someSummary({ startedAtMs: 0 }), stages: trace.stages, pausedIds: [`${LEADER}.2`] }
   expect(stageSpans(request, [{ fromMs: 1, toMs: 9001 }])(write).fromMs).toBe(2)
+})
+
+it('finds the longest time in which no stage ran, also if stages overlap', () => {
+  const span = (fromMs: number, toMs: number) => ({ fromMs, toMs })
+  expect(longestGap([span(60, 61), span(0, 40), span(1, 2), span(45, 50)])).toEqual(span(50, 60))
+  expect(longestGap([span(0, 40), span(1, 2), span(30, 50)])).toBeUndefined()
 })
 
 it('labels an axis of any length with a few different times', () => {
