@@ -3,13 +3,15 @@ import { computed } from 'vue'
 import type { JobArrow } from './job-view'
 
 /** The lines between the coordinator above and a row of stores below. All lengths are in px. */
-const { arrows, width, height, gap } = defineProps<{
+const { arrows, width, height, gap, inset } = defineProps<{
   /** One for each store, from the left. */
   arrows: readonly JobArrow[]
   width: number
   height: number
   /** Between the cards of the stores. */
   gap: number
+  /** Before the first store. */
+  inset: number
 }>()
 
 /** The part of the coordinator's lower edge that the lines use. */
@@ -19,7 +21,7 @@ const lines = computed(() =>
   arrows.map((arrow, place) => {
     const share = (place + 0.5) / arrows.length
     const upper = width / 2 + (share - 0.5) * SPREAD
-    const lower = share * (width + gap) - gap / 2
+    const lower = inset + share * (width - inset + gap) - gap / 2
     const turn = height / 2
     const path =
       arrow === 'report'

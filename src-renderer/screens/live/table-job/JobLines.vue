@@ -1,13 +1,17 @@
 <script setup lang="ts">
-import { Check, Hourglass, Minus, X } from '@lucide/vue'
+import { Check, Circle, CircleDot, Hourglass, Minus, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import type { JobLine } from './job-view'
 
 /** Numbered steps with their progress. The slot is shown below the first one. */
-defineProps<{ lines: readonly JobLine[] }>()
+defineProps<{
+  lines: readonly JobLine[]
+  /** Whether open steps show their number instead of a circle. */
+  hasNumbers: boolean
+}>()
 
 const { t } = useI18n()
-const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now: undefined, ahead: undefined }
+const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now: CircleDot, ahead: Circle }
 </script>
 
 <template>
@@ -16,7 +20,7 @@ const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now:
       <p class="job-line row" :class="progress" :title="t(`jobPicture.progress.${progress}`, { step: text })">
         <component
           :is="icons[progress]"
-          v-if="icons[progress]"
+          v-if="!hasNumbers || (progress !== 'now' && progress !== 'ahead')"
           class="mark rigid"
           :size="13"
           :stroke-width="2.6"
@@ -48,6 +52,11 @@ ol {
   width: 13px;
   font-size: max(11.5px, var(--text-least));
   text-align: center;
+}
+
+.ahead svg {
+  color: var(--color-line-strong);
+  stroke-width: 1.8;
 }
 
 .done {

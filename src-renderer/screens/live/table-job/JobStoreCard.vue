@@ -12,6 +12,8 @@ const { store } = defineProps<{
   store: JobStoreView
   /** Shows only its name, and a mark for each step. */
   isFolded: boolean
+  /** Whether it is a column of a table, whose first column names the steps and the facts. */
+  isColumn: boolean
 }>()
 
 const { t } = useI18n()
@@ -21,7 +23,7 @@ const hue = computed(() => storeHue(store.ordinal))
 <template>
   <article
     class="column"
-    :class="{ down: store.isDown, folded: isFolded }"
+    :class="{ down: store.isDown, folded: isFolded, 'in-table': isColumn }"
     :style="{ '--hue': hue.line, '--soft': hue.fill }"
   >
     <header class="row spread">
@@ -31,7 +33,7 @@ const hue = computed(() => storeHue(store.ordinal))
       <strong v-if="store.fault" class="fault">{{ store.fault }}</strong>
       <slot v-else />
     </header>
-    <JobLines class="steps" :lines="store.steps">
+    <JobLines class="steps" :lines="store.steps" :has-numbers="!isColumn">
       <ul v-if="store.checks.length > 0" class="checks small">
         <li v-for="{ text, progress } in store.checks" :key="text" :class="progress">{{ text }}</li>
       </ul>
@@ -136,6 +138,51 @@ article.folded {
 .folded footer,
 .folded .steps :deep(span) {
   display: none;
+}
+
+article.in-table {
+  position: relative;
+  padding-inline: 0;
+  border-radius: 0;
+  background: none;
+  box-shadow: none;
+  text-align: center;
+}
+
+.in-table header,
+.in-table :deep(:is(.job-line, dl > div)) {
+  justify-content: center;
+  gap: 0;
+}
+
+.in-table header {
+  gap: 8px;
+}
+
+.in-table :deep(.job-line) {
+  border-top: 1px solid var(--color-line);
+  border-radius: 0;
+}
+
+/* Screen readers still get the names. */
+.in-table :deep(:is(.job-line span, dt)) {
+  width: 0;
+}
+
+/* Below all steps, so that the rows stay level. */
+.in-table .checks {
+  position: absolute;
+  inset: auto 6px 6px;
+  min-height: 66px;
+  margin: 0;
+  padding: 0;
+  border: 0;
+  border-radius: 8px;
+  background: var(--color-done-by-person-surface);
+}
+
+.in-table footer {
+  border-top: 1px solid var(--color-line);
 }
 
 @container card (max-width: 200px) {

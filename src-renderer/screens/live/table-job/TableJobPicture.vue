@@ -26,6 +26,7 @@ defineEmits<{ choose: [regionId: number] }>()
 
 /** In px. */
 const CARD = { narrow: 164, wide: 220, most: 300, gap: 12, leastLarge: 240 }
+const TABLE = { names: 220, leastColumn: 150 }
 
 const { t } = useI18n()
 const { width } = useElementSize(useTemplateRef<HTMLElement>('room'))
@@ -64,6 +65,18 @@ const cards = computed(() =>
     return { store, usual: store.isServing ? usual?.card : undefined }
   }),
 )
+/** While all stores show their steps, one table names each step once. */
+const isTable = computed(() => {
+  const count = view.stores.length
+  const fits = count > 1 && columns.value === count && rowWidth.value >= TABLE.names + count * TABLE.leastColumn
+  return fits && (showsSteps.value || cards.value.every(({ usual }) => usual === undefined))
+})
+/** Until a store begins, the rows about its record would only say that there is none. */
+const isUntouched = computed(() =>
+  view.stores.every(({ steps }) => steps.every(({ progress }) => progress === 'ahead')),
+)
+const gap = computed(() => (isTable.value ? 0 : CARD.gap))
+const inset = computed(() => (isTable.value ? TABLE.names : 0))
 const logs = computed(() => {
   const replicas = cards.value.flatMap(({ usual }) => usual?.replica ?? [])
   return logColumns(replicas, cardWidth.value - (isSmall.value ? 24 : 32))
@@ -93,9 +106,22 @@ const logs = computed(() => {
         />
       </div>
       <div class="below" :style="{ maxWidth: width > 0 && cards.length > 0 ? `${rowWidth}px` : undefined }">
-        <JobArrows :arrows="arrows" :width="rowWidth" :height="arrowHeight" :gap="CARD.gap" />
+        <JobArrows :arrows="arrows" :width="rowWidth" :height="arrowHeight" :gap :inset />
         <p v-if="cards.length === 0" class="no-stores quiet stack">{{ t('jobPicture.noStores') }}</p>
-        <div v-else class="stores" :style="{ '--columns': columns, gap: `${CARD.gap}px` }">
+        <div
+          v-else
+          class="stores"
+          :class="{ table: isTable, untouched: isTable && isUntouched }"
+          :style="{ '--columns': columns, '--names': `${inset}px`, gap: `${gap}px` }"
+        >
+          <div v-if="isTable" class="names" aria-hidden="true">
+            <p v-for="({ text }, at) in view.stores[0]?.steps" :key="text" class="step one-line">
+              <small class="quiet numbers">{{ at + 1 }}</small>{{ text }}
+            </p>
+            <div class="facts stack small quiet">
+              <p v-for="{ label } in view.stores[0]?.facts" :key="label" class="one-line">{{ label }}</p>
+            </div>
+          </div>
           <template v-for="{ store, usual } in cards" :key="store.storeId">
             <div v-if="usual && !showsSteps" class="usual column gap-2">
               <StoreCard
@@ -113,7 +139,12 @@ const logs = computed(() => {
                 </button>
               </div>
             </div>
-            <JobStoreCard v-else :store="store" :is-folded="activeId !== undefined && activeId !== store.storeId">
+            <JobStoreCard
+              v-else
+              :store="store"
+              :is-column="isTable"
+              :is-folded="activeId !== undefined && activeId !== store.storeId"
+            >
               <button v-if="usual" class="switch small" type="button" @click="showsSteps = false">
                 {{ t('jobPicture.showLog') }}
               </button>
@@ -198,6 +229,45 @@ const logs = computed(() => {
   grid-template-columns: repeat(var(--columns), minmax(0, 1fr));
 }
 
+.table {
+  grid-template-columns: var(--names) repeat(var(--columns), minmax(0, 1fr));
+  border-radius: var(--radius-panel);
+  background: var(--color-surface);
+  box-shadow: var(--shadow-card);
+}
+
+.names {
+  padding: var(--card-padding);
+  padding-inline: 0;
+}
+
+/* Level with the steps of the stores, which begin below their headers. */
+.step:first-child {
+  margin-top: 36px;
+}
+
+.step,
+.facts {
+  padding-left: 16px;
+  border-top: 1px solid var(--color-line);
+}
+
+.step {
+  height: var(--line-height);
+  line-height: calc(var(--line-height) - 1px);
+}
+
+.step small {
+  margin-right: 10px;
+  font-size: var(--text-small);
+}
+
+.facts {
+  gap: 2px;
+  padding-top: 8px;
+  line-height: 20px;
+}
+
 .stores > *,
 .no-stores {
   min-height: var(--card-height);
@@ -209,6 +279,20 @@ const logs = computed(() => {
   border: 1.5px dashed color-mix(in srgb, var(--color-line-strong) 40%, transparent);
   border-radius: var(--radius-panel);
   text-align: center;
+}
+
+/* Keeps the room of the hidden rows, so that nothing moves when they appear. */
+.untouched {
+  margin-bottom: 70px;
+}
+
+.untouched > * {
+  min-height: calc(var(--card-height) - 70px);
+}
+
+.untouched .facts,
+.untouched :deep(footer) {
+  display: none;
 }
 
 .large-card {
