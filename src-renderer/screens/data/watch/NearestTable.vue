@@ -18,10 +18,10 @@ const { marked = [], missed = [] } = defineProps<{
     <caption class="heavy">
       {{ title }}
     </caption>
-    <thead class="unseen">
+    <thead>
       <tr>
-        <th>{{ words.say('nameColumn') }}</th>
-        <th>{{ words.say('distanceColumn') }}</th>
+        <th><span class="unseen">{{ words.say('nameColumn') }}</span></th>
+        <th><span class="unit small quiet nowrap">{{ words.say('distanceColumn') }}</span></th>
       </tr>
     </thead>
     <tbody>
@@ -43,9 +43,21 @@ table {
 }
 
 caption {
-  padding-bottom: 8px;
+  padding: 0 60px 8px 0;
   font-size: var(--text-large);
   text-align: start;
+}
+
+th {
+  padding: 0;
+  font-weight: 400;
+}
+
+/* Beside the caption. */
+.unit {
+  position: absolute;
+  top: 2px;
+  right: 0;
 }
 
 td {

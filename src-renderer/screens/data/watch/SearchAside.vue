@@ -12,7 +12,7 @@ import NearestTable from './NearestTable.vue'
 import type { SearchMoment } from './search-moments'
 import type { WatchWords } from './watch-words'
 
-/** Explains a step of a search. The tab Result has the numbers of the picture. */
+/** Explains a step of a search. The tab Result has the numbers of the picture. The slot is below the explanation. */
 const { search, moment, words } = defineProps<{
   search: WatchedSearch
   moment: SearchMoment
@@ -57,6 +57,7 @@ const nearest = computed(() => ({
     <div v-if="tab === 'why'" class="why stack gap-3">
       <h2>{{ why.title }}</h2>
       <p v-for="text in why.texts" :key="text">{{ text }}</p>
+      <slot />
     </div>
     <NearestTable v-bind="nearest" :words :marked :missed />
     <template v-if="tab === 'why'">

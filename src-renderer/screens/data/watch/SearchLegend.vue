@@ -40,8 +40,8 @@ const counted = (key: string, number: number) => words.say(key, { number: words.
 }
 
 .legend i {
-  width: 8px;
-  height: 8px;
+  width: 6px;
+  height: 6px;
   margin-right: 6px;
   border-radius: 50%;
   background: var(--color-line-strong);
@@ -55,8 +55,8 @@ const counted = (key: string, number: number) => words.say(key, { number: words.
 }
 
 .legend .tiny {
-  width: 4px;
-  height: 4px;
+  width: 3px;
+  height: 3px;
 }
 
 .legend .halo {

@@ -22,7 +22,7 @@ const { search, moments, at, words } = defineProps<{
 
 const RADII: Readonly<Record<DotRole | 'query', number>> = {
   below: 1.5,
-  pale: 4,
+  pale: 3,
   compared: 6,
   way: 7,
   new: 7,
@@ -72,8 +72,9 @@ const arrows = computed(() => scene.value.arrows.flatMap(lineOf))
 const probes = computed(() => scene.value.probes.flatMap(lineOf))
 
 const rings = computed(() =>
-  layout.value.rings.map((ring) => {
-    const text = words.ring(ring.distance)
+  layout.value.rings.map((ring, place, all) => {
+    const distance = words.ring(ring.distance)
+    const text = place === all.length - 1 && !isSmall.value ? words.say('outerRing', { distance }) : distance
     return { ...ring, text, box: labelBoxOf(text, ring.label) }
   }),
 )
@@ -86,7 +87,8 @@ const labels = computed(() => {
     .filter(({ id }) => !words.isQuery(id))
   const wanted = [query, ...named].map((dot) => {
     const name = short(dot.role === 'query' ? words.query() : words.name(dot.id))
-    return { ...dot, radius: dot.radius + 2, text: dot.role === 'missed' ? words.say('missedName', { name }) : name }
+    const plain = dot.id === scene.value.start ? words.say('startName', { name }) : name
+    return { ...dot, radius: dot.radius + 2, text: dot.role === 'missed' ? words.say('missedName', { name }) : plain }
   })
   const costOf = ({ id, role }: (typeof named)[number]) =>
     role === 'pale' || role === 'below' ? 1 : scene.value.named.includes(id) ? 40 : 9
@@ -210,8 +212,8 @@ svg {
 /* The edge keeps almost white dots visible. */
 .colours .pale .dot {
   opacity: 1;
-  fill-opacity: 0.45;
-  stroke-opacity: 0.65;
+  fill-opacity: 0.35;
+  stroke-opacity: 0.4;
 }
 
 .before.colours .dot {
@@ -262,8 +264,8 @@ svg {
 }
 
 .faint {
-  opacity: 0.35;
-  stroke-width: 1.2;
+  opacity: 0.5;
+  stroke-width: 1.3;
 }
 
 .head {

@@ -3,6 +3,7 @@ import { onKeyStroke, useMediaQuery } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { WatchedSearch } from '../../../../src-main/shared/model/watched-search'
+import { WATCH_LIMITS } from '../../../../src-main/shared/model/watched-search'
 import { useKeyLineStore } from '../../../services/key-line-store'
 import { NARROW } from '../../../services/narrow'
 import { useNodeControlStore } from '../../../services/node-control-store'
@@ -26,6 +27,7 @@ const { search, isColours } = defineProps<{ search: WatchedSearch; isColours: bo
 const emit = defineEmits<{ again: [] }>()
 
 const SHOWN_LINES = 4
+const WIDENING = 4
 
 const { t } = useI18n()
 const session = useSessionStore()
@@ -94,6 +96,14 @@ const regionLabel = computed(() => regions.value.find(({ id }) => id === String(
 
 const showMiss = () => address.showExample('miss')
 const offersMiss = computed(() => isColours && at.value === last.value && search.exact.missed.length === 0)
+const isFixed = computed(() => session.remote?.lab !== undefined)
+/** The width to offer after a miss, if the search can be wider. */
+const wider = computed(() => {
+  const { efSearch, exact } = search
+  if (efSearch === undefined || isFixed.value || at.value < last.value || exact.missed.length === 0) return undefined
+  const width = Math.min(WIDENING * Math.max(efSearch, search.count), WATCH_LIMITS.efSearch)
+  return width > efSearch ? width : undefined
+})
 const suggestions = computed(() => {
   const items: MenuItem[] = []
   const storeId = leader.value?.storeId
@@ -158,7 +168,7 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
             :search
             :words
             :is-checked="at === last"
-            :is-fixed="session.remote?.lab !== undefined"
+            :is-fixed
             @change="address.change({ ef: String($event) })"
           >
             <button v-if="offersMiss" class="link medium" type="button" @click="showMiss">
@@ -183,7 +193,11 @@ onKeyStroke(['ArrowLeft', 'ArrowRight'], ({ key, target, altKey, metaKey }) => {
       </SearchPlayer>
     </div>
     <template #aside>
-      <SearchAside v-if="moment" :search :moment :words :suggestions :index :has-moved />
+      <SearchAside v-if="moment" :search :moment :words :suggestions :index :has-moved>
+        <ActionButton v-if="wider" class="wider" primary @click="address.change({ ef: String(wider) })">
+          {{ words.say('wider') }}
+        </ActionButton>
+      </SearchAside>
     </template>
   </WatchFrame>
 </template>
@@ -226,6 +240,10 @@ li {
   justify-self: start;
   min-height: 24px;
   color: var(--color-accent);
+}
+
+.wider {
+  justify-self: start;
 }
 
 strong {

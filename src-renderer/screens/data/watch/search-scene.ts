@@ -14,6 +14,8 @@ export interface SearchScene {
   readonly probes: ReadonlyArray<{ readonly from: string; readonly to: string }>
   /** The vectors that get a label, the most important first. */
   readonly named: readonly string[]
+  /** The vector at which the search began. It is marked once the search is over. */
+  readonly start: string | undefined
 }
 
 const STRONG_ARROWS = 6
@@ -50,6 +52,7 @@ export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMo
   give('found', found)
   give('missed', missed)
 
+  const start = isOver ? way[0] : undefined
   const others =
     hop && parts.length === 1
       ? [...joined, ...(hop.from === undefined ? [] : [hop.from]), ...compared.slice(0, 4), ...way.slice(0, 1)]
@@ -60,6 +63,7 @@ export function sceneOfSearch(search: RecordedSearch, moments: readonly SearchMo
     roles,
     arrows: links.map((link, place) => ({ ...link, isFaint: isOver || place < links.length - STRONG_ARROWS })),
     probes: parts.flatMap((each) => (each.kind === 'expand' ? each.compared.map((to) => ({ from: each.id, to })) : [])),
-    named: [...new Set([...missed, ...found, ...current, ...others])],
+    named: [...new Set([...missed, ...found, ...current, ...others, ...(start === undefined ? [] : [start])])],
+    start,
   }
 }
