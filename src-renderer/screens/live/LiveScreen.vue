@@ -232,6 +232,11 @@ const requests = computed<readonly MenuItem[]>(() => {
   return [{ id: 'write', label: t('learn.write'), run: write }, other]
 })
 
+/** The header has "New request", and the tools of the picture can split the network. */
+const afterResult = computed(() =>
+  [...afterwards.value, ...faults.value].filter(({ id }) => id !== 'own' && id !== 'isolate'),
+)
+
 const regions = computed(() =>
   region.choices.value.map(({ regionId, name }) => ({
     id: String(regionId),
@@ -356,7 +361,7 @@ provideCommands([
           v-if="shown && explainsRequest"
           :request="shown"
           :why-ids="job.whyIds.value"
-          :suggestions="[...(hasResult ? afterwards : []), ...faults]"
+          :suggestions="hasResult ? afterResult : faults"
         >
           <LiveTimes
             v-if="hasResult && shown.summary.times"

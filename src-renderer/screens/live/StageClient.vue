@@ -18,7 +18,7 @@ const { t } = useI18n()
 const calls = computed(() =>
   request.calls.flatMap(({ storeId, answer }) => {
     const place = layout.places.find((each) => each.storeId === storeId)
-    return place ? [{ storeId, answer, path: pathFromYou(layout.you, place), back: pathToYou(layout.you, place) }] : []
+    return place ? [{ storeId, answer, path: pathFromYou(layout.you, place), back: pathToYou(layout, place) }] : []
   }),
 )
 const column = computed(() => ({ left: `${layout.you.x}px`, width: `${layout.you.width}px` }))

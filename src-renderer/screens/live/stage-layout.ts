@@ -322,16 +322,24 @@ export function pathFromYou(you: Box, { x, y, width, height, linkSide }: Box): s
   return `M${start.x} ${start.y}C${start.x} ${(start.y + y) / 2} ${end.x} ${(start.y + y) / 2} ${end.x} ${end.y}`
 }
 
+/** On a lower stage, a wide bow would put the answer on the link to a follower. */
+const LEAST_FOR_BOW = 490
+
 /** From a store back to the user's card. Several answers must not cover each other, so each stays near its store. */
-export function pathToYou(you: Box, { x, y, width, height }: Box): { readonly path: string; readonly label: Point } {
+export function pathToYou(
+  { you, height: stageHeight }: StageLayout,
+  { x, y, width, height }: Box,
+): { readonly path: string; readonly label: Point } {
   const bottom = you.y + you.height
   const between = (start: Point, end: Point, turn: number, share: number) => {
     const { path, at } = shapeOf([start, end, { x: start.x, y: turn }, { x: end.x, y: turn }], 0)
     return { path, label: at(share) }
   }
   if (y < you.y) {
-    const turn = Math.max(y + height, bottom) + 34
-    return between({ x: x + width * 0.12, y: y + height }, { x: you.x + you.width - 22, y: bottom }, turn, 0.5)
+    const isLarge = width >= LEAST_LARGE && stageHeight >= LEAST_FOR_BOW
+    const turn = Math.max(y + height, bottom) + (isLarge ? 60 : 34)
+    const end = { x: you.x + (isLarge ? you.width / 2 : you.width - 22), y: bottom }
+    return between({ x: x + width * 0.12, y: y + height }, end, turn, 0.5)
   }
   const isBelow = x < you.x + you.width
   const start = { x: x + width * (isBelow || width >= WIDE.card ? 0.3 : 0.7), y }

@@ -187,7 +187,7 @@ export const steps = {
     },
     done: {
       title: 'What happened?',
-      text: 'The request is over. “Stages” lists everything it did. You can also break something and repeat it.',
+      text: 'The request is over. “Stages” lists everything it did.',
     },
     'plan-change': {
       title: 'Why a job?',

@@ -182,7 +182,7 @@ export const steps: Texts<typeof en> = {
     },
     done: {
       title: '发生了什么？',
-      text: '请求已经结束。“阶段”列出了它的全过程。也可以制造一个故障后重试。',
+      text: '请求已经结束。“阶段”列出了它的全过程。',
     },
     'plan-change': {
       title: '为什么需要任务？',
