@@ -2,7 +2,7 @@ import type { Output } from './command'
 import { textWidth } from './text-width'
 
 /** A narrower column would have only a word or two on each line. */
-const NARROWEST_COLUMN = 24
+export const NARROWEST_COLUMN = 24
 
 /** A word with the spaces before it. A suggested command counts as one word, because a line break would break it when it is pasted. */
 const WORD = / *(?:["(]?(?:dingo-sandbox|dingodb_cli|npx) (?:"[^"]*"|'[^']*'|.)*?(?:[.,;](?= )|$)|[^ ]+)/g

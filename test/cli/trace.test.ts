@@ -48,8 +48,20 @@ describe('command trace put', () => {
     const lines = (await run('trace', 'put', 'r-test--narrow', 'hello')).stdout.trimEnd().split('\n')
     expect(lines.filter(({ length }) => length > 90)).toEqual([])
     const column = lines[2]?.indexOf('WHY') ?? 0
-    const continued = lines.slice(3).filter((each) => !/^ *\d+\.\d\d +\d+\.\d\d /.test(each))
+    const continued = lines.slice(3, -2).filter((each) => !/^ *\d+\.\d\d +\d+\.\d\d /.test(each))
     expect(new Set(continued.map((each) => each.search(/\S/)))).toEqual(new Set([column]))
+  })
+
+  it('puts each reason below its stage in a narrow terminal, names the store, and explains the star', async () => {
+    line.columns = 70
+    const { stdout } = await run('trace', 'put', 'r-test--narrower', 'hello')
+    const lines = stdout.trimEnd().split('\n')
+    expect(lines.filter(({ length }) => length > 70)).toEqual([])
+    const heading = lines.findIndex((each) => each.includes('STAGE'))
+    const reasons = lines.slice(heading + 1, -2).filter((each) => !/^ *\d+\.\d\d +\d+\.\d\d /.test(each))
+    expect(Math.min(...reasons.map((each) => each.search(/\S/)))).toBeGreaterThan(lines[heading]!.indexOf('STAGE'))
+    expect(stdout).toMatch(/asks\s+S\d\./)
+    expect(lines.at(-1)).toBe('* The answer waited for this stage (the critical path).')
   })
 
   it('leaves JSON and values on one line in a terminal', async () => {

@@ -3,7 +3,7 @@ import type { Timer } from '../../env'
 import type { StepKind } from '../../tracing/breakpoint'
 import type { TracingControl, PausedOperation } from '../../tracing/tracing-views'
 import type { CommandWorld } from '../command'
-import type { NameOf } from './trace-output'
+import type { TraceNames } from './trace-output'
 import { stageText } from './trace-output'
 
 const steps: ReadonlyMap<string, StepKind> = new Map<string, StepKind>([
@@ -23,7 +23,7 @@ export const stepKeysHelp = 'Enter or o: step over, i: step into, u: step out, c
 export async function stepWalk(
   tracing: TracingControl,
   traceId: string,
-  nameOf: NameOf,
+  names: TraceNames,
   world: CommandWorld,
 ): Promise<void> {
   const keys = world.readKeys()[Symbol.asyncIterator]()
@@ -33,7 +33,7 @@ export async function stepWalk(
       const pause = await nextPause(tracing, traceId, before, world.signal)
       if (pause === undefined) return
       before = pause.pauseId
-      world.output.note(stageText(tracing.stage(traceId, pause.stageId), nameOf))
+      world.output.note(stageText(tracing.stage(traceId, pause.stageId), names))
       if (!(await takeStep(tracing, pause, keys))) return
     }
   } finally {

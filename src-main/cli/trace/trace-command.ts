@@ -184,10 +184,12 @@ function trace(
     const names = new Map([[0, 'client'], ...nodes.map(({ nodeId, name }) => [nodeId, name] as const)])
     const nameOf = (nodeId: number) => names.get(nodeId) ?? `node ${String(nodeId)}`
     const shownName = (nodeId: number) => shortNodeName(nameOf(nodeId))
+    const byAddress = new Map(nodes.map(({ nodeId, serverAddress }) => [serverAddress, shownName(nodeId)]))
+    const shownNames = { nameOf: shownName, byAddress }
     try {
       const stopWatching = controller.watch()
       const { traceId } = await start(remote.stepping, isStepped)
-      if (isStepped) await stepWalk(controller, traceId, shownName, world)
+      if (isStepped) await stepWalk(controller, traceId, shownNames, world)
       await untilWhole(controller, traceId, world)
       stopWatching()
       const view = controller.trace(traceId)
@@ -199,7 +201,9 @@ function trace(
       } else {
         const shown = value === undefined ? undefined : options.flag('hex') ? bytesToHex(value) : readable(value)
         const found = shown === undefined ? `The key ${subject} has no value.` : `The value is ${shown}`
-        await world.output.write(`${traceTree(view, shownName, hasRead ? found : undefined)}\n`)
+        await world.output.write(
+          `${traceTree(view, shownNames, world.terminalColumns(), hasRead ? found : undefined)}\n`,
+        )
       }
       for (const format of exportFormats) {
         const file = options.text(format)

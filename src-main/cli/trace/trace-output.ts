@@ -5,20 +5,47 @@ import { nameNodes } from '../../shared/words/name-nodes'
 import { english } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
 import { ownNodeNames } from '../../shared/node-names'
+import { printableLine } from '../../shared/visible-text'
 import type { StageEvent, StageDatum } from '../../tracing/stage-event'
 import type { TraceView } from '../../tracing/tracing-views'
 import { plainMessage } from '../../inspection/plain-message'
 import { readable } from '../byte-arguments'
+import { NARROWEST_COLUMN } from '../fit-lines'
 import { textTable } from '../shapes'
 
 /** Returns the name of a node, or `client` for the id 0. */
 export type NameOf = (nodeId: number) => string
 
+/** How the text of a trace names its nodes. */
+export interface TraceNames {
+  readonly nameOf: NameOf
+  /** The name of the node at each `host:port`. */
+  readonly byAddress: ReadonlyMap<string, string>
+}
+
+function causeText(cause: Text, { nameOf, byAddress }: TraceNames): string {
+  const { id, parameters } = nameNodes(cause, nameOf)
+  const { address } = parameters
+  const name = typeof address === 'string' ? byAddress.get(address) : undefined
+  return english({ id, parameters: name === undefined ? parameters : { ...parameters, address: name } })
+}
+
 const partOf = /^(?:log\.record|rawEngine\.columnFamily)$/
 const milliseconds = (ms: number) => ms.toFixed(2)
 
-/** In the order of time; a star marks the critical path. @param outcome a line to add to the headline */
-export function traceTree({ summary, stages, criticalPath }: TraceView, nameOf: NameOf, outcome?: string): string {
+/**
+ * In the order of time; a star marks the critical path.
+ *
+ * @param columns the width of the terminal, if there is one
+ * @param outcome a line to add to the headline
+ */
+export function traceTree(
+  { summary, stages, criticalPath }: TraceView,
+  names: TraceNames,
+  columns: number | undefined,
+  outcome?: string,
+): string {
+  const { nameOf } = names
   const critical = new Set(criticalPath)
   const depths = depthsOf(stages)
   const rows = stages.map((event) => [
@@ -27,12 +54,26 @@ export function traceTree({ summary, stages, criticalPath }: TraceView, nameOf: 
     critical.has(stageId(event)) ? '*' : '',
     `${'  '.repeat(depthOf(event, depths))}${nameOf(event.nodeId)} ${event.stage}${event.fate === undefined ? '' : ` (${event.fate})`}`,
     event.error === undefined
-      ? english(nameNodes(event.cause, nameOf))
+      ? causeText(event.cause, names)
       : `${event.error.code}: ${ownNodeNames.inText(event.error.message)}`,
   ])
   const isHeld = stages.some(({ heldMs }) => heldMs > 0)
   const head = [headline(summary, isHeld), ...(outcome === undefined ? [] : [outcome])]
-  return [...head, '', textTable(['AT MS', 'TOOK MS', '', 'STAGE', 'WHY'], rows)].join('\n')
+  return [...head, '', stageTable(rows, columns), '', '* The answer waited for this stage (the critical path).'].join(
+    '\n',
+  )
+}
+
+/** If the terminal has no room for the column WHY, each reason goes below its stage. */
+function stageTable(rows: ReadonlyArray<readonly string[]>, columns = Infinity): string {
+  const wide = textTable(['AT MS', 'TOOK MS', '', 'STAGE', 'WHY'], rows)
+  if (wide.indexOf('WHY') + NARROWEST_COLUMN <= columns) return wide
+  const [heading = '', ...lines] = textTable(['AT MS', 'TOOK MS', '', 'STAGE, AND WHY'], rows).split('\n')
+  const withReasons = rows.flatMap(([, , , stage = '', why = ''], place) => {
+    const indent = heading.indexOf('STAGE') + stage.search(/\S/) + 2
+    return [lines[place] ?? '', ' '.repeat(indent) + printableLine(why)]
+  })
+  return [heading, ...withReasons].join('\n')
 }
 
 /** @param wasHeld whether it was paused */
@@ -109,15 +150,15 @@ const datumJson = ({ name, type, bytes, length, json }: StageDatum) => ({
 
 const MOST_LINES = 24
 
-export function stageText(event: StageEvent, nameOf: NameOf): string {
+export function stageText(event: StageEvent, names: TraceNames): string {
   const { stage, nodeId, entry, cause, before, after } = event
   const where =
     entry === undefined
       ? ''
       : `  region ${String(entry.regionId)}, term ${String(entry.term)}, index ${String(entry.index)}`
   return [
-    `── ${stage} on ${nameOf(nodeId)}${where}`,
-    `   ${english(nameNodes(cause, nameOf))}`,
+    `── ${stage} on ${names.nameOf(nodeId)}${where}`,
+    `   ${causeText(cause, names)}`,
     ...before.flatMap((datum) => datumLines('takes', datum)),
     ...after.flatMap((datum) => datumLines('makes', datum)),
   ].join('\n')
