@@ -40,7 +40,7 @@ export function nodeUnavailable(
   cause?: unknown,
   failure?: ConnectionFailure,
 ): SandboxError {
-  const effect = sent ? mayBeDone(method) : text('requestErrors.hadNoEffect')
+  const effect = sent || onlyReads(method) ? mayBeDone(method) : text('requestErrors.hadNoEffect')
   return new SandboxError('RPC_UNAVAILABLE', text('requestErrors.noAnswer', { address, method, reason, effect }), {
     details: { address, method, sent, reason: english(reason), ...(failure !== undefined && { failure }) },
     cause,
