@@ -13,6 +13,7 @@ import type { RegionChangeStep, RegionJob } from '../inspection/region-change'
 import { middleKeyOf, neighboursOf, regionChangeOf } from '../inspection/region-change'
 import { keyViewOf } from '../inspection/key-view'
 import { lacksKeys, readRegionMap } from '../inspection/region-map'
+import { requestSplit } from '../inspection/request-split'
 import { hexOption, keyOptions, keyWords } from './byte-arguments'
 import type { Command, CommandWorld } from './command'
 import { printResult } from './command'
@@ -60,7 +61,7 @@ Clients keep working. With --table, KEY is a key of that table, as for "get"; in
         const [given = new Uint8Array()] = keysOf?.(words) ?? []
         key = words.encode(given)
       }
-      const newRegionId = await client.regions.split(key, waiting(options, world)).catch((thrown: unknown) => {
+      const newRegionId = await requestSplit(reader, key, waiting(options, world)).catch((thrown: unknown) => {
         const [word = ''] = options.words
         if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
           throw thrown

@@ -10,6 +10,7 @@ import { vectorIdRange } from '../inspection/region-keys'
 import { isPlanned, ownTableIdOf } from '../inspection/region-map'
 import type { IndexSummary } from '../shared/index-summary'
 import { indexSummaryText, invalidVectorsText } from '../shared/index-summary'
+import type { RegionConcern } from '../shared/region-choices'
 import { regionConcerns } from '../shared/region-choices'
 import { english, text } from '../shared/words/text'
 import { epochText } from '../shared/model/epoch'
@@ -57,7 +58,10 @@ const listCommand: Command = {
         concerns.join(' '),
         epochText(entry.epoch),
         leaderStoreId === undefined ? 'none' : short(leaderStoreId),
-        storeIds.map(short).join(' '),
+        storeIds
+          .toSorted((one, other) => one - other)
+          .map(short)
+          .join(' '),
         ...endsOf(entry, maps.names),
         index === undefined ? '' : english(indexSummaryText(index)),
       ]
@@ -263,14 +267,22 @@ function indexLines({ entry, index }: RegionFacts): readonly string[] {
   return [`Index: ${english(indexSummaryText(index))}`, ...reason, ...cause, ...advice]
 }
 
+const reportedConcerns: ReadonlySet<RegionConcern> = new Set(['degraded', 'replication-lag', 'other-epoch'])
+
 function regionText(facts: RegionFacts, names: Catalogue): string {
   const { entry, concerns, leaderStoreId } = facts
   const [start, end] = endsOf(entry, names)
   const leader = leaderStoreId === undefined ? ', no leader' : ''
-  const problems = concerns.map((concern) => `Problem: ${problemWords.en[concern].label}`)
+  const problems = concerns.map((concern) => {
+    const source = reportedConcerns.has(concern)
+      ? ' (from the last reports to the coordinators; the answers below are newer)'
+      : ''
+    return `Problem: ${problemWords.en[concern].label}${source}`
+  })
   return [
-    `${printableLine(entry.name)} (${String(entry.id)}): ${stateName(entry.state)}${leader}, epoch ${epochText(entry.epoch)}`,
+    `Region ${String(entry.id)}: ${stateName(entry.state)}${leader}, epoch ${epochText(entry.epoch)}`,
     `from ${start} up to ${end}`,
+    `Name: ${printableLine(entry.name)}`,
     sizeText(facts),
     ...indexLines(facts),
     ...problems,
@@ -278,13 +290,15 @@ function regionText(facts: RegionFacts, names: Catalogue): string {
 }
 
 function peersText({ entry, leaderStoreId }: RegionFacts, nodes: NodeNames): string {
-  const peers = entry.peers.map((peer) => [
-    nodes.short(peer.storeId),
-    peer.role.toUpperCase(),
-    addressJson(peer.serverLocation) ?? '',
-    addressJson(peer.raftLocation) ?? '',
-    peer.storeId === leaderStoreId ? 'leader' : '',
-  ])
+  const peers = entry.peers
+    .toSorted((one, other) => one.storeId - other.storeId)
+    .map((peer) => [
+      nodes.short(peer.storeId),
+      peer.role.toUpperCase(),
+      addressJson(peer.serverLocation) ?? '',
+      addressJson(peer.raftLocation) ?? '',
+      peer.storeId === leaderStoreId ? 'leader' : '',
+    ])
   return textTable(['STORE', 'ROLE', 'SERVER', 'RAFT', ''], peers)
 }
 
@@ -294,7 +308,8 @@ function plannedText({ id, state, name, epoch }: RegionEntry, jobId: number | un
     ? `A split that was cancelled or failed has left this region behind. It has no keys. To drop it: dingo-sandbox region drop ${String(id)}`
     : 'A split has just given it keys, which the coordinators learn within seconds. Run this command again.'
   return [
-    `${printableLine(name)} (${String(id)}): ${stateName(state)}, epoch ${epochText(epoch)}`,
+    `Region ${String(id)}: ${stateName(state)}, epoch ${epochText(epoch)}`,
+    `Name: ${printableLine(name)}`,
     jobId === undefined
       ? afterSplit
       : `It has no keys yet: job ${String(jobId)} is still splitting another region. See "jobs".`,
@@ -307,5 +322,5 @@ function sizeText({ entry, figures }: RegionFacts): string {
   // DingoDB never counts these.
   const uncounted = isTransactionalKey(entry.range.start) ? 'not counted' : unknown
   const size = sizeBytes === undefined ? unknown : formatBytes(sizeBytes, 'en')
-  return `Size: ${size}, keys: ${keyCount === undefined ? uncounted : formatCount(keyCount, 'en')}`
+  return `Size: ${size}, rows: ${keyCount === undefined ? uncounted : formatCount(keyCount, 'en')}`
 }

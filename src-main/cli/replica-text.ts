@@ -1,6 +1,7 @@
 // The part of `region show` that compares the coordinators with the stores, as the tab Metadata does.
 import { plainMessage } from '../inspection/plain-message'
 import type { RegionDetail, ReplicaView } from '../inspection/region-detail'
+import { endTexts } from '../inspection/region-keys'
 import { RegionSchema } from '../rpc/generated/dingodb/store_internal_pb'
 import { groupBy, maxOf } from '../shared/collections'
 import { counted } from '../shared/counted'
@@ -12,13 +13,16 @@ import { printableLine } from '../shared/visible-text'
 import { english } from '../shared/words/text'
 import { epochJson, textTable } from './shapes'
 
-const keysText: MetadataNames['keys'] = (keys, { startKey, endKey }) => {
-  if (keys === undefined || 'hashPart' in keys || keys.areIds !== true) return `${startKey} to ${endKey}`
-  return `id ${keys.from || '1'} to ${keys.to || 'the end'}`
+function metadataOf(detail: RegionDetail, names: NodeNames): RegionMetadata {
+  const { tableName } = detail.startKey
+  const keysText: MetadataNames['keys'] = (keys, { startKey, endKey }) => {
+    if (keys !== undefined && 'from' in keys && keys.areIds === true)
+      return `id ${keys.from || '1'} to ${keys.to || 'the end'}`
+    const ends = keys === undefined || tableName === undefined ? [startKey, endKey] : endTexts(tableName, keys)
+    return ends.join(' to ')
+  }
+  return regionMetadata(detail, { store: names.short, keys: keysText })
 }
-
-const metadataOf = (detail: RegionDetail, names: NodeNames): RegionMetadata =>
-  regionMetadata(detail, { store: names.short, keys: keysText })
 
 /** Returns the headline with its reason, and a table with the state and the fields of each node. */
 export function replicasText(detail: RegionDetail, names: NodeNames): string {
@@ -39,6 +43,9 @@ export function replicasText(detail: RegionDetail, names: NodeNames): string {
     ...indexLines(metadata, detail, names),
     ...(hasDifference ? ['* differs'] : []),
     ...errors,
+    ...sharedLines(metadata),
+    '',
+    'The epoch is the version of the peers (conf_version), then that of the range (version).',
   ].join('\n')
 }
 
@@ -51,24 +58,30 @@ const cellText = (cell: MetadataCell | undefined): string =>
 /** Keys and states of an index are too long for a column. */
 const isInTable = ({ field }: MetadataRow): boolean => field !== 'index' && field !== 'keys'
 
-/** A value that all nodes share is printed once, and does not widen a column. */
 function fieldsTable({ coordinatorState, stores, fields }: RegionMetadata, names: NodeNames): string {
-  const shown = fields.filter(isInTable)
-  const labelWidth = maxOf(shown.map(({ label }) => english(label).length))
-  const [headings = '', states = '', ...rows] = textTable(
+  const unshared = fields.filter((row) => isInTable(row) && row.shared === undefined)
+  return textTable(
     ['', 'COORDINATORS', ...stores.map(({ storeId }) => names.short(storeId))],
     [
       ['State', coordinatorState, ...stores.map(stateText)],
-      ...shown.map(({ label, shared, coordinator, stores }) =>
-        shared === undefined ? [english(label), cellText(coordinator), ...stores.map(cellText)] : [english(label)],
-      ),
+      ...unshared.map(({ label, coordinator, stores }) => [
+        english(label),
+        cellText(coordinator),
+        ...stores.map(cellText),
+      ]),
     ],
-  ).split('\n')
-  const withShared = rows.map((row, place) => {
-    const shared = shown[place]?.shared
-    return shared === undefined ? row : `${row.padEnd(labelWidth)}  ${printableLine(english(shared))}`
-  })
-  return [headings, states, ...withShared].join('\n')
+  )
+}
+
+/** A value that all nodes share is printed once, and does not widen a column. */
+function sharedLines({ fields }: RegionMetadata): string[] {
+  const rows = fields
+    .filter(isInTable)
+    .flatMap(({ label, shared }) => (shared === undefined ? [] : { label: english(label), value: english(shared) }))
+  if (rows.length === 0) return []
+  const width = maxOf(rows.map(({ label }) => label.length))
+  const lines = rows.map(({ label, value }) => `  ${label.padEnd(width)}  ${printableLine(value)}`)
+  return ['', 'The same on all nodes that answer:', ...lines]
 }
 
 /** Empty if all nodes have the keys that the first lines of the command show. */

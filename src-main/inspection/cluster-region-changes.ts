@@ -15,6 +15,7 @@ import type { TypedBytes } from './keyspace'
 import { keyPrefixes, readTyped } from './keyspace'
 import { dropOrphan } from './orphan-regions'
 import type { RegionChangeStep, RegionJob } from './region-change'
+import { requestSplit } from './request-split'
 import { middleKeyOf, regionChangeOf } from './region-change'
 import { readJob } from './read-job'
 
@@ -56,7 +57,7 @@ export class ClusterRegionChanges {
    * @throws SandboxError INVALID_ARGUMENT for a key of another region, and with fewer than two keys without a middle
    */
   async split(regionId: number, typed: TypedBytes | undefined): Promise<RegionJob> {
-    await this.#reader.client().regions.split(await this.#splitKey(regionId, typed))
+    await requestSplit(this.#reader, await this.#splitKey(regionId, typed))
     return this.#begun(regionId)
   }
 
@@ -119,7 +120,7 @@ export class ClusterRegionChanges {
     const waiting = { traceId, wait: true }
     switch (change.kind) {
       case 'split':
-        await client.regions.split(await this.#splitKey(regionId, change.key), waiting)
+        await requestSplit(this.#reader, await this.#splitKey(regionId, change.key), waiting)
         break
       case 'merge':
         await client.regions.merge(regionId, change.targetId, waiting)

@@ -9,10 +9,10 @@ import { groupBy } from '../shared/collections'
 import type { DifferenceKind, RegionDifference } from '../shared/region-differences'
 import type { LeaderAnswers } from './ask-leaders'
 import type { Catalogue } from './catalogue'
-import { keyViewOf } from './key-view'
 import { tableOfRegion } from './locks'
 import { LAGGING_ENTRIES } from '../shared/region-metadata'
 import { runningLeader } from './region-facts'
+import { comparedEndTexts } from './region-keys'
 import { isIncomplete, ownTableIdOf } from './region-map'
 import type { ReplicaAnswer } from './replica-answer'
 import { isRemovedState } from './replica-answer'
@@ -153,8 +153,8 @@ export function withCauses(
 /** The stores that should have a replica. */
 const peersText = (region: Region | undefined): string => (region === undefined ? '' : storeIdsOf(region).join(' '))
 
-export function keysText({ start, end }: KeyRange, names: Catalogue): string {
-  return `${keyViewOf(start, names).text} … ${keyViewOf(end, names).text}`
+export function keysText(range: KeyRange, names: Catalogue): string {
+  return comparedEndTexts(range, names).join(' … ')
 }
 
 /** Each is measured within one answer, because busy regions get many entries between two. */

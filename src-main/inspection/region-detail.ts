@@ -46,7 +46,7 @@ export interface RegionDetail {
   readonly endKey: KeyView
   /** The region as the coordinators know it. */
   readonly coordinator: ReplicaFields
-  /** One for each peer in the coordinators' entry, at most 100. */
+  /** One for each peer in the coordinators' entry, in the order of store ids, at most 100. */
   readonly replicas: ReplicaView[]
   /** The fields on which the coordinators and the replicas disagree. */
   readonly differing: ReadonlyArray<keyof ReplicaFields>
@@ -119,7 +119,9 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
   const addresses = new Map(stores.map(({ id, serverLocation }) => [id, formatLocation(serverLocation)]))
   const addressOf = ({ storeId, serverLocation }: Peer) => addresses.get(storeId) ?? formatLocation(serverLocation)
   const replicas = await Promise.all(
-    peers.map((peer) => inspectReplica(client, entry, peer, addressOf(peer), names, storeIdOf, budget)),
+    peers
+      .toSorted((one, other) => one.storeId - other.storeId)
+      .map((peer) => inspectReplica(client, entry, peer, addressOf(peer), names, storeIdOf, budget)),
   )
   const coordinator = fieldsOf(entry, entry.state, status.lastLeaderId, names)
   const ofLeader = replicas.find(({ view }) => view.storeId === known.leaderStoreId)?.view.index

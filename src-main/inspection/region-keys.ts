@@ -1,4 +1,4 @@
-import { noBytes } from '../shared/bytes'
+import { compareBytes, noBytes } from '../shared/bytes'
 import { partitionIdOf, USER_KEY_AT } from '../shared/store-key'
 import { VECTOR_ID_END, vectorIdOf, vectorIdsOf } from '../shared/vector-key'
 import type { KeyRange } from '../shared/model/key-range'
@@ -7,7 +7,7 @@ import type { TableRegionKeys } from '../shared/table-stages'
 import { tableLabel } from '../shared/table-label'
 import { layoutOf } from '../client/table-description'
 import type { Catalogue, CatalogueTable } from './catalogue'
-import { boundaryText } from './key-view'
+import { boundaryText, keyViewOf } from './key-view'
 
 /**
  * The keys of a table that belong to one region: a range, whose open ends are empty, or a part of all hashes. Undefined if the
@@ -32,8 +32,9 @@ export function regionKeys(
   const from = boundaryText(range.start.subarray(USER_KEY_AT), table.rows)
   const to = boundaryText(range.end.subarray(USER_KEY_AT), table.rows)
   if (from === '' && to === '') return partition
-  const whole = partition !== undefined && 'from' in partition ? partition : { from: '', to: '' }
-  return { from: from || whole.from, to: to || whole.to }
+  if (partition === undefined) return { from, to }
+  if ('hashPart' in partition) return { from, to, within: partition }
+  return { from: from || partition.from, to: to || partition.to }
 }
 
 /**
@@ -48,15 +49,41 @@ export function tableRangeTexts(
   const table = names.tableOfPartition(partitionId)
   const keys = regionKeys({ partitionId, range, vectorIndex: undefined }, table)
   if (table === undefined || keys === undefined) return undefined
-  const name = tableLabel(table)
-  if ('hashPart' in keys) {
-    const part = `${name}, hash part ${String(keys.hashPart + 1)} of ${String(keys.hashParts)}`
-    return [`start of ${part}`, `end of ${part}`]
-  }
-  return [
-    keys.from === '' ? `start of ${name}` : `${name}/${keys.from}`,
-    keys.to === '' ? `end of ${name}` : `${name}/${keys.to}`,
-  ]
+  return endTexts(tableLabel(table), keys)
+}
+
+/** Returns both ends of some keys of the table `name` in English, as {@link tableRangeTexts} does. */
+export function endTexts(name: string, keys: TableRegionKeys): readonly [start: string, end: string] {
+  const { from, to, within } = 'hashPart' in keys ? { from: '', to: '', within: keys } : keys
+  const part = within === undefined ? '' : `, hash part ${String(within.hashPart + 1)} of ${String(within.hashParts)}`
+  const start = from === '' ? `start of ${name}` : `${name}/${from}`
+  const end = to === '' ? `end of ${name}` : `${name}/${to}`
+  return [start + part, end + part]
+}
+
+/**
+ * Returns both ends of a range that may be damaged. Only the exact ends of its partition get the words of
+ * {@link tableRangeTexts}, so that a wrong end never looks like the right one.
+ */
+export function comparedEndTexts(range: KeyRange, names: Catalogue): readonly [start: string, end: string] {
+  const partitionId = partitionIdOf(range.start) ?? 0
+  const hasVectors = names.vectorTableOfPartition?.(partitionId) !== undefined
+  const [start, end] = (hasVectors ? undefined : tableRangeTexts(range, names)) ?? []
+  const shown = (key: Uint8Array, borderId: number, words: string | undefined) =>
+    words !== undefined && key.length === USER_KEY_AT && partitionIdOf(key) === borderId
+      ? words
+      : keyViewOf(key, names).text
+  return [shown(range.start, partitionId, start), shown(range.end, partitionId + 1, end)]
+}
+
+/** Returns whether a range partition begins at the key. Its first region may be stored with an earlier start, which no row can have. */
+export function beginsPartition(key: Uint8Array, names: Pick<Catalogue, 'tableOfPartition'>): boolean {
+  const table = names.tableOfPartition(partitionIdOf(key) ?? 0)
+  const layout = table && layoutOf(table.definition)
+  if (table === undefined || layout?.strategy !== 'range') return false
+  const index = table.partitions.findIndex(({ partitionId }) => partitionId === partitionIdOf(key))
+  const boundary = layout.boundaries[index - 1]
+  return boundary !== undefined && compareBytes(boundary, key.subarray(USER_KEY_AT)) === 0
 }
 
 /** The ids of a region with vectors. Each partition's keys reach to the largest id, but the next one gets those from its own first id. */

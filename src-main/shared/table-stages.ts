@@ -4,8 +4,14 @@ import type { ReplicaStateName } from './model/replica'
 
 /** The keys of a table that belong to one region: a range, whose open ends are empty, or a part of all hashes. */
 export type TableRegionKeys =
-  | { readonly from: string; readonly to: string; readonly areIds?: true }
-  | { readonly hashPart: number; readonly hashParts: number }
+  | { readonly from: string; readonly to: string; readonly areIds?: true; readonly within?: HashPart }
+  | HashPart
+
+/** One partition of a table that is partitioned by hash, counted from 0. A split divides it into ranges `within` it. */
+export interface HashPart {
+  readonly hashPart: number
+  readonly hashParts: number
+}
 
 /** A stage lists at most this many regions of a table. */
 export const MOST_SHOWN_REGIONS = 64

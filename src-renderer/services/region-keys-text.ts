@@ -4,9 +4,10 @@ import type { RegionKeys } from '../../src-main/inspection/region-keys'
 /** Returns a function that names the keys of a region: `before g`, and in sentences `keys before g`. */
 export function useRegionKeysText() {
   const { t } = useI18n()
-  return (keys: NonNullable<RegionKeys>, form: 'short' | 'sentence'): string => {
+  return function keysText(keys: NonNullable<RegionKeys>, form: 'short' | 'sentence'): string {
     if ('hashPart' in keys) return t(`regionKeys.${form}.hash`, { part: keys.hashPart, parts: keys.hashParts })
-    const { from, to } = keys
+    const { from, to, within } = keys
+    if (within !== undefined) return `${keysText({ from, to }, form)} (${keysText(within, 'short')})`
     if (keys.areIds === true) {
       if (to === '') return from === '' ? t('indexState.ids.all') : t('indexState.ids.from', { from })
       if (from === '') return t('indexState.ids.before', { to })

@@ -30,7 +30,7 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
     // Earlier releases have no indexes of the SQL layer.
     const indexes = /\nINDEX .*\nMEMBERS\.BY_CITY +1113 /.test((await run('table', 'show', 'SHOP.MEMBERS')).stdout)
     expect(indexes).toBe(release !== '0.8.0')
-    expect((await run('region', 'show', '1055')).stdout).toMatch(/^T_1006_ORDERS_part_1106/)
+    expect((await run('region', 'show', '1055')).stdout).toMatch(/^Name: T_1006_ORDERS_part_1106/m)
     expect(await json('get', '3', '--table', 'SHOP.MEMBERS')).toMatchObject({
       found: true,
       row: { ID: 3, MAIL: 'm3@example.org', CITY: 'Porto', JOINED: '2013-01-04' },
@@ -164,7 +164,7 @@ describe('command doctor', () => {
         What to do: If the store has lost its disk, replace the replica with DingoDB's own tool. For region 1014 on store 20001, run "dingodb_cli RemovePeerRegion --region_id 1014 --store_id 20001", then "dingodb_cli AddPeerRegion --region_id 1014 --store_id 20001".
 
       Error: 1 region has a replica with another key range. The replica is damaged: its epoch is right, so it has missed no split or merge.
-        region 1013 (MYSQL.DINGO_DDL_HISTORY) on store 20002: t/1022 … DINGO_DDL_HISTORY/\\x80, coordinators: t/1022 … t/1023
+        region 1013 (MYSQL.DINGO_DDL_HISTORY) on store 20002: start of DINGO_DDL_HISTORY … DINGO_DDL_HISTORY/\\x80, coordinators: start of DINGO_DDL_HISTORY … end of DINGO_DDL_HISTORY
         What to do: To repair it, replace the replica with DingoDB's own tool. For region 1013 on store 20002, run "dingodb_cli RemovePeerRegion --region_id 1013 --store_id 20002", then "dingodb_cli AddPeerRegion --region_id 1013 --store_id 20002".
 
       Warning: 1 region has a replica with another epoch. The older one has missed a split, a merge or a change of peers.

@@ -50,8 +50,13 @@ describe('with three stores', () => {
     const { stdout } = await run('show', String(regionId))
     expect(stdout).toContain('The coordinators and all 3 stores agree.')
     expect(stdout).toMatch(
-      /^ +COORDINATORS +S1 +S2 +S3\nState( +NORMAL){4}\nVersion of the range +1\nVersion of the peers +1$/m,
+      /^ +COORDINATORS +S1 +S2 +S3\nState( +NORMAL){4}\nTerm +-( +\d+){3}\nLog index: saved · applied +-/m,
     )
+    expect(stdout).toMatch(
+      /^The same on all nodes that answer:\n {2}Version of the range +1\n {2}Version of the peers +1$/m,
+    )
+    expect(stdout).toMatch(new RegExp(`^Region ${String(regionId)}: NORMAL, epoch 1-1\n`))
+    expect(stdout).toContain('The epoch is the version of the peers (conf_version), then that of the range (version).')
     expect(stdout).not.toContain('META_REGION')
     const { stdout: withRecord } = await run('show', String(regionId), '--record')
     expect(withRecord).toMatch(
@@ -76,6 +81,40 @@ describe('with three stores', () => {
     expect(stdout).toContain(`S${String(cutOff - 20_000)} has not applied the split yet.`)
     expect(stdout).toMatch(/^Keys on S\d and S\d: r-test--m to .*\nKeys on S\d: r-test-- to .* \*$/m)
     expect(stdout).toMatch(/^Version of the range +2 +2 .*1 \*/m)
+  })
+
+  it('refuses a split at the first key of a range partition', async () => {
+    await cluster.run(line.run('table', 'create', 'T', '--split-at', 'm'))
+    const before = await regions()
+    const { status, stderr } = await run('split', 'm', '--table', 'T')
+    expect([status, stderr]).toEqual([2, expect.stringMatching(/Region \d+ already begins at the key T\/m\./)])
+    expect(await regions()).toEqual(before)
+  })
+
+  it('names the hash part of both halves of a split region, and lists stores in order', async () => {
+    await cluster.run(line.run('table', 'create', 'P', '--partitions', '3'))
+    await run('split', 'ada', '--table', 'P')
+    await cluster.until(async () => (await cluster.client.regions.list()).length === 5)
+    await cluster.run(cluster.simulated.env.clock.sleep(10_000))
+    const { stdout } = await run('list')
+    expect(stdout).toMatch(/start of P, (hash part \d of 3) +P\/ada, \1$/m)
+    expect(stdout).toMatch(/P\/ada, (hash part \d of 3) +end of P, \1$/m)
+    for (const { id } of await regions())
+      expect((await run('show', String(id))).stdout).toMatch(/COORDINATORS +S1 +S2 +S3\n.*\nS1 .*\nS2 .*\nS3 /s)
+  })
+
+  it('names the end of a table where the keys of stores differ', async () => {
+    await cluster.run(line.run('table', 'create', 'T'))
+    const id = Math.max(...(await regions()).map((region) => region.id))
+    const { status } = await cluster.run(cluster.client.regions.get(id))
+    const cutOff = status.lastLeaderId === 20_003 ? 20_002 : 20_003
+    for (const other of [20_001, 20_002, 20_003].filter((storeId) => storeId !== cutOff))
+      await cluster.run(cluster.host.faults.disconnectLink(cutOff, other))
+    await run('split', 'w', '--table', 'T', '--no-wait')
+    await cluster.run(cluster.simulated.env.clock.sleep(10_000))
+    expect((await run('show', String(id))).stdout).toMatch(
+      /^Keys on S\d and S\d: T\/w to end of T\nKeys on S\d: start of T to end of T \*$/m,
+    )
   })
 
   it('splits at a key, and returns at once with --no-wait', async () => {

@@ -54,9 +54,9 @@ describe('the metrics of a real DingoDB', () => {
       const { stdout } = await cluster.clock.finish(line.run('region', 'show', String(regionId), ...options))
       return stdout
     }
-    expect(await show('healthy', 80_003)).toMatch(/^Size: not reported yet, keys: not reported yet$/m)
-    expect(await show('healthy-later', 80_003)).toMatch(/^Size: not reported yet, keys: 4$/m)
+    expect(await show('healthy', 80_003)).toMatch(/^Size: not reported yet, rows: not reported yet$/m)
+    expect(await show('healthy-later', 80_003)).toMatch(/^Size: not reported yet, rows: 4$/m)
     expect(JSON.parse(await show('healthy-later', 80_003, '--json'))).toMatchObject({ sizeBytes: null, keyCount: 4 })
-    expect(await show('healthy-later', 80_007)).toMatch(/keys: not counted$/m)
+    expect(await show('healthy-later', 80_007)).toMatch(/rows: not counted$/m)
   })
 })

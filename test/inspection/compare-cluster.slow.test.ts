@@ -89,7 +89,12 @@ describe('a comparison of the coordinators with the stores', () => {
     if (members !== undefined) members.range = { ...members.range, end: Uint8Array.of(...members.range.end, 0x80) }
     const { differences } = await compare()
     expect(differences.filter(({ kind }) => kind !== 'unknown-region')).toMatchObject([
-      { kind: 'hole', regionId: undefined, tableName: 'SHOP.PRODUCTS' },
+      {
+        kind: 'hole',
+        regionId: undefined,
+        tableName: 'SHOP.PRODUCTS',
+        coordinators: expect.stringMatching(/^start of \S*PRODUCTS … end of \S*PRODUCTS$/) as string,
+      },
       { kind: 'hole', regionId: undefined, tableName: 'SHOP.ORDERS' },
       { kind: 'overlap', regionId: 1060, tableName: 'SHOP.MEMBERS' },
     ])

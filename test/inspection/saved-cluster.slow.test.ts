@@ -182,6 +182,15 @@ describe('a saved cluster', () => {
       { thing: 'region', id: '1001', field: 'epoch', before: '1-1', after: '1-2' },
     ])
   })
+
+  it('names the end of a table in the comparison with a later one', async () => {
+    const before = open(await save())
+    const region = cluster.region(1051)
+    region.range = { ...region.range, end: Uint8Array.of(...region.range.start, 0x80) }
+    expect(await compareClusters(before, open(await save()), cluster.clock)).toMatchObject([
+      { id: '1051', field: 'end key', before: expect.stringMatching(/^end of \S*PRODUCTS$/) as string },
+    ])
+  })
 })
 
 describe('the file of a saved cluster', () => {

@@ -9,6 +9,7 @@ import type { CatalogueTable } from '../catalogue'
 import type { ClusterMaps } from '../cluster-reader'
 import { ClusterReader } from '../cluster-reader'
 import { keyViewOf, NO_TABLES } from '../key-view'
+import { comparedEndTexts } from '../region-keys'
 import type { OpenedFile } from './open-saved-cluster'
 
 export type ComparedThing = 'coordinator' | 'store' | 'region' | 'table'
@@ -29,7 +30,14 @@ export interface ClusterDifference {
 
 /** By name: texts that can be compared. Undefined for no value. */
 type Fields = Readonly<Record<string, string | undefined>>
-type Things = ReadonlyMap<string, { readonly name: string; readonly fields: Fields }>
+type Things = ReadonlyMap<string, Thing>
+
+interface Thing {
+  readonly name: string
+  readonly fields: Fields
+  /** The words for fields that are compared in another form. */
+  readonly shown?: Fields
+}
 
 /** Nodes first, then tables and regions. Leaves out ranges if a file hides keys. @throws the errors of the clients */
 export async function compareClusters(
@@ -57,10 +65,12 @@ async function read(
     () => ({ timeZone: undefined, savedAtMs }),
   )
   const maps = await reader.maps()
-  const regions = new Map<string, { name: string; fields: Fields }>()
+  const regions = new Map<string, Thing>()
   await inSlices(maps.regions, clock, (region) => {
-    const { id, name } = region.entry
-    regions.set(String(id), { name, fields: regionFields(region, hidesKeys) })
+    const { id, name, range } = region.entry
+    const [start, end] = comparedEndTexts(range, maps.names)
+    const shown = { 'start key': start, 'end key': end }
+    regions.set(String(id), { name, fields: regionFields(region, hidesKeys), shown })
   })
   return {
     coordinator: coordinatorsOf(maps),
@@ -107,7 +117,7 @@ const tableFields = ({ name, schema, definition, indexes }: CatalogueTable): Fie
 
 function differences(thing: ComparedThing, before: Things, after: Things): ClusterDifference[] {
   const found: ClusterDifference[] = []
-  for (const [id, { name, fields }] of before) {
+  for (const [id, { name, fields, shown }] of before) {
     const current = after.get(id)
     if (current === undefined) {
       found.push({ thing, id, name, field: undefined, before: name || id, after: undefined })
@@ -115,7 +125,14 @@ function differences(thing: ComparedThing, before: Things, after: Things): Clust
     }
     for (const [field, value] of Object.entries(fields)) {
       if (value !== current.fields[field]) {
-        found.push({ thing, id, name: current.name, field, before: value, after: current.fields[field] })
+        found.push({
+          thing,
+          id,
+          name: current.name,
+          field,
+          before: shown?.[field] ?? value,
+          after: current.shown?.[field] ?? current.fields[field],
+        })
       }
     }
   }

@@ -8,7 +8,7 @@ export const en = {
     leader: 'Leader',
     engine: 'Engine',
     term: 'Term',
-    log: 'Saved · applied',
+    log: 'Log index: saved · applied',
     index: 'Vector index',
     name: 'Name',
     table: 'Table · partition',
