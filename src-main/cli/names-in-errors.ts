@@ -25,7 +25,9 @@ export async function withReadableNames(
   const { client, tag = '', tables } = cluster
   const { code, details } = error
   const ended = new AbortController()
-  const waiting = AbortSignal.any([signal, ended.signal])
+  const waiting = ended.signal
+  if (signal.aborted) ended.abort()
+  signal.addEventListener('abort', () => ended.abort(), { signal: waiting })
   // Ids are correct, too, so a failure to read the names must not replace the error.
   const soon = <Value>(answer: Promise<Value>) =>
     Promise.race([answer, client.clock.sleep(PATIENCE_MS, waiting)]).catch(() => undefined)

@@ -30,7 +30,7 @@ const { lessons } = useApiClient()
 const store = useLessonStore()
 const nextLesson = computed(() => store.lessons.find(({ number }) => number > progress.number))
 /** The website lacks the lessons about files, and must not skip their numbers. */
-const position = computed(() => store.lessons.filter(({ number }) => number <= progress.number).length)
+const shownNumber = computed(() => store.lessons.filter(({ number }) => number <= progress.number).length)
 /** 0 until the list has arrived. */
 const count = computed(() => store.lessons.length)
 const addStoresText = useAddStoresText()
@@ -74,7 +74,7 @@ onDeactivated(() => {
 <template>
   <div class="lesson column">
     <header class="row spread quiet">
-      <span class="grow">{{ count === 0 ? '' : t('live.lesson.number', { number: position, count }) }}</span>
+      <span class="grow">{{ count === 0 ? '' : t('live.lesson.number', { number: shownNumber, count }) }}</span>
       <ShareButtons />
       <ActionButton quiet :disabled="isAsking" @click="ask(() => lessons.stop.mutate())">{{
         t(progress.state === 'done' || progress.state === 'failed' ? 'live.lesson.close' : 'live.lesson.end')

@@ -9,7 +9,14 @@ import type { Period } from './cost'
 import { useMarkLabel } from './use-mark-label'
 
 /** Marks events above the plot area of a chart or the cells of the heat map. */
-const { events, shown, widthPx, hasLabels } = defineProps<{
+const {
+  events,
+  shown,
+  widthPx,
+  hasLabels,
+  leaderless = undefined,
+  selected = undefined,
+} = defineProps<{
   /** Newest first. */
   events: readonly ListedEvent[]
   shown: Period

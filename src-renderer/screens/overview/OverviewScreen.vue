@@ -220,9 +220,9 @@ function refresh(): void {
       <template v-if="tables.length > 0">
         <h3>{{ t('overview.affected.title') }}</h3>
         <ul class="tables">
-          <li v-for="{ name, failing, keys } in tables.slice(0, MOST_TABLES)" :key="name" class="row spread">
+          <li v-for="{ name: table, failing, keys } in tables.slice(0, MOST_TABLES)" :key="table" class="row spread">
             <span class="shrinkable">
-              <span class="bold breaks">{{ name }}</span>
+              <span class="bold breaks">{{ table }}</span>
               <span v-if="keys" class="quiet small breaks">{{ keys }}</span>
             </span>
             <span :class="failing > 0 ? 'fails' : 'quiet'">{{

@@ -121,16 +121,13 @@ p {
 }
 
 ol {
-  display: grid;
-  grid-template-columns: max-content 7px minmax(0, 1fr) max-content;
-  column-gap: var(--space-3);
   max-width: 1040px;
 }
 
 li {
   display: grid;
-  grid-column: 1 / -1;
-  grid-template-columns: subgrid;
+  grid-template-columns: minmax(7ch, max-content) 7px minmax(0, 1fr) max-content;
+  column-gap: var(--space-3);
   align-items: start;
   padding: 5px 0;
   line-height: 20px;
@@ -181,11 +178,8 @@ i {
   color: var(--color-text-muted);
 }
 
-.roomy ol {
-  grid-template-columns: max-content 30px minmax(0, 1fr);
-}
-
 .roomy li {
+  grid-template-columns: minmax(7ch, max-content) 30px minmax(0, 1fr);
   position: relative;
   padding: 10px 0;
   border: 0;
