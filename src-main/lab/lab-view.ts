@@ -63,6 +63,8 @@ export interface StorySentence {
   readonly step?: number
   /** Whether the verdict depends on it. Faults are not marked, because only shortening shows which of them matter. */
   readonly isReason?: boolean
+  /** Whether it is setup or background, such as a clock's setting or another request. The window folds these in a long story. */
+  readonly isMinor?: boolean
   /** On the last sentence, if it is `explained`: the reason in one sentence. */
   readonly why?: TextValue | undefined
   /** Set on the last sentence, which names the broken rule, at the event of the mistake. `unexplained`: only the check's message explains it. */

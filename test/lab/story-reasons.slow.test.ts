@@ -113,6 +113,7 @@ describe.each(Object.entries(findings))('the story of the planted bug %s', (_bug
 
   it('keeps each request and fault that the verdict depends on, even if the run is too long to list', async () => {
     const { branch, story, recorded } = await record(withNoise(run))
+    expect(story.filter(({ isReason, isMinor }) => isReason === true && isMinor === true)).toEqual([])
     const steps = story.map(({ step }) => step)
     const listed = recorded.actions.filter((_, place) => steps.includes(place + 1))
     expect(listed.length).toBeLessThan(branch.actions.length)

@@ -1,4 +1,5 @@
 import { ruleOf } from '../../shared/lab-rules'
+import { valuesOf } from '../../shared/statements'
 import { text } from '../../shared/words/text'
 import type { RunAction } from '../../simulation/cluster/run-file'
 import type { RunSettings } from '../../simulation/cluster/run-settings'
@@ -19,6 +20,9 @@ const LAST_ACTIONS = 12
 const MOST_FAULTS = 500
 /** The actions that only read or write rows. */
 const rowRequests = /^(put|get|insert|delete|scan|batch|append|read|search)\b/
+/** The actions that prepare a run or end it, and the settings of clocks. */
+const settingActions = /^(\S*table|schedulers|eager-client|clock|reseed|finish)\b/
+const regionChanges = /^(split|merge|move|transfer)\b/
 /** This many sentences fit between the setup and the broken rule in a window 800 px high, even if a few of them wrap. */
 const SENTENCES_ON_SCREEN = 24
 /** If there are no reasons, the check's message takes up as much space as this many sentences. */
@@ -71,12 +75,18 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
     ...stepOf(each, all, journal),
     regionId: journal.regionAt(each.action),
     isReason: reasonSteps.has(each.step),
+    isMinor: !reasonSteps.has(each.step) && isBackground(each, run),
   }))
-  const news = newsOf(run, wrong?.endedAt).slice(-room)
+  const news = newsOf(run, wrong?.endedAt)
+    .slice(-room)
+    .map((each) => ({ ...each, isMinor: isElsewhere(each.regionId, violation) }))
   // An action follows everything that its event has caused, but it may itself cause a loss or a resumption at once.
   const resumed = resumedNews(run.clusters, checksFrom(run)).filter(({ event }) => event <= (wrong?.endedAt ?? 0))
   return [
-    ...opening.map((said) => ({ event: firstEvent, text: said, isReason: said.id === 'story.setup.bug' })),
+    ...opening.map((said) => {
+      const isReason = said.id === 'story.setup.bug'
+      return { event: firstEvent, text: said, isReason, isMinor: !isReason }
+    }),
     ...inOrder([...news, ...steps, ...resumed, ...about(violation, reasons)]),
     {
       event: mistakeAt,
@@ -98,6 +108,18 @@ function chooseActions(
   const faults = before.filter(({ action }) => !rowRequests.test(action.form))
   const chosen = new Set([...faults.slice(-MOST_FAULTS), ...before.slice(-LAST_ACTIONS)])
   return all.filter((each) => chosen.has(each) || reasonSteps.has(each.step))
+}
+
+const isElsewhere = (regionId: number | undefined, violation: LabViolation): boolean =>
+  regionId !== undefined && regionId !== (violation.regionId ?? regionId)
+
+/** Settings, requests for rows, changes of other regions, and resuming a node that runs anyway. */
+function isBackground({ action, event }: RunAction, { journal, violation, clusters }: FailedRun): boolean {
+  if (regionChanges.test(action.form)) return isElsewhere(journal.regionAt(action), violation)
+  if (action.form !== 'resume NODE') return settingActions.test(action.form) || rowRequests.test(action.form)
+  const [node] = valuesOf(action, 'NODE')
+  const before = clusters.findLast(({ at }) => at < event)
+  return before?.nodes.find(({ name }) => name === node)?.state === 'running'
 }
 
 const checksFrom = ({ actions }: FailedRun): number =>

@@ -62,7 +62,8 @@ const tracks = computed(() =>
     parts: trackOf(storeId, moments, lab.recording?.clusters ?? [], recordedUntil.value),
   })),
 )
-const atMs = computed(() => lab.recording?.timesMs[event.value - lab.recording.firstEvent] ?? 0)
+const msAt = (at: number) => lab.recording?.timesMs[at - lab.recording.firstEvent]
+const atMs = computed(() => msAt(event.value) ?? 0)
 
 let wasShown = false
 function setShown(isShown: boolean): void {
@@ -92,6 +93,12 @@ const timeView = useTimeView({
     lab.compared
       ? undefined
       : lab.recording && simulatedChart(lab.recording.requests, lab.recording.clusters, recordedUntil.value),
+  focus() {
+    const { story = [], firstEvent = 0, state } = branch.value ?? {}
+    const to = story.at(-1)?.event
+    if (lab.view?.isFinding !== true || state !== 'done' || to === undefined) return undefined
+    return { from: story.find((each) => each.isReason === true && each.event > firstEvent)?.event ?? to, to }
+  },
   seek,
 })
 /** The time bar shows the future, too. */
@@ -263,6 +270,7 @@ const retry = () =>
           :branches="lab.branches"
           :shown="branch"
           :tracks="tracks"
+          :ms-at="msAt"
           :event="event"
           :compared="
             lab.compared && {
@@ -283,7 +291,7 @@ const retry = () =>
     <template v-else-if="branch && timeline" #aside>
       <RunTabs v-model="tab" :tabs>
         <template #above><ChallengeCard /></template>
-        <StoryTab v-if="tab === 'story'" :branch="branch" :event="event" @seek="seek" />
+        <StoryTab v-if="tab === 'story'" :branch="branch" :event="event" @seek="seek" @replay="playback.replay" />
         <RulesTab v-else-if="tab === 'rules'" :branch="branch" :bug="lab.view?.run?.bug" @seek="seek" />
         <BreakTab v-else-if="tab === 'break'" :stores="stage.stores.value" :table-name="tableName" />
         <StopTab v-else-if="tab === 'stop'" :news="news" :event="event" @seek="seek" />
@@ -316,6 +324,12 @@ const retry = () =>
   border-radius: 11px;
   background: var(--color-done-by-person-surface);
   color: var(--color-done-by-person);
+}
+
+/* A row gets a second line before it is cut off. */
+:deep(.stage .entry > .one-line) {
+  max-height: 32px;
+  white-space: normal;
 }
 
 .hidden {

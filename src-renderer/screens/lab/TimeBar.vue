@@ -4,6 +4,7 @@ import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '../../../src-main/shared/collections'
 import { storeNumber } from '../../../src-main/shared/node-number'
+import { formatDurationMs } from '../../ui/format'
 import { storeHue } from '../../ui/store-hue'
 import RequestRows from './requests/RequestRows.vue'
 import type { TimeView } from './requests/use-time-view'
@@ -23,6 +24,7 @@ const {
   view = undefined,
   compared = undefined,
   words = undefined,
+  msAt = undefined,
 } = defineProps<{
   branches: readonly TimeBarBranch[]
   shown: TimeBarBranch
@@ -41,6 +43,8 @@ const {
     | undefined
   /** Default: those of a simulated cluster. */
   words?: TimeBarWords | undefined
+  /** The time of an event, for the scale. Undefined where it is unknown. */
+  msAt?: ((event: number) => number | undefined) | undefined
 }>()
 const emit = defineEmits<{ seek: [event: number]; choose: [branch: string] }>()
 
@@ -52,8 +56,10 @@ const LEADER_WIDTH = 52
 const MOST_BRANCHES = 5
 /** Height of the curve. */
 const RISK = 11
+/** The least distance between two times on the scale. */
+const TICK = 110
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const labWords = useLabWords()
 const nameOf = (storeId: number) => (words ?? labWords).nameOf(storeId)
 const actionLabel = (text: string) => (words ?? labWords).actionLabel(text)
@@ -108,7 +114,9 @@ const actions = computed(() =>
     const at = x(action.event)
     const label = actionLabel(action.text)
     const next = all[place + 1]
-    const hasRoom = next === undefined || x(next.event) > at + 16 + labelWidth(label)
+    const end = at + 16 + labelWidth(label)
+    const isCutOff = view?.zoomed !== undefined && end > width.value
+    const hasRoom = !isCutOff && (next === undefined || x(next.event) > end)
     return { ...action, place, at, label, hasRoom }
   }),
 )
@@ -147,6 +155,27 @@ const risk = computed(() => {
   return points.length === 0 ? '' : `M${x(first.value)} ${y}L${points.join('L')}V${y}Z`
 })
 const height = computed(() => yOf(rows.value.length) - rowHeight.value / 2)
+
+/** Events are evenly spaced, so the times are not. */
+const ticks = computed(() =>
+  Array.from({ length: Math.floor(width.value / TICK) }, (_, place) => axis.value.eventAt(place * TICK)).flatMap(
+    (at) => {
+      const ms = msAt?.(at)
+      return ms === undefined ? [] : { left: x(at), time: formatDurationMs(ms, locale.value) }
+    },
+  ),
+)
+/** Only of the lines that are in view. Leaders have their own label. */
+const legend = computed(() => {
+  const parts = bars.value.flatMap((bar) => bar.parts).filter(({ from, to }) => to > 0 && from < width.value)
+  const names = {
+    follower: t('live.role.follower'),
+    candidate: t('live.role.candidate'),
+    paused: t('live.state.paused'),
+    down: t('live.line.notRunning'),
+  }
+  return Object.entries(names).filter(([name]) => parts.some(({ state }) => state === name))
+})
 
 function seek(pointer: PointerEvent): void {
   const { left } = area.value?.getBoundingClientRect() ?? { left: 0 }
@@ -271,6 +300,23 @@ function drag(pointer: PointerEvent): void {
       </div>
       <span class="cursor" :style="{ left: `${x(event) - 1}px` }" />
     </div>
+    <template v-if="msAt && !isLow">
+      <span class="scale quiet" aria-hidden="true">{{ t('lab.time') }}</span>
+      <div class="scale relative clipped quiet" aria-hidden="true">
+        <span
+          v-for="({ left, time }, place) in ticks"
+          :key="place"
+          class="tick nowrap"
+          :style="{ left: `${left}px` }"
+          >{{ time }}</span
+        >
+      </div>
+      <div class="legend row gap-3 quiet" aria-hidden="true">
+        <span v-for="[state, name] in legend" :key="state" class="row gap-1 nowrap">
+          <svg width="18" height="8"><line :class="state" x1="1" x2="17" y1="4" y2="4" /></svg>{{ name }}
+        </span>
+      </div>
+    </template>
   </div>
 </template>
 
@@ -429,6 +475,26 @@ line {
 .risk {
   fill: var(--color-alarm);
   fill-opacity: 0.3;
+}
+
+.scale,
+.legend {
+  height: 18px;
+  font-size: max(11px, var(--text-least));
+  line-height: 18px;
+}
+
+.tick {
+  position: absolute;
+  padding-left: 4px;
+  border-left: 1px solid var(--color-line);
+}
+
+.legend {
+  --hue: var(--color-text-muted);
+
+  grid-column: 2;
+  justify-content: flex-end;
 }
 
 .cursor {

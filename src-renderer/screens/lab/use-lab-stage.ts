@@ -113,7 +113,11 @@ export function useLabStage(source: () => StageSource) {
 
   /** The text to show instead of the store's role or state. */
   function reasonOf(storeId: number, replica: RecordedReplica | undefined): string | undefined {
-    if (isRunningIn(scene.value, storeId)) return replica === undefined ? t('lab.noRole') : undefined
+    if (isRunningIn(scene.value, storeId)) {
+      if (replica === undefined) return t('lab.noRole')
+      const isReplaced = replica.role === 'leader' && replica.term < (leaderIn(scene.value)?.term ?? 0)
+      return isReplaced ? t('lab.oldLeader') : undefined
+    }
     return powerCut(storeId) === undefined || isStarting(storeId) ? undefined : t('lab.powerCut')
   }
 

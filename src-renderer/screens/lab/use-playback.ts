@@ -42,7 +42,11 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
   /** At the end, it plays the run again. */
   function toggle(): void {
     if (isActive.value) return pause()
-    if (next() === undefined) seek(range()?.firstEvent)
+    if (next() === undefined) replay()
+    else play(PLAY_MS)
+  }
+  function replay(): void {
+    seek(range()?.firstEvent)
     play(PLAY_MS)
   }
   /** Quickly plays what came of an action. */
@@ -76,5 +80,5 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
     move()
   }
 
-  return { isPlaying: isActive, toggle, pause, follow, seek, next, before, onKey }
+  return { isPlaying: isActive, toggle, replay, pause, follow, seek, next, before, onKey }
 }

@@ -59,6 +59,10 @@ export const cardClaims: Claims = {
   'live.state.paused': state('paused'),
   'live.state.stopping': state('stopping'),
   'live.state.stopped': state('stopped'),
+  'lab.oldLeader': replica(
+    (own, { card }, truth) =>
+      truth.node(card)?.state === 'running' && own.role === 'StateLeader' && own.term < (truth.leader?.term ?? 0),
+  ),
   'lab.noRole': state('running'),
   'lab.powerCut': ({ card }, truth) => truth.node(card)?.hasLostPower === true,
   'live.slowDisk': ({ card, delay }, truth) => truth.node(card)?.diskDelayMs.toLocaleString('en') === delay,

@@ -238,6 +238,7 @@ function onKey(key: KeyboardEvent): void {
   background: var(--color-alarm-surface);
   color: var(--color-alarm);
   font-weight: 600;
+  line-height: calc(var(--lane) - 1px);
 }
 
 .now {

@@ -77,6 +77,17 @@ function withMarksApart(chart: RequestChart): RequestChart {
   }
 }
 
+/** If requests are marked, only their clients keep a row of their own. */
+export function withOthersTogether(chart: RequestChart): RequestChart {
+  const own = [...new Set(chart.bars.filter(({ mark }) => mark !== undefined).map(({ row }) => row))]
+  if (own.length === 0 || chart.rows.length <= own.length + 1) return chart
+  return {
+    rows: [...own.map((row) => chart.rows[row] ?? ''), text('requestBars.others')],
+    bars: chart.bars.map((bar) => ({ ...bar, row: own.includes(bar.row) ? own.indexOf(bar.row) : own.length })),
+    bands: chart.bands,
+  }
+}
+
 /** @param changes each with the faults from then on */
 function bandsOf(changes: ReadonlyArray<readonly [at: number, faults: readonly TextValue[]]>, last: number) {
   const names = changes.map(([, faults]) => JSON.stringify(faults))

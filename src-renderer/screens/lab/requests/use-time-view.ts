@@ -3,12 +3,15 @@ import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { minOf } from '../../../../src-main/shared/collections'
 import type { EventSpan } from '../time-axis'
 import type { RequestChart } from './request-chart'
+import { withOthersTogether } from './request-chart'
 
 /** In events. */
 const LEAST_SPAN = 8
 const ZOOM_STEP = 3
 /** On each side of a wrong answer and its write, as a share of both. Their labels need it. */
 const MARGIN = 0.5
+/** In events. A run opens with at least this much around its mistake. */
+const LEAST_FOCUS = 120
 
 export interface TimeViewSource {
   /** Changes when another run opens. */
@@ -16,15 +19,21 @@ export interface TimeViewSource {
   readonly whole: () => EventSpan
   readonly event: () => number
   readonly chart: () => RequestChart | undefined
+  /** From the first reason of a mistake to the mistake. A run that opens at the mistake is zoomed to this. */
+  readonly focus?: () => EventSpan | undefined
   readonly seek: (event: number) => void
 }
 
 export type TimeView = ReturnType<typeof useTimeView>
 
 /** The time bar shows all of a run or a part that follows the cursor, and its clients in one row or several. */
-export function useTimeView({ run, whole, event, seek, ...source }: TimeViewSource) {
-  const chart = computed(source.chart)
+export function useTimeView({ run, whole, event, seek, focus, ...source }: TimeViewSource) {
   const zoomed = shallowRef<EventSpan>()
+  const isZoomed = computed(() => zoomed.value !== undefined)
+  const fullChart = computed(source.chart)
+  const chart = computed(
+    () => fullChart.value && (isZoomed.value ? withOthersTogether(fullChart.value) : fullChart.value),
+  )
   const span = computed(() => zoomed.value ?? whole())
   const marked = computed(() => chart.value?.bars.filter(({ mark }) => mark !== undefined) ?? [])
   const wrong = computed(() => marked.value.find(({ mark }) => mark === 'wrong'))
@@ -42,7 +51,19 @@ export function useTimeView({ run, whole, event, seek, ...source }: TimeViewSour
   const lengthOf = ({ from, to }: EventSpan) => to - from
 
   const showAll = () => (zoomed.value = undefined)
+  let focusedRun: unknown
   watch(run, showAll)
+  watch(
+    [run, () => focus?.()?.to === event()],
+    ([now, isAtMistake]) => {
+      const near = focus?.()
+      if (near === undefined || !isAtMistake || focusedRun === now) return
+      focusedRun = now
+      const length = Math.max(LEAST_FOCUS, lengthOf(near) * (1 + MARGIN))
+      if (2 * length < lengthOf(whole())) show(near.to - lengthOf(near) / 2 + length / 10, length)
+    },
+    { immediate: true },
+  )
   watch(event, (now) => {
     if (zoomed.value !== undefined && (now < zoomed.value.from || now > zoomed.value.to))
       show(now, lengthOf(zoomed.value))

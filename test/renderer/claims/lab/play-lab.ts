@@ -1,4 +1,5 @@
 import { flushPromises } from '@vue/test-utils'
+import { nextTick } from 'vue'
 import BranchesTab from '../../../../src-renderer/screens/lab/BranchesTab.vue'
 import TimeBar from '../../../../src-renderer/screens/lab/TimeBar.vue'
 import type { BranchDifference } from '../../../../src-renderer/screens/lab/use-comparison'
@@ -87,7 +88,10 @@ async function checkPanels(player: LabPlayer): Promise<void> {
   for (const [action, mark] of player.all('.time-bar circle.action').entries()) player.check(mark, end, { action })
 
   if (branch.violation !== undefined) {
-    for (const line of (await player.openTab('story')).querySelectorAll<HTMLElement>('button.sentence-row')) {
+    const story = await player.openTab('story')
+    story.querySelector<HTMLElement>('[aria-expanded=false]')?.click()
+    await nextTick()
+    for (const line of story.querySelectorAll<HTMLElement>('button.sentence-row')) {
       const then = end.at(Number(player.sentences.in(line.title)[0]?.parameters['event']))
       player.check(line.title + line.textContent, then)
     }

@@ -137,6 +137,20 @@ describe('lab screen', () => {
     expect(screen.get('.long').text()).toBe('This run is long, and is being shortened.')
   })
 
+  it('folds a long story to its reasons and its last faults, and unfolds it', async () => {
+    const many = (name: string, isMinor: boolean) =>
+      Array.from({ length: 20 }, (_, place) => ({ event: 30, text: `${name} ${place}`, isMinor }))
+    const reason = { event: 25, text: 'Reason', isReason: true }
+    const end = { event: 40, text: 'Lost.', broken: 'explained' as const }
+    const story = [reason, ...many('Fault', false), ...many('Clock', true), end]
+    view = { ...view, run: { ...view.run!, branches: [{ ...main, story }] } }
+    const screen = await open()
+    const lines = () => screen.findAll('aside .sentence').map((each) => each.text())
+    expect(lines()).toEqual([reason, ...many('Fault', false).slice(-12), end].map((each) => each.text))
+    await screen.get('aside .fold').trigger('click')
+    expect(lines()).toEqual(story.map((each) => each.text))
+  })
+
   it('opens a finding at its wrong answer, which only the final check has noticed', async () => {
     const why = 'S2 answers 0 for people/ada.'
     const violation = { ...main.violation!, check: 'linearizability' }

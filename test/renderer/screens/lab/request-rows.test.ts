@@ -78,6 +78,21 @@ it('zooms to the wrong answer, follows the cursor, and shows all of the next run
   expect(view.zoomed).toBeUndefined()
 })
 
+it('opens a long run near its mistake, with rows for the marked requests only', () => {
+  const view = useTimeView({
+    run: () => 1,
+    whole: () => ({ from: 0, to: 20_000 }),
+    event: () => 135,
+    chart: () => simulatedChart(thousands, [], 20_000),
+    focus: () => ({ from: 120, to: 135 }),
+    seek: () => undefined,
+  })
+  expect(view.zoomed).toEqual({ from: 80, to: 200 })
+  expect(view.chart?.rows.map(english)).toEqual(['Client 1', 'Client 1', 'Others'])
+  view.showAll()
+  expect(view.chart?.rows).toHaveLength(4)
+})
+
 function mountRows() {
   const props = {
     chart: simulatedChart(few, clusters, 100),
