@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { ClusterClient } from '../client/cluster-client'
 import { addressOf } from '../client/cluster-client'
 import type { RegionRoute } from '../client/region-route'
@@ -11,15 +12,15 @@ export interface RegionPlace {
   readonly confVersion: number
 }
 
-/** The oldest are dropped first. */
+/** The least recently used are dropped first. */
 const MOST_REGIONS = 1024
 const LOOK_UP_AFTER_MS = 1_000
 
 /** Predicts the next stages of a request. May be outdated for a moment. */
 export class RegionLocations {
-  readonly #places = new Map<number, RegionPlace>()
+  readonly #places = new LRUCache<number, RegionPlace>({ max: MOST_REGIONS })
   /** When the last look-up of a region has ended; Infinity during one. */
-  readonly #lookedUpAtMs = new Map<number, number>()
+  readonly #lookedUpAtMs = new LRUCache<number, number>({ max: MOST_REGIONS })
   readonly #client: ClusterClient
   readonly #clock: Clock
   readonly #nodeAt: (address: string) => number | undefined
@@ -46,7 +47,7 @@ export class RegionLocations {
   }
 
   async #lookUp(regionId: number): Promise<void> {
-    keepNewest(this.#lookedUpAtMs, regionId, Infinity)
+    this.#lookedUpAtMs.set(regionId, Infinity)
     try {
       const { entry, status } = await this.#client.regions.get(regionId)
       const { peers, epoch } = entry
@@ -60,7 +61,7 @@ export class RegionLocations {
     } catch {
       // A later call tries again.
     } finally {
-      keepNewest(this.#lookedUpAtMs, regionId, this.#clock.monotonicMs())
+      this.#lookedUpAtMs.set(regionId, this.#clock.monotonicMs())
     }
   }
 
@@ -70,13 +71,6 @@ export class RegionLocations {
 
   #keep(regionId: number, place: RegionPlace): void {
     const known = this.#places.get(regionId)
-    if (known === undefined || known.confVersion <= place.confVersion) keepNewest(this.#places, regionId, place)
+    if (known === undefined || known.confVersion <= place.confVersion) this.#places.set(regionId, place)
   }
-}
-
-function keepNewest<Value>(values: Map<number, Value>, regionId: number, value: Value): void {
-  values.delete(regionId)
-  values.set(regionId, value)
-  const [oldest] = values.keys()
-  if (values.size > MOST_REGIONS && oldest !== undefined) values.delete(oldest)
 }

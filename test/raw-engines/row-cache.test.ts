@@ -85,6 +85,15 @@ describe('RowCache', () => {
     expect(cache.find('default', bytes('long'))).toBeUndefined()
   })
 
+  it('keeps a row that is read again and again while others come and go', () => {
+    const cache = new RowCache(100_000)
+    keep(cache, 'hot', 'v')
+    for (let number = 0; number < 1_000; number += 1) {
+      keep(cache, String(number), 'x')
+      expect(text(cache.find('default', bytes('hot')))).toBe('v')
+    }
+  })
+
   it('caches nothing with a size of 0', () => {
     const cache = new RowCache(0)
     expect(cache.beginRead()).toBeUndefined()

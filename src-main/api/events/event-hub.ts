@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { Env } from '../../env'
 import { Emitter } from '../../shared/emitter'
 import type { ApiEvent, EventBatch, Topic } from './topics'
@@ -70,7 +71,7 @@ export class EventHub {
   readonly #batchIntervalMs: number
   readonly #batchSize: number
   /** The sequence number of the newest event about each subject. */
-  readonly #newest = new Map<string, number>()
+  readonly #newest = new LRUCache<string, number>({ max: MOST_SUBJECTS })
   /** Sequence numbers of the kept stage events. */
   readonly #stages: number[] = []
   #lastDroppedStage = 0
@@ -166,11 +167,7 @@ export class EventHub {
     const subject = subjectOf(event)
     if (subject === undefined) return
     this.#ring.forget(this.#newest.get(subject) ?? 0)
-    this.#newest.delete(subject)
     this.#newest.set(subject, this.#ring.last)
-    if (this.#newest.size <= MOST_SUBJECTS) return
-    const [oldest] = this.#newest.keys()
-    if (oldest !== undefined) this.#newest.delete(oldest)
   }
 
   #dropOldStages(): void {

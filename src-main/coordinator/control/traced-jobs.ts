@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { toBinary } from '@bufbuild/protobuf'
 import { JobSchema } from '../../rpc/generated/dingodb/coordinator_pb'
 import { jobMessage } from '../../rpc/messages/job'
@@ -17,7 +18,7 @@ import { text } from '../../shared/words/text'
 import type { ControlFunction, MetaControl } from './meta-control'
 import { regionIdsOf, TracedRegions } from './traced-regions'
 
-/** Most jobs to trace at the same time. The oldest are dropped. */
+/** Most jobs to trace at the same time. The least recently used are dropped. */
 const MOST_JOBS = 256
 
 /** The effect of the next step of the jobs. */
@@ -30,7 +31,7 @@ interface Effect {
 /** Traces the jobs of traced calls, until the stores have reported the effect of their commands. */
 export class TracedJobs {
   readonly #control: MetaControl
-  readonly #traces = new Map<number, RequestTrace>()
+  readonly #traces = new LRUCache<number, RequestTrace>({ max: MOST_JOBS })
   readonly #regions: TracedRegions
   /** Stages of {@link advance}, by trace. */
   readonly #advancing = new Map<string, Promise<void>>()
@@ -47,11 +48,7 @@ export class TracedJobs {
 
   follow(planned: readonly Job[], trace: RequestTrace): void {
     this.#regions.follow(regionIdsOf(trace.operation, planned), trace)
-    for (const { id } of planned.slice(-MOST_JOBS)) this.#traces.set(id, trace)
-    for (const oldest of this.#traces.keys()) {
-      if (this.#traces.size <= MOST_JOBS) break
-      this.#traces.delete(oldest)
-    }
+    for (const { id } of planned) this.#traces.set(id, trace)
   }
 
   /** Applies the report of a store as {@link advance} does. It also traces what the report does to new and dropped regions. */
@@ -95,7 +92,7 @@ export class TracedJobs {
 
   /** Ends the traces of jobs that are over. Call it after each commit. */
   committed(): void {
-    for (const [jobId, trace] of this.#traces) {
+    for (const [jobId, trace] of [...this.#traces.entries()].reverse()) {
       const { state } = this.#control
       if (state.get(jobs, jobId) !== undefined) continue
       this.#traces.delete(jobId)

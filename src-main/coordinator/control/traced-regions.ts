@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { isDeepStrictEqual } from 'node:util'
 import type { ReplicaReport } from '../../rpc/messages/replica-report'
 import type { Job } from '../../shared/model/job'
@@ -18,13 +19,13 @@ import { deletedRegions, jobs, regions } from '../meta/meta-table'
 import { isPending } from '../model/jobs'
 import type { ControlFunction, MetaControl } from './meta-control'
 
-/** The maximum number of regions that are traced at once. The oldest are forgotten first. */
+/** The maximum number of regions that are traced at once. The least recently used are forgotten first. */
 const MOST_REGIONS = 256
 
 /** Traces regions that are created until they have a leader, and dropped ones until all their stores have deleted them. */
 export class TracedRegions {
   readonly #control: MetaControl
-  readonly #traces = new Map<number, RequestTrace>()
+  readonly #traces = new LRUCache<number, RequestTrace>({ max: MOST_REGIONS })
   /** By trace id. A report must see the effect of the one before it, or two stores would both be counted as the first. */
   readonly #reports = new KeyedQueue<string>()
 
@@ -34,10 +35,6 @@ export class TracedRegions {
 
   follow(regionIds: readonly number[], trace: RequestTrace): void {
     for (const regionId of regionIds) this.#traces.set(regionId, trace)
-    for (const oldest of this.#traces.keys()) {
-      if (this.#traces.size <= MOST_REGIONS) break
-      this.#traces.delete(oldest)
-    }
   }
 
   /**

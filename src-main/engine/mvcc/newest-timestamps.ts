@@ -1,9 +1,12 @@
+import { LRUCache } from 'lru-cache'
 import { defaultColumnFamily } from '../../raw-engines/column-family'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
 import { isRangeOfOneKey, TIMESTAMP_BYTES, versionTimestamp } from './version-codec'
 
-/** Less than 10 MB with keys of average length. */
-const MAX_KEYS = 64 * 1024
+/** About 65,000 keys of average length. */
+const MAX_BYTES = 8 * 1024 * 1024
+/** The memory that an entry needs besides its key. */
+const ENTRY_BYTES = 100
 
 export type Search = object
 
@@ -12,7 +15,10 @@ export type Search = object
  * Writing a key evicts it, and a lookup that started earlier must not restore it.
  */
 export class NewestTimestamps {
-  readonly #known = new Map<string, bigint>()
+  readonly #known = new LRUCache<string, bigint>({
+    maxSize: MAX_BYTES,
+    sizeCalculation: (_ts, name) => name.length + ENTRY_BYTES,
+  })
   readonly #searches = new Map<string, Search>()
   readonly #beingWritten = new Set<string>()
   /** Nothing is cached while whole ranges change. */
@@ -35,7 +41,7 @@ export class NewestTimestamps {
     if (this.#searches.get(name) !== search) return
     this.#searches.delete(name)
     if (ts === undefined) return
-    this.#keep(name, ts)
+    this.#known.set(name, ts)
   }
 
   /** Does not cache the keys until the write has ended. */
@@ -66,7 +72,7 @@ export class NewestTimestamps {
       for (const name of next.keys()) this.#beingWritten.delete(name)
     }
     if (this.#rangesBeingWritten > 0) return
-    for (const [name, ts] of next) if (ts !== undefined) this.#keep(name, ts)
+    for (const [name, ts] of next) if (ts !== undefined) this.#known.set(name, ts)
   }
 
   async duringChangeOfRanges<T>(change: () => Promise<T>): Promise<T> {
@@ -78,12 +84,6 @@ export class NewestTimestamps {
     } finally {
       this.#rangesBeingWritten -= 1
     }
-  }
-
-  #keep(name: string, ts: bigint): void {
-    const oldest = this.#known.size < MAX_KEYS ? undefined : this.#known.keys().next().value
-    if (oldest !== undefined) this.#known.delete(oldest)
-    this.#known.set(name, ts)
   }
 }
 

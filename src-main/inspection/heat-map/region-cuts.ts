@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { HeatKeys } from '../../shared/model/heat-map'
 import { withoutChecksum } from '../../shared/model/heat-map'
 import { USER_KEY_AT } from '../../shared/store-key'
@@ -31,7 +32,7 @@ export interface RegionCut {
  * busy range, which has most keys of the sample, remains a band.
  */
 export class RegionCuts {
-  readonly #kept = new Map<string, readonly RegionCut[]>()
+  readonly #kept = new LRUCache<string, readonly RegionCut[]>({ max: MOST_REMEMBERED })
 
   /**
    * @param view names the measure and the time span, each of which has its own rows
@@ -50,7 +51,6 @@ export class RegionCuts {
     const isKept = kept.length <= height && hot.join() === wereHot.join() && fits(kept, sample.keys, rooms, count)
     if (isKept) return kept
     const cuts = cutsOf(range, sample.keys, rooms, count, hot)
-    if (this.#kept.size >= MOST_REMEMBERED) this.#kept.clear()
     this.#kept.set(name, cuts)
     return cuts
   }

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { compareBytes, noBytes } from '../../shared/bytes'
 import type { RawWriteOperation } from '../raw-write-batch'
 
@@ -15,19 +16,18 @@ interface CachedRow {
  */
 export class RowCache {
   readonly #maxBytes: number
-  /** Oldest first. */
-  readonly #rows = new Map<string, CachedRow>()
-  #bytes = 0
+  readonly #rows: LRUCache<string, CachedRow>
   #writesInFlight = 0
   #writes = 0
 
   /** @param maxBytes 0 turns the cache off */
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
+    this.#rows = new LRUCache({ maxSize: Math.max(1, maxBytes), sizeCalculation: rowBytes })
   }
 
   get bytes(): number {
-    return this.#bytes
+    return this.#rows.calculatedSize
   }
 
   /** Returns a copy of the cached value; undefined if the key is not cached. */
@@ -44,14 +44,9 @@ export class RowCache {
   /** Does nothing if a write has started since {@link beginRead}. */
   endRead(begun: number | undefined, columnFamily: string, key: Uint8Array, value: Uint8Array): void {
     if (begun !== this.#writes) return
-    const bytes = rowBytes(key, value)
     // It would evict hundreds of others.
-    if (bytes > this.#maxBytes / 64) return
-    const name = nameOf(columnFamily, key)
-    if (this.#rows.has(name)) return
-    this.#rows.set(name, { key: new Uint8Array(key), value: new Uint8Array(value) })
-    this.#bytes += bytes
-    while (this.#bytes > this.#maxBytes) this.#forgetOldest()
+    if (rowBytes({ key, value }) > this.#maxBytes / 64) return
+    this.#rows.set(nameOf(columnFamily, key), { key: new Uint8Array(key), value: new Uint8Array(value) })
   }
 
   /** Runs a write, after evicting the keys that it changes. */
@@ -67,33 +62,21 @@ export class RowCache {
   }
 
   #forgetChanged(operation: RawWriteOperation): void {
-    if (operation.kind !== 'delete-range') this.#forget(nameOf(operation.columnFamily, operation.key))
+    if (operation.kind !== 'delete-range') this.#rows.delete(nameOf(operation.columnFamily, operation.key))
     else {
       const { start, end } = operation.range
       const prefix = nameOf(operation.columnFamily, noBytes)
-      for (const [name, { key }] of this.#rows) {
+      for (const [name, { key }] of [...this.#rows.entries()]) {
         if (!name.startsWith(prefix)) continue
         const isBelow = start !== undefined && compareBytes(key, start) < 0
         const isAbove = end !== undefined && compareBytes(key, end) >= 0
-        if (!isBelow && !isAbove) this.#forget(name)
+        if (!isBelow && !isAbove) this.#rows.delete(name)
       }
     }
   }
-
-  #forgetOldest(): void {
-    const oldest = this.#rows.keys().next()
-    if (oldest.done !== true) this.#forget(oldest.value)
-  }
-
-  #forget(name: string): void {
-    const row = this.#rows.get(name)
-    if (row === undefined) return
-    this.#rows.delete(name)
-    this.#bytes -= rowBytes(row.key, row.value)
-  }
 }
 
-function rowBytes(key: Uint8Array, value: Uint8Array): number {
+function rowBytes({ key, value }: CachedRow): number {
   return 2 * key.length + value.length + ROW_OVERHEAD_BYTES
 }
 

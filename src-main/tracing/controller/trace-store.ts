@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import type { RequestTimes } from '../../shared/request-times'
 import { stageId } from '../../shared/trace-order'
 import { activeMsBetween, idleSpansOf } from '../../shared/trace-pauses'
@@ -45,8 +46,8 @@ export class TraceStore {
   readonly #limits: TraceLimits
   /** Oldest first. */
   readonly #traces = new Map<string, Trace>()
-  /** Finished traces, oldest first. */
-  readonly #evicted = new Set<string>()
+  /** The ids of finished traces. */
+  readonly #evicted = new LRUCache<string, true>({ max: MAX_EVICTED_IDS })
   #bytes = 0
 
   constructor(limits: Partial<TraceLimits> = {}) {
@@ -139,15 +140,8 @@ export class TraceStore {
       if (!isFull || this.#traces.size === 1) return
       this.#traces.delete(traceId)
       this.#bytes -= bytes
-      if (endedAtMs !== undefined) this.#rememberEvicted(traceId)
+      if (endedAtMs !== undefined) this.#evicted.set(traceId, true)
     }
-  }
-
-  #rememberEvicted(traceId: string): void {
-    this.#evicted.add(traceId)
-    if (this.#evicted.size <= MAX_EVICTED_IDS) return
-    const [oldest] = this.#evicted
-    if (oldest !== undefined) this.#evicted.delete(oldest)
   }
 }
 

@@ -68,6 +68,18 @@ describe('NewestTimestamps', () => {
     expect(newest.find(name)).toBeUndefined()
   })
 
+  it('limits its memory also with long keys, and keeps a key that is read again and again', () => {
+    const newest = new NewestTimestamps()
+    const longName = (number: number) => String(number).padEnd(4_000)
+    learn(newest, 5n)
+    for (let number = 0; number < 3_000; number += 1) {
+      newest.endSearch(longName(number), newest.beginSearch(longName(number)) ?? {}, 1n)
+      expect(newest.find(name)).toBe(5n)
+    }
+    expect(newest.find(longName(0))).toBeUndefined()
+    expect(newest.find(longName(2_999))).toBe(1n)
+  })
+
   it('never hides a write from a reader under concurrent reads and writes', async () => {
     const rawEngine = await RawMemEngine.open()
     const store = new MvccStore(rawEngine)
