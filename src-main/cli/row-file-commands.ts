@@ -1,10 +1,14 @@
 import { noBytes } from '../shared/bytes'
 import { counted } from '../shared/counted'
+import type { FeedProgress, FeedResult } from '../shared/row-files/feed-batches'
+import { feedBatches } from '../shared/row-files/feed-batches'
 import { formatOfFile, rowFileFormats } from '../shared/row-files/file-table'
 import { readRows } from '../shared/row-files/read-rows'
 import { inBatches } from '../shared/row-files/row-batches'
+import { fileRowKey } from '../shared/row-files/row-key'
 import { rowWriter } from '../shared/row-files/write-rows'
 import { isUnreadable } from '../shared/rows/cells'
+import { SandboxError } from '../shared/sandbox-error'
 import { printableLine } from '../shared/visible-text'
 import { expectNoDocuments } from '../client/document-indexes'
 import type { RefusedRow } from '../inspection/import-rows'
@@ -127,51 +131,48 @@ A .npy file has one vector in each row.`,
       if (options.flag('no-header') && (format !== 'csv' || !('indexId' in table))) {
         throw refused('--no-header needs a CSV file and a vector table')
       }
-      const work = { replaces: options.flag('replace'), isDry, signal: world.signal }
-      let [accepted, refusals] = [0, 0]
-      /** Others of its batch may be written if one fails. */
-      let isWriting = false
+      const work = { replaces: options.flag('replace'), isDry }
       const lines = new RefusedLines(world.output)
       const codes = new Set<string>()
       const report = async ({ line, error }: RefusedRow) => {
-        refusals += 1
         codes.add(error.code)
         const { code, message, details } = error.serialize()
         if (options.flag('json')) await world.output.write(jsonLine({ line, error: { code, message, details } }))
         else lines.add({ line, error })
       }
-      const take = async <Row>(
-        rows: readonly Row[],
-        write: (rows: readonly Row[]) => Promise<readonly RefusedRow[]>,
-      ) => {
-        isWriting = !isDry
-        const found = await write(rows)
-        isWriting = false
-        accepted += rows.length - found.length
-        for (const row of found) await report(row)
-        world.output.progress(counted(accepted, 'row'))
+      const feed = {
+        signal: world.signal,
+        async onBatch({ accepted }: FeedProgress, found: readonly RefusedRow[]) {
+          for (const row of found) await report(row)
+          world.output.progress(counted(accepted, 'row'))
+        },
       }
-      try {
-        if ('indexId' in table) {
-          for await (const batch of vectorBatches(table, format, path, options, world)) {
-            await take(batch, (rows) => importVectors(client, table, rows, work))
-          }
-        } else {
-          if (format === 'npy' || options.flag('first-id'))
-            throw refused('.npy files and --first-id need a vector table')
-          const names = await reader.catalogue()
-          for await (const batch of inBatches(readRows(world.readParts(path), format, fileTableOf(table)))) {
-            await take(batch, (rows) => importRows(client, names, table, rows, work))
-          }
-        }
-      } catch (thrown) {
-        lines.flush()
-        const least = isWriting ? 'at least ' : ''
-        if (accepted > 0 && !isDry) world.output.note(`Wrote ${least}${counted(accepted, 'row')} before this error.`)
-        else if (isWriting) world.output.note('Some rows may have been written before this error.')
-        throw thrown
+      let fed: FeedResult
+      if ('indexId' in table) {
+        fed = await feedBatches(vectorBatches(table, format, path, options, world), {
+          ...feed,
+          keyOf: ({ row }) => row?.id,
+          write: (rows) => importVectors(client, table, rows, work),
+        })
+      } else {
+        if (format === 'npy' || options.flag('first-id')) throw refused('.npy files and --first-id need a vector table')
+        const names = await reader.catalogue()
+        const fileTable = fileTableOf(table)
+        fed = await feedBatches(inBatches(readRows(world.readParts(path), format, fileTable)), {
+          ...feed,
+          keyOf: (row) => fileRowKey(fileTable, row),
+          write: (rows) => importRows(client, names, table, rows, work),
+        })
       }
       lines.flush()
+      const { accepted, refused: refusals } = fed
+      if (fed.end !== 'finished') {
+        const mayHaveMore = !isDry && fed.sentLine > fed.doneLine
+        const least = mayHaveMore ? 'at least ' : ''
+        if (accepted > 0 && !isDry) world.output.note(`Wrote ${least}${counted(accepted, 'row')} before this error.`)
+        else if (mayHaveMore) world.output.note('Some rows may have been written before this error.')
+        throw fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was cancelled.')
+      }
       if ('indexId' in table && codes.has('CLIENT_KEY_EXISTS') && !options.flag('json')) {
         world.output.note(
           'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',

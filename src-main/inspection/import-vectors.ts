@@ -3,7 +3,7 @@ import type { FileVector } from '../shared/row-files/read-vectors'
 import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { ClusterClient, VectorTable } from '../client/cluster-client'
-import type { RefusedRow } from './import-rows'
+import type { ImportOptions, RefusedRow } from './import-rows'
 
 /**
  * Writes the valid vectors of a batch. Stores cannot write a vector only if it is absent, so without `replaces` it looks first, and
@@ -16,7 +16,7 @@ export async function importVectors(
   { vectors }: ClusterClient,
   table: VectorTable,
   batch: readonly FileVector[],
-  { replaces, isDry, signal }: { readonly replaces: boolean; readonly isDry: boolean; readonly signal: AbortSignal },
+  { replaces, isDry, signal }: ImportOptions,
 ): Promise<RefusedRow[]> {
   const ids = replaces ? [] : batch.flatMap(({ row }) => row?.id ?? [])
   const existing = new Set((await vectors.get(table, ids, { signal, idsOnly: true })).map((row) => row?.id))

@@ -84,15 +84,16 @@ describe('commands table export and table import', () => {
 
   it('report how many rows were written before the cluster refused one', async () => {
     const line = await withTable()
-    save(line, 'rows.csv', `id\n${Array.from({ length: 250 }, (_, id) => `${String(id)}\n`).join('')}`)
+    save(line, 'rows.csv', `id\n${Array.from({ length: 1_000 }, (_, id) => `${String(id)}\n`).join('')}0\n`)
+    // The last row repeats a key, so its batch waits for the first one.
     line.onProgress = (text) => {
-      if (text !== '200 rows') return
+      if (text !== '1,000 rows') return
       line.cluster.stores[0]?.failures.push({ error: dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'Read-only.') })
     }
     const { status, stderr } = await line.run('table', 'import', 'people', 'rows.csv')
     expect([status, stderr]).toEqual([
       1,
-      expect.stringMatching(/^Wrote at least 200 rows before this error\.\n.*Read-only/),
+      expect.stringMatching(/^Wrote at least 1,000 rows before this error\.\n.*Read-only/),
     ])
   })
 

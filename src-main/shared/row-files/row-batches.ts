@@ -2,8 +2,8 @@ import { MEBIBYTE } from '../budget'
 import type { Cell } from '../rows/cells'
 import type { FileRow } from './read-rows'
 
-/** Rows that are written concurrently, or in one transaction. */
-export const BATCH_ROWS = 200
+/** The most rows of one batch. DingoDB accepts up to 4,096 keys in a call of a transaction. */
+export const BATCH_ROWS = 1_000
 const BATCH_BYTES = 8 * MEBIBYTE
 
 /** Groups rows into batches of at most `most` rows and 8 MiB. A larger row is a batch of its own. */

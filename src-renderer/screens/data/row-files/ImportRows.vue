@@ -2,6 +2,7 @@
 import { computed, ref, useId, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableDetail } from '../../../../src-main/inspection/table-answers'
+import { BATCHES_IN_FLIGHT } from '../../../../src-main/shared/row-files/feed-batches'
 import { pairFormat } from '../../../../src-main/shared/row-files/file-table'
 import { BATCH_ROWS } from '../../../../src-main/shared/row-files/row-batches'
 import { isShown, rowFormatOf } from '../../../../src-main/shared/rows/row-columns'
@@ -38,7 +39,11 @@ watch(open, (isOpen) => {
   if (isOpen) return
   if (state.value === 'writing') {
     const { accepted } = progress.value
-    const text = t('data.files.stopped', { count: counted(accepted), most: BATCH_ROWS }, accepted)
+    const text = t(
+      'data.files.stopped',
+      { count: counted(accepted), most: counted(BATCHES_IN_FLIGHT * BATCH_ROWS) },
+      accepted,
+    )
     notice.value = { kind: 'reason', title: t('data.files.importTitle', { table: detail.table.name }), text }
   }
   close()

@@ -1,9 +1,11 @@
 import { computed, onScopeDispose, ref, shallowRef } from 'vue'
+import { feedBatches } from '../../../../src-main/shared/row-files/feed-batches'
 import type { FileTable } from '../../../../src-main/shared/row-files/file-table'
 import { formatOfFile } from '../../../../src-main/shared/row-files/file-table'
 import type { FileRow } from '../../../../src-main/shared/row-files/read-rows'
 import { readRows } from '../../../../src-main/shared/row-files/read-rows'
 import { inBatches } from '../../../../src-main/shared/row-files/row-batches'
+import { ANY_KEY, fileRowKey } from '../../../../src-main/shared/row-files/row-key'
 import type { RowValue } from '../../../../src-main/shared/rows/cells'
 import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox-error'
 import { SandboxError } from '../../../../src-main/shared/sandbox-error'
@@ -35,6 +37,13 @@ const MOST_LISTED = 1_000
 const PREVIEW_ROWS = 5
 const PART_BYTES = 256 * 1024
 
+async function* firstOf<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item, void, undefined> {
+  for await (const item of items) {
+    yield item
+    return
+  }
+}
+
 /** Reads a file with rows into a table: first its beginning as a preview, then everything. */
 export function useRowImport(tableId: () => number, table: () => FileTable) {
   const client = useApiClient()
@@ -44,8 +53,7 @@ export function useRowImport(tableId: () => number, table: () => FileTable) {
   const progress = shallowRef(nothing)
   const readBytes = ref(0)
   const error = shallowRef<SerializedSandboxError>()
-  /** Changes when the work is to end. */
-  let turn = 0
+  let stopper = new AbortController()
 
   async function* partsOf(source: File): AsyncGenerator<Uint8Array, void, undefined> {
     for (let at = 0; at < source.size; at += PART_BYTES) {
@@ -76,31 +84,36 @@ export function useRowImport(tableId: () => number, table: () => FileTable) {
 
   /** With `isDry`, only checks the first rows. */
   async function read(source: File, options: Options): Promise<void> {
-    turn += 1
-    const own = turn
+    stopper.abort()
+    stopper = new AbortController()
+    const { signal } = stopper
     progress.value = nothing
     readBytes.value = 0
     error.value = undefined
     const format = formatOfFile(source.name) === 'json' ? 'json' : 'csv'
-    try {
-      for await (const rows of inBatches(readRows(partsOf(source), format, table()))) {
-        const refused = own === turn ? await send(rows, options) : []
-        if (own !== turn) return
-        const before = progress.value
-        progress.value = {
-          accepted: before.accepted + rows.length - refused.length,
-          refusedCount: before.refusedCount + refused.length,
-          refused: [...before.refused, ...refused].slice(0, MOST_LISTED),
-        }
-        if (options.isDry) {
+    const fileTable = table()
+    // Only the server knows the time zone, and so which times are equal.
+    const { keyColumns, types } = fileTable.rows
+    const hasTimeInKey = keyColumns.some((index) => types[index]?.kind === 'timestamp')
+    const batches = inBatches(readRows(partsOf(source), format, fileTable))
+    const fed = await feedBatches(options.isDry ? firstOf(batches) : batches, {
+      signal,
+      keyOf: (row) => (hasTimeInKey ? ANY_KEY : fileRowKey(fileTable, row)),
+      async write(rows) {
+        const refused = await send(rows, options)
+        if (options.isDry && !signal.aborted) {
           preview.value = rows.filter(({ cells }) => cells !== undefined).slice(0, PREVIEW_ROWS)
-          break
         }
-      }
-    } catch (thrown) {
-      if (own === turn) error.value = SandboxError.is(thrown) ? thrown.serialize() : toApiError(thrown)
-    }
-    if (own !== turn) return
+        return refused
+      },
+      onBatch({ accepted, refused: refusedCount }, refused) {
+        if (signal.aborted) return
+        const listed = [...progress.value.refused, ...refused].slice(0, MOST_LISTED)
+        progress.value = { accepted, refusedCount, refused: listed }
+      },
+    })
+    if (signal.aborted) return
+    if (fed.end === 'failed') error.value = SandboxError.is(fed.error) ? fed.error.serialize() : toApiError(fed.error)
     if (!options.isDry) state.value = 'done'
     else state.value = error.value === undefined ? 'preview' : 'empty'
   }
@@ -121,7 +134,7 @@ export function useRowImport(tableId: () => number, table: () => FileTable) {
 
   /** Ends after the rows that are being written. */
   function close(): void {
-    turn += 1
+    stopper.abort()
     file.value = undefined
     state.value = 'empty'
     preview.value = []

@@ -359,34 +359,36 @@ describe('importing rows', () => {
   })
 
   it('sends a long file in batches', async () => {
-    await choose('rows.jsonl', Array.from({ length: 450 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
+    await choose('rows.jsonl', Array.from({ length: 5_050 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
     await pressIn('Import')
-    await expect.poll(() => dialog()?.textContent).toContain('450 rows written')
+    await expect.poll(() => dialog()?.textContent).toContain('5,050 rows written')
     expect(
       imports()
         .slice(1)
         .map((input) => (input as { rows: unknown[] }).rows.length),
-    ).toEqual([200, 200, 50])
+    ).toEqual([1_000, 1_000, 1_000, 1_000, 1_000, 50])
   })
 
   it('stops when the dialog is closed, and says how many rows are written', async () => {
-    await choose('rows.jsonl', Array.from({ length: 450 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
+    await choose('rows.jsonl', Array.from({ length: 5_050 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
     api.answers.set('keyspace.importRows', () => {
-      if (imports().length === 3) void pressIn('Cancel')
-      return []
+      // Only the first batch is answered.
+      return imports().length === 2 ? [] : new Promise(() => undefined)
     })
     await pressIn('Import')
+    await expect.poll(() => imports().length).toBe(6)
+    await pressIn('Cancel')
     await expect
       .poll(() => notice.value, { timeout: 2_000 })
       .toMatchObject({
         title: 'Import rows into t1',
-        text: 'The import was stopped after 200 rows. Up to 200 more may be written.',
+        text: 'The import was stopped after 1,000 rows. Up to 4,000 more may be written.',
       })
-    expect(imports()).toHaveLength(3)
+    expect(imports()).toHaveLength(6)
   })
 
   it('stops when the screen is gone, because another cluster may be open then', async () => {
-    await choose('rows.jsonl', Array.from({ length: 450 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
+    await choose('rows.jsonl', Array.from({ length: 5_050 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
     api.answers.set('keyspace.importRows', () => {
       screen.unmount()
       return []

@@ -1,0 +1,100 @@
+// The loop of every import, in the command and in the window.
+
+/** The most batches that are being written at the same time. */
+export const BATCHES_IN_FLIGHT = 4
+
+interface Numbered {
+  /** The line of the file on which the row begins, from 1. */
+  readonly line: number
+}
+
+/** How far an import has come. */
+export interface FeedProgress {
+  /** Every row that begins on this line or before it is written, refused or skipped. To go on, use the next line as `fromLine`. */
+  readonly doneLine: number
+  /** The number of rows up to `doneLine` that are written. */
+  readonly accepted: number
+  /** The number of rows up to `doneLine` that are refused. */
+  readonly refused: number
+}
+
+/** How an import has ended. No write is in flight any longer. */
+export interface FeedResult extends FeedProgress {
+  /** `stopped`: by the signal, before the end of the file. */
+  readonly end: 'finished' | 'stopped' | 'failed'
+  /** The first error, if it has failed. */
+  readonly error: unknown
+  /** Rows after `doneLine` and up to this line may be written or not. It is larger than `doneLine` only after a write has failed. */
+  readonly sentLine: number
+}
+
+/** What {@link feedBatches} does with the batches. */
+export interface Feed<Row, Refused> {
+  /** Writes a batch and returns its refused rows. It should not end at `signal`, or the outcome of the batch is unknown. */
+  write(rows: readonly Row[]): Promise<readonly Refused[]>
+  /** Rows that may have the same key must get the same name. Undefined for a row that cannot be written. */
+  keyOf(row: Row): string | number | bigint | undefined
+  /** Called for each written batch, in the order of the file. */
+  onBatch(progress: FeedProgress, refused: readonly Refused[]): void | Promise<void>
+  /** Starts no more batches, and waits for those in flight. */
+  readonly signal: AbortSignal
+  /** Skips the rows that begin before this line. Default 1. */
+  readonly fromLine?: number | undefined
+}
+
+/**
+ * Writes the batches of a file, a few at a time. A batch waits for earlier ones that have one of its keys, so rows with the same
+ * key are written in the order of the file. Never rejects: errors of the file, of `write` and of `onBatch` are in the result.
+ */
+export async function feedBatches<Row extends Numbered, Refused>(
+  batches: AsyncIterable<readonly Row[]>,
+  feed: Feed<Row, Refused>,
+): Promise<FeedResult> {
+  const { signal, fromLine = 1 } = feed
+  let progress: FeedProgress = { doneLine: fromLine - 1, accepted: 0, refused: 0 }
+  let sentLine = progress.doneLine
+  const errors: unknown[] = []
+  let isStopped = false
+  /** Oldest first. `reported` is false if this batch or an earlier one has failed. */
+  const inFlight: Array<{ readonly keys: ReadonlySet<unknown>; readonly reported: Promise<boolean> }> = []
+  let lastReported = Promise.resolve(true)
+
+  async function writeAndReport(rows: readonly Row[], doneLine: number, before: Promise<boolean>): Promise<boolean> {
+    try {
+      const refused = await feed.write(rows)
+      if (!(await before)) return false
+      const accepted = progress.accepted + rows.length - refused.length
+      progress = { doneLine, accepted, refused: progress.refused + refused.length }
+      await feed.onBatch(progress, refused)
+      return true
+    } catch (thrown) {
+      errors.push(thrown)
+      await before
+      return false
+    }
+  }
+
+  try {
+    for await (const batch of batches) {
+      const rows = batch.filter(({ line }) => line >= fromLine)
+      const keys = rows.map((row) => feed.keyOf(row)).filter((key) => key !== undefined)
+      const lastWithSameKey = inFlight.findLastIndex((earlier) => keys.some((key) => earlier.keys.has(key)))
+      const mustEnd = Math.max(lastWithSameKey + 1, inFlight.length + 1 - BATCHES_IN_FLIGHT)
+      await inFlight.splice(0, mustEnd).at(-1)?.reported
+      isStopped = signal.aborted
+      if (isStopped || errors.length > 0) break
+      const last = rows.at(-1)
+      if (last === undefined) continue
+      sentLine = last.line
+      lastReported = writeAndReport(rows, last.line, lastReported)
+      inFlight.push({ keys: new Set(keys), reported: lastReported })
+    }
+  } catch (thrown) {
+    // The signal also ends the reading of the file.
+    isStopped = signal.aborted
+    if (!isStopped) errors.push(thrown)
+  }
+  await lastReported
+  const end = errors.length > 0 ? 'failed' : isStopped ? 'stopped' : 'finished'
+  return { ...progress, end, error: errors[0], sentLine }
+}
