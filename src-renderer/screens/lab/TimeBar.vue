@@ -237,7 +237,9 @@ function drag(pointer: PointerEvent): void {
       @pointerdown="begin"
       @pointermove="drag"
     >
-      <svg :width :height aria-hidden="true">
+      <!-- It comes first, so that it covers no mark or label. -->
+      <span class="cursor" :style="{ left: `${x(event) - 1}px` }" />
+      <svg class="relative" :width :height aria-hidden="true">
         <!-- Long runs have thousands of marks. They do not change while the cursor moves. -->
         <g v-memo="[bars, actions, lines, risk]">
           <line
@@ -298,7 +300,6 @@ function drag(pointer: PointerEvent): void {
           >{{ label }}</span
         >
       </div>
-      <span class="cursor" :style="{ left: `${x(event) - 1}px` }" />
     </div>
     <template v-if="msAt && !isLow">
       <span class="scale quiet" aria-hidden="true">{{ t('lab.time') }}</span>
@@ -312,6 +313,7 @@ function drag(pointer: PointerEvent): void {
         >
       </div>
       <div class="legend row gap-3 quiet" aria-hidden="true">
+        <span class="hint one-line">{{ t('lab.timeHint') }}</span>
         <span v-for="[state, name] in legend" :key="state" class="row gap-1 nowrap">
           <svg width="18" height="8"><line :class="state" x1="1" x2="17" y1="4" y2="4" /></svg>{{ name }}
         </span>
@@ -494,7 +496,10 @@ line {
   --hue: var(--color-text-muted);
 
   grid-column: 2;
-  justify-content: flex-end;
+}
+
+.hint {
+  flex: 1;
 }
 
 .cursor {

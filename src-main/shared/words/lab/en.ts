@@ -124,6 +124,7 @@ export const en = {
   unfold: 'Show setup and other steps',
   fold: 'Hide setup and other steps',
   time: 'Time',
+  timeHint: 'Spaced by events, not by seconds',
   stopSearch: 'Stop',
   openFinding: 'Open it',
   openShortest: 'Open it now',

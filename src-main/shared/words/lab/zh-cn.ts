@@ -122,6 +122,7 @@ export const zhCN: Texts<typeof en> = {
   unfold: '显示设置和其他步骤',
   fold: '隐藏设置和其他步骤',
   time: '时间',
+  timeHint: '刻度按事件数均分，不按秒数',
   stopSearch: '停止',
   openFinding: '打开',
   openShortest: '立即打开',

@@ -4,6 +4,7 @@ export const en = {
   clients: 'Clients',
   client: 'Client {number}',
   eager: 'Extra client',
+  sameClient: 'same client',
   leader: 'leader',
   others: 'Others',
   unfold: 'Show a row for each client',

@@ -6,6 +6,7 @@ export const zhCN: Texts<typeof en> = {
   clients: '客户端',
   client: '客户端 {number}',
   eager: '额外客户端',
+  sameClient: '同一客户端',
   leader: '任 leader',
   others: '其他',
   unfold: '每个客户端显示一行',

@@ -27,6 +27,7 @@ const translate = (said: TextValue) => textWords(t, said)
 const placed = computed(() => placeRequests(chart, axis, hasRows ? translate : undefined))
 const height = computed(() => Math.max(LEAST_HEIGHT, hasRows ? chart.rows.length * ROW : 0))
 const lane = computed(() => height.value / chart.rows.length)
+const continues = computed(() => chart.bars.some(({ to }) => to > axis.to))
 const styleOf = ({ left, width }: PlacedSpan, row = 0) => ({
   left: `${left}px`,
   width: `${width}px`,
@@ -96,10 +97,13 @@ function onKey(key: KeyboardEvent): void {
 <template>
   <div class="names stack quiet" aria-hidden="true">
     <span v-if="!hasRows">{{ t('requestBars.clients') }}</span>
-    <span v-for="(name, row) in hasRows ? chart.rows : []" :key="row" class="one-line">{{ translate(name) }}</span>
+    <span v-for="(name, row) in hasRows ? chart.rows : []" :key="row" class="one-line">{{
+      name === chart.rows[row - 1] ? t('requestBars.sameClient') : translate(name)
+    }}</span>
   </div>
   <div
     class="requests relative clipped"
+    :class="{ continues }"
     :style="{ height: `${height}px`, '--lane': `${lane}px` }"
     role="listbox"
     aria-orientation="horizontal"
@@ -164,6 +168,14 @@ function onKey(key: KeyboardEvent): void {
   outline-offset: 2px;
 }
 
+.continues::after {
+  position: absolute;
+  inset: 0 0 0 auto;
+  width: 28px;
+  background: linear-gradient(to right, transparent, var(--color-surface));
+  content: '';
+}
+
 .band,
 .bar,
 .words,
@@ -212,6 +224,7 @@ function onKey(key: KeyboardEvent): void {
 }
 
 .words {
+  z-index: 1;
   display: flex;
   align-items: center;
   height: var(--lane);

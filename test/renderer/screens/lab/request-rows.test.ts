@@ -105,6 +105,13 @@ function mountRows() {
   return { rows, sought, list: rows.get('[role=listbox]') }
 }
 
+it('does not repeat the name of a client that has two rows', async () => {
+  const { rows } = mountRows()
+  await rows.setProps({ chart: simulatedChart(thousands, [], 20_000) })
+  const names = rows.findAll('.names span').map((name) => name.text())
+  expect(names.slice(0, 2)).toEqual(['Client 1', 'same client'])
+})
+
 it('goes from request to request with the arrow keys, also at one event, and says each with its faults', async () => {
   const { rows, sought, list } = mountRows()
   const heard: unknown[] = []
