@@ -158,7 +158,7 @@ b {
 }
 
 .lower {
-  top: 12px;
+  top: 17px;
 }
 
 .left {

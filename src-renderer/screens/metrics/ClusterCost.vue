@@ -109,7 +109,7 @@ const about = computed(() => {
         </tr>
       </tbody>
     </table>
-    <p class="shortfall small">{{ shortfall }}</p>
+    <p class="shortfall small">{{ shortfall ?? (cost?.leaderless ? t('metrics.onlyAnswers') : '') }}</p>
     <div class="charts stack gap-4 relative">
       <TimeCursor />
       <ChartCard v-for="(figure, place) in figures" :key="figure.id" :figure :has-labels="place === 0" />

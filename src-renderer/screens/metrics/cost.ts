@@ -14,7 +14,7 @@ export interface Period {
 export interface PeriodFigures {
   readonly writesPerSecond: number | undefined
   readonly errors: number | undefined
-  /** The slowest 1 in 100, in ms. */
+  /** The median of the samples' p99, in ms, so that one slow sample does not stand for the period. */
   readonly slowestMs: number | undefined
   /** The number of stores at the end of the period. */
   readonly storeCount: number

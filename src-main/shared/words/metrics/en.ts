@@ -115,7 +115,13 @@ export const en = {
     'disk-slowed': 'With a slow disk',
     afterRepair: 'After the repair',
   },
-  phaseRow: { writes: 'Writes per second, all regions', errors: 'Errors', slowest: 'Response time (p99)' },
+  phaseRow: {
+    writes: 'Writes per second, all regions',
+    errors: 'Errors from stores',
+    slowest: 'Response time (median of p99)',
+  },
+  onlyAnswers:
+    'Only answers of stores count. Calls without an answer, and a client’s wait for a new leader, are left out.',
   slowest: 'p99, the slowest 1 in 100',
   mark: {
     'node-killed': '{node} killed',

@@ -109,7 +109,8 @@ export const zhCN: Texts<typeof en> = {
     'disk-slowed': '磁盘变慢时',
     afterRepair: '恢复后',
   },
-  phaseRow: { writes: '每秒写入，所有 Region', errors: '错误', slowest: '响应时间（p99）' },
+  phaseRow: { writes: '每秒写入，所有 Region', errors: 'Store 返回的错误', slowest: '响应时间（p99 的中位数）' },
+  onlyAnswers: '只统计 Store 的应答，不含没有应答的调用，也不含客户端等待新 leader 的时间。',
   slowest: 'p99，最慢的 1%',
   mark: {
     'node-killed': '{node} 被终止',
