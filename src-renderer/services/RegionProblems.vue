@@ -53,7 +53,11 @@ strong + .store-mark {
   margin-right: 2px;
 }
 
-strong::before {
-  content: '! ';
+strong {
+  display: inline-block;
+}
+
+strong::first-letter {
+  text-transform: uppercase;
 }
 </style>

@@ -212,7 +212,7 @@ const en = {
     advice: 'See {jobs} for the error.',
   },
   'other-epoch': {
-    label: 'other epoch',
+    label: 'epochs differ',
     title: '{count} region has a replica with another epoch | {count} regions have replicas with other epochs',
     effect: 'The older one has missed a split, a merge or a change of peers.',
     advice: 'Check whether the store reaches the leader of the region.',

@@ -244,6 +244,7 @@ export const en = {
     allVote: 'all are voters',
     rowsAndSize: 'Rows: {rows} · Size: {bytes}',
     size: 'Size: {bytes}',
+    outdated: '{figures} (old count)',
     lastReport: 'Last report',
     showAll: 'All fields, with DingoDB’s names',
     showMain: 'Only the main fields',

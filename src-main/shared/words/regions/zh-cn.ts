@@ -238,6 +238,7 @@ export const zhCN: Texts<typeof en> = {
     allVote: '都参与投票',
     rowsAndSize: '行数：{rows} · 大小：{bytes}',
     size: '大小：{bytes}',
+    outdated: '{figures}（较早的统计）',
     lastReport: '最近上报',
     showAll: '全部字段（DingoDB 的名称）',
     showMain: '只看主要字段',

@@ -38,6 +38,11 @@ const size = computed(() => {
   if (row.index !== undefined) return t('regions.fields.size', { bytes })
   return t('regions.fields.rowsAndSize', { rows: reported.keys(row), bytes })
 })
+/** Stores measure only from time to time. */
+const isSizeOld = computed(() => {
+  const { sizeBytes, metricsIndex = Infinity } = detail.row
+  return sizeBytes !== undefined && detail.replicas.some(({ raft }) => (raft?.appliedIndex ?? 0) > metricsIndex)
+})
 const silent = computed(() => detail.replicas.filter((each) => each.fields === undefined && !isMissing(each)))
 const hasAdvice = computed(
   () => silent.value.length > 0 || regionProblems(detail, comparison.comparison?.differences ?? []).size > 0,
@@ -91,7 +96,9 @@ const canMove = computed(() => {
           :label="t('regions.fields.copy')"
           :done-label="t('action.copied')"
         />
-        <span class="at-end small quiet numbers">{{ size }}</span>
+        <span class="at-end small quiet numbers">{{
+          isSizeOld ? t('regions.fields.outdated', { figures: size }) : size
+        }}</span>
       </footer>
     </div>
     <ReplicaPlaces v-if="canMove" :detail />

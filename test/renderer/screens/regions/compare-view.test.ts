@@ -64,7 +64,7 @@ describe('comparison of the coordinators with the stores', () => {
     const rows = () => view.findAll('[role=row]').slice(1)
     expect(rows().map((row) => row.text())).toEqual([
       expect.stringMatching(/replica missing.*1055.*SHOP\.ORDERS/),
-      expect.stringMatching(/other epoch.*7/),
+      expect.stringMatching(/epochs differ.*7/),
     ])
     await view.get('input[type=text]').setValue('orders')
     await flushPromises()

@@ -96,6 +96,32 @@ describe('the tabs of a region', () => {
     expect(await cellsOfEngine()).toEqual([expect.stringMatching(/^RaftKvEngine\s*same on all$/)])
   })
 
+  it.each([
+    [2, 'Rows: 0 · Size: 0 B (old count)'],
+    [7, 'Rows: 0 · Size: 0 B'],
+  ])('says whether a count at entry %d of 7 is old', async (metricsIndex, expected) => {
+    const { row, replicas } = someDetail()
+    const raft = {
+      state: 'STATE_FOLLOWER',
+      leaderStoreId: 20001,
+      term: 1,
+      firstIndex: 1,
+      lastIndex: 7,
+      savedIndex: 7,
+      committedIndex: 7,
+      appliedIndex: 7,
+      pendingIndex: 0,
+      pendingQueueSize: 0,
+      readonly: false,
+      followers: [],
+    }
+    detail = someDetail({
+      row: { ...row, keyCount: 0, sizeBytes: 0, metricsIndex },
+      replicas: replicas.map((replica) => ({ ...replica, raft })),
+    })
+    expect((await open()).get('.metadata footer .numbers').text()).toBe(expected)
+  })
+
   it('names the raw engine that the cluster runs', async () => {
     const screen = await open()
     useSessionStore().receive({ ...someSession(), engine: 'level' })
