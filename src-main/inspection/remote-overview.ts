@@ -22,7 +22,7 @@ interface RegionHealth {
   readonly replicas: number | undefined
   /** The data in regions without a leader. */
   readonly leaderless: {
-    /** At most three. */
+    /** At most three. An index counts as a table of its own, as in the squares. */
     readonly tableNames: string[]
     /** The number of tables that `tableNames` leaves out. */
     readonly moreTables: number
@@ -194,11 +194,11 @@ class HealthSummary {
   }
 
   add(region: RegionFacts): void {
-    const { concerns, storeIds, tableName, figures } = region
+    const { concerns, storeIds, ownTableName, figures } = region
     const keyCount = figures?.keyCount
     this.#replicas.add(storeIds.length)
     if (concerns.includes('no-leader')) {
-      if (tableName !== undefined) this.#leaderlessTables.add(tableName)
+      if (ownTableName !== undefined) this.#leaderlessTables.add(ownTableName)
       this.#leaderlessKeys =
         keyCount === undefined || this.#leaderlessKeys === undefined ? undefined : this.#leaderlessKeys + keyCount
     } else if (concerns.includes('degraded')) {

@@ -62,6 +62,8 @@ const labels = computed(() =>
     return {
       name: nameOf(table),
       count: count(table.regionCount),
+      // The name of joined tables is a number already.
+      showsCount: table.otherTables === 0,
       style: { left: `${x}px`, top: `${y - TABLE_NAME_PX}px`, maxWidth: `${room - 4}px` },
     }
   }),
@@ -253,7 +255,7 @@ function onKey(event: KeyboardEvent): void {
           class="one-line quiet"
           :style="label.style"
           :title="`${label.name}: ${label.count}`"
-          ><strong>{{ label.name }}</strong> {{ label.count }}</span
+          ><strong>{{ label.name }}</strong> {{ label.showsCount ? label.count : '' }}</span
         >
       </div>
       <div class="squares relative">
