@@ -5,7 +5,7 @@ import type { RegionKeys } from '../../src-main/inspection/region-keys'
 export function useRegionKeysText() {
   const { t } = useI18n()
   return function keysText(keys: NonNullable<RegionKeys>, form: 'short' | 'sentence'): string {
-    if ('hashPart' in keys) return t(`regionKeys.${form}.hash`, { part: keys.hashPart, parts: keys.hashParts })
+    if ('hashPart' in keys) return t(`regionKeys.${form}.hash`, { part: keys.hashPart + 1, parts: keys.hashParts })
     const { from, to, within } = keys
     if (within !== undefined) return `${keysText({ from, to }, form)} (${keysText(within, 'short')})`
     if (keys.areIds === true) {

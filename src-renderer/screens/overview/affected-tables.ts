@@ -42,7 +42,7 @@ export function useAffectedTables() {
     const ranges = all.filter((keys) => !('hashPart' in keys))
     const named = ranges.slice(0, MOST_RANGES).map((keys) => keysText(keys, 'sentence'))
     if (hashes[0] !== undefined) {
-      const parts = hashes.map(({ hashPart }) => hashPart).sort((one, other) => one - other)
+      const parts = hashes.map(({ hashPart }) => hashPart + 1).sort((one, other) => one - other)
       const part = formatList(parts.map(String), locale.value, 'disjunction')
       named.unshift(t('regionKeys.sentence.hash', { part, parts: hashes[0].hashParts }))
     }

@@ -112,7 +112,7 @@ describe('new key-value table', () => {
     await screen.get('input[value=hash]').setValue(true)
     await screen.get('input.count').setValue('2')
     await screen.get('input[value=memory]').setValue(true)
-    expect(regions()).toEqual(['hash 0 of 21 replica', 'hash 1 of 21 replica'])
+    expect(regions()).toEqual(['hash part 1 of 21 replica', 'hash part 2 of 21 replica'])
     await submit()
     expect(called('tables.create')).toEqual([{ ...usual, engine: 'memory', partitions: 2 }])
   })

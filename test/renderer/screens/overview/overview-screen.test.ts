@@ -150,8 +150,8 @@ describe('screen Overview', () => {
 
   it.each([
     [[2, 2, 2], 3, 'all keys'],
-    [[2, 0, 2], 3, 'keys whose hash modulo 3 is 0 or 2'],
-    [[2, 0, 2], 1, 'keys whose hash modulo 3 is 0 and other keys'],
+    [[2, 0, 2], 3, 'keys in hash part 1 or 3 of 3'],
+    [[2, 0, 2], 1, 'keys in hash part 1 of 3 and other keys'],
   ])('names the keys of all regions of a table that fail: %j, with %d known', async (states, knownCount, keys) => {
     const { api, page } = await open({ ...healthy, states: Uint8Array.from(states) })
     const tiles = [0, 1, 2].map((hashPart) => someTile(81 + hashPart, { keys: { hashPart, hashParts: 3 } }))
