@@ -1,0 +1,173 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { ClientCore } from '../../../src-main/client/client-core'
+import type { TableKeys } from '../../../src-main/client/cluster-client'
+import { forEachRegion } from '../../../src-main/client/kv-client'
+import { realEnv } from '../../../src-main/env/real'
+import { CoordinatorChannel } from '../../../src-main/rpc/coordinator-channel'
+import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
+import { GrpcChannels } from '../../../src-main/rpc/grpc/grpc-channels'
+import type { KeyValue } from '../../../src-main/shared/bytes'
+import type { KeyRange } from '../../../src-main/shared/model/key-range'
+import { prefixRange } from '../../../src-main/shared/model/key-range'
+import { schedulerSwitches } from '../../../src-main/shared/scheduling'
+import type { DingoCluster } from '../cluster/dingo'
+import { startDingo } from '../cluster/dingo'
+
+/** Long enough that slow work gives a figure instead of an error. */
+export const PATIENT = { timeoutMs: 600_000 }
+
+const BATCH_ROWS = 1_000
+const BATCHES_IN_FLIGHT = 4
+const VALUE_BYTES = 100
+const VALUES = randomBytes(1024 * 1024)
+const COUNTS_FILE = 'bench-growth.json'
+
+/** The rows of a table, which have about 120 bytes. The keys of a batch follow each other, and the batches are scattered. */
+export class Rows {
+  readonly #keys: TableKeys
+  /** The number of rows that were handed out. */
+  count: number
+
+  constructor(keys: TableKeys, count: number) {
+    this.#keys = keys
+    this.count = count
+  }
+
+  get range(): KeyRange {
+    const { start, end } = prefixRange(this.#keys.encode(Buffer.from('row-')))
+    return { start: start as Uint8Array, end: end as Uint8Array }
+  }
+
+  /** Returns a row with a key that was not used before. */
+  next(): KeyValue {
+    const start = (this.count * 7_919) % (VALUES.length - VALUE_BYTES)
+    return { key: this.#keyOf(this.count++), value: VALUES.subarray(start, start + VALUE_BYTES) }
+  }
+
+  /** Returns a row with a new key at a random place. It is not counted. */
+  between(): KeyValue {
+    return { key: Buffer.concat([this.anyKey(), randomBytes(6)]), value: VALUES.subarray(0, VALUE_BYTES) }
+  }
+
+  /** Returns the key of a random row. */
+  anyKey(): Uint8Array {
+    return this.#keyOf(Math.floor(Math.random() * this.count))
+  }
+
+  #keyOf(number: number): Uint8Array {
+    // The factor is odd, so no two batches have the same place.
+    const place = (Math.imul(Math.floor(number / BATCH_ROWS), 0x9e3779b1) >>> 0).toString(16).padStart(8, '0')
+    return this.#keys.encode(Buffer.from(`row-${place}-${String(number % BATCH_ROWS).padStart(3, '0')}`))
+  }
+}
+
+/** A cluster in its own process, with a table of plain rows and a table for transactions. */
+export class GrowingCluster {
+  readonly plain: Rows
+  readonly transactional: Rows
+  readonly #directory: string
+  #running: DingoCluster
+  #earlierPeakMiB = 0
+
+  private constructor(directory: string, running: DingoCluster, plain: Rows, transactional: Rows) {
+    this.#directory = directory
+    this.#running = running
+    this.plain = plain
+    this.transactional = transactional
+  }
+
+  /** Continues with the rows of an earlier run, if the folder has any. */
+  static async open(directory: string, schedulers: string): Promise<GrowingCluster> {
+    const countsFile = join(directory, COUNTS_FILE)
+    const counts = existsSync(countsFile) ? (JSON.parse(await readFile(countsFile, 'utf8')) as readonly number[]) : []
+    const running = await start(directory)
+    const { tables, scheduling } = running.client
+    const rowsOf = async (name: string, namespace: 'r' | 'x', count = 0) => {
+      const table = (await tables.findInDefaultSchema(name)) ?? (await tables.create({ name, namespace }))
+      return new Rows(tables.keys(table), count)
+    }
+    try {
+      await scheduling.configure(Object.fromEntries(Object.values(schedulerSwitches).map((name) => [name, schedulers])))
+      const plain = await rowsOf('PLAIN', 'r', counts[0])
+      return new GrowingCluster(directory, running, plain, await rowsOf('TRANSACTIONAL', 'x', counts[1]))
+    } catch (thrown) {
+      await running.stop()
+      throw thrown
+    }
+  }
+
+  /** A restart replaces it. */
+  get client() {
+    return this.#running.client
+  }
+
+  /** Adds plain rows with KvBatchPut until there are `size`. */
+  async fill(size: number): Promise<void> {
+    const env = realEnv()
+    const { clock, random } = env
+    const channels = new GrpcChannels({ env })
+    const coordinators = new CoordinatorChannel({ addresses: this.client.coordinators, channels, clock, random })
+    const core = new ClientCore({ clock, random, channels, coordinators, timeoutMs: undefined, retryUnknown: true })
+    const put = (batch: readonly KeyValue[]) =>
+      forEachRegion(
+        core,
+        batch,
+        ({ key }) => key,
+        PATIENT,
+        async (take, key, deadline) => {
+          const method = StoreService.method.kvBatchPut
+          await core.caller.call(
+            { method, key, effect: 'write', request: (context, route) => ({ context, kvs: take(route) }) },
+            deadline,
+          )
+        },
+      )
+    await inBatches(this.plain, size, put).finally(() => channels.close())
+  }
+
+  /** Adds rows in transactions until their table has `size`. */
+  fillTransactional(size: number): Promise<void> {
+    return inBatches(this.transactional, size, async (batch) => {
+      const transaction = await this.client.transactions.begin(PATIENT)
+      for (const { key, value } of batch) await transaction.put(key, value)
+      await transaction.commit()
+    })
+  }
+
+  /** Ends the process, and starts it again. `kill` gives it no time to close its files. */
+  async restart(how: 'stop' | 'kill'): Promise<void> {
+    this.#earlierPeakMiB = await this.peakMiB()
+    await this.client.close()
+    await this.#running.process[how]()
+    this.#running = await start(this.#directory)
+  }
+
+  /** The most resident memory since {@link forgetEarlierPeaks}, or since the start of the process that ran then. */
+  async peakMiB(): Promise<number> {
+    const status = await readFile(`/proc/${String(this.#running.process.pid)}/status`, 'utf8')
+    return Math.max(this.#earlierPeakMiB, Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1024)
+  }
+
+  forgetEarlierPeaks(): void {
+    this.#earlierPeakMiB = 0
+  }
+
+  async stop(): Promise<void> {
+    await this.#running.stop()
+    await writeFile(join(this.#directory, COUNTS_FILE), JSON.stringify([this.plain.count, this.transactional.count]))
+  }
+}
+
+const start = (directory: string) => startDingo(join(directory, 'cluster'), ['--base-port', '0'])
+
+async function inBatches(rows: Rows, size: number, write: (batch: readonly KeyValue[]) => Promise<void>) {
+  const writeAll = async () => {
+    while (rows.count < size) {
+      await write(Array.from({ length: Math.min(BATCH_ROWS, size - rows.count) }, () => rows.next()))
+    }
+  }
+  await Promise.all(Array.from({ length: BATCHES_IN_FLIGHT }, writeAll))
+}
