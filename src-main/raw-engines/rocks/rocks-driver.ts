@@ -45,6 +45,8 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly #writes = new JoiningQueue<readonly RawWriteOperation[]>((batches) => this.#write(batches.flat()))
   /** One at a time, because the system reports a failure only once. */
   readonly #syncs = new SerialQueue()
+  /** Hundreds of regions cut their logs at the same time, and each flush makes new files. */
+  readonly #flushes = new JoiningQueue<undefined>(() => this.#flush())
   readonly #writeBufferBytes: number
   #backgroundErrors = 0
   #lastSearch: Promise<unknown> = Promise.resolve()
@@ -154,8 +156,12 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     })
   }
 
+  flush(): Promise<void> {
+    return this.#flushes.add(undefined)
+  }
+
   /** RocksDB syncs its closed logs first, so batches over several families stay atomic in a power loss. */
-  async flush(): Promise<void> {
+  async #flush(): Promise<void> {
     try {
       for (const session of this.#sessions.values()) await session.flush()
     } catch (thrown) {
