@@ -26,6 +26,11 @@ export class EntryCache {
     return this.#entries[this.#start]?.index
   }
 
+  /** The estimated memory of the entries. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
   push(entry: Entry): void {
     this.#entries.push(entry)
     this.#bytes += entry.data.length + ENTRY_OVERHEAD_BYTES

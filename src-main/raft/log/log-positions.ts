@@ -58,6 +58,11 @@ export class LogPositions {
     return low
   }
 
+  /** The last index before the entries in this segment and later ones. */
+  lastIndexBefore(segment: number): number {
+    return (this.segments().find((share) => share.segment >= segment)?.firstIndex ?? this.lastIndex + 1) - 1
+  }
+
   push(term: number, segment: number, offset: number, length: number): void {
     this.#terms.push(term)
     this.#segments.push(segment)

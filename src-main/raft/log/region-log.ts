@@ -33,6 +33,8 @@ export interface SharedLog {
   /** Reads at least one entry. */
   read(segment: Segment, wanted: WantedEntries): Promise<readonly Entry[]>
   sync(onWritten?: () => void): Promise<void>
+  /** Reports the size of a cache that was just used. */
+  cached(log: RegionLog, bytes: number): void
   closed(replica: ReplicaState, log: RegionLog): void
 }
 
@@ -178,6 +180,11 @@ export class RegionLog implements RaftLogStore {
     this.#evict()
   }
 
+  /** Frees the cached entries that are durable and applied. */
+  emptyCache(): void {
+    this.#cache.cutPrefix(Math.min(this.#savedIndex, this.#releasedIndex))
+  }
+
   /** Makes all appended records durable. The files stay open for other regions. */
   close(): Promise<void> {
     this.#closing ??= this.#shared.sync().finally(() => {
@@ -273,6 +280,7 @@ export class RegionLog implements RaftLogStore {
 
   #evict(): void {
     this.#cache.evict(Math.min(this.#savedIndex, this.#releasedIndex))
+    this.#shared.cached(this, this.#cache.bytes)
   }
 
   async #readStored(low: number, high: number, maxBytes: number): Promise<readonly Entry[]> {

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache'
 import { assert } from '../../shared/assert'
 import { minOf } from '../../shared/collections'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -29,6 +30,12 @@ export interface StoreLogOptions {
   readonly segmentBytes?: number | undefined
   /** The size of each region's cache of entries. Default 4 MiB. */
   readonly cacheBytes?: number | undefined
+  /** The size of all caches together. Default 16 MiB. */
+  readonly allCachesBytes?: number | undefined
+  /** If all regions together have more entries, {@link onOldEntries} is called. Default 64 MiB. */
+  readonly allEntriesBytes?: number | undefined
+  /** Asks a region to remove its entries up to this index. They are older than the last complete segment. */
+  readonly onOldEntries?: ((regionId: number, lastIndex: number) => void) | undefined
   /** See SpaceAhead. Default 1 MiB; 0 for none. */
   readonly spaceAheadBytes?: number | undefined
   /** Replicas with more are not copied, because that would block the thread. Default 64 MiB. */
@@ -42,6 +49,9 @@ export interface StoreLogOptions {
 const DEFAULT_SEGMENT_BYTES = 32 * 1024 * 1024
 /** Enough for followers that are a moment behind; others are served from disk. */
 const DEFAULT_CACHE_BYTES = 4 * 1024 * 1024
+const DEFAULT_ALL_CACHES_BYTES = 16 * 1024 * 1024
+/** A start reads the whole log. */
+const DEFAULT_ALL_ENTRIES_BYTES = 64 * 1024 * 1024
 const LONGEST_COPY_BYTES = 64 * 1024 * 1024
 /** Copies are synced once more bytes than this are waiting. */
 const MOST_COPIED_BYTES = 4 * 1024 * 1024
@@ -62,6 +72,8 @@ export class StoreLog implements SharedLog {
   readonly #replicas = new Map<number, ReplicaState>()
   #nextNumber: number
   readonly #open = new Map<ReplicaState, RegionLog>()
+  /** The sizes of the regions' caches. The cache that was not used for the longest time is emptied first. */
+  readonly #caches: LRUCache<RegionLog, number>
   /** In order, including those not created yet. */
   readonly #segments = new Map<number, Segment>()
   readonly #encoder: SegmentEncoder
@@ -83,6 +95,13 @@ export class StoreLog implements SharedLog {
     this.recovered = cut
     this.#options = options
     this.#segmentBytes = options.segmentBytes ?? DEFAULT_SEGMENT_BYTES
+    this.#caches = new LRUCache({
+      maxSize: options.allCachesBytes ?? DEFAULT_ALL_CACHES_BYTES,
+      sizeCalculation: (bytes) => bytes,
+      dispose: (_bytes, log, reason) => {
+        if (reason === 'evict') log.emptyCache()
+      },
+    })
     for (const replica of replay.replicas.values()) this.#replicas.set(replica.regionId, replica)
     this.#nextNumber = replay.nextNumber
     this.#obsolete = obsolete
@@ -201,7 +220,13 @@ export class StoreLog implements SharedLog {
     return readStoredEntries(this.#options.disk, this.directory, segment, wanted)
   }
 
+  cached(log: RegionLog, bytes: number): void {
+    if (bytes === 0) this.#caches.delete(log)
+    else this.#caches.set(log, bytes)
+  }
+
   closed(replica: ReplicaState, log: RegionLog): void {
+    this.#caches.delete(log)
     if (this.#open.get(replica) === log) this.#open.delete(replica)
   }
 
@@ -244,12 +269,25 @@ export class StoreLog implements SharedLog {
       done: () => {
         for (const log of changed) log.batchDone()
         if (this.#mayBeTooLong && this.#cleaning === undefined) {
+          this.#reportOldEntries()
           this.#cleaning = this.#clean().finally(() => {
             this.#mayBeTooLong = false
             this.#cleaning = undefined
           })
         }
       },
+    }
+  }
+
+  /** Each region limits only its own log, so hundreds of small regions would keep every write. */
+  #reportOldEntries(): void {
+    const { allEntriesBytes = DEFAULT_ALL_ENTRIES_BYTES, onOldEntries } = this.#options
+    let bytes = 0
+    for (const { positions } of this.#replicas.values()) bytes += positions.length
+    if (bytes <= allEntriesBytes) return
+    for (const { regionId, positions } of this.#replicas.values()) {
+      const lastIndex = positions.lastIndexBefore(this.#encoder.segment.sequence - 1)
+      if (lastIndex > positions.mark.index) onOldEntries?.(regionId, lastIndex)
     }
   }
 

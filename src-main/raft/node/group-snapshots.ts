@@ -60,6 +60,8 @@ export class GroupSnapshots {
   #persisting: Promise<void> | undefined
   /** The index of the last snapshot or cut of the log, or of the last attempt. */
   #compactedIndex: number
+  /** The store has asked to remove the entries up to this index. */
+  #unwantedIndex = 0
 
   constructor(context: SnapshotContext, parts: SnapshotParts, store: SnapshotStore) {
     this.#context = context
@@ -188,7 +190,16 @@ export class GroupSnapshots {
 
   /** @param index the applied index */
   cutLogIfDue(index: number): void {
-    if (this.#isWithin(1, this.#compactedIndex, index)) return
+    if (!this.#isWithin(1, this.#compactedIndex, index)) this.#beginCut(index)
+  }
+
+  /** See RaftNode.cutLogUpTo. */
+  cutLogUpTo(index: number): void {
+    this.#unwantedIndex = index
+    if (this.#installing === undefined) this.#beginCut(this.#parts.core.appliedIndex)
+  }
+
+  #beginCut(index: number): void {
     const { stateMachine } = this.#context
     if (stateMachine.persist === undefined) void this.save()
     // A running snapshot cuts the log itself, and must not end before the cut.
@@ -315,9 +326,9 @@ export class GroupSnapshots {
     const { log } = this.#context
     if (index <= log.mark.index) return
     const { keepLogEntries, snapshotLogBytes } = this.#context.settings
-    const keptAfter = Math.max(index - keepLogEntries, log.startOfNewest(snapshotLogBytes, index))
+    const keptAfter = Math.max(index - keepLogEntries, log.startOfNewest(snapshotLogBytes, index), this.#unwantedIndex)
     // The core needs entries until the whole apply order is applied.
-    const lastIndexToDrop = Math.min(keptAfter, this.#parts.core.appliedIndex)
+    const lastIndexToDrop = Math.min(keptAfter, index, this.#parts.core.appliedIndex)
     if (lastIndexToDrop <= log.mark.index) return
     await log.cutPrefix(lastIndexToDrop).catch(this.#context.fail)
   }

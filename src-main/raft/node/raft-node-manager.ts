@@ -50,7 +50,7 @@ export interface RaftNodeManagerOptions {
   readonly probe?: TraceProbe
   readonly instrument?: InstrumentGroup | undefined
   /** Overrides the sizes of the log. Simulations use small ones. */
-  readonly log?: Pick<StoreLogOptions, 'segmentBytes' | 'cacheBytes'> | undefined
+  readonly log?: Pick<StoreLogOptions, 'segmentBytes' | 'cacheBytes' | 'allEntriesBytes'> | undefined
   /** The node stays listed, in STATE_ERROR, until it is removed. */
   readonly onFailure: (regionId: number, error: SandboxError) => void
   /** Reports a problem that does not stop the node. */
@@ -120,6 +120,9 @@ export class RaftNodeManager {
       onFailure: (error) => {
         markCovered('a failed write stops all replicas of a store')
         for (const node of [...this.#nodes.values()]) node.fail(error)
+      },
+      onOldEntries: (regionId, lastIndex) => {
+        this.#nodes.get(regionId)?.cutLogUpTo(lastIndex)
       },
       onWarning: (error) => {
         options.onWarning(0, error)

@@ -372,6 +372,11 @@ export class RaftNode<Result> {
     throw new SandboxError('RAFT_NODE_STOPPED', text('dataErrors.stopped'), { details: { regionId: this.regionId } })
   }
 
+  /** Removes the applied entries up to this index in the background, even if the log is short. */
+  cutLogUpTo(index: number): void {
+    if (this.#lifecycle === 'running') this.#parts.snapshots.cutLogUpTo(index)
+  }
+
   status(): RaftNodeStatus {
     return toRaftNodeStatus({
       core: this.coreStatus(),
