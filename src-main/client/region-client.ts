@@ -15,6 +15,7 @@ import { StoreInState, StoreType } from '../rpc/generated/dingodb/common_pb'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { DebugService } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { SplitKeyService } from '../rpc/generated/sandbox/scheduling_pb'
 import { toNumber } from '../rpc/int64'
 import { mappedRegionOf } from '../rpc/messages/mapped-region'
 import { messageOf } from '../rpc/messages/plain'
@@ -24,7 +25,7 @@ import { checkClientRange } from './client-core'
 import type { Deadline, OperationOptions } from './deadline'
 import { findMappedRegion } from './find-mapped-region'
 import { askForRegionsIn } from './regions-in-range'
-import { InspectionClient } from './inspection-client'
+import { InspectionClient, isSandboxVersion } from './inspection-client'
 import type { ChangeRegionOptions } from './region-changes'
 import { awaitRegionChange, findNewestJob, findRegionChange } from './region-changes'
 import type { LeaderWait } from './region-creations'
@@ -240,6 +241,21 @@ export class RegionClient {
     await this.#waitForChange(regionId, options)
     if (split !== undefined) return split.newRegionId
     throw new SandboxError('CLIENT_NOT_FOUND', text('regionErrors.noJob', { region: regionId }))
+  }
+
+  /** Asks the leader for the key that halves the region's bytes. Undefined if there is none, and in DingoDB, which has no such call. */
+  async estimateMiddle({ id, range }: Region, options: OperationOptions = {}): Promise<Uint8Array | undefined> {
+    if (!isSandboxVersion(await new InspectionClient(this.#core).versionTag(options))) return undefined
+    const { response } = await this.#core.caller.call(
+      {
+        method: SplitKeyService.method.findSplitKey,
+        key: range.start,
+        effect: 'read',
+        request: () => ({ regionId: BigInt(id) }),
+      },
+      this.#core.deadline(options),
+    )
+    return response.key.length === 0 ? undefined : response.key
   }
 
   /** Undefined if the newest change of the region is not a split at this key. */

@@ -139,11 +139,13 @@ export function neighboursOf(region: Region, regions: readonly MappedRegion[]): 
 }
 
 const MOST_SAMPLES = 1_024
+/** Reading five million keys would take half a minute. */
+const ESTIMATED_AFTER_KEYS = 20_000
 /** Stores split a region long before it has this many keys. */
 const MOST_KEYS = 50_000_000
 
 /**
- * Reads all keys of a region.
+ * Reads the keys of a region. If there are more than 20,000, a store of this program finds the middle of their bytes instead.
  *
  * @returns the key that has about as many keys before it as after it
  * @throws SandboxError INVALID_ARGUMENT with fewer than two keys; CLIENT_TOO_LARGE
@@ -161,6 +163,10 @@ export async function middleKeyOf(
   const budget = new Budget('rows', { entries: MOST_KEYS })
   for await (const { key } of keysIn(client, names, region, options)) {
     budget.take(0)
+    if (count === ESTIMATED_AFTER_KEYS && region.vectorIndex === undefined) {
+      const estimated = await client.regions.estimateMiddle(region, options)
+      if (estimated !== undefined) return estimated
+    }
     if (count++ % distance !== 0) continue
     // A copy, because the key keeps its whole answer in memory.
     samples.push(key.slice())

@@ -71,6 +71,13 @@ it('splits a region in the middle of its keys', async () => {
   expect(Buffer.from(region?.entry.range.start ?? []).toString()).toMatch(/cy$/)
 })
 
+it('lets the leader find the middle of a region', async () => {
+  const { regions } = cluster.client
+  const { entry } = await cluster.run(regions.get(regionId))
+  const key = await cluster.run(regions.estimateMiddle(entry))
+  expect(Buffer.from(key ?? []).toString()).toMatch(/(cy|dan)$/)
+})
+
 it('refuses to split a region at a key of another one', async () => {
   await end(await call('split', { regionId, key: 'c' }))
   await expect(call('split', { regionId, key: 'a' })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })

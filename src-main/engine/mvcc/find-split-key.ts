@@ -1,7 +1,8 @@
 import type { KeyRange } from '../../shared/model/key-range'
 import type { SplitPosition } from '../engine-reader'
-import type { RawReader } from '../../raw-engines/raw-engine'
+import type { RawEngine } from '../../raw-engines/raw-engine'
 import { decodeVersionKey, encodeRange } from './version-codec'
+import { estimateMiddle } from './estimate-middle'
 import { NewestVersions, valueBytes } from './newest-versions'
 import { storedVersionsOf } from './stored-versions'
 
@@ -14,14 +15,16 @@ interface Candidate {
   readonly bytes: number
 }
 
-/** See EngineReader.findSplitKey. Reads the range once. */
+/** See EngineReader.findSplitKey. Reads the range once, except for the middle of a large one. */
 export async function findSplitKey(
-  reader: RawReader,
+  engine: RawEngine,
   range: KeyRange,
   { afterBytes, afterKeys }: SplitPosition,
 ): Promise<Uint8Array | undefined> {
+  const estimated = afterBytes === 0 && afterKeys === 0 ? await estimateMiddle(engine, range) : undefined
+  if (estimated !== undefined) return estimated
   const { columnFamily } = storedVersionsOf(range)
-  const walk = reader.iterate({ range: encodeRange(range), columnFamily, skipLargeValues: true })
+  const walk = engine.iterate({ range: encodeRange(range), columnFamily, skipLargeValues: true })
   const versions = new NewestVersions(walk)
   // Long values are not read in full, so a large region may seem to end before `afterBytes`.
   const mayBeMiddle = afterKeys === 0

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { findSplitKey } from '../../../src-main/engine/mvcc/find-split-key'
 import { encodeValue, encodeVersionKey } from '../../../src-main/engine/mvcc/version-codec'
 import { RawMemEngine } from '../../../src-main/raw-engines/memory/raw-mem-engine'
@@ -54,6 +54,23 @@ it('finds the middle of many keys approximately', async () => {
   await write(numbered(20_000))
   const place = Number((await find())?.slice(1)) - 10_000
   expect(Math.abs(place - 10_000)).toBeLessThan(100)
+})
+
+it.each([
+  ['even keys', numbered(1_000)],
+  ['keys with a long prefix between two distant ones', ['a', ...numbered(998).map((key) => 'm'.repeat(99) + key), 'y']],
+])('finds the middle of a large range of %s without reading it', async (_, keys) => {
+  await write(keys, { valueBytes: 10_000 })
+  const iterate = vi.spyOn(engine, 'iterate')
+  expect(Math.abs(keys.indexOf((await find())!) - 500)).toBeLessThanOrEqual(11)
+  expect(new Set(iterate.mock.calls.map(([options]) => options?.limit))).toEqual(new Set([1]))
+})
+
+it('never divides a large range at its first key', async () => {
+  await write(['b'], { versions: 1_000, valueBytes: 10_000 })
+  expect(await find()).toBeUndefined()
+  await write(['c'])
+  expect(await find()).toBe('c')
 })
 
 it('finds none in a range without keys, or with many versions of one key', async () => {

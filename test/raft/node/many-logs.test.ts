@@ -57,7 +57,12 @@ test.each([
     const groups = []
     for (let regionId = 1; regionId <= 20; regionId += 1) {
       const path = `/state-${String(regionId)}`
-      const stateMachine = await KeyValueStateMachine.open({ disk: env.disk, path, flushEveryEntries: 1_000, onRequest })
+      const stateMachine = await KeyValueStateMachine.open({
+        disk: env.disk,
+        path,
+        flushEveryEntries: 1_000,
+        onRequest,
+      })
       groups.push({ stateMachine, node: await manager.open({ regionId, stateMachine, initialMembers: members(1) }) })
     }
     await clock.advance(5_000)

@@ -46,7 +46,7 @@ export const en = {
   },
   cost: {
     split: 'A split copies no data. Both halves stay on the same stores until a leader or replica moves.',
-    middle: 'Finding the middle reads all keys of the region.',
+    middle: 'Finding the middle reads the keys of the region.',
     transfer: 'A transfer copies no data, and briefly pauses writes to the region.',
     force: 'DingoDB transfers the leadership of a busy region only by force, so requests in flight may fail.',
     move: 'A move copies about {size}. Clients keep working.',

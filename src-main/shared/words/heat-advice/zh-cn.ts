@@ -46,7 +46,7 @@ export const zhCN: Texts<typeof en> = {
   },
   cost: {
     split: '分裂不复制数据。在 leader 或副本迁移之前，两半仍在原来的 Store 上。',
-    middle: '查找中间位置需要读取该 Region 的所有 key。',
+    middle: '查找中间位置需要读取该 Region 的 key。',
     transfer: '更换 leader 不复制数据，该 Region 的写入会短暂停顿。',
     force: 'DingoDB 只能强制更换繁忙 Region 的 leader，正在处理的请求可能失败。',
     move: '迁移要复制约 {size}。客户端可以继续工作。',

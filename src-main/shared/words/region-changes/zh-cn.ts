@@ -21,7 +21,7 @@ export const change: Texts<typeof en> = {
     title: '分裂 Region {region}',
     text: 'Region 会变成两个，各有自己的 Raft 组，仍在原来的 Store 上。客户端可以继续工作。',
     where: '分裂位置',
-    middle: '在中间：两边的 key 一样多',
+    middle: '在中间：两边的 key 大致一样多',
     key: '在指定的 key',
     first: '第二个 Region 的第一个 key',
     ofIds: {
