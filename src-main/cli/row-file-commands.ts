@@ -156,12 +156,11 @@ A .npy file has one vector in each row.`,
         })
       } else {
         if (format === 'npy' || options.flag('first-id')) throw refused('.npy files and --first-id need a vector table')
-        const names = await reader.catalogue()
         const fileTable = fileTableOf(table)
         fed = await feedBatches(inBatches(readRows(world.readParts(path), format, fileTable)), {
           ...feed,
           keyOf: (row) => fileRowKey(fileTable, row),
-          write: (rows) => importRows(client, names, table, rows, work),
+          write: (rows) => importRows(client, table, rows, work),
         })
       }
       lines.flush()

@@ -1,6 +1,7 @@
 // What `table export` and `table import` do with a vector table.
 import { counted } from '../shared/counted'
 import { mostVectorBytes } from '../shared/model/vector-row'
+import { BATCHES_IN_FLIGHT } from '../shared/row-files/feed-batches'
 import { formatOfFile } from '../shared/row-files/file-table'
 import type { FileVector, VectorFileFormat } from '../shared/row-files/read-vectors'
 import { readVectors } from '../shared/row-files/read-vectors'
@@ -15,8 +16,8 @@ import type { ParsedOptions } from './options'
 import { refused } from './options'
 import { peekableFile } from './peekable-file'
 
-/** The leader adds a batch to its index before it answers, and must do so within the time limit. */
-const BATCH_VECTORS = 256
+/** The leader adds a batch to its index before it answers, and must add all batches in flight within the time limit. */
+const BATCH_VECTORS = 256 / BATCHES_IN_FLIGHT
 
 /** The vectors of a file, in batches that fit into one call. */
 export async function* vectorBatches(

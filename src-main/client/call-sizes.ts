@@ -7,6 +7,9 @@ import { Errno } from '../rpc/generated/dingodb/error_pb'
 /** Far below what stores accept: 32 MiB of vectors, or a message of 64 MiB. */
 const BYTES_PER_CALL = 8 * MEBIBYTE
 
+/** Stores refuse calls of transactions with more keys. Other batches keep to it, too. */
+export const MOST_KEYS_OF_CALL = 4_096
+
 /** The first items that fit into one request: at most `most`, and at least one. */
 export function firstThatFit<Item>(items: readonly Item[], most: number, bytesOf: (item: Item) => number): Item[] {
   const taken: Item[] = []
@@ -23,6 +26,13 @@ export function firstThatFit<Item>(items: readonly Item[], most: number, bytesOf
 export const isAnswerTooLarge = (thrown: unknown): boolean =>
   errnoOf(thrown) === Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE ||
   (SandboxError.is(thrown, 'RPC_FAILED') && thrown.details['grpcCode'] === 'RESOURCE_EXHAUSTED')
+
+const pairErrors: ReadonlySet<Errno | undefined> = new Set([Errno.EKEY_INVALID, Errno.EILLEGAL_PARAMTETERS])
+
+/** Whether a key or value was refused, such as for its length. The call that had it has written nothing. */
+export const isOfPair = (thrown: unknown): thrown is SandboxError =>
+  SandboxError.is(thrown, 'INVALID_ARGUMENT') ||
+  (SandboxError.is(thrown, 'DINGODB_ERROR') && pairErrors.has(errnoOf(thrown)))
 
 /** The number of rows that a series of reads asks for. Their size is not known before, so it shrinks when an answer is too large. */
 export class RowsPerRead {

@@ -1,3 +1,4 @@
+import type { MessageInitShape } from '@bufbuild/protobuf'
 import { Budget } from '../shared/budget'
 import { rangeContains } from '../shared/model/key-range'
 import type { KeyRange } from '../shared/model/key-range'
@@ -8,11 +9,13 @@ import { text } from '../shared/words/text'
 import { errnoOf } from '../rpc/dingo-error'
 import { DebugService, DumpRegionResponse_ValueFlag } from '../rpc/generated/dingodb/debug_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
+import type { ContextSchema } from '../rpc/generated/dingodb/store_pb'
 import { StoreService } from '../rpc/generated/dingodb/store_pb'
-import { firstThatFit } from './call-sizes'
+import { firstThatFit, isOfPair, MOST_KEYS_OF_CALL } from './call-sizes'
 import type { ClientCore } from './client-core'
 import type { OperationOptions, Deadline } from './deadline'
 import { checkClientRange } from './client-core'
+import { outcomeUnknown } from './region-caller'
 import type { ScanOptions } from './region-scan'
 import { scanRegions } from './region-scan'
 import type { RegionRoute } from './region-route'
@@ -36,6 +39,13 @@ export interface KvWriteOptions extends OperationOptions {
   readonly ttlMs?: number | undefined
   /** Instead of `ttlMs`: wall time in whole ms, which stays the same however long the write takes. */
   readonly expiresAtMs?: number | undefined
+}
+
+/** A pair that {@link KvClient.batchPut} has not written. */
+export interface UnwrittenPair<Pair> {
+  readonly pair: Pair
+  /** Why a store has refused it, such as for its length. Undefined if its key already has a value. */
+  readonly error?: SandboxError
 }
 
 /**
@@ -148,6 +158,54 @@ export class KvClient {
       this.#core.deadline(options),
     )
     return response.keyState
+  }
+
+  /**
+   * Writes pairs with different keys, in one call for each region. With `ifAbsent`, it leaves keys alone that have a value.
+   *
+   * @returns the pairs that it has not written, in any order
+   * @throws after all calls have ended; any of the pairs may be written then
+   */
+  async batchPut<Pair extends KeyValue>(
+    pairs: readonly Pair[],
+    { ifAbsent = false, ...options }: OperationOptions & { readonly ifAbsent?: boolean } = {},
+  ): Promise<Array<UnwrittenPair<Pair>>> {
+    const { kvBatchPut, kvBatchPutIfAbsent } = StoreService.method
+    const { caller } = this.#core
+    const unwritten: Array<UnwrittenPair<Pair>> = []
+    const putInRegion: CallForItems<Pair> = async (take, key, deadline) => {
+      let sent: Pair[] = []
+      const request = (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => {
+        sent = take(route)
+        return { context, kvs: sent.map((pair) => ({ key: pair.key, value: pair.value })) }
+      }
+      try {
+        if (!ifAbsent) {
+          await caller.call({ method: kvBatchPut, key, effect: 'write', request }, deadline)
+          return
+        }
+        const call = { method: kvBatchPutIfAbsent, key, effect: 'conditional', request } as const
+        const { keyStates } = (await caller.call(call, deadline)).response
+        if (keyStates.length !== sent.length) throw outcomeUnknown(kvBatchPutIfAbsent.name, key, undefined)
+        for (const [place, pair] of sent.entries()) if (keyStates[place] === false) unwritten.push({ pair })
+      } catch (thrown) {
+        const [first] = sent
+        if (first === undefined || !isOfPair(thrown)) throw thrown
+        if (sent.length === 1) {
+          unwritten.push({ pair: first, error: thrown })
+          return
+        }
+        // The store does not say which pair it refuses.
+        await putAll(sent.slice(0, sent.length >> 1))
+        await putAll(sent.slice(sent.length >> 1))
+      }
+    }
+    const bytesOf = ({ key, value }: Pair) => key.length + value.length
+    const putAll = (some: readonly Pair[]) =>
+      forEachRegion(this.#core, some, ({ key }) => key, options, putInRegion, MOST_KEYS_OF_CALL, bytesOf)
+    for (const { key } of pairs) checkKey(key)
+    await putAll(pairs)
+    return unwritten
   }
 
   /**
@@ -311,10 +369,12 @@ async function groupByRegion<Item>(
   deadline: Deadline,
 ): Promise<Item[][]> {
   const groups = new Map<number, Item[]>()
+  let route: RegionRoute | undefined
   for (const item of items) {
-    const { id: regionId } = await core.routeOf(keyOf(item), deadline)
-    const group = groups.get(regionId)
-    if (group === undefined) groups.set(regionId, [item])
+    const key = keyOf(item)
+    if (route === undefined || !rangeContains(route.range, key)) route = await core.routeOf(key, deadline)
+    const group = groups.get(route.id)
+    if (group === undefined) groups.set(route.id, [item])
     else group.push(item)
   }
   return [...groups.values()]

@@ -262,7 +262,7 @@ export class TransactionalReads {
 }
 
 /** A store answers the keys in their order, and stops at 60 MiB without saying so. */
-function keysAfterAnswer(sent: readonly Uint8Array[], answered: readonly KeyValue[]): readonly Uint8Array[] {
+export function keysAfterAnswer(sent: readonly Uint8Array[], answered: readonly KeyValue[]): readonly Uint8Array[] {
   const last = answered.at(-1)
   const lastSent = sent[answered.length - 1]
   if (last === undefined || lastSent === undefined || compareBytes(last.key, lastSent) !== 0) return []

@@ -1,20 +1,16 @@
-import { pushAll } from '../shared/collections'
 import { MEBIBYTE } from '../shared/budget'
+import type { KeyValue } from '../shared/bytes'
+import { groupBy } from '../shared/collections'
 import { bytesToHex } from '../shared/hex'
-import { KeyedQueue } from '../shared/queues'
 import type { FileRow } from '../shared/row-files/read-rows'
 import { SandboxError } from '../shared/sandbox-error'
 import { isTransactionalKey } from '../shared/store-key'
 import { text } from '../shared/words/text'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '../rpc/call-errors'
-import { errnoOf } from '../rpc/dingo-error'
-import { Errno } from '../rpc/generated/dingodb/error_pb'
+import { isOfPair, MOST_KEYS_OF_CALL, RowsPerRead } from '../client/call-sizes'
 import type { ClusterClient, OperationOptions } from '../client/cluster-client'
-import type { Transaction } from '../client/transactions/transaction'
-import type { Catalogue, CatalogueTable } from './catalogue'
-import type { RowPair } from './row-files'
+import type { CatalogueTable } from './catalogue'
 import { pairOfRow } from './row-files'
-import { keyWithValue } from './scan-pairs'
 
 export interface RefusedRow {
   /** The line of the file, from 1. */
@@ -32,12 +28,18 @@ export interface ImportOptions extends OperationOptions {
 /** The key and the rest of the request must fit into the same message. */
 const MOST_ROW_BYTES = DEFAULT_MAX_MESSAGE_BYTES - MEBIBYTE / 4
 
-interface PlacedRow extends RowPair {
+/** `key` is that of a new row. */
+interface PlacedRow extends KeyValue {
   readonly line: number
+  /** All keys that the row may already have, `key` first. */
+  readonly keys: readonly Uint8Array[]
 }
 
+/** Why rows were not written, by line. */
+type Refusals = ReadonlyMap<number, SandboxError>
+
 /**
- * Writes rows concurrently, or in one transaction. Rows with the same key are written in the order of the file.
+ * Writes rows with one call for each region, or in one transaction. The result is as if they were written in the order of the file.
  *
  * @param rows a batch of `inBatches`
  * @returns the rows that were not written, in their order
@@ -45,119 +47,148 @@ interface PlacedRow extends RowPair {
  */
 export async function importRows(
   client: ClusterClient,
-  names: Catalogue,
   table: CatalogueTable,
   rows: readonly FileRow[],
   { replaces, isDry, ...options }: ImportOptions,
 ): Promise<readonly RefusedRow[]> {
-  const keys = client.tables.keys(table)
+  const tableKeys = client.tables.keys(table)
   const refused: RefusedRow[] = []
   const placed: PlacedRow[] = []
   for (const { line, cells, error } of rows) {
-    if (error !== undefined) refused.push({ line, error })
-    else {
-      await refusing(line, refused, () => {
-        const pair = pairOfRow(table, cells)
-        const bytes = pair.value.length
-        if (bytes > MOST_ROW_BYTES) {
-          throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.longRow', { bytes, most: MOST_ROW_BYTES }))
-        }
-        placed.push({ line, keys: pair.keys.map((key) => keys.encode(key)), value: pair.value })
-      })
+    if (error !== undefined) {
+      refused.push({ line, error })
+      continue
+    }
+    try {
+      const { keys: ownKeys, value } = pairOfRow(table, cells)
+      const keys = ownKeys.map((key) => tableKeys.encode(key))
+      const key = keys[0] as Uint8Array
+      checkValue(key, value)
+      placed.push({ line, key, keys, value })
+    } catch (thrown) {
+      if (!isOfPair(thrown)) throw thrown
+      refused.push({ line, error: thrown })
     }
   }
-  const firstKey = placed[0]?.keys[0]
-  if (firstKey !== undefined && !isDry) {
-    const existing = isTransactionalKey(firstKey)
-      ? await writeTogether(client, placed, replaces, options)
-      : await writeEach(client, names, placed, replaces, options)
-    pushAll(refused, existing)
+  if (placed[0] !== undefined && !isDry) {
+    const write = isTransactionalKey(placed[0].key) ? writeInTransaction : writePairs
+    await writeOnePerKey(placed, replaces, refused, (unique) => write(client, unique, replaces, options))
   }
   return refused.sort((one, other) => one.line - other.line)
 }
 
-async function writeEach(
-  client: ClusterClient,
-  names: Catalogue,
-  rows: readonly PlacedRow[],
-  replaces: boolean,
-  options: OperationOptions,
-): Promise<readonly RefusedRow[]> {
-  const refused: RefusedRow[] = []
-  const queue = new KeyedQueue<string>()
-  const writes = rows.map(({ line, keys, value }) =>
-    queue.run(bytesToHex(keys[0] as Uint8Array), () =>
-      refusing(line, refused, async () => {
-        const key = await keyWithValue(client, names, keys, options)
-        if (replaces) await client.kv.put(key, value, options)
-        else if (!(await client.kv.putIfAbsent(key, value, options))) throw alreadyExists()
-      }),
-    ),
-  )
-  for (const outcome of await Promise.allSettled(writes)) if (outcome.status === 'rejected') throw outcome.reason
-  return refused
-}
-
-async function writeTogether(
-  client: ClusterClient,
-  rows: readonly PlacedRow[],
-  replaces: boolean,
-  options: OperationOptions,
-): Promise<readonly RefusedRow[]> {
-  try {
-    return await writeInTransaction(client, rows, replaces, options)
-  } catch (thrown) {
-    const error = SandboxError.from(thrown)
-    if (!isOfRow(error)) throw thrown
-    const [row, ...others] = rows
-    if (row !== undefined && others.length === 0) return [{ line: row.line, error }]
+function checkValue(key: Uint8Array, { length: bytes }: Uint8Array): void {
+  if (bytes > MOST_ROW_BYTES) {
+    throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.longRow', { bytes, most: MOST_ROW_BYTES }))
   }
-  // The store does not say which row it refuses.
-  const refused: RefusedRow[] = []
-  for (const row of rows) pushAll(refused, await writeTogether(client, [row], replaces, options))
-  return refused
+  if (bytes === 0 && isTransactionalKey(key)) {
+    throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyValue'), { advice: text('advice.oneByte') })
+  }
 }
 
-function writeInTransaction(
+/** Of the rows with the same key, writes the one that would remain: the first, or with `replaces` the last. */
+async function writeOnePerKey(
+  rows: readonly PlacedRow[],
+  replaces: boolean,
+  refused: RefusedRow[],
+  write: (rows: readonly PlacedRow[]) => Promise<Refusals>,
+): Promise<void> {
+  let groups = [...groupBy(replaces ? rows.toReversed() : rows, ({ key }) => bytesToHex(key)).values()]
+  while (groups.length > 0) {
+    const refusals = await writeInHalves(
+      groups.map((group) => group[0] as PlacedRow),
+      write,
+    )
+    const unwritten: PlacedRow[][] = []
+    for (const group of groups) {
+      const { line } = group[0] as PlacedRow
+      const error = refusals.get(line)
+      if (error !== undefined) refused.push({ line, error })
+      if (group.length === 1) continue
+      const others = group.slice(1)
+      // A store has refused this row, so the next one gets its turn.
+      if (error !== undefined && error.code !== 'CLIENT_KEY_EXISTS') unwritten.push(others)
+      else if (!replaces) for (const other of others) refused.push({ line: other.line, error: alreadyExists() })
+    }
+    groups = unwritten
+  }
+}
+
+/** A store does not say which row it refuses. @param write must have written nothing if it throws the error of a row */
+async function writeInHalves(
+  rows: readonly PlacedRow[],
+  write: (rows: readonly PlacedRow[]) => Promise<Refusals>,
+): Promise<Refusals> {
+  try {
+    return await write(rows)
+  } catch (thrown) {
+    if (!isOfPair(thrown)) throw thrown
+    if (rows.length === 1) return new Map(rows.map(({ line }) => [line, thrown]))
+  }
+  const half = rows.length >> 1
+  const first = await writeInHalves(rows.slice(0, half), write)
+  const second = await writeInHalves(rows.slice(half), write)
+  return new Map([...first, ...second])
+}
+
+async function writePairs(
+  { kv }: ClusterClient,
+  rows: readonly PlacedRow[],
+  replaces: boolean,
+  options: OperationOptions,
+): Promise<Refusals> {
+  const inDoubt = rows.filter(({ keys }) => keys.length > 1)
+  const present = await presentKeys(inDoubt, (keys) => kv.batchGet(keys, { ...options, budget: undefined }))
+  const pairs = rows.map(({ line, key, value }) => ({ line, key: present.get(line) ?? key, value }))
+  const unwritten = await kv.batchPut(pairs, { ...options, ifAbsent: !replaces })
+  const exists = alreadyExists()
+  return new Map(unwritten.map(({ pair, error }) => [pair.line, error ?? exists]))
+}
+
+async function writeInTransaction(
   client: ClusterClient,
   rows: readonly PlacedRow[],
   replaces: boolean,
   options: OperationOptions,
-): Promise<readonly RefusedRow[]> {
-  return client.transactions.run(async (transaction) => {
-    const refused: RefusedRow[] = []
-    for (const { line, keys, value } of rows) {
-      await refusing(line, refused, async () => {
-        // The key of a new row needs no look-up if it may be replaced.
-        const present = replaces && keys.length === 1 ? undefined : await presentKey(transaction, keys)
-        if (present !== undefined && !replaces) throw alreadyExists()
-        await transaction.put(present ?? (keys[0] as Uint8Array), value)
-      })
+): Promise<Refusals> {
+  // A row with only one possible key needs no look-up if it may be replaced.
+  const inDoubt = rows.filter(({ keys }) => !replaces || keys.length > 1)
+  const exists = alreadyExists()
+  const done = await client.transactions.run(async (transaction) => {
+    const present = await presentKeys(inDoubt, (keys) => transaction.batchGet(keys))
+    const refusals = new Map<number, SandboxError>()
+    for (const { line, key, value } of rows) {
+      if (present.has(line) && !replaces) refusals.set(line, exists)
+      else await transaction.put(present.get(line) ?? key, value)
     }
-    return refused
+    return { transaction, refusals }
   }, options)
+  // Otherwise the locks of the last batches would outlive the import.
+  await done.transaction.finished
+  return done.refusals
 }
 
-async function presentKey(transaction: Transaction, keys: readonly Uint8Array[]): Promise<Uint8Array | undefined> {
-  for (const key of keys) if ((await transaction.get(key)) !== undefined) return key
-  return undefined
+/** The first key of each row that has a value, by line. */
+async function presentKeys(
+  rows: readonly PlacedRow[],
+  read: (keys: readonly Uint8Array[]) => Promise<readonly KeyValue[]>,
+): Promise<ReadonlyMap<number, Uint8Array>> {
+  const keys = rows.flatMap((row) => row.keys)
+  const found = new Set<string>()
+  const perRead = new RowsPerRead(MOST_KEYS_OF_CALL)
+  for (let at = 0; at < keys.length;) {
+    await perRead.read(keys.length - at, async (count) => {
+      for (const { key } of await read(keys.slice(at, at + count))) found.add(bytesToHex(key))
+      at += count
+    })
+  }
+  const present = new Map<number, Uint8Array>()
+  if (found.size === 0) return present
+  for (const row of rows) {
+    const key = row.keys.find((each) => found.has(bytesToHex(each)))
+    if (key !== undefined) present.set(row.line, key)
+  }
+  return present
 }
 
 const alreadyExists = () => new SandboxError('CLIENT_KEY_EXISTS', text('data.form.conflict.exists'))
-
-/** Of stores, such as for a key or value that is too long. */
-const rowErrors: ReadonlySet<Errno | undefined> = new Set([Errno.EKEY_INVALID, Errno.EILLEGAL_PARAMTETERS])
-
-const isOfRow = (error: SandboxError): boolean =>
-  error.code === 'INVALID_ARGUMENT' || error.code === 'CLIENT_KEY_EXISTS' || rowErrors.has(errnoOf(error))
-
-/** Collects the errors of a row. @throws other errors */
-async function refusing(line: number, refused: RefusedRow[], work: () => void | Promise<void>): Promise<void> {
-  try {
-    await work()
-  } catch (thrown) {
-    const error = SandboxError.from(thrown)
-    if (!isOfRow(error)) throw thrown
-    refused.push({ line, error })
-  }
-}

@@ -212,7 +212,7 @@ export class ClusterKeyspaceViews {
   ) {
     const table = await tableOf(tableId, this.#reader)
     expectChangeable(table)
-    const refused = await importRows(this.#client(), await this.#reader.catalogue(), table, rows, options)
+    const refused = await importRows(this.#client(), table, rows, options)
     return refused.map(({ line, error }) => ({ line, error: error.serialize() }))
   }
 

@@ -128,7 +128,8 @@ describe('commands table export and table import', () => {
 
   it('report that rows may have been written if the first writes fail', async () => {
     const line = await withTable()
-    save(line, 'rows.csv', 'id\n1\n2\n')
+    // The first batch fails, and the second one is in flight already.
+    save(line, 'rows.csv', `id\n${'1\n'.repeat(1_000)}2\n`)
     line.cluster.stores[0]?.failures.push({ error: dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'Read-only.') })
     const { stderr } = await line.run('table', 'import', 'people', 'rows.csv')
     expect((await line.run('scan', '--table', 'people')).stdout).toBe('id\tname\tseen\n2\tNULL\tNULL\n')

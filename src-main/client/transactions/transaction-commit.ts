@@ -13,6 +13,7 @@ import { storeKeyText } from '../../shared/store-key'
 import type { Text } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import type { CallObserver } from '../call-observer'
+import { MOST_KEYS_OF_CALL } from '../call-sizes'
 import type { ClientCore } from '../client-core'
 import type { Deadline } from '../deadline'
 import { PollPace } from '../deadline'
@@ -25,8 +26,6 @@ import { markCovered } from '../../shared/coverage-points'
 
 /** DingoDB's C++ client has the same limit. */
 const MOST_KEYS_OF_ASYNC_COMMIT = 256
-/** Stores refuse calls with more keys. */
-const MOST_KEYS_OF_CALL = 4_096
 /** After the answer to the user. */
 const FINISH_WITHIN_MS = 20_000
 

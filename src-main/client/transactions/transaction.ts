@@ -4,6 +4,7 @@ import { MutationSchema, Op, StoreService, WriteConflict_Reason } from '../../rp
 import { wireRangeOf } from '../../rpc/messages/region'
 import { compareBytes, keyAfter, smallerKey } from '../../shared/bytes'
 import type { KeyValue } from '../../shared/bytes'
+import { pushAll } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
 import { rangeContains } from '../../shared/model/key-range'
 import type { KeyRange } from '../../shared/model/key-range'
@@ -11,11 +12,16 @@ import { SandboxError } from '../../shared/sandbox-error'
 import { storeKeyText } from '../../shared/store-key'
 import { text } from '../../shared/words/text'
 import type { Timer } from '../../env'
+import { MOST_KEYS_OF_CALL } from '../call-sizes'
 import type { ClientCore } from '../client-core'
 import { checkClientRange } from '../client-core'
 import type { Deadline, OperationOptions } from '../deadline'
 import { PollPace } from '../deadline'
+import type { CallForItems } from '../kv-client'
+import { forEachRegion } from '../kv-client'
+import type { RegionRoute } from '../region-route'
 import { ScanProgress } from '../scan-progress'
+import { keysAfterAnswer } from '../transactional-reads'
 import type { LockResolver } from './lock-resolver'
 import { askRegion, callRegion, isolated, newTimestamp, physicalMs } from './transaction-calls'
 import { alreadyExists, conflictWith, lockedByAnother, TransactionCommit } from './transaction-commit'
@@ -83,6 +89,51 @@ export class Transaction {
     if (own !== undefined) return own.op === Op.Delete ? undefined : own.value
     this.#read.push({ start: key, end: keyAfter(key) })
     return this.#getStored(key)
+  }
+
+  /** Like {@link get}, with one call for each region. In any order, without missing rows. */
+  async batchGet(keys: readonly Uint8Array[]): Promise<KeyValue[]> {
+    this.#begin()
+    const found: KeyValue[] = []
+    let pending: Uint8Array[] = []
+    for (const key of keys) {
+      const own = this.#writes.size === 0 ? undefined : this.#writes.get(bytesToHex(key))
+      if (own === undefined) {
+        pending.push(key)
+        this.#read.push({ start: key, end: keyAfter(key) })
+      } else pushAll(found, rowsOf(own))
+    }
+    while (pending.length > 0) {
+      const unanswered: Uint8Array[] = []
+      const ask: CallForItems<Uint8Array> = async (take, key, deadline) => {
+        const { sent, kvs } = await this.#batchGetInRegion(take, key, deadline)
+        for (const row of kvs) if (row.value.length > 0) found.push({ key: row.key, value: row.value })
+        pushAll(unanswered, keysAfterAnswer(sent, kvs))
+      }
+      await forEachRegion(this.#core, pending, (key) => key, this.#options, ask, MOST_KEYS_OF_CALL)
+      pending = unanswered
+    }
+    return found
+  }
+
+  async #batchGetInRegion(take: (route: RegionRoute) => Uint8Array[], key: Uint8Array, deadline: Deadline) {
+    const { txnBatchGet } = StoreService.method
+    const pace = new PollPace(deadline, text('requestErrors.reading', { key: storeKeyText(key) }))
+    for (;;) {
+      let sent: Uint8Array[] = []
+      const { kvs, txnResult } = await callRegion(
+        this.#core,
+        txnBatchGet,
+        key,
+        (context, route) => {
+          sent = take(route)
+          return { context: isolated(context, this.#resolved), keys: sent, startTs: this.startTs }
+        },
+        deadline,
+      )
+      if (txnResult?.locked === undefined) return { sent, kvs }
+      await this.#pass(txnResult.locked, pace, deadline)
+    }
   }
 
   async #getStored(key: Uint8Array): Promise<Uint8Array | undefined> {

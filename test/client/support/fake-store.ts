@@ -79,6 +79,17 @@ export class FakeStore {
           pairs.set(key, kv?.value ?? bytes(''))
           return { keyState: true }
         }),
+      kvBatchPutIfAbsent: ({ context, kvs }) =>
+        this.#answer(
+          'kvBatchPutIfAbsent',
+          context,
+          kvs.map(({ key }) => key),
+          () => {
+            const keyStates = kvs.map(({ key }) => !pairs.has(keyOf(key)))
+            for (const { key, value } of kvs) if (!pairs.has(keyOf(key))) pairs.set(keyOf(key), value)
+            return { keyStates }
+          },
+        ),
       kvCompareAndSet: ({ context, kv, expectValue }) =>
         this.#answer('kvCompareAndSet', context, [kv?.key ?? bytes('')], () => {
           const key = keyOf(kv?.key ?? bytes(''))

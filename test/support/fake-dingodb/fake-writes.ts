@@ -141,6 +141,25 @@ export class FakeWrites {
         if (isAbsent) await data.write(new RawWriteBatch().put(key, value))
         return { keyState: isAbsent }
       },
+      kvBatchPut: async ({ context, kvs }) => {
+        this.#check(
+          store,
+          context,
+          kvs.map(({ key }) => key),
+        )
+        for (const { key, value } of kvs) await data.write(new RawWriteBatch().put(key, value))
+        return {}
+      },
+      kvBatchPutIfAbsent: async ({ context, kvs, isAtomic }) => {
+        const keys = kvs.map(({ key }) => key)
+        this.#check(store, context, keys)
+        const absent = (await data.getMany(keys)).map((value) => value === undefined)
+        const keyStates = absent.map((isAbsent) => isAbsent && !(isAtomic && absent.includes(false)))
+        for (const [place, { key, value }] of kvs.entries()) {
+          if (keyStates[place] === true) await data.write(new RawWriteBatch().put(key, value))
+        }
+        return { keyStates }
+      },
       // A read-only cluster still deletes.
       kvBatchDelete: async ({ context, keys }) => {
         store.regionFor(context, keys)

@@ -1,0 +1,35 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ClusterClient } from '../../../src-main/client/cluster-client'
+import type { DefinedTable } from '../../../src-main/client/table-client'
+import { realEnv } from '../../../src-main/env/real'
+import { NodeService } from '../../../src-main/rpc/generated/dingodb/node_pb'
+import { GrpcChannels } from '../../../src-main/rpc/grpc/grpc-channels'
+import { noBytes } from '../../../src-main/shared/bytes'
+
+/** Counts the terms that the regions of a table begin during some work. The first election of a new region does not count. */
+export async function countElections(client: ClusterClient, table: DefinedTable, work: Promise<unknown>) {
+  const channels = new GrpcChannels({ env: realEnv() })
+  const terms = new Map<number, number>()
+  let elections = 0
+  const look = async () => {
+    for (const range of client.tables.keys(table).ranges(noBytes, undefined)) {
+      for (const { id, voters } of await client.regions.scan(range)) {
+        const request = { regionIds: [BigInt(id)] }
+        const { entries } = await channels.to(voters[0] ?? '').unary(NodeService.method.getRaftStatus, request)
+        const term = Number(entries[0]?.raftStatus?.term ?? 0)
+        if (term === 0) continue
+        elections += Math.max(0, term - (terms.get(id) ?? term))
+        terms.set(id, Math.max(term, terms.get(id) ?? 0))
+      }
+    }
+  }
+  const ended = work.then(() => true)
+  try {
+    do await look()
+    while (!(await Promise.race([ended, sleep(1_000, false)])))
+    await look()
+  } finally {
+    await channels.close()
+  }
+  return { regions: terms.size, elections }
+}
