@@ -162,13 +162,17 @@ export class Transaction {
     const own = [...this.#writes.values()]
       .filter(({ key }) => rangeContains(range, key))
       .sort((left, right) => compareBytes(left.key, right.key))
+      .values()
+    let write = own.next().value
     for await (const row of this.#scanStored(range)) {
-      while (own[0] !== undefined && compareBytes(own[0].key, row.key) < 0) yield* rowsOf(own.shift())
-      const isReplaced = own[0] !== undefined && compareBytes(own[0].key, row.key) === 0
-      if (isReplaced) yield* rowsOf(own.shift())
-      else yield row
+      let isReplaced = false
+      for (; write !== undefined && compareBytes(write.key, row.key) <= 0; write = own.next().value) {
+        isReplaced = compareBytes(write.key, row.key) === 0
+        yield* rowsOf(write)
+      }
+      if (!isReplaced) yield row
     }
-    for (const write of own) yield* rowsOf(write)
+    for (; write !== undefined; write = own.next().value) yield* rowsOf(write)
   }
 
   /** @param value not empty: the protocol cannot distinguish it from a missing one */
@@ -435,6 +439,6 @@ export class Transaction {
   }
 }
 
-function* rowsOf(write: Mutation | undefined): Generator<KeyValue, void, undefined> {
-  if (write !== undefined && write.op !== Op.Delete) yield { key: write.key, value: write.value }
+function* rowsOf(write: Mutation): Generator<KeyValue, void, undefined> {
+  if (write.op !== Op.Delete) yield { key: write.key, value: write.value }
 }
