@@ -72,14 +72,14 @@ export async function residentMiB(pid: number): Promise<number> {
 
 /** In percent of one core, with child processes. */
 export async function coreShare(pid: number, overMs: number): Promise<number> {
-  const before = await cpuTicks(pid)
+  const beforeMs = await cpuMs(pid)
   const begun = performance.now()
   await new Promise((resolve) => setTimeout(resolve, overMs))
-  // A tick is 10 ms (USER_HZ).
-  return (((await cpuTicks(pid)) - before) * 10 * 100) / (performance.now() - begun)
+  return (((await cpuMs(pid)) - beforeMs) * 100) / (performance.now() - begun)
 }
 
-async function cpuTicks(pid: number): Promise<number> {
+/** The processor time so far, with child processes. */
+export async function cpuMs(pid: number): Promise<number> {
   let ticks = 0
   for (const id of await withChildren(pid)) {
     const stat = await readFile(`/proc/${String(id)}/stat`, 'utf8')
@@ -89,7 +89,8 @@ async function cpuTicks(pid: number): Promise<number> {
       .slice(11, 13)
     ticks += Number(userTicks) + Number(systemTicks)
   }
-  return ticks
+  // A tick is 10 ms (USER_HZ).
+  return ticks * 10
 }
 
 async function withChildren(pid: number): Promise<number[]> {
