@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { RawWriteBatch } from '../../../src-main/raw-engines/raw-write-batch'
 import { RealDisk } from '../../../src-main/env/real'
 import { RawRocksEngine } from '../../../src-main/raw-engines/rocks/raw-rocks-engine'
+import { noBytes } from '../../../src-main/shared/bytes'
+import { FILL_KEYS, keyOf } from './dialect'
 
 /** @param underWay the number of calls in flight */
 async function perSecond(underWay: number, measureMs: number, call: () => Promise<void>): Promise<number> {
@@ -47,12 +49,13 @@ export async function rawEngine(
     disk: new RealDisk(),
   })
   const value = randomBytes(options.valueBytes)
-  const keys = Array.from({ length: options.keyCount }, (_, index) => Buffer.from(String(index).padStart(16, '0')))
-  const anyKey = () => keys[Math.floor(Math.random() * keys.length)] ?? Buffer.from('0')
+  const anyKey = () => keyOf(noBytes, Math.floor(Math.random() * options.keyCount))
   try {
-    const fill = new RawWriteBatch()
-    for (const key of keys) fill.put(key, value)
-    await engine.write(fill)
+    for (let first = 0; first < options.keyCount; first += FILL_KEYS) {
+      const fill = new RawWriteBatch()
+      for (let at = 0; at < FILL_KEYS; at += 1) fill.put(keyOf(noBytes, first + at), randomBytes(options.valueBytes))
+      await engine.write(fill)
+    }
     const put = await perSecond(underWay, options.measureMs, async () => {
       const batch = new RawWriteBatch()
       batch.put(anyKey(), value)

@@ -1,5 +1,8 @@
 import type { LoadOrder, LoadPlace } from './load'
 
+/** One call of `fill` writes this many keys, from its number on. etcd allows 128. */
+export const FILL_KEYS = 125
+
 export interface LoadMethod {
   /** `/dingodb.pb.store.StoreService/KvPut`. */
   readonly path: string

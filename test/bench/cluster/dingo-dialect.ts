@@ -2,13 +2,15 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { randomBytes } from 'node:crypto'
 import {
   ContextSchema,
+  KvBatchPutRequestSchema,
+  KvBatchPutResponseSchema,
   KvGetRequestSchema,
   KvGetResponseSchema,
   KvPutRequestSchema,
   KvPutResponseSchema,
 } from '../../../src-main/rpc/generated/dingodb/store_pb'
 import type { Dialect } from './dialect'
-import { keyOf } from './dialect'
+import { FILL_KEYS, keyOf } from './dialect'
 
 /**
  * The target has `regionId`, `confVersion`, `version` and `prefix` (hex), and `anyValue` for a server that stores
@@ -25,6 +27,19 @@ export const dingoDialect: Dialect = {
     })
     const problemOf = (error: { errcode: number; errmsg: string } | undefined) =>
       error === undefined || error.errcode === 0 ? undefined : `${String(error.errcode)} ${error.errmsg}`
+    if (operation === 'fill') {
+      return {
+        path: '/dingodb.pb.store.StoreService/KvBatchPut',
+        encode: (first) => {
+          const kvs = Array.from({ length: FILL_KEYS }, (_, at) => ({
+            key: keyOf(start, first + at),
+            value: randomBytes(valueBytes),
+          }))
+          return Buffer.from(toBinary(KvBatchPutRequestSchema, create(KvBatchPutRequestSchema, { context, kvs })))
+        },
+        decode: (response) => problemOf(fromBinary(KvBatchPutResponseSchema, response).error),
+      }
+    }
     if (operation === 'put') {
       return {
         path: '/dingodb.pb.store.StoreService/KvPut',

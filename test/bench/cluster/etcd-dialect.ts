@@ -1,13 +1,17 @@
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire'
 import { randomBytes } from 'node:crypto'
 import type { Dialect } from './dialect'
-import { keyOf } from './dialect'
+import { FILL_KEYS, keyOf } from './dialect'
 
 /** Field numbers of etcdserverpb: the key in PutRequest and RangeRequest. */
 const KEY = 1
 const VALUE = 2
 /** In RangeResponse. */
 const COUNT = 4
+/** In TxnRequest. */
+const SUCCESS = 2
+/** In RequestOp. */
+const REQUEST_PUT = 2
 
 /** Gets are linearizable, etcd's default. */
 export const etcdDialect: Dialect = {
@@ -15,6 +19,20 @@ export const etcdDialect: Dialect = {
     const prefix = Buffer.from('k')
     const value = randomBytes(valueBytes)
     const request = (keyNumber: number) => new BinaryWriter().tag(KEY, 2).bytes(keyOf(prefix, keyNumber))
+    if (operation === 'fill') {
+      return {
+        path: '/etcdserverpb.KV/Txn',
+        encode: (first) => {
+          const writer = new BinaryWriter()
+          for (let number = first; number < first + FILL_KEYS; number += 1) {
+            const put = request(number).tag(VALUE, 2).bytes(randomBytes(valueBytes)).finish()
+            writer.tag(SUCCESS, 2).fork().tag(REQUEST_PUT, 2).bytes(put).join()
+          }
+          return Buffer.from(writer.finish())
+        },
+        decode: () => undefined,
+      }
+    }
     if (operation === 'put') {
       return {
         path: '/etcdserverpb.KV/Put',

@@ -39,7 +39,7 @@ export async function lightLoad(directory: string, order: LoadOrder): Promise<Li
 
 async function loadPlace(body: string, order: LoadOrder, place: LoadPlace, underWay: number): Promise<LightLoadResult> {
   const { path, encode } = methodOf(order, place)
-  const message = encode(KEYS[order.operation])
+  const message = encode(order.operation === 'get' ? KEYS.get : KEYS.put)
   const frame = Buffer.alloc(5 + message.length)
   frame.writeUInt32BE(message.length, 1)
   message.copy(frame, 5)

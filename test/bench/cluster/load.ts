@@ -1,6 +1,7 @@
 import { credentials, makeGenericClientConstructor } from '@grpc/grpc-js'
 import { performance } from 'node:perf_hooks'
 import type { Dialect, LoadMethod } from './dialect'
+import { FILL_KEYS } from './dialect'
 import { dingoDialect } from './dingo-dialect'
 import { etcdDialect } from './etcd-dialect'
 
@@ -17,12 +18,13 @@ export interface LoadOrder {
   readonly dialect: 'dingo' | 'etcd'
   /** Each gets an equal share. */
   readonly places: readonly LoadPlace[]
-  readonly operation: 'put' | 'get'
+  /** `fill` writes each key once, however long that takes. */
+  readonly operation: 'fill' | 'put' | 'get'
   /** For all places. */
   readonly underWay: number
   readonly warmUpMs: number
   readonly measureMs: number
-  /** For all places. Puts use keys in turn, gets at random. */
+  /** For all places. Puts and gets draw their keys at random. */
   readonly keyCount: number
   readonly valueBytes: number
 }
@@ -51,9 +53,10 @@ export async function load(order: LoadOrder): Promise<LoadResult> {
   const places = order.places.map((place) => ({
     method: methodOf(order, place),
     client: new Client(place.address, credentials.createInsecure()),
-    puts: 0,
+    filled: 0,
   }))
   const keysOfPlace = Math.ceil(order.keyCount / places.length)
+  const isFill = order.operation === 'fill'
   const latencies: number[] = []
   let errors = 0
   let firstError: string | undefined
@@ -64,8 +67,8 @@ export async function load(order: LoadOrder): Promise<LoadResult> {
     new Promise<void>((resolve) => {
       const { method, client } = place
       const started = performance.now()
-      // Puts use all keys, so that gets find them.
-      const keyNumber = order.operation === 'put' ? place.puts++ % keysOfPlace : Math.floor(Math.random() * keysOfPlace)
+      const keyNumber = isFill ? place.filled : Math.floor(Math.random() * keysOfPlace)
+      if (isFill) place.filled += FILL_KEYS
       client.makeUnaryRequest(method.path, method.encode, method.decode, keyNumber, (error, problem) => {
         const ended = performance.now()
         const failure = error?.message ?? problem
@@ -77,7 +80,7 @@ export async function load(order: LoadOrder): Promise<LoadResult> {
       })
     })
   const lane = async (place: (typeof places)[number]) => {
-    while (performance.now() < until && errors < 1000) await call(place)
+    while ((isFill ? place.filled < keysOfPlace : performance.now() < until) && errors < 1000) await call(place)
   }
   await Promise.all(
     places.flatMap((place, position) => Array.from({ length: shareOf(order, position) }, () => lane(place))),

@@ -1,5 +1,5 @@
 // Usage: npm run bench -- [options]
-// Compares a cluster of this program with one of etcd.
+// Compares a cluster of this program with one of etcd. Both get a million keys first.
 //
 //   --rounds N        repetitions of each measurement (default: 3)
 //   --measure-ms MS   duration of each (default: 3000)
@@ -34,7 +34,10 @@ import { transactions } from './transactions'
 
 const UNDER_WAY = [1, 64, 512] as const
 const VALUE_BYTES = 256
-const KEY_COUNT = 4_000
+/** Far more than fit into the caches of a store. */
+const KEY_COUNT = 1_000_000
+const FILLS_IN_FLIGHT = 24
+const EMPTY_HANDLER = 'empty handler'
 const REGION_COUNT = 30
 /** Key, message and header. */
 const RECORD_BYTES = VALUE_BYTES + 160
@@ -116,6 +119,10 @@ async function measure(directory: string, options: Options): Promise<Report> {
     const subjects = subjectsOf(regions, etcd, empty.address)
     const common = { warmUpMs: WARM_UP_MS, measureMs, keyCount: KEY_COUNT, valueBytes: VALUE_BYTES }
     const measure = (order: LoadOrder) => program.run(order)
+    for (const { name, order } of subjects.filter((subject) => subject.name !== EMPTY_HANDLER)) {
+      const { firstError } = await measure({ ...common, ...order, operation: 'fill', underWay: FILLS_IN_FLIGHT })
+      if (firstError !== undefined) throw new Error(`The keys could not be written to ${name}: ${firstError}`)
+    }
     const warmUp = { ...common, warmUpMs: 0, measureMs: SERVER_WARM_UP_MS }
     await compare(subjects, { rounds: 1, underWay: [64], common: warmUp }, measure)
     const course = { rounds, underWay: UNDER_WAY, common }
@@ -176,6 +183,6 @@ function subjectsOf(regions: readonly LoadPlace[], etcd: EtcdCluster | undefined
     subjects.push({ name: 'etcd', order: { dialect: 'etcd', places } })
   }
   const places = everywhere({ address: emptyAddress, target: { anyValue: 'yes' } })
-  subjects.push({ name: 'empty handler', order: { dialect: 'dingo', places } })
+  subjects.push({ name: EMPTY_HANDLER, order: { dialect: 'dingo', places } })
   return subjects
 }

@@ -9,7 +9,7 @@ import { startCluster } from '../../support/cluster-process'
 const ROUNDS = 3
 const WARM_UP_MS = 500
 const MEASURE_MS = 3_000
-const KEYS = 100_000
+const KEYS = 1_000_000
 const VALUE = new Uint8Array(256).fill(0x76)
 const encoder = new TextEncoder()
 
