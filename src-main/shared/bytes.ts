@@ -27,6 +27,24 @@ export function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes)
 }
 
+const POOL_BYTES = 8 * 1024
+let pool = new ArrayBuffer(0)
+let usedPoolBytes = 0
+
+/**
+ * Returns zeros for short-lived data, such as the keys of a write. Short arrays share a buffer of 8 KiB, because allocating
+ * one for each takes longer than filling it.
+ */
+export function pooledBytes(length: number): Uint8Array {
+  if (length > POOL_BYTES / 8) return new Uint8Array(length)
+  if (usedPoolBytes + length > pool.byteLength) {
+    pool = new ArrayBuffer(POOL_BYTES)
+    usedPoolBytes = 0
+  }
+  usedPoolBytes += length
+  return new Uint8Array(pool, usedPoolBytes - length, length)
+}
+
 export const concatBytes = (left: Uint8Array, right: Uint8Array): Uint8Array => joinBytes([left, right])
 
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {

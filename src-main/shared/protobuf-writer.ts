@@ -11,7 +11,7 @@ export function varintSize(value: number): number {
   return size
 }
 
-/** Bytes of a varint from 0 to 2^63 - 1. */
+/** Bytes of a varint from 0 to 2^64 - 1. */
 export function varint64Size(value: bigint): number {
   const high = Number(value >> 28n)
   return high === 0 ? varintSize(Number(value)) : 4 + varintSize(high)
@@ -61,18 +61,18 @@ export class ProtobufWriter {
     this.bytes[this.position++] = rest
   }
 
-  /** A number field from 0 to 2^63 - 1; a zero is left out. */
+  /** A number field from 0 to 2^64 - 1; a zero is left out. */
   bigint(field: number, value: bigint): void {
     if (value !== 0n) this.optionalBigint(field, value)
   }
 
-  /** A number field from 0 to 2^63 - 1, in which a zero differs from no value. */
+  /** A number field from 0 to 2^64 - 1, in which a zero differs from no value. */
   optionalBigint(field: number, value: bigint): void {
     this.varint((field << 3) | VARINT)
     this.varint64(value)
   }
 
-  /** @param value from 0 to 2^63 - 1 */
+  /** @param value from 0 to 2^64 - 1 */
   varint64(value: bigint): void {
     const high = Number(value >> 28n)
     if (high === 0) {

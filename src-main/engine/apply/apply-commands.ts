@@ -69,9 +69,16 @@ export async function applyCommands(
   moments?: ApplyMoments,
   terms?: readonly number[],
 ): Promise<AppliedCommands> {
-  const changes = await PendingChanges.open(store, keysReadBy(commands, region), bounds)
+  const changes = await PendingChanges.open(store, region.range, keysReadBy(commands, region), bounds)
   const wanted = commands.flatMap((command) => (command?.transaction ? wantedKeys(command.transaction.request) : []))
-  const keys = await KeyStates.open(store.rawEngine, wanted, changes.batch, vectorCommitListener(region, changes))
+  const isNew = store.newKeysOf(region.range, wanted.length)
+  const keys = await KeyStates.open(
+    store.rawEngine,
+    wanted,
+    changes.batch,
+    vectorCommitListener(region, changes),
+    isNew,
+  )
   let { maxAppliedTs } = bounds
   const results = commands.map((command, position): ApplyResult => {
     if (command === undefined) return { kind: 'nothing' }

@@ -41,17 +41,31 @@ export class PendingChanges {
   }
 
   /**
+   * @param range of the region
    * @param plainKeys keys whose values the commands will read; duplicates are allowed
    * @param bounds before the first command
    */
   static async open(
     store: MvccStore,
+    range: KeyRange,
     plainKeys: readonly Uint8Array[],
     bounds: VersionBounds,
   ): Promise<PendingChanges> {
-    const keys = new Map(plainKeys.map((key) => [nameOfKey(encodeKey(key)), key]))
-    const stored = keys.size === 0 ? [] : await store.newestStored([...keys.values()])
-    return new PendingChanges(new Map([...keys.keys()].map((name, position) => [name, stored[position]])), bounds)
+    const isNew = store.newKeysOf(range, plainKeys.length)
+    const newest = new Map<string, Uint8Array | undefined>()
+    const names: string[] = []
+    const keys: Uint8Array[] = []
+    for (const key of plainKeys) {
+      const name = nameOfKey(encodeKey(key))
+      if (newest.has(name)) continue
+      newest.set(name, undefined)
+      if (isNew(key)) continue
+      names.push(name)
+      keys.push(key)
+    }
+    const stored = keys.length === 0 ? [] : await store.newestStored(keys)
+    for (const [position, name] of names.entries()) newest.set(name, stored[position])
+    return new PendingChanges(newest, bounds)
   }
 
   /** Includes changes since {@link open}. */

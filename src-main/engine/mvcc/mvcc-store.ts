@@ -3,22 +3,31 @@ import type { KeyRange } from '../../shared/model/key-range'
 import type { CallCause, RawEngine, RawReader, WriteOptions } from '../../raw-engines/raw-engine'
 import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { encodeKey, encodeVersionKey, isRangeOfOneKey, versionRange, versionTimestamp } from './version-codec'
-import { nameOfKey, NewestTimestamps } from './newest-timestamps'
+import { KeyFilter } from './key-filter'
+import { deletesManyKeys, nameOfKey, NewestTimestamps } from './newest-timestamps'
 import { firstEntry } from './newest-versions'
+import { walkVersions } from './walk-versions'
+import { defaultColumnFamily } from '../../raw-engines/column-family'
 import { markCovered } from '../../shared/coverage-points'
 
 /** Keeps the thread pool busy without opening thousands of cursors. */
 const WALKS_AT_ONCE = 32
 /** Smaller ranges are left to the compactions that writes cause anyway. */
 const WORTH_COMPACTING_BYTES = 8 * 1024 * 1024
+/** A filter pays off for imports: the store builds one after it has looked up this many keys in batches. */
+const LOOK_UPS_BEFORE_FILTER = 4_096
+const FEWEST_KEYS_OF_BATCH = 16
 
-/** Versioned keys in a raw engine. All writes to regions must go through this class, because it caches timestamps. */
+/** Versioned keys in a raw engine. All writes to regions must go through this class, because it caches timestamps and filters keys. */
 export class MvccStore {
   readonly rawEngine: RawEngine
   readonly newest = new NewestTimestamps()
   readonly #gets: GatheredGets
   readonly #deletedRanges: KeyRange[] = []
   #isReclaiming = false
+  #filter: KeyFilter | undefined
+  #lookUps = 0
+  #replacing = 0
 
   constructor(rawEngine: RawEngine) {
     this.rawEngine = rawEngine
@@ -27,8 +36,17 @@ export class MvccStore {
 
   /** Operations on the family `default` must be versions or delete ranges. */
   async write(batch: RawWriteBatch, options?: WriteOptions): Promise<void> {
-    await this.newest.during(batch.operations, () => this.rawEngine.write(batch, options))
+    const filter = this.#filter
+    filter?.add(batch.operations)
+    try {
+      await this.newest.during(batch.operations, () => this.rawEngine.write(batch, options))
+    } finally {
+      // The scan of a newer filter may have missed this write.
+      if (this.#filter !== filter) this.#filter?.add(batch.operations)
+    }
     if (!batch.deletesRanges) return
+    // Otherwise the keys of dropped tables would fill it.
+    if (batch.operations.some(deletesManyKeys)) this.#discardFilter()
     for (const operation of batch.operations) {
       if (operation.kind === 'delete-range' && isRangeOfOneKey(operation.range)) {
         this.#deletedRanges.push(operation.range)
@@ -38,8 +56,38 @@ export class MvccStore {
   }
 
   /** Runs any other change of region data, such as an ingest. */
-  replace<T>(change: (rawEngine: RawEngine) => Promise<T>): Promise<T> {
-    return this.newest.duringChangeOfRanges(() => change(this.rawEngine))
+  async replace<T>(change: (rawEngine: RawEngine) => Promise<T>): Promise<T> {
+    this.#discardFilter()
+    this.#replacing += 1
+    try {
+      return await this.newest.duringChangeOfRanges(() => change(this.rawEngine))
+    } finally {
+      this.#replacing -= 1
+    }
+  }
+
+  /**
+   * Returns a test that is true only for keys without a version, lock or commit record. It may be false for any key. Use it at
+   * once, while nothing writes to the range.
+   *
+   * @param range of the region
+   * @param count of the keys that the caller is about to look up
+   */
+  newKeysOf(range: KeyRange, count: number): (key: Uint8Array) => boolean {
+    const isNew = this.#filter?.newKeysOf(range)
+    if (isNew !== undefined) return isNew
+    if (count >= FEWEST_KEYS_OF_BATCH) this.#lookUps += count
+    if (count >= FEWEST_KEYS_OF_BATCH && this.#lookUps >= LOOK_UPS_BEFORE_FILTER && this.#replacing === 0) {
+      this.#filter ??= new KeyFilter()
+      void this.#filter.scan(this.rawEngine, range)
+    }
+    return () => false
+  }
+
+  #discardFilter(): void {
+    this.#filter?.discard()
+    this.#filter = undefined
+    this.#lookUps = 0
   }
 
   /** The newest stored value up to a timestamp. Includes tombstones. */
@@ -63,8 +111,8 @@ export class MvccStore {
   }
 
   /**
-   * The newest stored values, including tombstones. The caller must prevent concurrent writes. Only keys without a cached
-   * timestamp need an iterator each.
+   * The newest stored values, including tombstones. The keys must differ, and the caller must prevent concurrent writes.
+   * Only keys without a cached timestamp need an iterator.
    */
   async newestStored(keys: readonly Uint8Array[]): Promise<ReadonlyArray<Uint8Array | undefined>> {
     const known: Uint8Array[] = []
@@ -76,7 +124,8 @@ export class MvccStore {
       return ts !== undefined
     })
     const got = (await this.rawEngine.getMany(known)).values()
-    const walked = (await newestVersions(this.rawEngine, unknown)).values()
+    const read = unknown.length > WALKS_AT_ONCE ? newestOfMany : newestVersions
+    const walked = (await read(this.rawEngine, unknown)).values()
     return isKnown.map((each) => (each ? got : walked).next().value as Uint8Array | undefined)
   }
 
@@ -154,6 +203,23 @@ export function newestVersions(
   cause?: CallCause,
 ): Promise<ReadonlyArray<Uint8Array | undefined>> {
   return readNewest(reader, keys, (version) => version.value, ts, cause)
+}
+
+/** As {@link newestVersions}, for many different keys, of which neighbours share an iterator. */
+async function newestOfMany(
+  reader: RawReader,
+  keys: readonly Uint8Array[],
+): Promise<ReadonlyArray<Uint8Array | undefined>> {
+  const values = new Array<Uint8Array | undefined>(keys.length)
+  const walked = keys.map((key, position) => ({
+    key,
+    visit: ({ value }: KeyValue) => {
+      values[position] = value
+      return false
+    },
+  }))
+  await walkVersions(reader, defaultColumnFamily, walked)
+  return values
 }
 
 /** As {@link newestVersions}, with the stored keys. */

@@ -7,6 +7,8 @@ import { isRangeOfOneKey, TIMESTAMP_BYTES, versionTimestamp } from './version-co
 const MAX_BYTES = 8 * 1024 * 1024
 /** The memory that an entry needs besides its key. */
 const ENTRY_BYTES = 100
+/** A write with more is probably part of an import. */
+const MOST_CACHED_OPERATIONS = 256
 
 export type Search = object
 
@@ -23,6 +25,8 @@ export class NewestTimestamps {
   readonly #beingWritten = new Set<string>()
   /** Nothing is cached while whole ranges change. */
   #rangesBeingWritten = 0
+  /** Their keys are not in `#beingWritten`, so no search is cached meanwhile. */
+  #largeWrites = 0
 
   find(name: string): bigint | undefined {
     return this.#known.get(name)
@@ -30,7 +34,7 @@ export class NewestTimestamps {
 
   /** Undefined if the result must not be cached. */
   beginSearch(name: string): Search | undefined {
-    if (this.#rangesBeingWritten > 0 || this.#beingWritten.has(name)) return undefined
+    if (this.#rangesBeingWritten > 0 || this.#largeWrites > 0 || this.#beingWritten.has(name)) return undefined
     const search = {}
     this.#searches.set(name, search)
     return search
@@ -45,15 +49,33 @@ export class NewestTimestamps {
   }
 
   /** Does not cache the keys until the write has ended. */
-  async during(operations: readonly RawWriteOperation[], write: () => Promise<void>): Promise<void> {
-    const changesRanges = operations.some(
-      (operation) => operation.kind === 'delete-range' && !isRangeOfOneKey(operation.range),
-    )
-    if (changesRanges) return this.duringChangeOfRanges(write)
+  during(operations: readonly RawWriteOperation[], write: () => Promise<void>): Promise<void> {
+    if (operations.some(deletesManyKeys)) return this.duringChangeOfRanges(write)
+    if (operations.length > MOST_CACHED_OPERATIONS) return this.#duringLargeWrite(operations, write)
+    return this.#duringWrite(operations, write)
+  }
+
+  /** Updates only the keys that are cached already: the others would evict those that are in use. */
+  async #duringLargeWrite(operations: readonly RawWriteOperation[], write: () => Promise<void>): Promise<void> {
+    const ofKnownKeys = this.#known.size === 0 ? [] : operations.filter((operation) => this.#isKnown(operation))
+    this.#searches.clear()
+    this.#largeWrites += 1
+    try {
+      await this.#duringWrite(ofKnownKeys, write)
+    } finally {
+      this.#largeWrites -= 1
+    }
+  }
+
+  #isKnown(operation: RawWriteOperation): boolean {
+    const version = versionOf(operation)
+    return version !== undefined && this.#known.has(nameOfVersion(version))
+  }
+
+  async #duringWrite(operations: readonly RawWriteOperation[], write: () => Promise<void>): Promise<void> {
     const next = new Map<string, bigint | undefined>()
     for (const operation of operations) {
-      if (operation.columnFamily !== defaultColumnFamily) continue
-      const version = operation.kind === 'delete-range' ? operation.range.start : operation.key
+      const version = versionOf(operation)
       if (version === undefined) continue
       const name = nameOfVersion(version)
       const known = next.has(name) ? next.get(name) : this.#known.get(name)
@@ -87,11 +109,31 @@ export class NewestTimestamps {
   }
 }
 
+/** Whether an operation deletes a range with more than the versions of one key. */
+export function deletesManyKeys(operation: RawWriteOperation): boolean {
+  return operation.kind === 'delete-range' && !isRangeOfOneKey(operation.range)
+}
+
+function versionOf(operation: RawWriteOperation): Uint8Array | undefined {
+  if (operation.columnFamily !== defaultColumnFamily) return undefined
+  return operation.kind === 'delete-range' ? operation.range.start : operation.key
+}
+
 function nameOfVersion(stored: Uint8Array): string {
   return nameOfKey(stored, stored.length - TIMESTAMP_BYTES)
 }
 
+/** A view of a short key would be slow: V8 moves a small array off the heap when its `buffer` is accessed. */
+const SHORT_KEY_BYTES = 256
+/** Created on first use, because a browser has no `Buffer` while modules load. */
+let shortKey: Buffer | undefined
+
 /** One character per byte, which keeps the order. */
 export function nameOfKey(encoded: Uint8Array, length = encoded.length): string {
+  if (encoded.length <= SHORT_KEY_BYTES) {
+    shortKey ??= Buffer.alloc(SHORT_KEY_BYTES)
+    shortKey.set(encoded)
+    return shortKey.toString('latin1', 0, length)
+  }
   return Buffer.from(encoded.buffer, encoded.byteOffset, length).toString('latin1')
 }

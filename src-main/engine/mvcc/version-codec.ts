@@ -1,5 +1,5 @@
 import type { KeyBounds, KeyRange } from '../../shared/model/key-range'
-import { keyAfter } from '../../shared/bytes'
+import { keyAfter, pooledBytes } from '../../shared/bytes'
 import { shortHex } from '../../shared/hex'
 import { encodedKeyLength, encodeKey, writeKey } from '../../shared/memcomparable'
 import { SandboxError } from '../../shared/sandbox-error'
@@ -41,7 +41,7 @@ export function writeVersionKey(target: Uint8Array, at: number, plain: Uint8Arra
 
 /** @param ts from 0, below 2^63 */
 export function encodeVersionKey(plain: Uint8Array, ts: bigint): Uint8Array {
-  const encoded = new Uint8Array(versionKeyLength(plain.length))
+  const encoded = pooledBytes(versionKeyLength(plain.length))
   writeVersionKey(encoded, 0, plain, ts)
   return encoded
 }
@@ -154,7 +154,7 @@ export function writeValue(target: Uint8Array, at: number, plain: Uint8Array, ex
 }
 
 export function encodeValue(plain: Uint8Array, expiresAtMs: number | undefined): Uint8Array {
-  const encoded = new Uint8Array(storedValueLength(plain.length, expiresAtMs))
+  const encoded = pooledBytes(storedValueLength(plain.length, expiresAtMs))
   writeValue(encoded, 0, plain, expiresAtMs)
   return encoded
 }

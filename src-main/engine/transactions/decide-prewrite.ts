@@ -7,7 +7,7 @@ import {
   WriteConflict_Reason as Reason,
   WriteInfoSchema,
 } from '../../rpc/generated/dingodb/store_pb'
-import { compareBytes } from '../../shared/bytes'
+import { compareBytes, noBytes } from '../../shared/bytes'
 import { nameOfKey } from '../mvcc/newest-timestamps'
 import type { KeyState, KeyStates } from './key-states'
 import { MAX_SHORT_VALUE_BYTES, newestCommit } from './key-states'
@@ -36,7 +36,8 @@ interface AskedMutation {
   readonly extraData: Uint8Array | undefined
 }
 
-interface PlannedMutation extends AskedMutation {
+interface PlannedMutation {
+  readonly asked: AskedMutation
   /** Also after the changes of this request. */
   readonly state: KeyState
   /** The transaction's own prewrite lock, of an earlier attempt. */
@@ -69,7 +70,7 @@ export function decidePrewrite(
       const isRepeated = state.lock !== undefined && !isPessimistic(state.lock)
       const mustBeNew = op === Op.PutIfAbsent || op === Op.CheckNotExists
       if (mustBeNew && !isRepeated && newestCommit(state.records)?.info.op === Op.Put) existing.push({ key })
-      else if (op !== Op.CheckNotExists) planned.push({ ...each, state, isRepeated })
+      else if (op !== Op.CheckNotExists) planned.push({ asked: each, state, isRepeated })
     }
   }
   if (conflicts.length > 0 || existing.length > 0) return { txnResult: conflicts, keysAlreadyExist: existing }
@@ -79,13 +80,14 @@ export function decidePrewrite(
   if (isTooEarly && asked !== 'ordinary')
     markCovered('a transaction cannot commit early, because a reader has passed it')
   for (const each of planned) {
-    const { mutation, state } = each
+    const { state } = each
+    const { mutation } = each.asked
     if (each.isRepeated) {
       markCovered('a lock is set twice')
       continue
     }
     if (mode === 'one-phase') commitAtOnce(mutation, state, startTs, leaderTs, keys)
-    else keys.lock(newLock(request, each, state.lock, mode === 'async' ? leaderTs : 0n), valueOf(mutation))
+    else keys.lock(newLock(request, each.asked, state.lock, mode === 'async' ? leaderTs : 0n), valueOf(mutation))
   }
   if (mode === 'one-phase') return { onePcCommitTs: leaderTs }
   // Keys that are only checked allow any commit. 0 would mean that the transaction must commit in two phases.
@@ -163,12 +165,15 @@ function newLock(
 ): LockInfo {
   const isPrimary = compareBytes(key, primaryLock) === 0
   return create(LockInfoSchema, {
-    ...{ primaryLock, key, lockTs: startTs, txnSize },
+    primaryLock,
+    key,
+    lockTs: startTs,
+    txnSize,
     lockType: op === Op.Delete ? Op.Delete : Op.Put,
     lockTtl: greater(before?.lockTtl ?? 0n, lockTtl),
     forUpdateTs: before?.forUpdateTs ?? 0n,
     minCommitTs: greater(greater(before?.minCommitTs ?? 0n, minCommitTs), commitTs),
-    extraData: extraData ?? before?.extraData ?? new Uint8Array(),
+    extraData: extraData ?? before?.extraData ?? noBytes,
     useAsyncCommit: commitTs > 0n,
     secondaries: commitTs > 0n && isPrimary ? secondaries : [],
   })
@@ -180,7 +185,7 @@ function commitAtOnce(mutation: Mutation, state: KeyState, startTs: bigint, comm
   const isShort = value !== undefined && value.length <= MAX_SHORT_VALUE_BYTES
   if (value !== undefined && !isShort) keys.putValue(key, startTs, value)
   const op = value === undefined ? Op.Delete : Op.Put
-  keys.record(key, commitTs, create(WriteInfoSchema, { startTs, op, ...(isShort && { shortValue: value }) }))
+  keys.record(key, commitTs, create(WriteInfoSchema, { startTs, op, shortValue: isShort ? value : noBytes }))
   if (state.lock !== undefined) keys.unlock(key)
 }
 

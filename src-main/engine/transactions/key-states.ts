@@ -9,11 +9,12 @@ import { nameOfKey } from '../mvcc/newest-timestamps'
 import type { RawReader } from '../../raw-engines/raw-engine'
 import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { readCommits } from './read-commits'
-import type { CommitRecord } from './read-commits'
+import type { CommitRecord, WantedCommits } from './read-commits'
 import { decidesValue } from './read-rule'
 import { decodeLock, encodeLock, encodeWrite, lockKey, transactionFamilies } from './transaction-records'
 
 const { data: DATA, lock: LOCK, write: WRITE } = transactionFamilies
+const NO_RECORDS: readonly CommitRecord[] = []
 
 /** As in DingoDB. Longer values have an entry of their own. */
 export const MAX_SHORT_VALUE_BYTES = 256
@@ -70,6 +71,7 @@ export class KeyStates {
   /**
    * @param wanted all keys that the requests will ask about; duplicates are allowed
    * @param listener costs a read of the long values of all locks
+   * @param isNew true for a key that is known to have no lock and no records
    * @throws SandboxError ENGINE_CORRUPTION, and the errors of the engine
    */
   static async open(
@@ -77,6 +79,7 @@ export class KeyStates {
     wanted: readonly WantedKey[],
     batch: RawWriteBatch,
     listener?: CommitListener,
+    isNew: (key: Uint8Array) => boolean = () => false,
   ): Promise<KeyStates> {
     const merged = new Map<string, WantedKey>()
     for (const each of wanted) {
@@ -84,22 +87,27 @@ export class KeyStates {
       const other = merged.get(name)
       merged.set(name, other === undefined ? each : mergeWanted(other, each))
     }
-    const keys = [...merged.values()].map(({ key }) => lockKey(key))
+    const states = new Map<string, StoredState>()
+    const unknown: Array<{ readonly name: string; readonly asked: WantedKey; readonly state: StoredState }> = []
+    const valued: StoredState[] = []
+    for (const [name, asked] of merged) {
+      const state = { key: asked.key, lock: undefined, records: NO_RECORDS }
+      states.set(name, state)
+      if (!isNew(asked.key)) unknown.push({ name, asked, state })
+      if (asked.withValue === true) valued.push(state)
+    }
+    const keys = unknown.map(({ asked }) => lockKey(asked.key))
     const stored = keys.length === 0 ? [] : await reader.getMany(keys, { columnFamily: LOCK })
-    const locks = stored.map((lock) => lock && decodeLock(lock))
-    const undecided = [...merged].filter(
-      ([, { startTs, ownLockDecides }], position) => ownLockDecides !== true || locks[position]?.lockTs !== startTs,
-    )
-    const commits = await readCommits(
-      reader,
-      new Map(undecided.map(([name, { key, startTs }]) => [name, { key, isLast: decidesBefore(startTs) }])),
-    )
-    const states = new Map(
-      [...merged].map(([name, { key }], position): [string, StoredState] => {
-        return [name, { key, lock: locks[position], records: commits.get(name) ?? [] }]
-      }),
-    )
-    const valued = [...merged].flatMap(([name, { withValue }]) => (withValue === true ? (states.get(name) ?? []) : []))
+    const undecided = new Map<string, WantedCommits>()
+    for (const [position, { name, asked, state }] of unknown.entries()) {
+      const { key, startTs, ownLockDecides } = asked
+      const lock = stored[position]
+      state.lock = lock && decodeLock(lock)
+      if (ownLockDecides === true && state.lock?.lockTs === startTs) continue
+      undecided.set(name, { key, isLast: decidesBefore(startTs) })
+    }
+    const commits = await readCommits(reader, undecided)
+    for (const { name, state } of unknown) state.records = commits.get(name) ?? NO_RECORDS
     await readLongValues(reader, valued, listener === undefined ? valued : [...states.values()])
     return new KeyStates(states, batch, listener)
   }

@@ -1,9 +1,11 @@
-import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { fromBinary } from '@bufbuild/protobuf'
 import { encodeVersionKey } from '../mvcc/version-codec'
 import type { LockInfo, WriteInfo } from '../../rpc/generated/dingodb/store_pb'
 import { LockInfoSchema, WriteInfoSchema } from '../../rpc/generated/dingodb/store_pb'
+import { pooledBytes } from '../../shared/bytes'
 import { shortHex } from '../../shared/hex'
 import type { KeyRange } from '../../shared/model/key-range'
+import { bytesFieldSize, ProtobufWriter, varint64Size } from '../../shared/protobuf-writer'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
 import { isTransactionalKey } from '../../shared/store-key'
@@ -32,11 +34,58 @@ export const lockKey = (key: Uint8Array): Uint8Array => encodeVersionKey(key, MA
 
 /** @throws SandboxError ENGINE_CORRUPTION */
 export const decodeLock = (stored: Uint8Array): LockInfo => decode(stored, () => fromBinary(LockInfoSchema, stored))
-export const encodeLock = (lock: LockInfo): Uint8Array => toBinary(LockInfoSchema, lock)
+
+/** Gives the same bytes as the generated code. */
+export function encodeLock(lock: LockInfo): Uint8Array {
+  const { primaryLock, key, lockTs, forUpdateTs, lockTtl, txnSize, lockType, shortValue, extraData, minCommitTs } = lock
+  return encodeFields(
+    [
+      primaryLock,
+      key,
+      lockTs,
+      forUpdateTs,
+      lockTtl,
+      txnSize,
+      BigInt(lockType),
+      shortValue,
+      extraData,
+      minCommitTs,
+      BigInt(lock.useAsyncCommit),
+    ],
+    lock.secondaries,
+  )
+}
 
 /** @throws SandboxError ENGINE_CORRUPTION */
 export const decodeWrite = (stored: Uint8Array): WriteInfo => decode(stored, () => fromBinary(WriteInfoSchema, stored))
-export const encodeWrite = (write: WriteInfo): Uint8Array => toBinary(WriteInfoSchema, write)
+
+/** Gives the same bytes as the generated code. */
+export const encodeWrite = ({ startTs, op, shortValue }: WriteInfo): Uint8Array =>
+  encodeFields([startTs, BigInt(op), shortValue])
+
+/**
+ * Written by hand, because every replica encodes a record for every key; a test compares it with the generated code.
+ *
+ * @param fields with the numbers from 1 on; with the list, at most 15, so that each tag has one byte
+ * @param list the repeated field after them
+ */
+function encodeFields(fields: ReadonlyArray<bigint | Uint8Array>, list: readonly Uint8Array[] = []): Uint8Array {
+  let length = 0
+  for (const value of fields) {
+    if (typeof value !== 'bigint') length += value.length === 0 ? 0 : bytesFieldSize(value.length)
+    else if (value !== 0n) length += 1 + varint64Size(BigInt.asUintN(64, value))
+  }
+  for (const item of list) length += bytesFieldSize(item.length)
+  const writer = new ProtobufWriter(pooledBytes(length))
+  let field = 1
+  for (const value of fields) {
+    if (typeof value === 'bigint') writer.bigint(field, BigInt.asUintN(64, value))
+    else if (value.length > 0) writer.data(field, value)
+    field += 1
+  }
+  for (const item of list) writer.data(field, item)
+  return writer.bytes
+}
 
 function decode<Record>(stored: Uint8Array, read: () => Record): Record {
   try {

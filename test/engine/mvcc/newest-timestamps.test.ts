@@ -68,6 +68,23 @@ describe('NewestTimestamps', () => {
     expect(newest.find(name)).toBeUndefined()
   })
 
+  it('updates cached keys in a large write, adds no others, and caches no search that overlaps with it', async () => {
+    const newest = new NewestTimestamps()
+    const large = new RawWriteBatch()
+    for (let number = 0; number < 300; number += 1) large.put(encodeVersionKey(Uint8Array.of(2, number), 6n), TOMBSTONE)
+    const other = nameOfKey(encodeKey(Uint8Array.of(2, 0)))
+    learn(newest, 5n)
+    const search = newest.beginSearch(other) ?? {}
+    await newest.during([...large.operations, ...version(6n)], () => {
+      expect(newest.find(name)).toBeUndefined()
+      expect(newest.beginSearch(other)).toBeUndefined()
+      return Promise.resolve()
+    })
+    newest.endSearch(other, search, 5n)
+    expect(newest.find(name)).toBe(6n)
+    expect(newest.find(other)).toBeUndefined()
+  })
+
   it('limits its memory also with long keys, and keeps a key that is read again and again', () => {
     const newest = new NewestTimestamps()
     const longName = (number: number) => String(number).padEnd(4_000)
