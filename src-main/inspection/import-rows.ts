@@ -1,6 +1,6 @@
 import { MEBIBYTE } from '../shared/budget'
 import type { KeyValue } from '../shared/bytes'
-import { groupBy } from '../shared/collections'
+import { compareBytes } from '../shared/bytes'
 import { bytesToHex } from '../shared/hex'
 import type { FileRow } from '../shared/row-files/read-rows'
 import { SandboxError } from '../shared/sandbox-error'
@@ -93,7 +93,7 @@ async function writeOnePerKey(
   refused: RefusedRow[],
   write: (rows: readonly PlacedRow[]) => Promise<Refusals>,
 ): Promise<void> {
-  let groups = [...groupBy(replaces ? rows.toReversed() : rows, ({ key }) => bytesToHex(key)).values()]
+  let groups = groupsByKey(replaces ? rows.toReversed() : rows)
   while (groups.length > 0) {
     const refusals = await writeInHalves(
       groups.map((group) => group[0] as PlacedRow),
@@ -112,6 +112,20 @@ async function writeOnePerKey(
     }
     groups = unwritten
   }
+}
+
+/** In the order of the keys. The rows of a group keep their order. */
+function groupsByKey(rows: readonly PlacedRow[]): PlacedRow[][] {
+  const groups: PlacedRow[][] = []
+  let group: PlacedRow[] = []
+  for (const row of rows.toSorted((one, other) => compareBytes(one.key, other.key))) {
+    if (group[0] !== undefined && compareBytes(group[0].key, row.key) === 0) group.push(row)
+    else {
+      group = [row]
+      groups.push(group)
+    }
+  }
+  return groups
 }
 
 /** A store does not say which row it refuses. @param write must have written nothing if it throws the error of a row */

@@ -25,23 +25,27 @@ export const jsonText = (value: unknown): string =>
 /** As `JSON.parse`, with an {@link ExactNumber} for each number. @throws SyntaxError */
 export function parseExactJson(text: string): unknown {
   const plain: unknown = JSON.parse(text)
-  return withExactNumbers(plain, JSON.parse(withQuotedNumbers(text)))
+  const quoted = withQuotedNumbers(text)
+  return quoted.length === text.length ? plain : withExactNumbers(plain, JSON.parse(quoted))
 }
 
 /** Skips strings by hand: a pattern for strings fails with some millions of characters. @param text valid JSON */
 function withQuotedNumbers(text: string): string {
-  const parts: string[] = []
-  let at = 0
-  for (let open = text.indexOf('"'); open >= 0; open = text.indexOf('"', at)) {
-    let close = text.indexOf('"', open + 1)
-    while (isEscaped(text, close)) close = text.indexOf('"', close + 1)
-    parts.push(quoteNumbers(text.slice(at, open)), text.slice(open, close + 1))
-    at = close + 1
+  const quoteOrNumber = /"|-?\d[\d.eE+-]*/g
+  let quoted = ''
+  let copied = 0
+  for (let found = quoteOrNumber.exec(text); found !== null; found = quoteOrNumber.exec(text)) {
+    if (found[0] === '"') {
+      let close = text.indexOf('"', found.index + 1)
+      while (isEscaped(text, close)) close = text.indexOf('"', close + 1)
+      quoteOrNumber.lastIndex = close + 1
+    } else {
+      quoted += `${text.slice(copied, found.index)}"${found[0]}"`
+      copied = quoteOrNumber.lastIndex
+    }
   }
-  return [...parts, quoteNumbers(text.slice(at))].join('')
+  return quoted + text.slice(copied)
 }
-
-const quoteNumbers = (text: string): string => text.replace(/-?\d[\d.eE+-]*/g, '"$&"')
 
 function isEscaped(text: string, at: number): boolean {
   let backslashes = 0
@@ -49,11 +53,14 @@ function isEscaped(text: string, at: number): boolean {
   return backslashes % 2 === 1
 }
 
-/** @param quoted the same value with its numbers as strings */
+/** Changes the objects in `plain`. @param quoted the same value with its numbers as strings */
 function withExactNumbers(plain: unknown, quoted: unknown): unknown {
   if (typeof plain === 'number') return new ExactNumber(quoted as string)
   if (typeof plain !== 'object' || plain === null) return plain
   if (Array.isArray(plain)) return plain.map((each, place) => withExactNumbers(each, (quoted as unknown[])[place]))
-  const members = quoted as Readonly<Record<string, unknown>>
-  return Object.fromEntries(Object.entries(plain).map(([name, each]) => [name, withExactNumbers(each, members[name])]))
+  const members = plain as Record<string, unknown>
+  const quotedMembers = quoted as Readonly<Record<string, unknown>>
+  // `JSON.parse` has made even `__proto__` an own member, so assigning it does not change the prototype.
+  for (const name of Object.keys(members)) members[name] = withExactNumbers(members[name], quotedMembers[name])
+  return members
 }

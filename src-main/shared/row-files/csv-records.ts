@@ -17,8 +17,9 @@ export interface CsvRecord {
 /** `Papa.parse` would remove a byte order mark from each text, and takes longer to start than to parse a line. */
 const parser = new Papa.Parser({ delimiter: ',', newline: '\n' })
 
-const parse = (words: string) =>
-  parser.parse(words.endsWith('\r') ? words.slice(0, -1) : words, 0, false) as ParseResult<string[]>
+const withoutReturn = (words: string) => (words.endsWith('\r') ? words.slice(0, -1) : words)
+
+const parse = (words: string) => parser.parse(withoutReturn(words), 0, false) as ParseResult<string[]>
 
 const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[0]?.code === 'MissingQuotes'
 
@@ -31,6 +32,15 @@ const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[
 export async function* csvRecords(file: AsyncIterable<Uint8Array>): AsyncGenerator<CsvRecord, void, undefined> {
   let open: { readonly line: number; words: string } | undefined
   for await (const { line, words } of fileLines(file)) {
+    // The parser would take many times longer for a line without quotes.
+    const hasQuotes = words.includes('"')
+    if (open === undefined && !hasQuotes) {
+      const fields = withoutReturn(words)
+        .split(',')
+        .map((field) => (field === '' ? null : field))
+      yield { line, fields, quoted: [], isBroken: false }
+      continue
+    }
     if (open === undefined) {
       const parsed = parse(words)
       if (endsWithinQuotes(parsed)) open = { line, words }
@@ -40,7 +50,7 @@ export async function* csvRecords(file: AsyncIterable<Uint8Array>): AsyncGenerat
     open.words += `\n${words}`
     checkRowLength(open.line, open.words.length)
     // This line begins within quotes. Parsing the whole record for each of its lines would take quadratic time.
-    if (endsWithinQuotes(parse(`"${words}`))) continue
+    if (!hasQuotes || endsWithinQuotes(parse(`"${words}`))) continue
     yield recordOf(open.line, open.words, parse(open.words))
     open = undefined
   }

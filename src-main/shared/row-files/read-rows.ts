@@ -19,13 +19,13 @@ export type FileRow =
  * @throws SandboxError INVALID_ARGUMENT if the file is not UTF-8 or its first line does not name columns of the table;
  *   the errors of the file
  */
-export async function* readRows(
+export function readRows(
   file: AsyncIterable<Uint8Array>,
   format: Exclude<RowFileFormat, 'sql'>,
   table: FileTable,
 ): AsyncGenerator<FileRow, void, undefined> {
   const name = `${table.schema}.${table.name}`
-  yield* format === 'csv' ? csvRows(file, table, name) : jsonRows(file, table, name)
+  return format === 'csv' ? csvRows(file, table, name) : jsonRows(file, table, name)
 }
 
 async function* csvRows(file: AsyncIterable<Uint8Array>, table: FileTable, name: string) {

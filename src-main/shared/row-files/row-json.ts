@@ -47,7 +47,8 @@ export function cellsOfJson(format: RowFormat, table: string, line: string): rea
     throw refused(text('tableErrors.notARowOf', { words: shortWords(line), table }), giveRow(format))
   }
   const placeOf = (name: string) => columnNamed(columns, name)
-  checkNamesDiffer(line)
+  // Each name ends like this, so most lines show at once that no member was lost.
+  if (line.match(/"\s*:/g)?.length !== Object.keys(given).length) checkNamesDiffer(line)
   const row = placeOf('row') < 0 ? unwrappedRow(given, ['key', 'storeKey', 'found']) : given
   const places = new Set<number>()
   const cells = columns.map((): Cell => null)

@@ -32,7 +32,7 @@ export function encodeRow(format: RowFormat, cells: readonly Cell[], versions: R
 
 /** As {@link encodeRow}, for the value alone. */
 export function encodeRowValue(format: RowFormat, cells: readonly Cell[], versions: RowVersions): Uint8Array {
-  const value = new ByteWriter()
+  const value = sharedWriter.begin()
   value.uint32(versions.schemaVersion)
   if (versions.codecVersion === 1) {
     for (const index of format.valueColumns) writeInOrder(value, format, index, cells)
@@ -44,9 +44,9 @@ export function encodeRowValue(format: RowFormat, cells: readonly Cell[], versio
 
 /** As {@link encodeRow}, for the key alone. */
 export function encodeRowKey(format: RowFormat, cells: readonly Cell[], codecVersion: CodecVersion): Uint8Array {
-  const key = new ByteWriter()
+  const key = sharedWriter.begin()
   const lengths = format.keyColumns.map((index) => writeKeyColumn(key, format, index, cells, codecVersion))
-  for (const length of lengths.reverse().flat()) key.uint32LittleEndian(length)
+  for (const length of lengths.reverse()) if (length !== undefined) key.uint32LittleEndian(length)
   key.uint32(codecVersion)
   return key.finish()
 }
@@ -58,7 +58,7 @@ export function encodeRowKey(format: RowFormat, cells: readonly Cell[], codecVer
  * @throws as {@link encodeRow}
  */
 export function encodeKeyPrefix(format: RowFormat, values: readonly Cell[], codecVersion: CodecVersion): Uint8Array {
-  const key = new ByteWriter()
+  const key = sharedWriter.begin()
   const cells: Cell[] = []
   for (const [place, value] of values.entries()) {
     const index = format.keyColumns[place]
@@ -76,7 +76,7 @@ function writeKeyColumn(
   index: number,
   cells: readonly Cell[],
   codecVersion: CodecVersion,
-): readonly number[] {
+): number | undefined {
   const column = format.columns[index] as RowColumn
   const type = format.types[index]
   if (type === undefined || type.isList) throw refused(index, column, unknownType(column))
@@ -87,15 +87,15 @@ function writeKeyColumn(
   const width = widthOf[kind]
   if (value === null) {
     key.zeros(width ?? 0)
-    return hasLengthInKey(kind, codecVersion) ? [0] : []
+    return hasLengthInKey(kind, codecVersion) ? 0 : undefined
   }
   if (width !== undefined) {
     key.keyValue(value as StoredValue, kind)
-    return []
+    return undefined
   }
   const encoded = encodeKey(bytesInKey(value as StoredValue, index, column, kind, codecVersion))
   key.bytes(encoded)
-  return hasLengthInKey(kind, codecVersion) ? [encoded.length] : []
+  return hasLengthInKey(kind, codecVersion) ? encoded.length : undefined
 }
 
 function bytesInKey(
@@ -115,7 +115,7 @@ function bytesInKey(
 function writeInOrder(writer: ByteWriter, format: RowFormat, index: number, cells: readonly Cell[]): void {
   const column = format.columns[index] as RowColumn
   const type = format.types[index]
-  const value = storedCell(format, index, cells)
+  const value = cellToWrite(format, index, cells)
   if (column.nullable) writer.uint8(value === null ? 0 : 1)
   if (value === null) writer.zeros(type === undefined || type.isList ? 0 : (widthOf[type.kind] ?? 0))
   else writer.cell(value, type?.kind ?? 'text')
@@ -124,19 +124,26 @@ function writeInOrder(writer: ByteWriter, format: RowFormat, index: number, cell
 const NULL_OFFSET = 0xffffffff
 
 function writeByOffsets(writer: ByteWriter, format: RowFormat, cells: readonly Cell[]): void {
-  const values = format.valueColumns.map((index) => storedCell(format, index, cells))
+  const values = format.valueColumns.map((index) => cellToWrite(format, index, cells))
   const nulls = values.filter((value) => value === null).length
   writer.uint16(values.length - nulls)
   writer.uint16(nulls)
   for (const index of format.valueColumns) writer.uint16(index)
-  const data = new ByteWriter()
-  const dataAt = writer.length + 4 * values.length
+  const offsetsAt = writer.length
+  writer.zeros(4 * values.length)
   for (const [place, index] of format.valueColumns.entries()) {
     const value = values[place] ?? null
-    writer.uint32(value === null ? NULL_OFFSET : dataAt + data.length)
-    if (value !== null) data.cell(value, format.types[index]?.kind ?? 'text')
+    writer.uint32At(offsetsAt + 4 * place, value === null ? NULL_OFFSET : writer.length)
+    if (value !== null) writer.cell(value, format.types[index]?.kind ?? 'text')
   }
-  writer.bytes(data.finish())
+}
+
+/** As {@link storedCell}, but an ordinary text stays a string: the writer encodes it without a copy. */
+function cellToWrite(format: RowFormat, index: number, cells: readonly Cell[]): ReturnType<typeof storedCell> {
+  const cell = cells[index]
+  const type = format.types[index]
+  const isOrdinaryText = type?.kind === 'text' && !type.isList && format.columns[index]?.sqlType !== 'CHAR'
+  return isOrdinaryText && typeof cell === 'string' && isWellFormed(cell) ? cell : storedCell(format, index, cells)
 }
 
 /** In the form in which it is stored. Equal values have the same form, so that their keys are equal. */
@@ -153,19 +160,23 @@ export function storedCell(
     if (column.nullable) return null
     throw refused(index, column, text('data.form.needs.value'))
   }
-  const needs = text(`data.form.needs.${type.isList ? 'list' : type.kind}`)
-  if (isUnreadable(cell)) throw refused(index, column, needs)
-  const one = (value: ScalarValue): StoredValue => {
-    if (typeof value === 'string' && !isWellFormed(value))
-      throw refused(index, column, text('tableErrors.notWellFormed'))
-    const stored = storedValue(value, type.kind, format)
-    if (stored !== undefined) return format.hasStoredValues ? stored : uniform(stored, index, column, type.kind)
-    const problem = type.kind === 'timestamp' ? localTimeProblem(String(value).trim(), format.timeZone) : undefined
-    throw refused(index, column, problem === undefined ? needs : otherTime(problem))
-  }
+  if (isUnreadable(cell)) throw refused(index, column, needs(type))
   const isList = typeof cell === 'object' && !(cell instanceof Uint8Array)
-  if (isList !== type.isList) throw refused(index, column, needs)
-  return isList ? cell.map(one) : one(cell)
+  if (isList !== type.isList) throw refused(index, column, needs(type))
+  return isList ? cell.map((one) => storedScalar(format, index, type, one)) : storedScalar(format, index, type, cell)
+}
+
+type ColumnType = NonNullable<RowFormat['types'][number]>
+
+const needs = ({ isList, kind }: ColumnType): Text => text(`data.form.needs.${isList ? 'list' : kind}`)
+
+function storedScalar(format: RowFormat, index: number, type: ColumnType, value: ScalarValue): StoredValue {
+  const column = format.columns[index] as RowColumn
+  if (typeof value === 'string' && !isWellFormed(value)) throw refused(index, column, text('tableErrors.notWellFormed'))
+  const stored = storedValue(value, type.kind, format)
+  if (stored !== undefined) return format.hasStoredValues ? stored : uniform(stored, index, column, type.kind)
+  const problem = type.kind === 'timestamp' ? localTimeProblem(String(value).trim(), format.timeZone) : undefined
+  throw refused(index, column, problem === undefined ? needs(type) : otherTime(problem))
 }
 
 function uniform(value: StoredValue, index: number, column: RowColumn, kind: ValueKind): StoredValue {
@@ -203,11 +214,20 @@ const texts = new TextEncoder()
 
 const bytesOf = (value: StoredValue): Uint8Array => (value instanceof Uint8Array ? value : texts.encode(String(value)))
 
+const WRITER_BYTES = 4_096
+
 /** Big-endian, unless a name says otherwise. */
 class ByteWriter {
-  #bytes = new Uint8Array(128)
+  #bytes = new Uint8Array(WRITER_BYTES)
   #view = new DataView(this.#bytes.buffer)
   length = 0
+
+  /** Forgets what was written, also by an encoding that has failed. */
+  begin(): this {
+    this.length = 0
+    if (this.#bytes.length > WRITER_BYTES) this.#use(new Uint8Array(WRITER_BYTES))
+    return this
+  }
 
   uint8(value: number): void {
     const at = this.#next(1)
@@ -224,13 +244,18 @@ class ByteWriter {
     this.#view.setUint32(at, value)
   }
 
+  uint32At(at: number, value: number): void {
+    this.#view.setUint32(at, value)
+  }
+
   uint32LittleEndian(value: number): void {
     const at = this.#next(4)
     this.#view.setUint32(at, value, true)
   }
 
   zeros(count: number): void {
-    this.#next(count)
+    const at = this.#next(count)
+    this.#bytes.fill(0, at, this.length)
   }
 
   bytes(bytes: Uint8Array): void {
@@ -250,6 +275,13 @@ class ByteWriter {
   /** Writes a column in the encoding of a row's value, not of its key. */
   value(value: StoredValue, kind: ValueKind): void {
     const width = widthOf[kind]
+    // A character takes up to 3 bytes.
+    if (width === undefined && typeof value === 'string' && this.length + 4 + 3 * value.length <= this.#bytes.length) {
+      const { written } = texts.encodeInto(value, this.#bytes.subarray(this.length + 4))
+      this.uint32(written)
+      this.length += written
+      return
+    }
     if (width === undefined) {
       const bytes = bytesOf(value)
       this.uint32(bytes.length)
@@ -290,9 +322,16 @@ class ByteWriter {
     if (this.length > this.#bytes.length) {
       const larger = new Uint8Array(Math.max(this.length, 2 * this.#bytes.length))
       larger.set(this.#bytes)
-      this.#bytes = larger
-      this.#view = new DataView(larger.buffer)
+      this.#use(larger)
     }
     return at
   }
+
+  #use(bytes: Uint8Array<ArrayBuffer>): void {
+    this.#bytes = bytes
+    this.#view = new DataView(bytes.buffer)
+  }
 }
+
+/** Allocating a buffer takes longer than encoding a row. No encoding begins within another one. */
+const sharedWriter = new ByteWriter()

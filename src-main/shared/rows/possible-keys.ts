@@ -23,6 +23,7 @@ export function equalRowKeys(
   cells: readonly Cell[],
   codecVersion: CodecVersion,
 ): readonly Uint8Array[] {
+  if (format.keyColumns.every((index) => hasOneForm(format, index))) return [encodeRowKey(format, cells, codecVersion)]
   const forms = format.keyColumns.map((index) => formsOf(format, cells, index, codecVersion))
   const most = Math.floor(MOST_KEYS ** (1 / forms.filter(({ length }) => length > 1).length))
   let rows: ReadonlyArray<readonly Cell[]> = [format.columns.map(() => null)]
@@ -72,6 +73,12 @@ function inBothVersions(
 }
 
 const asStored = (format: RowFormat): RowFormat => ({ ...format, hasStoredValues: true })
+
+/** Whether {@link formsOf} returns one form for every value of a column. */
+function hasOneForm({ columns, types }: RowFormat, index: number): boolean {
+  const kind = types[index]?.kind
+  return kind !== 'decimal' && kind !== 'float' && kind !== 'double' && columns[index]?.sqlType !== 'CHAR'
+}
 
 /** The value of a column in at most 100 forms, the likely ones first: that of a new row, then the shortest. */
 function formsOf(format: RowFormat, cells: readonly Cell[], index: number, version: CodecVersion): readonly Cell[] {

@@ -100,7 +100,8 @@ function wholeNumber(value: ScalarValue, bits: number): bigint | undefined {
   // It may have lost digits before.
   if (typeof value === 'number' && !Number.isSafeInteger(value)) return undefined
   const written = String(value).trim()
-  const text = isDecimal(written) ? decimalText(written, MOST_DIGITS, 0) : undefined
+  const isPlain = /^-?\d{1,19}$/.test(written)
+  const text = isPlain ? written : isDecimal(written) ? decimalText(written, MOST_DIGITS, 0) : undefined
   if (text === undefined) return undefined
   const whole = BigInt(text)
   return BigInt.asIntN(bits, whole) === whole ? whole : undefined
