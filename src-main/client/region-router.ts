@@ -185,10 +185,7 @@ export class RegionCache {
     this.#routes.splice(first, end - first, route)
     this.#byId.set(route.id, route)
     this.#bytes += bytesOf(route)
-    for (const oldest of this.#byId.values()) {
-      if (this.#bytes <= MAX_CACHE_BYTES) break
-      this.#remove(oldest)
-    }
+    if (this.#bytes > MAX_CACHE_BYTES) this.#dropOldest()
     this.#vacated = this.#vacated.flatMap((range) => without(range, route.range))
     return true
   }
@@ -224,6 +221,14 @@ export class RegionCache {
     this.#byId.clear()
     this.#bytes = 0
     this.#vacated = []
+  }
+
+  /** Call it only when the cache is full: a `Map` finds its first entry by walking over the deleted ones. */
+  #dropOldest(): void {
+    for (const oldest of this.#byId.values()) {
+      if (this.#bytes <= MAX_CACHE_BYTES) break
+      this.#remove(oldest)
+    }
   }
 
   #vacateDifference(before: RegionRoute | undefined, after: RegionRoute): void {
