@@ -28,13 +28,20 @@ import type { VersionBounds } from '../../shared/model/replica'
 export class PendingChanges {
   readonly batch = new RawWriteBatch()
   readonly #newest: Map<string, Uint8Array | undefined>
+  /** Requests ask with the arrays that they have named before, and building a name costs more than finding it. */
+  readonly #names: ReadonlyMap<Uint8Array, string>
   #staged: Array<() => void> = []
   readonly #stagedNewest = new Map<string, Uint8Array | undefined>()
   /** See {@link VersionBounds}; includes all commands so far. */
   maxEndingTs: bigint
   safePoint: bigint
 
-  private constructor(newest: Map<string, Uint8Array | undefined>, bounds: VersionBounds) {
+  private constructor(
+    newest: Map<string, Uint8Array | undefined>,
+    names: ReadonlyMap<Uint8Array, string>,
+    bounds: VersionBounds,
+  ) {
+    this.#names = names
     this.#newest = newest
     this.maxEndingTs = bounds.maxEndingTs
     this.safePoint = bounds.safePoint
@@ -53,47 +60,47 @@ export class PendingChanges {
   ): Promise<PendingChanges> {
     const isNew = store.newKeysOf(range, plainKeys.length)
     const newest = new Map<string, Uint8Array | undefined>()
-    const names: string[] = []
+    const names = new Map<Uint8Array, string>()
     const keys: Uint8Array[] = []
     for (const key of plainKeys) {
       const name = nameOfKey(encodeKey(key))
+      names.set(key, name)
       if (newest.has(name)) continue
       newest.set(name, undefined)
-      if (isNew(key)) continue
-      names.push(name)
-      keys.push(key)
+      if (!isNew(key)) keys.push(key)
     }
     const stored = keys.length === 0 ? [] : await store.newestStored(keys)
-    for (const [position, name] of names.entries()) newest.set(name, stored[position])
-    return new PendingChanges(newest, bounds)
+    for (const [position, key] of keys.entries()) newest.set(names.get(key) as string, stored[position])
+    return new PendingChanges(newest, names, bounds)
   }
 
   /** Includes changes since {@link open}. */
   valueOf(plainKey: Uint8Array, nowMs: number): Uint8Array | undefined {
-    const name = nameOfKey(encodeKey(plainKey))
+    const name = this.#names.get(plainKey) ?? nameOfKey(encodeKey(plainKey))
     const stored = this.#stagedNewest.has(name) ? this.#stagedNewest.get(name) : this.#newest.get(name)
     // A value that expired before the safe point may already be removed. Both cases must give the same result.
     const removedBeforeMs = this.safePoint === 0n ? 0 : timestampWallMs(this.safePoint)
     return stored && visibleValue(stored, Math.max(nowMs, removedBeforeMs))
   }
 
-  putVersion(key: Uint8Array, value: Uint8Array): void {
+  /** @param name of the key, if it is known */
+  putVersion(key: Uint8Array, value: Uint8Array, name?: string): void {
     this.#staged.push(() => this.batch.put(key, value))
     if (mayEnd(value)) {
       const ts = versionTimestamp(key)
       if (ts > this.maxEndingTs) this.maxEndingTs = ts
     }
-    this.#setNewest(key, value)
+    this.#setNewest(key, value, name)
   }
 
-  #setNewest(key: Uint8Array, value: Uint8Array | undefined): void {
+  #setNewest(key: Uint8Array, value: Uint8Array | undefined, knownName?: string): void {
     if (this.#newest.size === 0) return
-    const name = nameOfKey(key, key.length - TIMESTAMP_BYTES)
+    const name = knownName ?? nameOfKey(key, key.length - TIMESTAMP_BYTES)
     if (this.#newest.has(name)) this.#stagedNewest.set(name, value)
   }
 
   put(plainKey: Uint8Array, value: Uint8Array, { ts, expiresAtMs }: CommandRequest): void {
-    this.putVersion(encodeVersionKey(plainKey, ts), encodeValue(value, expiresAtMs))
+    this.putVersion(encodeVersionKey(plainKey, ts), encodeValue(value, expiresAtMs), this.#names.get(plainKey))
   }
 
   delete(plainKey: Uint8Array, { ts }: CommandRequest): void {

@@ -59,12 +59,15 @@ export interface CommitListener {
  */
 export class KeyStates {
   readonly #states: ReadonlyMap<string, StoredState>
+  /** Requests mostly ask with the arrays that they have named before, and building a name costs more than finding it. */
+  readonly #byArray = new Map<Uint8Array, StoredState>()
   readonly #batch: RawWriteBatch
   readonly #listener: CommitListener | undefined
 
   private constructor(states: ReadonlyMap<string, StoredState>, batch: RawWriteBatch, listener?: CommitListener) {
     this.#listener = listener
     this.#states = states
+    for (const state of states.values()) this.#byArray.set(state.key, state)
     this.#batch = batch
   }
 
@@ -197,7 +200,7 @@ export class KeyStates {
   }
 
   #of(key: Uint8Array): StoredState {
-    const state = this.#states.get(nameOfKey(key))
+    const state = this.#byArray.get(key) ?? this.#states.get(nameOfKey(key))
     if (state === undefined) throw new TypeError('A request changes a key that it has not named.')
     return state
   }
