@@ -51,8 +51,8 @@ export interface CommandWorld extends EngineRunner {
   listFolder(path: string): Promise<readonly string[]>
   /** The content of a file as it is read, or of standard input for `-`. @throws SandboxError DISK_*, CANCELLED */
   readParts(path: string): AsyncIterable<Uint8Array>
-  /** Whether {@link readParts} can read it again, unlike a pipe or standard input. */
-  isRegularFile(path: string): Promise<boolean>
+  /** The size in bytes of a file that {@link readParts} can read again. It is undefined for a pipe or standard input. */
+  regularFileSize(path: string): Promise<number | undefined>
   /** Replaces an existing file when the new one is complete. @throws SandboxError DISK_* */
   openWriter(path: string): Promise<FileWriter>
   /** The environment for reading saved clusters. */

@@ -28,12 +28,12 @@ export async function* readParts(path: string, signal: AbortSignal): AsyncGenera
   }
 }
 
-/** It is false for `-`, pipes and devices. It is also false for a path that cannot be read, which {@link readParts} then reports. */
-export async function isRegularFile(path: string): Promise<boolean> {
+/** Returns bytes, or undefined for `-`, pipes, devices, and a path that cannot be read, which {@link readParts} then reports. */
+export async function regularFileSize(path: string): Promise<number | undefined> {
   // On macOS, a file that is opened as /dev/stdin or /dev/fd/N continues where it was left.
-  if (path === '-' || /^\/dev\/(?:stdin|fd\/)/.test(path)) return false
+  if (path === '-' || /^\/dev\/(?:stdin|fd\/)/.test(path)) return undefined
   const found = await stat(path).catch(() => undefined)
-  return found?.isFile() ?? false
+  return found?.isFile() === true ? found.size : undefined
 }
 
 /**

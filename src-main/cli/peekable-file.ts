@@ -7,7 +7,9 @@ const MOST_KEPT_MEBIBYTES = 512
 
 /** Reads a regular file twice. A pipe can be read only once, so the parts that were peeked at stay in memory. */
 export async function peekableFile(world: CommandWorld, path: string): Promise<PeekableFile> {
-  if (await world.isRegularFile(path)) return { peek: () => world.readParts(path), read: () => world.readParts(path) }
+  if ((await world.regularFileSize(path)) !== undefined) {
+    return { peek: () => world.readParts(path), read: () => world.readParts(path) }
+  }
   const source = world.readParts(path)[Symbol.asyncIterator]()
   const kept: Uint8Array[] = []
   return {

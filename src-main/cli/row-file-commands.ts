@@ -2,29 +2,39 @@ import { noBytes } from '../shared/bytes'
 import { counted } from '../shared/counted'
 import type { FeedProgress, FeedResult } from '../shared/row-files/feed-batches'
 import { feedBatches } from '../shared/row-files/feed-batches'
+import type { RowFileFormat } from '../shared/row-files/file-table'
 import { formatOfFile, rowFileFormats } from '../shared/row-files/file-table'
+import { ImportCounter } from '../shared/row-files/import-counter'
 import { readRows } from '../shared/row-files/read-rows'
+import type { VectorFileFormat } from '../shared/row-files/read-vectors'
 import { inBatches } from '../shared/row-files/row-batches'
 import { fileRowKey } from '../shared/row-files/row-key'
 import { rowWriter } from '../shared/row-files/write-rows'
 import { isUnreadable } from '../shared/rows/cells'
 import { SandboxError } from '../shared/sandbox-error'
 import { printableLine } from '../shared/visible-text'
+import type { VectorTable } from '../client/cluster-client'
 import { expectNoDocuments } from '../client/document-indexes'
+import type { CatalogueTable } from '../inspection/catalogue'
 import type { RefusedRow } from '../inspection/import-rows'
 import { importRows } from '../inspection/import-rows'
 import { importVectors } from '../inspection/import-vectors'
 import { fileTableOf, rowOfPair } from '../inspection/row-files'
-import type { Command } from './command'
-import { exitStatus, jsonLine, printResult, WRITE_CHARACTERS } from './command'
+import type { Command, CommandWorld } from './command'
+import { exitStatus, jsonLine, printResult } from './command'
 import { withClient } from './connection'
+import { exportFile } from './export-file'
+import type { TableReader } from './find-table'
 import { findOwnTable, findTable, findVectorTable, shortName } from './find-table'
-import type { Option } from './options'
+import type { Option, ParsedOptions } from './options'
 import { clusterOptions, refused, writingOptions } from './options'
 import { scalarsOption, vectorTableToRead } from './read-vector-table'
 import { incomplete, readByRegion } from './pairs-by-region'
+import { peekableFile } from './peekable-file'
 import { RefusedLines } from './refused-lines'
+import { showRowBar } from './row-bar'
 import { expectColumns } from './table-rows'
+import { unfinishedImport } from './unfinished-import'
 import { exportVectors, vectorBatches } from './vector-files'
 
 const schemaOption: Option = { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' }
@@ -51,58 +61,62 @@ Vectors are exported as JSON lines.`,
     if (printsJson && format !== 'json') {
       throw refused(`--format ${format} cannot be combined with --json`, 'Omit one of them, or add --output FILE')
     }
-    return withClient(world, options, 'reads', async (client, { reader }) => {
-      const vectors = await vectorTableToRead(reader, name, 'needed', options, world)
-      if (vectors !== undefined) return exportVectors(client, vectors, options, world)
-      const table = await findTable(reader, name, options.text('schema'), world.signal)
-      expectNoDocuments(table)
-      expectColumns(table, 'Try again later.')
-      const file = path === undefined ? undefined : await world.openWriter(path)
-      const write = async (text: string) => (file ?? world.output).write(new TextEncoder().encode(text))
-      const writer = rowWriter(format, fileTableOf(table))
-      let [rows, others, damaged] = [0, 0, 0]
-      let text = writer.head
-      try {
-        const ranges = client.tables.keys(table).ranges(noBytes, undefined)
-        const reading = { signal: world.signal, onRegion: () => undefined }
-        const failures = await readByRegion(client, await reader.catalogue(), ranges, reading, async (pair) => {
-          const cells = rowOfPair(table, pair)
-          if (cells === undefined) {
-            others += 1
-            return
-          }
-          rows += 1
-          if (cells.some(isUnreadable)) damaged += 1
-          text += writer.row(cells)
-          if (text.length < WRITE_CHARACTERS) return
-          await write(text)
-          text = ''
-          world.output.progress(counted(rows, 'row'))
-        })
-        await write(text)
-        if (failures.length > 0) throw incomplete(failures)
-        await file?.finish()
-      } catch (thrown) {
-        const rest = await file?.abandon()
-        if (rest !== undefined) world.output.note(`The rows so far are in ${rest}.`)
-        throw thrown
-      }
-      // A column of texts would accept them as text when the file is imported.
-      if (damaged > 0) {
-        world.output.note(`Wrote the bytes of values that cannot be decoded in ${counted(damaged, 'row')}.`)
-      }
-      if (others > 0) world.output.note(`Skipped ${counted(others, 'pair')} without a valid row key.`)
-      if (path === undefined) return exitStatus.ok
-      const json = { table: shortName(table), rows, file: path }
-      return printResult(world, options, json, () => `Saved ${counted(rows, 'row')} to ${printableLine(path)}.`)
-    })
+    let exporting: Promise<number> | undefined
+    try {
+      return await withClient(world, options, 'reads', (_client, { reader }) => {
+        exporting = exportTable(reader, name, format, options, world)
+        return exporting
+      })
+    } catch (thrown) {
+      // After Ctrl+C, `withClient` does not wait until the file is closed and named. It has the error already.
+      if (path !== undefined) await exporting?.catch(() => undefined)
+      throw thrown
+    }
   },
+}
+
+async function exportTable(
+  reader: TableReader,
+  name: string,
+  format: RowFileFormat,
+  options: ParsedOptions,
+  world: CommandWorld,
+): Promise<number> {
+  const vectors = await vectorTableToRead(reader, name, 'needed', options, world)
+  if (vectors !== undefined) return exportVectors(reader, vectors, options, world)
+  const table = await findTable(reader, name, options.text('schema'), world.signal)
+  expectNoDocuments(table)
+  expectColumns(table, 'Try again later.')
+  const client = reader.client()
+  const writer = rowWriter(format, fileTableOf(table))
+  let others = 0
+  let damaged = 0
+  const read = async (add: (row: string) => Promise<void>) => {
+    const ranges = client.tables.keys(table).ranges(noBytes, undefined)
+    const reading = { signal: world.signal, onRegion: () => undefined }
+    const failures = await readByRegion(client, await reader.catalogue(), ranges, reading, async (pair) => {
+      const cells = rowOfPair(table, pair)
+      if (cells === undefined) {
+        others += 1
+        return
+      }
+      if (cells.some(isUnreadable)) damaged += 1
+      await add(writer.row(cells))
+    })
+    if (failures.length > 0) throw incomplete(failures)
+  }
+  const source = { tableId: table.tableId, name: shortName(table), head: writer.head, read }
+  const status = await exportFile(reader, source, options, world)
+  // A column of texts would accept them as text when the file is imported.
+  if (damaged > 0) world.output.note(`Wrote the bytes of values that cannot be decoded in ${counted(damaged, 'row')}.`)
+  if (others > 0) world.output.note(`Skipped ${counted(others, 'pair')} without a valid row key.`)
+  return status
 }
 
 const importCommand: Command = {
   details: `FILE is - for standard input. The first line of a CSV file names the columns; missing ones become NULL. An empty field is NULL,
 and "" is the empty text. If some rows cannot be written, they are listed with their line numbers, the others are still written,
-and the exit status is 1.
+and the exit status is 1. After Ctrl+C or a failure, the message says up to which line everything is written, and how to continue.
 
 For a vector table, a CSV file has the columns id and vector, such as "[0.5, 1]", and any others as scalar values; or only
 numbers. Columns named 0, 1, 2 and so on can replace vector. Each column gets one type: text, unless all its values have no
@@ -112,6 +126,11 @@ A .npy file has one vector in each row.`,
     schemaOption,
     { name: 'format', placeholder: 'csv|json|npy', help: 'default: by the name of the file, or else csv' },
     { name: 'replace', help: 'replace existing rows with the same key (default: refuse the new ones)' },
+    {
+      name: 'from-line',
+      placeholder: 'LINE',
+      help: 'skip the rows that begin before this line, to continue an import',
+    },
     { name: 'first-id', placeholder: 'ID', help: 'number the vectors that have no id from here (default: 1)' },
     { name: 'no-header', help: 'the first line of a CSV file is a vector, even if it is 0,1,2' },
     { name: 'check', help: 'check the file without writing anything' },
@@ -125,66 +144,103 @@ A .npy file has one vector in each row.`,
       'csv'
     if (format === 'sql') throw refused('INSERT statements cannot be imported', 'Export the rows as CSV or JSON')
     const isDry = options.flag('check')
-    return withClient(world, options, isDry ? 'reads' : 'writes', async (client, { reader }) => {
-      const search = [reader, name, options.text('schema'), world.signal] as const
-      const table = (await findVectorTable(...search)) ?? (await findOwnTable(...search))
-      if (options.flag('no-header') && (format !== 'csv' || !('indexId' in table))) {
-        throw refused('--no-header needs a CSV file and a vector table')
-      }
-      const work = { replaces: options.flag('replace'), isDry }
-      const lines = new RefusedLines(world.output)
-      const codes = new Set<string>()
-      const report = async ({ line, error }: RefusedRow) => {
-        codes.add(error.code)
+    const fromLine = options.wholeNumber('from-line', 1, Number.MAX_SAFE_INTEGER)
+    let unfinished: FeedResult | undefined
+    try {
+      return await withClient(world, options, isDry ? 'reads' : 'writes', async (_client, { reader }) => {
+        const search = [reader, name, options.text('schema'), world.signal] as const
+        const table = (await findVectorTable(...search)) ?? (await findOwnTable(...search))
+        const fed = await importFile(reader, table, { path, format, fromLine }, options, world)
+        if (fed.end === 'finished') return printImported(shortName(table), fed, options, world)
+        // An error before the first batch is about the file or the options.
+        if (!isDry && (fed.end === 'stopped' || fed.sentLine >= (fromLine ?? 1))) unfinished = fed
+        throw fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was interrupted.')
+      })
+    } catch (thrown) {
+      // Only now, because `withClient` adds its own advice to the end of the message.
+      if (unfinished === undefined) throw thrown
+      throw unfinishedImport(SandboxError.from(thrown), unfinished, importCommand.options, options, world)
+    }
+  },
+}
+
+interface ImportedFile {
+  readonly path: string
+  readonly format: VectorFileFormat
+  readonly fromLine: number | undefined
+}
+
+/** Writes the rows of a file, lists those that are refused, and shows the progress. */
+async function importFile(
+  reader: TableReader,
+  table: CatalogueTable | VectorTable,
+  { path, format, fromLine }: ImportedFile,
+  options: ParsedOptions,
+  world: CommandWorld,
+): Promise<FeedResult> {
+  if (options.flag('no-header') && (format !== 'csv' || !('indexId' in table))) {
+    throw refused('--no-header needs a CSV file and a vector table')
+  }
+  const client = reader.client()
+  const work = { replaces: options.flag('replace'), isDry: options.flag('check') }
+  const file = await peekableFile(world, path)
+  const counter = new ImportCounter(await world.regularFileSize(path), fromLine)
+  const read = () => counter.counting(file.read())
+  const lines = new RefusedLines(world.output)
+  let hasExisting = false
+  const feed = {
+    signal: world.signal,
+    fromLine,
+    async onBatch(progress: FeedProgress, found: readonly RefusedRow[]) {
+      counter.add(progress)
+      for (const { line, error } of found) {
+        hasExisting ||= error.code === 'CLIENT_KEY_EXISTS'
         const { code, message, details } = error.serialize()
         if (options.flag('json')) await world.output.write(jsonLine({ line, error: { code, message, details } }))
         else lines.add({ line, error })
       }
-      const feed = {
-        signal: world.signal,
-        async onBatch({ accepted }: FeedProgress, found: readonly RefusedRow[]) {
-          for (const row of found) await report(row)
-          world.output.progress(counted(accepted, 'row'))
-        },
-      }
-      let fed: FeedResult
-      if ('indexId' in table) {
-        fed = await feedBatches(vectorBatches(table, format, path, options, world), {
-          ...feed,
-          keyOf: ({ row }) => row?.id,
-          write: (rows) => importVectors(client, table, rows, work),
-        })
-      } else {
-        if (format === 'npy' || options.flag('first-id')) throw refused('.npy files and --first-id need a vector table')
-        const fileTable = fileTableOf(table)
-        fed = await feedBatches(inBatches(readRows(world.readParts(path), format, fileTable)), {
-          ...feed,
-          keyOf: (row) => fileRowKey(fileTable, row),
-          write: (rows) => importRows(client, table, rows, work),
-        })
-      }
-      lines.flush()
-      const { accepted, refused: refusals } = fed
-      if (fed.end !== 'finished') {
-        const mayHaveMore = !isDry && fed.sentLine > fed.doneLine
-        const least = mayHaveMore ? 'at least ' : ''
-        if (accepted > 0 && !isDry) world.output.note(`Wrote ${least}${counted(accepted, 'row')} before this error.`)
-        else if (mayHaveMore) world.output.note('Some rows may have been written before this error.')
-        throw fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was cancelled.')
-      }
-      if ('indexId' in table && codes.has('CLIENT_KEY_EXISTS') && !options.flag('json')) {
-        world.output.note(
-          'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',
-        )
-      }
-      const result = isDry ? { accepted } : { written: accepted }
-      await printResult(world, options, { ...result, refused: refusals }, () => {
-        const done = isDry ? `${counted(accepted, 'row')} can be written` : `Wrote ${counted(accepted, 'row')}`
-        return `${done} to ${printableLine(shortName(table))}${refusals > 0 ? `, ${counted(refusals, 'row')} refused` : ''}.`
+    },
+  }
+  const removeBar = showRowBar(world, options, () => counter.counts)
+  try {
+    if ('indexId' in table) {
+      return await feedBatches(vectorBatches(table, format, { peek: () => file.peek(), read }, options, world), {
+        ...feed,
+        keyOf: ({ row }) => row?.id,
+        write: (rows) => importVectors(client, table, rows, work),
       })
-      return refusals > 0 ? exitStatus.failed : exitStatus.ok
+    }
+    if (format === 'npy' || options.flag('first-id')) throw refused('.npy files and --first-id need a vector table')
+    const fileTable = fileTableOf(table)
+    return await feedBatches(inBatches(readRows(read(), format, fileTable)), {
+      ...feed,
+      keyOf: (row) => fileRowKey(fileTable, row),
+      write: (rows) => importRows(client, table, rows, work),
     })
-  },
+  } finally {
+    removeBar()
+    lines.flush()
+    if ('indexId' in table && hasExisting && !options.flag('json')) {
+      world.output.note(
+        'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',
+      )
+    }
+  }
+}
+
+async function printImported(
+  table: string,
+  { accepted, refused: refusals }: FeedProgress,
+  options: ParsedOptions,
+  world: CommandWorld,
+): Promise<number> {
+  const isDry = options.flag('check')
+  const result = isDry ? { accepted } : { written: accepted }
+  await printResult(world, options, { ...result, refused: refusals }, () => {
+    const done = isDry ? `${counted(accepted, 'row')} can be written` : `Wrote ${counted(accepted, 'row')}`
+    return `${done} to ${printableLine(table)}${refusals > 0 ? `, ${counted(refusals, 'row')} refused` : ''}.`
+  })
+  return refusals > 0 ? exitStatus.failed : exitStatus.ok
 }
 
 export const rowFileCommands = { export: exportCommand, import: importCommand }

@@ -11,7 +11,7 @@ import { startNodeThread } from '../lab/start-node-thread'
 import { signalHandler } from '../shared/signal-handler'
 import type { CommandWorld } from './command'
 import { COMPLETE, exitStatus } from './command'
-import { isRegularFile, openWriter, readParts, withReadableError } from './file-streams'
+import { openWriter, readParts, regularFileSize, withReadableError } from './file-streams'
 import { ProcessOutput, readLines, readWhole, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
 import { run } from './run'
 import { programName } from './program-name'
@@ -58,7 +58,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
       (await import('../workbench/recording/file-tree')).writeTree(hostEnv().disk, toDiskPath(resolve(path)), tree),
     listFolder: (path) => readdir(path).catch(() => []),
     readParts: (path) => readParts(path, signal),
-    isRegularFile,
+    regularFileSize,
     openWriter,
     env: hostEnv(),
     startProgram: (args) => startProgram(args, signal),

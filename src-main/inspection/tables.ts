@@ -177,7 +177,7 @@ export async function readTableDetail(
         partitionView(partitionId, region, region.entry.range, userRange(region.entry.range), names, leaderOf),
       )
     }),
-    ...sizeOf(regions),
+    ...sizeOfRegions(regions),
     example: exampleKey(keys, table, names),
     json: messageJson(TableDefinitionSchema, table.definition),
   }
@@ -213,7 +213,8 @@ function partitionView(
   }
 }
 
-function sizeOf(regions: readonly MappedRegion[]): TableSizeView {
+/** Adds up the sizes that the stores have last reported for the regions of a table. */
+export function sizeOfRegions(regions: readonly MappedRegion[]): TableSizeView {
   return {
     sizeBytes: totalOf(regions.map(({ status }) => status.size?.sizeBytes)),
     keyCount: totalOf(regions.map(({ status }) => status.size?.keyCount)),
@@ -245,7 +246,7 @@ function exampleUserKey({ rows, definition }: CatalogueTable): Uint8Array {
 /** @throws the errors of the client */
 export async function readDropPreview(client: ClusterClient, table: CatalogueTable): Promise<DropPreview> {
   const regions = await readTableRegions(client, table)
-  return { table: tableNode(table), regionIds: regions.map(({ entry }) => entry.id), ...sizeOf(regions) }
+  return { table: tableNode(table), regionIds: regions.map(({ entry }) => entry.id), ...sizeOfRegions(regions) }
 }
 
 const PARALLEL_READS = 8

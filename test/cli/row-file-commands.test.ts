@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { ClusterClient } from '../../src-main/client/cluster-client'
 import { dingoError } from '../../src-main/rpc/dingo-error'
 import { Errno } from '../../src-main/rpc/generated/dingodb/error_pb'
+import { typedWords } from '../../src-main/shared/shell-words'
 import { TestCluster } from '../support/test-cluster'
 import { CommandLine } from './support'
 
@@ -17,6 +18,13 @@ const save = (line: CommandLine, path: string, content: string) =>
 const saved = (line: CommandLine, path: string) => new TextDecoder().decode(line.files.get(path))
 
 const people = 'id,name,seen\r\n1,"",2024-08-15 12:34:56+00:00\r\n2,,\r\n9007199254740993,中文,\r\n'
+
+/** A file whose second batch repeats a key, and so waits for the first one. */
+const twoBatches = `id\n${Array.from({ length: 1_000 }, (_, id) => `${String(id)}\n`).join('')}0\n1000\n`
+
+function onRequest(line: CommandLine, callback: () => void): void {
+  for (const store of line.cluster.stores) store.onRequest = callback
+}
 
 describe('commands table export and table import', () => {
   it('write a table to a file, and read it back with all values', async () => {
@@ -82,19 +90,75 @@ describe('commands table export and table import', () => {
     expect((await run('scan', '--table', 'people')).stdout).toBe('id\tname\n1\tthird\n2\tfourth\n')
   })
 
-  it('report how many rows were written before the cluster refused one', async () => {
+  it('say up to which line everything is written after a failure, instead of advising to read a key', async () => {
     const line = await withTable()
-    save(line, 'rows.csv', `id\n${Array.from({ length: 1_000 }, (_, id) => `${String(id)}\n`).join('')}0\n`)
-    // The last row repeats a key, so its batch waits for the first one.
-    line.onProgress = (text) => {
-      if (text !== '1,000 rows') return
-      line.cluster.stores[0]?.failures.push({ error: dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'Read-only.') })
-    }
+    save(line, 'rows.csv', twoBatches)
+    onRequest(line, () => {
+      if (line.cluster.pairs.size < 1_000) return
+      line.cluster.stores[0]?.failures.push({ error: dingoError(Errno.ERAFT_COMMITLOG, 'Lost.') })
+    })
     const { status, stderr } = await line.run('table', 'import', 'people', 'rows.csv')
-    expect([status, stderr]).toEqual([
-      1,
-      expect.stringMatching(/^Wrote at least 1,000 rows before this error\.\n.*Read-only/),
+    expect(status).toBe(4)
+    expect(stderr).not.toContain('Read the key')
+    expect(stderr.split('\n  ')).toEqual([
+      expect.stringMatching(/^CLIENT_OUTCOME_UNKNOWN: .*Lost/),
+      'Wrote 1,000 rows. Every row up to line 1001 is written.',
+      'Some rows of lines 1002 to 1003 may be written. Continuing refuses them as existing.',
+      'To continue, run: dingo-sandbox table import people rows.csv --from-line 1002',
     ])
+  })
+
+  it('finish the batches in flight after Ctrl+C, and print the command that writes the rest', async () => {
+    const line = await withTable()
+    save(line, 'my rows.csv', twoBatches)
+    onRequest(line, () => line.interrupt.abort())
+    const { status, stderr } = await line.run('table', 'import', 'people', 'my rows.csv', '--replace', '--from-line=2')
+    expect(status).toBe(130)
+    expect(stderr.split('\n  ')).toEqual([
+      'CANCELLED: The import was interrupted.',
+      'Wrote 1,000 rows. Every row up to line 1001 is written, and no later one.',
+      'To continue, run: dingo-sandbox table import people "my rows.csv" --replace --from-line 1002',
+    ])
+    expect(line.cluster.pairs.size).toBe(1_000)
+
+    const next = await withTable()
+    save(next, 'my rows.csv', twoBatches)
+    const [, ...words] = typedWords(stderr.split('run: ')[1] ?? '').words
+    expect((await next.run(...words)).stdout).toBe('Wrote 2 rows to people.\n')
+  })
+
+  it('show a bar with rows, rate and time left, except with --json', async () => {
+    const line = await withTable()
+    save(line, 'rows.csv', twoBatches)
+    let nowMs = 0
+    vi.spyOn(line.envClock, 'monotonicMs').mockImplementation(() => nowMs)
+    const shown = new Set<string | undefined>()
+    line.onProgress = (text) => shown.add(text)
+    onRequest(line, () => {
+      nowMs = line.cluster.pairs.size < 1_000 ? 0 : 2_000
+      line.passTime()
+    })
+    await line.run('table', 'import', 'people', 'rows.csv')
+    expect([...shown]).toContain('[--------------------]  0% 0 rows')
+    expect([...shown]).toContain('[####################] 100% 1,000 rows, 500 rows/s, 0 s left')
+    expect(line.progress).toEqual([])
+    shown.clear()
+    await line.run('table', 'export', 'people')
+    expect([...shown]).toContain('0 rows')
+    shown.clear()
+    await line.run('table', 'import', 'people', 'rows.csv', '--json')
+    await line.run('table', 'export', 'people', '--json')
+    expect([...shown]).toEqual([undefined])
+  })
+
+  it('name the incomplete file of an export after Ctrl+C', async () => {
+    const line = await withTable()
+    onRequest(line, () => line.interrupt.abort())
+    expect(await line.run('table', 'export', 'people', '--output', 'out.csv')).toEqual({
+      status: 130,
+      stdout: '',
+      stderr: 'The rows so far are in out.csv.partial.\nCANCELLED: The command was interrupted.',
+    })
   })
 
   it('keep the file of an earlier export if the new one is incomplete', async () => {
@@ -133,7 +197,7 @@ describe('commands table export and table import', () => {
     line.cluster.stores[0]?.failures.push({ error: dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'Read-only.') })
     const { stderr } = await line.run('table', 'import', 'people', 'rows.csv')
     expect((await line.run('scan', '--table', 'people')).stdout).toBe('id\tname\tseen\n2\tNULL\tNULL\n')
-    expect(stderr).toMatch(/^Some rows may have been written before this error\.\n/)
+    expect(stderr).toMatch(/Read-only.*\n {2}Some rows of lines 1 to 1002 may be written\./)
   })
 
   it('refuse to import INSERT statements, or into a table whose name differs in case', async () => {

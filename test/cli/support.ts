@@ -42,6 +42,7 @@ export class CommandLine {
   connect: CommandWorld['connect'] | undefined
   openStepping: CommandWorld['openStepping'] = () => Promise.reject(new Error('The fake cluster cannot be traced.'))
   clock: CommandWorld['clock'] = { setTimer: (_delayMs, callback) => this.#later(callback) }
+  readonly envClock = new RealClock()
   readonly files = new Map<string, Uint8Array>()
   /** Arguments of the programs that commands have started. */
   readonly started: Array<readonly string[]> = []
@@ -131,7 +132,7 @@ export class CommandLine {
         return Promise.resolve()
       },
       readParts: (path) => Readable.from([path === '-' ? this.standardInput : (this.files.get(path) ?? bytes(''))]),
-      isRegularFile: (path) => Promise.resolve(path !== '-'),
+      regularFileSize: (path) => Promise.resolve(path === '-' ? undefined : (this.files.get(path)?.length ?? 0)),
       openWriter: (path) => {
         const parts: Uint8Array[] = []
         return Promise.resolve({
@@ -143,7 +144,7 @@ export class CommandLine {
           },
         })
       },
-      env: { clock: new RealClock(), random: new SeededRandom(1) },
+      env: { clock: this.envClock, random: new SeededRandom(1) },
       startProgram: (args) => {
         this.started.push(args)
         return Promise.resolve(0)

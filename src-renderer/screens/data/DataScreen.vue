@@ -34,6 +34,7 @@ import { provideDataCommands } from './data-commands'
 import KeyNames from './KeyNames.vue'
 import LockList from './LockList.vue'
 import type { MarkedRows } from './marked-rows'
+import RowTransfers from './row-files/RowTransfers.vue'
 import RowDetail from './RowDetail.vue'
 import RowsView from './RowsView.vue'
 import SelectedRows from './SelectedRows.vue'
@@ -76,6 +77,7 @@ const list = useRowList(
   () => regions.segments.value,
 )
 const rowsView = useTemplateRef<InstanceType<typeof RowsView>>('rowsView')
+const transfers = useTemplateRef<InstanceType<typeof RowTransfers>>('transfers')
 const lockList = useTemplateRef<InstanceType<typeof LockList>>('lockList')
 const vectorViews = useTemplateRef<{ read(): Promise<void> }>('vectorViews')
 const selection = useRowSelection(address)
@@ -312,6 +314,8 @@ provideDataCommands({
           @select="select"
           @open="isDrawerOpen = true"
           @add="add"
+          @save-all="transfers?.saveAll($event)"
+          @import-rows="transfers?.importRows($event)"
         />
       </div>
       <EmptyState
@@ -335,6 +339,7 @@ provideDataCommands({
       <KeyNames :keys="keysToDelete" />
     </ConfirmDialog>
     <DeletionDialog />
+    <RowTransfers ref="transfers" @written="$event === tableId && list.read()" />
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">
         <VectorAside v-if="vectors" :table="vectors" :can-write="canChangeTable" @close="isDrawerOpen = false" />

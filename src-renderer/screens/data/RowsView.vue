@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { Ellipsis, ListFilter, Plus } from '@lucide/vue'
-import { computed, ref, useTemplateRef } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RowTable } from '../../../src-main/inspection/row-view'
-import type { TableNode } from '../../../src-main/inspection/table-answers'
+import type { TableDetail, TableNode } from '../../../src-main/inspection/table-answers'
 import { columnTypeOf } from '../../../src-main/shared/rows/row-columns'
 import { findCommand } from '../../services/commands/command-registry'
 import { runCommand } from '../../services/commands/run-command'
@@ -16,8 +16,6 @@ import LoadingNote from '../../ui/LoadingNote.vue'
 import type { MenuItem } from '../../ui/menu-item'
 import type { MarkedRows } from './marked-rows'
 import RangeBar from './RangeBar.vue'
-import ImportRows from './row-files/ImportRows.vue'
-import SaveTable from './row-files/SaveTable.vue'
 import { useRowFiles } from './row-files/use-row-files'
 import RowList from './RowList.vue'
 import type { Regions } from './use-regions'
@@ -50,7 +48,13 @@ const {
   isEmpty: boolean
   canWrite: boolean
 }>()
-const emit = defineEmits<{ select: [rows: MarkedRows]; open: []; add: [] }>()
+const emit = defineEmits<{
+  select: [rows: MarkedRows]
+  open: []
+  add: []
+  saveAll: [table: TableNode]
+  importRows: [detail: TableDetail]
+}>()
 
 const { t } = useI18n()
 const rows = useRowsStore()
@@ -78,15 +82,14 @@ const noMatchText = computed(() => {
 
 /** Undefined if the rows cannot be read. */
 const fileTable = computed(() => (node?.rowFormat === 'unknown' ? undefined : node))
-const isSavingAll = ref(false)
-const isImporting = ref(false)
+const importRows = () => regions.detail.value && emit('importRows', regions.detail.value)
 const { fileMenu, selectionMenu } = useRowFiles({
   table: () => fileTable.value,
   columns: () => table,
   rows: () => selection.rows.value,
   canWrite: () => canWrite && regions.detail.value !== undefined,
-  saveAll: () => (isSavingAll.value = true),
-  importRows: () => (isImporting.value = true),
+  saveAll: () => fileTable.value && emit('saveAll', fileTable.value),
+  importRows,
 })
 
 function itemOf(id: string, look: Pick<MenuItem, 'danger' | 'separated'> = {}): readonly MenuItem[] {
@@ -123,7 +126,7 @@ defineExpose({
   >
     <template v-if="canWrite">
       <ActionButton primary @click="emit('add')">{{ t('data.addRow') }}</ActionButton>
-      <ActionButton v-if="regions.detail.value" @click="isImporting = true">{{ t('data.files.import') }}</ActionButton>
+      <ActionButton v-if="regions.detail.value" @click="importRows">{{ t('data.files.import') }}</ActionButton>
     </template>
   </EmptyState>
   <template v-else>
@@ -181,13 +184,6 @@ defineExpose({
     </ContextMenu>
     <LoadingNote v-else-if="!list.error.value" :text="t('data.loading')" />
   </template>
-  <SaveTable v-if="fileTable" v-model:open="isSavingAll" :table="fileTable" />
-  <ImportRows
-    v-if="canWrite && regions.detail.value"
-    v-model:open="isImporting"
-    :detail="regions.detail.value"
-    @written="list.read()"
-  />
 </template>
 
 <style scoped>

@@ -20,6 +20,8 @@ export class FakeStore {
   scanV2 = true
   /** Maximum pairs per page. */
   pageSize = 1_000
+  /** Called before a request for a region is answered. */
+  onRequest = (): void => undefined
   readonly #scans = new Map<string, string[]>()
 
   constructor(cluster: FakeCluster, index: number) {
@@ -176,6 +178,7 @@ export class FakeStore {
     work: (region: FakeRegion) => Response,
   ): Response {
     this.calls.push(method)
+    this.onRequest()
     const failure = this.failures.shift()
     if (failure !== undefined && failure.after !== true) throw failure.error
     const region = this.#cluster.region(Number(context?.regionId ?? 0n))

@@ -23,6 +23,7 @@ export const en = {
   startCoordinators: 'Check that most of them are running.',
   checkCoordinators: 'Check that the cluster is running and that these are its coordinators.',
   checkCluster: 'Check the cluster.',
+  continueImport: 'Continue the import when the cluster works again.',
   readKey: 'Read the key to find out.',
   readToSee: 'Read its rows before you repeat it.',
   beginAgain: 'Begin again.',

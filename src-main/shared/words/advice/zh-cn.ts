@@ -25,6 +25,7 @@ export const zhCN: Texts<typeof en> = {
   startCoordinators: '请确认其中过半数正在运行。',
   checkCoordinators: '请确认集群正在运行，并且这些地址是它的 Coordinator。',
   checkCluster: '请查看集群的状态。',
+  continueImport: '请在集群恢复后继续导入。',
   readKey: '请读取该 key 来确认。',
   readToSee: '请先读取相关的行，再决定是否重试。',
   beginAgain: '请重新开始。',

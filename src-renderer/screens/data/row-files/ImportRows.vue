@@ -1,63 +1,77 @@
 <script setup lang="ts">
-import { computed, ref, useId, watch } from 'vue'
+import { computed, onScopeDispose, ref, useId, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableDetail } from '../../../../src-main/inspection/table-answers'
-import { BATCHES_IN_FLIGHT } from '../../../../src-main/shared/row-files/feed-batches'
 import { pairFormat } from '../../../../src-main/shared/row-files/file-table'
-import { BATCH_ROWS } from '../../../../src-main/shared/row-files/row-batches'
 import { isShown, rowFormatOf } from '../../../../src-main/shared/rows/row-columns'
 import { TimeZone } from '../../../../src-main/shared/rows/time-zone'
+import { text } from '../../../../src-main/shared/words/text'
 import ErrorCard from '../../../services/ErrorCard.vue'
 import { errorWords } from '../../../services/error-words'
 import { notice } from '../../../services/notice'
 import ActionButton from '../../../ui/ActionButton.vue'
 import CheckField from '../../../ui/CheckField.vue'
 import { formatCount } from '../../../ui/format'
-import ModalDialog from '../../../ui/ModalDialog.vue'
+import NumberField from '../../../ui/NumberField.vue'
 import { previewOfCell } from '../value-preview'
+import RowBar from './RowBar.vue'
+import TransferDialog from './TransferDialog.vue'
 import type { RefusedLine } from './use-row-import'
 import { useRowImport } from './use-row-import'
 
-/** Reads rows from a file into a table, after a preview. Closing the dialog ends it. */
+/** Reads rows from a file into a table, after a preview. */
 const { detail } = defineProps<{ detail: TableDetail }>()
-const open = defineModel<boolean>('open', { required: true })
-const emit = defineEmits<{ written: [] }>()
+const emit = defineEmits<{ written: []; close: [] }>()
 
 const { t, locale } = useI18n()
 const id = useId()
 const replaces = ref(false)
+const firstLine = ref<number>()
+const isFirstLineValid = computed(() => Number.isSafeInteger(firstLine.value ?? 1) && (firstLine.value ?? 1) >= 1)
+const { tableId, schema, name, rowFormat } = detail.table
 /** The server knows the time zone of the table. */
-const table = computed(() => {
-  const { schema, name, rowFormat } = detail.table
-  return { schema, name, rows: rowFormat === 'columns' ? rowFormatOf(detail.columns, new TimeZone('UTC')) : pairFormat }
+const rows = rowFormat === 'columns' ? rowFormatOf(detail.columns, new TimeZone('UTC')) : pairFormat
+const { state, preview, progress, measured, unfinished, error, choose, write, stop } = useRowImport(tableId, {
+  schema,
+  name,
+  rows,
 })
-const { state, preview, progress, share, error, choose, write, close } = useRowImport(
-  () => detail.table.tableId,
-  () => table.value,
-)
-watch(open, (isOpen) => {
-  if (isOpen) return
-  if (state.value === 'writing') {
-    const { accepted } = progress.value
-    const text = t(
-      'data.files.stopped',
-      { count: counted(accepted), most: counted(BATCHES_IN_FLIGHT * BATCH_ROWS) },
-      accepted,
-    )
-    notice.value = { kind: 'reason', title: t('data.files.importTitle', { table: detail.table.name }), text }
-  }
-  close()
-})
+const title = computed(() => t('data.files.importTitle', { table: name }))
+const isRunning = computed(() => state.value === 'writing' || state.value === 'stopping')
 
-const columns = computed(() =>
-  table.value.rows.columns.flatMap((column, index) => (isShown(column) ? [{ index, name: column.name }] : [])),
-)
+const columns = rows.columns.flatMap((column, index) => (isShown(column) ? [{ index, label: column.name }] : []))
 const counted = (count: number) => formatCount(count, locale.value)
-const summary = computed(() => {
-  const { accepted } = progress.value
-  if (state.value !== 'writing' && state.value !== 'done') return undefined
-  return t('data.files.written', { count: counted(accepted) }, accepted)
+const written = computed(() =>
+  t('data.files.written', { count: counted(progress.value.accepted) }, progress.value.accepted),
+)
+
+/** Up to which line the file is done, if the import has not reached its end. */
+const whereStopped = computed(() => {
+  if (unfinished.value === undefined) return undefined
+  const { end, doneLine, sentLine } = unfinished.value
+  const sentences = [t(end === 'failed' ? 'data.files.failed' : 'data.files.stopped')]
+  if (doneLine > 0) sentences.push(t('data.files.doneUpTo', { line: doneLine }))
+  if (sentLine > doneLine) {
+    sentences.push(t('data.files.mayBeWritten', { first: doneLine + 1, last: sentLine }))
+    if (!replaces.value) sentences.push(t('data.files.refusedAgain'))
+  }
+  return sentences.reduce((first, second) => t('sentences', { first, second }))
 })
+/** The usual advice, to read the key, is for a single write. */
+const shownError = computed(() =>
+  error.value?.code === 'CLIENT_OUTCOME_UNKNOWN'
+    ? { ...error.value, advice: text('advice.continueImport') }
+    : error.value,
+)
+
+// Otherwise, the table would look empty during an import in the background.
+watch(
+  () => isRunning.value && progress.value.accepted > 0,
+  (hasRows) => hasRows && emit('written'),
+)
+
+let isGone = false
+onScopeDispose(() => (isGone = true))
 
 /** Otherwise, browsers ignore the same file when it is chosen again, such as after a correction. */
 function forgetChoice({ target }: Event): void {
@@ -74,26 +88,36 @@ function reasonOf({ error: refusal }: RefusedLine): string {
   return refusal.advice === undefined ? why : t('sentences', { first: why, second: next })
 }
 
-async function start(): Promise<void> {
-  await write(replaces.value)
-  emit('written')
+async function start(fromLine: number): Promise<void> {
+  await write(replaces.value, fromLine)
+  if (!isGone) emit('written')
+  else if (whereStopped.value !== undefined)
+    notice.value = { kind: 'reason', title: title.value, text: whereStopped.value }
 }
 </script>
 
 <template>
-  <ModalDialog v-model:open="open" :title="t('data.files.importTitle', { table: detail.table.name })" wide>
-    <div class="stack gap-3">
-      <template v-if="state !== 'writing' && state !== 'done'">
-        <label class="stack gap-2" :for="id">
-          <span>{{ t('data.files.choose') }}</span>
-          <input :id type="file" accept=".csv,.json,.jsonl,.ndjson" @click="forgetChoice" @change="pick" />
-        </label>
+  <TransferDialog :title :is-running wide @cancel="stop" @close="emit('close')">
+    <template v-if="!isRunning && state !== 'done'" #form>
+      <label class="stack gap-2" :for="id">
+        <span>{{ t('data.files.choose') }}</span>
+        <input :id type="file" accept=".csv,.json,.jsonl,.ndjson" @click="forgetChoice" @change="pick" />
+      </label>
+      <div class="choices flex wrap spread gap-3">
         <CheckField
           v-model="replaces"
           :label="t('data.files.replace')"
           :hint="detail.table.rowFormat === 'columns' ? t('data.files.replaceHint') : undefined"
         />
-      </template>
+        <NumberField
+          v-model="firstLine"
+          class="first-line"
+          :label="t('data.files.fromLine')"
+          :hint="t('data.files.fromLineHint')"
+          :error="isFirstLineValid ? undefined : t('data.files.fromLineWrong')"
+          :min="1"
+        />
+      </div>
       <div v-if="preview.length > 0 && state === 'preview'" class="scroll" tabindex="0">
         <table class="small">
           <caption class="quiet">
@@ -101,7 +125,7 @@ async function start(): Promise<void> {
           </caption>
           <thead>
             <tr>
-              <th v-for="{ index, name } in columns" :key="index" scope="col">{{ name }}</th>
+              <th v-for="{ index, label } in columns" :key="index" scope="col">{{ label }}</th>
             </tr>
           </thead>
           <tbody>
@@ -113,34 +137,51 @@ async function start(): Promise<void> {
           </tbody>
         </table>
       </div>
-      <p v-if="summary" class="row gap-3" role="status">
-        <progress v-if="state === 'writing'" :max="1" :value="share" aria-hidden="true" />{{ summary }}
-      </p>
-      <template v-if="progress.refusedCount > 0">
-        <p class="alarm">
-          {{
-            t(
-              state === 'preview' ? 'data.files.wouldRefuse' : 'data.files.refused',
-              { count: counted(progress.refusedCount) },
-              progress.refusedCount,
-            )
-          }}
-        </p>
-        <ul class="refused small scroll" tabindex="0" :aria-label="t('data.files.refusedList')">
-          <li v-for="row in progress.refused" :key="row.line">
-            <span class="quiet">{{ t('data.files.line', { line: row.line }) }}</span> {{ reasonOf(row) }}
-          </li>
-        </ul>
-      </template>
-      <ErrorCard v-if="error" :error />
-    </div>
-    <template #footer>
-      <ActionButton @click="open = false">{{ t(state === 'done' ? 'action.close' : 'action.cancel') }}</ActionButton>
-      <ActionButton v-if="state !== 'done'" primary :disabled="state !== 'preview'" @click="start">{{
-        t('data.files.importDo')
-      }}</ActionButton>
     </template>
-  </ModalDialog>
+    <template #status>
+      <RowBar v-if="state === 'writing'" :progress="measured" :rows="written" />
+      <div v-else-if="state === 'stopping' || state === 'done'" role="status">
+        <p>{{ written }}</p>
+        <p v-if="state === 'stopping'" class="quiet">{{ t('data.files.stopping') }}</p>
+        <p v-if="whereStopped" :class="{ alarm: error }">{{ whereStopped }}</p>
+      </div>
+      <p v-if="progress.refusedCount > 0" class="alarm">
+        {{
+          t(
+            state === 'preview' ? 'data.files.wouldRefuse' : 'data.files.refused',
+            { count: counted(progress.refusedCount) },
+            progress.refusedCount,
+          )
+        }}
+      </p>
+    </template>
+    <template #details>
+      <ul
+        v-if="progress.refusedCount > 0"
+        class="refused small scroll"
+        tabindex="0"
+        :aria-label="t('data.files.refusedList')"
+      >
+        <li v-for="row in progress.refused" :key="row.line">
+          <span class="quiet">{{ t('data.files.line', { line: row.line }) }}</span> {{ reasonOf(row) }}
+        </li>
+      </ul>
+      <ErrorCard v-if="shownError" :error="shownError" />
+    </template>
+    <template #footer>
+      <ActionButton @click="emit('close')">{{ t(state === 'done' ? 'action.close' : 'action.cancel') }}</ActionButton>
+      <ActionButton v-if="unfinished" primary @click="start(unfinished.doneLine + 1)">{{
+        t('data.files.continueFrom', { line: unfinished.doneLine + 1 })
+      }}</ActionButton>
+      <ActionButton
+        v-else-if="state !== 'done'"
+        primary
+        :disabled="state !== 'preview' || !isFirstLineValid"
+        @click="start(firstLine ?? 1)"
+        >{{ t('data.files.importDo') }}</ActionButton
+      >
+    </template>
+  </TransferDialog>
 </template>
 
 <style scoped>
@@ -161,6 +202,14 @@ td {
   text-align: left;
   text-overflow: ellipsis;
   white-space: pre;
+}
+
+.choices {
+  align-items: start;
+}
+
+.first-line {
+  width: 280px;
 }
 
 .refused {

@@ -12,14 +12,16 @@ import { LatestRequest } from '../../../services/latest-request'
 import { notice } from '../../../services/notice'
 import ActionButton from '../../../ui/ActionButton.vue'
 import { formatCount } from '../../../ui/format'
-import ModalDialog from '../../../ui/ModalDialog.vue'
 import { saveBlob } from '../../../ui/save-file'
 import SegmentedControl from '../../../ui/SegmentedControl.vue'
 import { rowFileName, rowFileTypes } from './row-texts'
+import RowBar from './RowBar.vue'
+import TransferDialog from './TransferDialog.vue'
+import { useRowMeter } from './use-row-meter'
 
-/** Saves all rows of a table in a file. Closing the dialog cancels it. */
+/** Saves all rows of a table in a file. */
 const { table } = defineProps<{ table: TableNode }>()
-const open = defineModel<boolean>('open', { required: true })
+const emit = defineEmits<{ close: [] }>()
 
 const { t, locale } = useI18n()
 const client = useApiClient()
@@ -29,8 +31,17 @@ const formats = computed(() => rowFileFormats.map((value) => ({ value, label: t(
 /** So far; undefined before it begins. */
 const rowCount = ref<number>()
 const request = new LatestRequest()
-const { error, isLoading } = request
+const { error } = request
+const isRunning = computed(() => rowCount.value !== undefined && error.value === undefined)
 const estimate = computed(() => line.line?.keyCounts.get(table.tableId))
+const progress = useRowMeter(
+  () => isRunning.value,
+  () => ({ rows: rowCount.value ?? 0, done: rowCount.value ?? 0, total: estimate.value }),
+)
+const rowsRead = computed(() => {
+  const count = rowCount.value ?? 0
+  return t('data.files.read', { count: formatCount(count, locale.value) }, count)
+})
 
 /** A store can answer for ever. The command line writes files of any size. */
 const MOST_BYTES = 1024 * MEBIBYTE
@@ -52,13 +63,14 @@ function reset(): void {
   damaged = 0
   bytes = 0
 }
-watch([open, format], reset)
+watch(format, reset)
 // The page may show another cluster then, which can have a table with the same id.
 onScopeDispose(reset)
 
 /** After an error, continues with the part that could not be read. */
 async function save(): Promise<void> {
   rowCount.value ??= 0
+  error.value = undefined
   do {
     let isRead = false
     const input = { tableId: table.tableId, format: format.value, from: next }
@@ -72,7 +84,7 @@ async function save(): Promise<void> {
       damaged += part.damaged
       isRead = true
     })
-    // It failed, or the dialog was closed.
+    // It failed, or was cancelled.
     if (!isRead) return
   } while (next !== undefined && bytes < MOST_BYTES && rowCount.value + skipped < MOST_PAIRS)
   saveBlob(
@@ -88,26 +100,36 @@ async function save(): Promise<void> {
     const text = problems.reduce((first, second) => t('sentences', { first, second }))
     notice.value = { kind: 'reason', title: t('data.files.saveAllTitle', { table: table.name }), text }
   }
-  open.value = false
+  emit('close')
+}
+
+function cancel(): void {
+  reset()
+  emit('close')
 }
 </script>
 
 <template>
-  <ModalDialog v-model:open="open" :title="t('data.files.saveAllTitle', { table: table.name })">
-    <div class="stack gap-3">
+  <TransferDialog
+    :title="t('data.files.saveAllTitle', { table: table.name })"
+    :is-running
+    @cancel="cancel"
+    @close="cancel"
+  >
+    <template v-if="!isRunning" #form>
       <div><SegmentedControl v-model="format" :label="t('data.files.formatLabel')" :options="formats" /></div>
-      <p v-if="rowCount !== undefined" class="row gap-3" role="status">
-        <progress v-if="estimate" :max="Math.max(estimate, rowCount)" :value="rowCount" aria-hidden="true" />
-        {{ t('data.files.read', { count: formatCount(rowCount, locale) }, rowCount) }}
-      </p>
-      <p v-else class="quiet">{{ t('data.files.saveAllHint') }}</p>
-      <ErrorCard v-if="error" :error :retry="save" />
-    </div>
-    <template #footer>
-      <ActionButton @click="open = false">{{ t('action.cancel') }}</ActionButton>
-      <ActionButton primary :disabled="isLoading || error !== undefined" @click="save">{{
-        t('data.files.saveDo')
-      }}</ActionButton>
     </template>
-  </ModalDialog>
+    <template #status>
+      <RowBar v-if="isRunning" :progress :rows="rowsRead" />
+      <p v-else-if="error" class="alarm" role="status">{{ t('data.files.failedAfter', { rows: rowsRead }) }}</p>
+      <p v-else class="quiet">{{ t('data.files.saveAllHint') }}</p>
+    </template>
+    <template #details>
+      <ErrorCard v-if="error" :error :retry="save" />
+    </template>
+    <template #footer>
+      <ActionButton @click="cancel">{{ t('action.cancel') }}</ActionButton>
+      <ActionButton primary :disabled="error !== undefined" @click="save">{{ t('data.files.saveDo') }}</ActionButton>
+    </template>
+  </TransferDialog>
 </template>

@@ -1,7 +1,9 @@
-import { computed, onScopeDispose, ref, shallowRef } from 'vue'
+import { onScopeDispose, ref, shallowRef } from 'vue'
+import type { FeedResult } from '../../../../src-main/shared/row-files/feed-batches'
 import { feedBatches } from '../../../../src-main/shared/row-files/feed-batches'
 import type { FileTable } from '../../../../src-main/shared/row-files/file-table'
 import { formatOfFile } from '../../../../src-main/shared/row-files/file-table'
+import { ImportCounter } from '../../../../src-main/shared/row-files/import-counter'
 import type { FileRow } from '../../../../src-main/shared/row-files/read-rows'
 import { readRows } from '../../../../src-main/shared/row-files/read-rows'
 import { inBatches } from '../../../../src-main/shared/row-files/row-batches'
@@ -11,6 +13,7 @@ import type { SerializedSandboxError } from '../../../../src-main/shared/sandbox
 import { SandboxError } from '../../../../src-main/shared/sandbox-error'
 import { text } from '../../../../src-main/shared/words/text'
 import { toApiError, useApiClient } from '../../../services/api-client'
+import { useRowMeter } from './use-row-meter'
 
 export interface RefusedLine {
   readonly line: number
@@ -45,15 +48,21 @@ async function* firstOf<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item, 
 }
 
 /** Reads a file with rows into a table: first its beginning as a preview, then everything. */
-export function useRowImport(tableId: () => number, table: () => FileTable) {
+export function useRowImport(tableId: number, fileTable: FileTable) {
   const client = useApiClient()
   const file = shallowRef<File>()
-  const state = ref<'empty' | 'checking' | 'preview' | 'writing' | 'done'>('empty')
+  const state = ref<'empty' | 'checking' | 'preview' | 'writing' | 'stopping' | 'done'>('empty')
   const preview = shallowRef<readonly FileRow[]>([])
   const progress = shallowRef(nothing)
-  const readBytes = ref(0)
+  /** Set if the import was cancelled or has failed. */
+  const unfinished = shallowRef<FeedResult>()
   const error = shallowRef<SerializedSandboxError>()
   let stopper = new AbortController()
+  let counter = new ImportCounter(undefined)
+  const measured = useRowMeter(
+    () => state.value === 'writing',
+    () => counter.counts,
+  )
 
   async function* partsOf(source: File): AsyncGenerator<Uint8Array, void, undefined> {
     for (let at = 0; at < source.size; at += PART_BYTES) {
@@ -64,7 +73,6 @@ export function useRowImport(tableId: () => number, table: () => FileTable) {
         throw new SandboxError('DISK_IO', text('tableErrors.fileNotRead', { file: source.name }), { cause: thrown })
       }
       yield new Uint8Array(part)
-      readBytes.value = Math.min(source.size, at + PART_BYTES)
     }
   }
 
@@ -78,26 +86,28 @@ export function useRowImport(tableId: () => number, table: () => FileTable) {
       else whole.push({ line, cells: cells as readonly RowValue[] })
     }
     if (whole.length === 0) return wrong
-    const refused = await client.keyspace.importRows.mutate({ tableId: tableId(), rows: whole, ...options })
+    const refused = await client.keyspace.importRows.mutate({ tableId, rows: whole, ...options })
     return [...wrong, ...refused].sort((one, other) => one.line - other.line)
   }
 
   /** With `isDry`, only checks the first rows. */
-  async function read(source: File, options: Options): Promise<void> {
+  async function read(source: File, options: Options, fromLine = 1): Promise<void> {
     stopper.abort()
-    stopper = new AbortController()
-    const { signal } = stopper
-    progress.value = nothing
-    readBytes.value = 0
+    const own = new AbortController()
+    stopper = own
+    const { signal } = own
+    const before = progress.value
+    counter = new ImportCounter(source.size, fromLine)
+    unfinished.value = undefined
     error.value = undefined
     const format = formatOfFile(source.name) === 'json' ? 'json' : 'csv'
-    const fileTable = table()
     // Only the server knows the time zone, and so which times are equal.
     const { keyColumns, types } = fileTable.rows
     const hasTimeInKey = keyColumns.some((index) => types[index]?.kind === 'timestamp')
-    const batches = inBatches(readRows(partsOf(source), format, fileTable))
+    const batches = inBatches(readRows(counter.counting(partsOf(source)), format, fileTable))
     const fed = await feedBatches(options.isDry ? firstOf(batches) : batches, {
       signal,
+      fromLine,
       keyOf: (row) => (hasTimeInKey ? ANY_KEY : fileRowKey(fileTable, row)),
       async write(rows) {
         const refused = await send(rows, options)
@@ -106,16 +116,25 @@ export function useRowImport(tableId: () => number, table: () => FileTable) {
         }
         return refused
       },
-      onBatch({ accepted, refused: refusedCount }, refused) {
-        if (signal.aborted) return
-        const listed = [...progress.value.refused, ...refused].slice(0, MOST_LISTED)
-        progress.value = { accepted, refusedCount, refused: listed }
+      onBatch(sofar, refused) {
+        if (stopper !== own) return
+        counter.add(sofar)
+        progress.value = {
+          accepted: before.accepted + sofar.accepted,
+          refusedCount: before.refusedCount + sofar.refused,
+          refused: [...progress.value.refused, ...refused].slice(0, MOST_LISTED),
+        }
       },
     })
-    if (signal.aborted) return
+    // The user has chosen another file.
+    if (stopper !== own) return
     if (fed.end === 'failed') error.value = SandboxError.is(fed.error) ? fed.error.serialize() : toApiError(fed.error)
-    if (!options.isDry) state.value = 'done'
-    else state.value = error.value === undefined ? 'preview' : 'empty'
+    if (options.isDry) {
+      state.value = error.value === undefined ? 'preview' : 'empty'
+      return
+    }
+    if (fed.end !== 'finished') unfinished.value = fed
+    state.value = 'done'
   }
 
   /** Checks the beginning of a file. */
@@ -123,28 +142,26 @@ export function useRowImport(tableId: () => number, table: () => FileTable) {
     file.value = source
     state.value = 'checking'
     preview.value = []
+    progress.value = nothing
     return read(source, { replaces: false, isDry: true })
   }
 
-  async function write(replaces: boolean): Promise<void> {
+  /** Writes the rows from a line on. If it continues an unfinished import, the counts continue, too. */
+  async function write(replaces: boolean, fromLine: number): Promise<void> {
     if (file.value === undefined) return
+    if (state.value === 'preview') progress.value = nothing
     state.value = 'writing'
-    await read(file.value, { replaces, isDry: false })
+    await read(file.value, { replaces, isDry: false }, fromLine)
   }
 
   /** Ends after the rows that are being written. */
-  function close(): void {
+  function stop(): void {
     stopper.abort()
-    file.value = undefined
-    state.value = 'empty'
-    preview.value = []
-    progress.value = nothing
-    error.value = undefined
+    if (state.value === 'writing') state.value = 'stopping'
   }
 
   // The page may show another cluster then, which can have a table with the same id.
-  onScopeDispose(close)
+  onScopeDispose(stop)
 
-  const share = computed(() => (file.value === undefined ? 0 : readBytes.value / Math.max(1, file.value.size)))
-  return { file, state, preview, progress, share, error, choose, write, close }
+  return { state, preview, progress, measured, unfinished, error, choose, write, stop }
 }

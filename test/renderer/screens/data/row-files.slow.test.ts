@@ -350,7 +350,7 @@ describe('importing rows', () => {
     expect(dialog()?.textContent).toContain('Columns that are missing in the file become NULL.')
     await pressIn('Import')
     await expect.poll(() => dialog()?.textContent).toContain('1 row written')
-    expect(dialog()?.textContent).toContain('2 rows were not written:')
+    expect(dialog()?.textContent).toContain('2 rows were not written.')
     expect(imports()[1]).toMatchObject({
       isDry: false,
       replaces: false,
@@ -369,22 +369,62 @@ describe('importing rows', () => {
     ).toEqual([1_000, 1_000, 1_000, 1_000, 1_000, 50])
   })
 
-  it('stops when the dialog is closed, and says how many rows are written', async () => {
-    await choose('rows.jsonl', Array.from({ length: 5_050 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
-    api.answers.set('keyspace.importRows', () => {
-      // Only the first batch is answered.
-      return imports().length === 2 ? [] : new Promise(() => undefined)
-    })
+  /** Starts to import 7,050 rows. Only the first batch is answered. @returns answers the others, and all later ones */
+  async function startLongImport(): Promise<() => void> {
+    await choose('rows.jsonl', Array.from({ length: 7_050 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
+    let answer = (): void => undefined
+    const answered = new Promise<void>((resolve) => (answer = resolve))
+    api.answers.set('keyspace.importRows', () => (imports().length === 2 ? [] : answered.then(() => [])))
     await pressIn('Import')
     await expect.poll(() => imports().length).toBe(6)
+    return answer
+  }
+  const sentLines = () =>
+    imports()
+      .slice(1)
+      .flatMap((input) => (input as { rows: Array<{ line: number }> }).rows.map(({ line }) => line))
+
+  it('waits for the batches in flight after Cancel, names the last written line, and continues there', async () => {
+    const answer = await startLongImport()
+    expect(dialog()?.querySelector('progress')?.getAttribute('aria-label')).toBe('1,000 rows written')
     await pressIn('Cancel')
+    expect(dialog()?.textContent).toContain('Waiting for the rows that are being written')
+    answer()
     await expect
-      .poll(() => notice.value, { timeout: 2_000 })
-      .toMatchObject({
-        title: 'Import rows into t1',
-        text: 'The import was stopped after 1,000 rows. Up to 4,000 more may be written.',
-      })
+      .poll(() => dialog()?.textContent)
+      .toContain('The import was cancelled. Every row up to line 5000 is written')
     expect(imports()).toHaveLength(6)
+    await pressIn('Continue from line 5001')
+    await expect.poll(() => dialog()?.querySelector('[role=status]')?.textContent).toBe('7,050 rows written')
+    expect(sentLines()).toEqual(Array.from({ length: 7_050 }, (_, index) => index + 1))
+  })
+
+  it('continues in the background while another table is open, and shows the result in a card', async () => {
+    const card = () => document.querySelector('section[aria-label="Import rows into t1"]')
+    const answer = await startLongImport()
+    await pressIn('Continue in background')
+    await api.router.push('/data/2')
+    await flushPromises()
+    expect(dialog()).toBeNull()
+    expect(card()?.textContent).toContain('1,000 rows written')
+    answer()
+    await expect.poll(() => card()?.querySelector('[role=status]')?.textContent).toBe('7,050 rows written')
+    expect(imports()).toMatchObject(imports().map(() => ({ tableId: 1 })))
+  })
+
+  it('starts at a given line, and names the lines that may be written after a failure', async () => {
+    await choose('rows.csv', 'id\n1\n2\n3\n')
+    const field = dialog()?.querySelector<HTMLInputElement>('.first-line input')
+    if (field) field.value = '3'
+    field?.dispatchEvent(new Event('input'))
+    api.answers.set('keyspace.importRows', () => {
+      throw apiError({ code: 'CLIENT_OUTCOME_UNKNOWN', message: 'No answer.', details: {} })
+    })
+    await pressIn('Import')
+    await expect.poll(() => dialog()?.textContent).toContain('Some rows of lines 3 to 4 may be written.')
+    expect(dialog()?.textContent).toContain('Continue the import when the cluster works again.')
+    expect(sentLines()).toEqual([3, 4])
+    expect(button('Continue from line 3')).toBeDefined()
   })
 
   it('stops when the screen is gone, because another cluster may be open then', async () => {

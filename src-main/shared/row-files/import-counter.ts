@@ -1,0 +1,38 @@
+import type { FeedProgress } from './feed-batches'
+import type { RowCounts } from './row-meter'
+
+/** Follows an import by the bytes of its file, because the number of rows is known only at the end. */
+export class ImportCounter {
+  readonly #size: number | undefined
+  #readBytes = 0
+  /** Skipping is much faster than writing, so it must not count for the time left. Undefined until it has ended. */
+  #skippedBytes: number | undefined
+  #counts: RowCounts
+
+  /** @param size of the file in bytes; undefined for a pipe @param fromLine as for `feedBatches` */
+  constructor(size: number | undefined, fromLine = 1) {
+    this.#size = size
+    this.#skippedBytes = fromLine > 1 ? undefined : 0
+    this.#counts = { rows: 0, done: 0, total: size }
+  }
+
+  /** The rows that are written or refused, and the bytes that had been read by then. */
+  get counts(): RowCounts {
+    return this.#counts
+  }
+
+  /** Passes on the parts of the file, and counts their bytes. */
+  async *counting(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const part of parts) {
+      yield part
+      this.#readBytes += part.length
+    }
+  }
+
+  /** Call it after each batch. */
+  add({ accepted, refused }: FeedProgress): void {
+    this.#skippedBytes ??= this.#readBytes
+    const total = this.#size === undefined ? undefined : this.#size - this.#skippedBytes
+    this.#counts = { rows: accepted + refused, done: this.#readBytes - this.#skippedBytes, total }
+  }
+}

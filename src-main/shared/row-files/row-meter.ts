@@ -1,0 +1,59 @@
+/** The interval at which a bar calls {@link RowMeter.measure}. */
+export const MEASURE_EVERY_MS = 250
+
+/** The state of an import or export at one moment. */
+export interface RowCounts {
+  readonly rows: number
+  /** The part of `total` that is done, in bytes or rows. */
+  readonly done: number
+  /** It may be an estimate. Once `done` exceeds it, it counts as unknown. */
+  readonly total: number | undefined
+}
+
+/** How far an import or export is. */
+export interface RowProgress {
+  /** From 0 to 1. It is undefined if the total is unknown, as for a pipe. */
+  readonly share: number | undefined
+  /** It is undefined during the first second. */
+  readonly rowsPerSecond: number | undefined
+  /** In whole seconds, rounded up. It is undefined without a share or a rate, and while nothing advances. */
+  readonly secondsLeft: number | undefined
+}
+
+interface Sample {
+  readonly atMs: number
+  readonly rows: number
+  readonly done: number
+}
+
+/** A shorter time would give a rate that jumps with each batch. */
+const SHORTEST_MS = 1_000
+/** Older samples would hide that the cluster has become slower. */
+const LONGEST_MS = 10_000
+
+/** Computes the rate and the time left from the last ten seconds. Call it at regular intervals, so that a stall shows. */
+export class RowMeter {
+  #samples: readonly Sample[] = []
+
+  /** Adds a sample, and returns the progress at that moment. @param atMs monotonic time */
+  measure(atMs: number, { rows, done, total }: RowCounts): RowProgress {
+    const now = { atMs, rows, done }
+    this.#samples = [...this.#samples.filter((sample) => atMs - sample.atMs <= LONGEST_MS), now]
+    const first = this.#samples[0] ?? now
+    const isKnown = total !== undefined && total > 0 && done <= total
+    const share = isKnown ? done / total : undefined
+    if (atMs - first.atMs < SHORTEST_MS) return { share, rowsPerSecond: undefined, secondsLeft: undefined }
+    const seconds = (atMs - first.atMs) / 1000
+    const advance = done - first.done
+    const secondsLeft = isKnown && advance > 0 ? Math.ceil(((total - done) * seconds) / advance) : undefined
+    return { share, rowsPerSecond: Math.round((rows - first.rows) / seconds), secondsLeft }
+  }
+}
+
+/** Formats whole seconds as `45 s`, `3 min 5 s` or `2 h 10 min`. */
+export function formatTimeLeft(seconds: number): string {
+  if (seconds < 60) return `${String(seconds)} s`
+  const minutes = Math.floor(seconds / 60)
+  if (minutes < 60) return `${String(minutes)} min ${String(seconds % 60)} s`
+  return `${String(Math.floor(minutes / 60))} h ${String(minutes % 60)} min`
+}

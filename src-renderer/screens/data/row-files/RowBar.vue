@@ -1,0 +1,44 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { RowProgress } from '../../../../src-main/shared/row-files/row-meter'
+import { formatTimeLeft } from '../../../../src-main/shared/row-files/row-meter'
+import { formatCount } from '../../../ui/format'
+
+/** A bar with rows, rate and time left. It is not a live region, because it changes several times a second. */
+const { progress, rows } = defineProps<{
+  progress: RowProgress | undefined
+  /** Such as `1,200 rows written`. */
+  rows: string
+}>()
+
+const { t, locale } = useI18n()
+const figures = computed(() => {
+  const { rowsPerSecond, secondsLeft } = progress ?? {}
+  const known = [rows]
+  if (rowsPerSecond !== undefined) {
+    known.push(t('data.files.rate', { count: formatCount(rowsPerSecond, locale.value) }, rowsPerSecond))
+  }
+  if (secondsLeft !== undefined) known.push(t('data.files.left', { time: formatTimeLeft(secondsLeft) }))
+  return known.join(' · ')
+})
+</script>
+
+<template>
+  <div class="stack gap-1">
+    <progress v-if="progress?.share === undefined" :aria-label="rows" />
+    <progress v-else :value="progress.share" :aria-label="rows" />
+    <p>{{ figures }}</p>
+  </div>
+</template>
+
+<style scoped>
+progress {
+  width: 100%;
+  accent-color: var(--color-accent);
+}
+
+p {
+  font-variant-numeric: tabular-nums;
+}
+</style>
