@@ -131,6 +131,11 @@ export default defineConfig({
       limitFirstDownload,
       emitServiceWorker(at('src-main/browser/service-worker.ts')),
     ],
-    worker: { format: 'es', plugins: () => [replaceNodeModules()] },
+    worker: {
+      format: 'es',
+      plugins: () => [replaceNodeModules()],
+      // Only the website's worker has further files. The npm package leaves them out by this name.
+      rolldownOptions: { output: { chunkFileNames: 'assets/worker-[name]-[hash].js' } },
+    },
   },
 })

@@ -94,6 +94,20 @@ describe('the npm package', () => {
     expect(workers).toEqual(['raft-worker'])
   })
 
+  it('has exactly those scripts of the page that it can load without the website', () => {
+    const built = join(projectDirectory, 'out/renderer')
+    const scripts = readdirSync(join(built, 'assets')).filter((name) => name.endsWith('.js'))
+    const ofWebsite = /^(?:engine-)?worker-[\w-]{8}\.js$/
+    const namedIn = (path: string) => {
+      const code = readFileSync(join(built, path), 'utf8')
+      return scripts.filter((name) => code.includes(name) && !ofWebsite.test(name))
+    }
+    const loaded = new Set(namedIn('index.html'))
+    for (const name of loaded) for (const next of namedIn(`assets/${name}`)) loaded.add(next)
+    const inPackage = packed.files.flatMap(({ path }) => /^out\/renderer\/assets\/(.+\.js)$/.exec(path)?.[1] ?? [])
+    expect(inPackage.sort()).toEqual([...loaded].sort())
+  })
+
   it('writes a Raft and tests it', async () => {
     expect(await npx('raft', 'new', 'my-raft.mjs')).toMatchObject({ status: 0 })
     expect((await npx('raft', 'test', 'my-raft.mjs', '--runs', '2')).stdout).toMatch(/^passed/)
