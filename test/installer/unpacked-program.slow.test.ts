@@ -88,7 +88,8 @@ afterAll(async () => {
 })
 
 describe('the program of an installer', () => {
-  it('writes a row to a cluster on RocksDB', async (context) => {
+  // The first test also downloads electron-builder and packs the program.
+  it('writes a row to a cluster on RocksDB', { timeout: 400_000 }, async (context) => {
     const api = apiOfPage(await thePage(context))
     const { tableId } = await peopleTable(api)
     await putRow(api, tableId, 'ada', 'Ada Lovelace')
