@@ -35,7 +35,7 @@ const splitCommand: Command = {
   details: `KEY becomes the first key of the second part, which keeps the region's id. The first part gets a new id.
 Clients keep working. With --table, KEY is a key of that table, as for "get"; in a vector table, an id.`,
   options: [
-    { name: 'middle', placeholder: 'REGION', help: 'split this region so that both parts have about as many keys' },
+    { name: 'middle', placeholder: 'REGION', help: 'split this region so that each part has about half of the keys' },
     ...keyOptions,
     hexOption,
     noWaitOption,

@@ -6,7 +6,7 @@ import { english, text } from '../shared/words/text'
 import type { CommandWorld } from './command'
 import type { Option, ParsedOptions } from './options'
 
-/** Adds to the error of an import up to which line the file is done, and the command that continues there. */
+/** Adds the last finished line, and the command that continues after it, to the error of an import. */
 export function unfinishedImport(
   error: SandboxError,
   { accepted, refused, doneLine, sentLine }: FeedResult,
@@ -24,8 +24,8 @@ export function unfinishedImport(
   } else if (sentLine === doneLine) lines.push('No row was written.')
   if (sentLine > doneLine) {
     const range = `${String(fromLine)} to ${String(sentLine)}`
-    const again = options.flag('replace') ? 'writes them again' : 'refuses them as existing'
-    lines.push(`Some rows of lines ${range} may be written. Continuing ${again}.`)
+    const again = options.flag('replace') ? 'writes them again' : 'refuses them as duplicates'
+    lines.push(`Some rows in lines ${range} may have been written. Continuing ${again}.`)
   }
   const how = options.words[1] === '-' ? 'pass the same input to' : 'run'
   lines.push(`To continue, ${how}: ${world.program} ${quotedLine(wordsFrom(fromLine, known, options))}`)

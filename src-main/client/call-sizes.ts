@@ -7,7 +7,7 @@ import { Errno } from '../rpc/generated/dingodb/error_pb'
 /** Far below what stores accept: 32 MiB of vectors, or a message of 64 MiB. */
 const BYTES_PER_CALL = 8 * MEBIBYTE
 
-/** Stores refuse calls of transactions with more keys. Other batches keep to it, too. */
+/** Stores refuse transaction calls with more keys. Other batches use the same limit. */
 export const MOST_KEYS_OF_CALL = 4_096
 
 /** The first items that fit into one request: at most `most`, and at least one. */
@@ -29,7 +29,7 @@ export const isAnswerTooLarge = (thrown: unknown): boolean =>
 
 const pairErrors: ReadonlySet<Errno | undefined> = new Set([Errno.EKEY_INVALID, Errno.EILLEGAL_PARAMTETERS])
 
-/** Whether a key or value was refused, such as for its length. The call that had it has written nothing. */
+/** Whether a key or value was refused, such as for its length. The call that contained it wrote nothing. */
 export const isOfPair = (thrown: unknown): thrown is SandboxError =>
   SandboxError.is(thrown, 'INVALID_ARGUMENT') ||
   (SandboxError.is(thrown, 'DINGODB_ERROR') && pairErrors.has(errnoOf(thrown)))

@@ -161,10 +161,10 @@ export class KvClient {
   }
 
   /**
-   * Writes pairs with different keys, in one call for each region. With `ifAbsent`, it leaves keys alone that have a value.
+   * Writes pairs with different keys, in one call for each region. With `ifAbsent`, it skips keys that have a value.
    *
    * @returns the pairs that it has not written, in any order
-   * @throws after all calls have ended; any of the pairs may be written then
+   * @throws after all calls have ended; any of the pairs may have been written
    */
   async batchPut<Pair extends KeyValue>(
     pairs: readonly Pair[],

@@ -103,7 +103,7 @@ describe('commands table export and table import', () => {
     expect(stderr.split('\n  ')).toEqual([
       expect.stringMatching(/^CLIENT_OUTCOME_UNKNOWN: .*Lost/),
       'Wrote 1,000 rows. Every row up to line 1001 is written.',
-      'Some rows of lines 1002 to 1003 may be written. Continuing refuses them as existing.',
+      'Some rows in lines 1002 to 1003 may have been written. Continuing refuses them as duplicates.',
       'To continue, run: dingo-sandbox table import people rows.csv --from-line 1002',
     ])
   })
@@ -197,7 +197,7 @@ describe('commands table export and table import', () => {
     line.cluster.stores[0]?.failures.push({ error: dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'Read-only.') })
     const { stderr } = await line.run('table', 'import', 'people', 'rows.csv')
     expect((await line.run('scan', '--table', 'people')).stdout).toBe('id\tname\tseen\n2\tNULL\tNULL\n')
-    expect(stderr).toMatch(/Read-only.*\n {2}Some rows of lines 1 to 1002 may be written\./)
+    expect(stderr).toMatch(/Read-only.*\n {2}Some rows in lines 1 to 1002 may have been written\./)
   })
 
   it('refuse to import INSERT statements, or into a table whose name differs in case', async () => {

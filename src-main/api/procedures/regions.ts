@@ -14,7 +14,7 @@ const change = z.discriminatedUnion('kind', [
 
 /** Each change resolves with its first state when the coordinators have accepted it; `change` returns later ones. */
 export const regionsRouter = router({
-  /** The new region gets the keys before `key`, a key of the region's table. Without it, both get about as many keys. */
+  /** The new region gets the keys before `key`, a key of the region's table. Without it, each gets about half of the keys. */
   split: procedure
     .input(z.strictObject({ regionId: id, key: typedBytes.optional() }))
     .mutation(({ ctx, input }) => ctx.regionChanges.split(input.regionId, input.key)),

@@ -28,7 +28,7 @@ import type { VersionBounds } from '../../shared/model/replica'
 export class PendingChanges {
   readonly batch = new RawWriteBatch()
   readonly #newest: Map<string, Uint8Array | undefined>
-  /** Requests ask with the arrays that they have named before, and building a name costs more than finding it. */
+  /** Requests reuse their key arrays, and building a name costs more than looking it up. */
   readonly #names: ReadonlyMap<Uint8Array, string>
   #staged: Array<() => void> = []
   readonly #stagedNewest = new Map<string, Uint8Array | undefined>()

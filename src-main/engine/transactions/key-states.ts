@@ -59,7 +59,7 @@ export interface CommitListener {
  */
 export class KeyStates {
   readonly #states: ReadonlyMap<string, StoredState>
-  /** Requests mostly ask with the arrays that they have named before, and building a name costs more than finding it. */
+  /** Requests mostly reuse their key arrays, and building a name costs more than looking it up. */
   readonly #byArray = new Map<Uint8Array, StoredState>()
   readonly #batch: RawWriteBatch
   readonly #listener: CommitListener | undefined

@@ -50,7 +50,7 @@ const DEFAULT_SEGMENT_BYTES = 32 * 1024 * 1024
 /** Enough for followers that are a moment behind; others are served from disk. */
 const DEFAULT_CACHE_BYTES = 4 * 1024 * 1024
 const DEFAULT_ALL_CACHES_BYTES = 16 * 1024 * 1024
-/** A start reads the whole log. */
+/** A store reads the whole log when it starts. */
 const DEFAULT_ALL_ENTRIES_BYTES = 64 * 1024 * 1024
 const LONGEST_COPY_BYTES = 64 * 1024 * 1024
 /** Copies are synced once more bytes than this are waiting. */
@@ -72,7 +72,7 @@ export class StoreLog implements SharedLog {
   readonly #replicas = new Map<number, ReplicaState>()
   #nextNumber: number
   readonly #open = new Map<ReplicaState, RegionLog>()
-  /** The sizes of the regions' caches. The cache that was not used for the longest time is emptied first. */
+  /** The sizes of the regions' caches. The least recently used cache is emptied first. */
   readonly #caches: LRUCache<RegionLog, number>
   /** In order, including those not created yet. */
   readonly #segments = new Map<number, Segment>()

@@ -8,9 +8,9 @@ interface Numbered {
   readonly line: number
 }
 
-/** How far an import has come. */
+/** The progress of an import. */
 export interface FeedProgress {
-  /** Every row that begins on this line or before it is written, refused or skipped. To go on, use the next line as `fromLine`. */
+  /** Every row that begins on this line or before it is written, refused or skipped. To continue, use the next line as `fromLine`. */
   readonly doneLine: number
   /** The number of rows up to `doneLine` that are written. */
   readonly accepted: number
@@ -18,13 +18,13 @@ export interface FeedProgress {
   readonly refused: number
 }
 
-/** How an import has ended. No write is in flight any longer. */
+/** How an import ended. No writes are in flight. */
 export interface FeedResult extends FeedProgress {
   /** `stopped`: by the signal, before the end of the file. */
   readonly end: 'finished' | 'stopped' | 'failed'
   /** The first error, if it has failed. */
   readonly error: unknown
-  /** Rows after `doneLine` and up to this line may be written or not. It is larger than `doneLine` only after a write has failed. */
+  /** Rows after `doneLine` and up to this line may have been written. It exceeds `doneLine` only after a failed write. */
   readonly sentLine: number
 }
 

@@ -1,7 +1,7 @@
 import type { FeedProgress } from './feed-batches'
 import type { RowCounts } from './row-meter'
 
-/** Follows an import by the bytes of its file, because the number of rows is known only at the end. */
+/** Measures an import by the bytes of its file, because the number of rows is known only at the end. */
 export class ImportCounter {
   readonly #size: number | undefined
   #readBytes = 0

@@ -10,7 +10,7 @@ export interface RowCounts {
   readonly total: number | undefined
 }
 
-/** How far an import or export is. */
+/** The progress of an import or export. */
 export interface RowProgress {
   /** From 0 to 1. It is undefined if the total is unknown, as for a pipe. */
   readonly share: number | undefined

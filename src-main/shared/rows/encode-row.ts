@@ -222,7 +222,7 @@ class ByteWriter {
   #view = new DataView(this.#bytes.buffer)
   length = 0
 
-  /** Forgets what was written, also by an encoding that has failed. */
+  /** Discards the written bytes, including those of a failed encoding. */
   begin(): this {
     this.length = 0
     if (this.#bytes.length > WRITER_BYTES) this.#use(new Uint8Array(WRITER_BYTES))

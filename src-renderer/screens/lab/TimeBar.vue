@@ -56,7 +56,7 @@ const LEADER_WIDTH = 52
 const MOST_BRANCHES = 5
 /** Height of the curve. */
 const RISK = 11
-/** The least distance between two times on the scale. */
+/** The minimum distance between two times on the scale. */
 const TICK = 110
 
 const { t, locale } = useI18n()

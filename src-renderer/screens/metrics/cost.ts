@@ -14,7 +14,7 @@ export interface Period {
 export interface PeriodFigures {
   readonly writesPerSecond: number | undefined
   readonly errors: number | undefined
-  /** The median of the samples' p99, in ms, so that one slow sample does not stand for the period. */
+  /** The median of the samples' p99, in ms, so that one slow sample does not distort the period. */
   readonly slowestMs: number | undefined
   /** The number of stores at the end of the period. */
   readonly storeCount: number

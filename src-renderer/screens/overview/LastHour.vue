@@ -24,7 +24,7 @@ const { width } = useElementSize(host)
 
 const JUST_BEFORE_MS = 5 * 60_000
 const QUARTERS = 4
-/** While the record is short, the axis is too, so that the events are not pressed against its end. */
+/** While the record is short, the axis is too, so that the events are not crowded at its end. */
 const SHORT_SPANS_MS = [60_000, 4 * 60_000, 20 * 60_000]
 /** The most lines of failures that get a label. The list has all events. */
 const FAILURE_LINES = 6

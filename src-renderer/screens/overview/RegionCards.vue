@@ -16,7 +16,7 @@ const { picture, storeId } = defineProps<{
   storeId: number | undefined
 }>()
 
-/** The least width of a card, with its gap. */
+/** The minimum width of a card, with its gap. */
 const CARD_PX = 220
 
 const { t } = useI18n()

@@ -18,7 +18,7 @@ const REQUESTS = 200
 const REST_MS = 3_600_000
 const WAIT = { ...PATIENT, wait: true }
 
-/** Fills both tables. Then the schedulers rest, so that their work does not count for the other figures. */
+/** Fills both tables. Then pauses the schedulers, so that their work does not affect the other figures. */
 export async function measureFilling(cluster: GrowingCluster, size: number, figures: Figures): Promise<void> {
   const { scheduling } = cluster.client
   await scheduling.configure({ [REST_UNTIL]: '0' })

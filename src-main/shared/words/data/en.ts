@@ -136,10 +136,10 @@ export const en = {
     fromLineWrong: 'Enter a whole number of at least 1.',
     stopping: 'Waiting for the rows that are being written …',
     stopped: 'The import was cancelled.',
-    failed: 'The import has failed.',
+    failed: 'The import failed.',
     doneUpTo: 'Every row up to line {line} is written or refused.',
-    mayBeWritten: 'Some rows of lines {first} to {last} may be written.',
-    refusedAgain: 'If you continue, those are refused as existing.',
+    mayBeWritten: 'Some rows in lines {first} to {last} may have been written.',
+    refusedAgain: 'If you continue, those are refused as duplicates.',
     continueFrom: 'Continue from line {line}',
     wouldRefuse:
       '{count} row at the beginning of the file cannot be written: | {count} rows at the beginning of the file cannot be written:',

@@ -121,7 +121,7 @@ export const en = {
     slowest: 'Response time (median of p99)',
   },
   onlyAnswers:
-    'Only answers of stores count. Calls without an answer, and a client’s wait for a new leader, are left out.',
+    'Only answers from stores count. Calls without an answer, and a client’s wait for a new leader, are left out.',
   slowest: 'p99, the slowest 1 in 100',
   mark: {
     'node-killed': '{node} killed',

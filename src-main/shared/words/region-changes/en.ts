@@ -18,7 +18,7 @@ export const change = {
     title: 'Split region {region}',
     text: 'The region becomes two, each with its own Raft group on the same stores. Clients keep working.',
     where: 'Where to split',
-    middle: 'In the middle: both get about as many keys',
+    middle: 'In the middle: each gets about half of the keys',
     key: 'At a key',
     first: 'First key of the second region',
     ofIds: {

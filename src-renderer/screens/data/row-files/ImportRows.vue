@@ -45,7 +45,7 @@ const written = computed(() =>
   t('data.files.written', { count: counted(progress.value.accepted) }, progress.value.accepted),
 )
 
-/** Up to which line the file is done, if the import has not reached its end. */
+/** The last finished line, if the import did not reach the end of the file. */
 const whereStopped = computed(() => {
   if (unfinished.value === undefined) return undefined
   const { end, doneLine, sentLine } = unfinished.value

@@ -76,7 +76,7 @@ const reportNote = computed(() => {
 const isReporting = computed(() => view.visit.value.now?.stage.startsWith('region.report') === true)
 const isCommanded = computed(() => view.visit.value.reached.some(({ stage }) => stage.startsWith('region.validate')))
 
-/** A request for rows leaves the metadata alone, so its boxes show only their names. A lesson may speak about them. */
+/** A request for rows leaves the metadata alone, so its boxes show only their names. A lesson may refer to them. */
 const isFolded = computed(() => {
   const stages = view.request.value?.stages
   if (stages === undefined || live.shown?.lesson !== undefined) return false

@@ -412,7 +412,7 @@ describe('importing rows', () => {
     expect(imports()).toMatchObject(imports().map(() => ({ tableId: 1 })))
   })
 
-  it('starts at a given line, and names the lines that may be written after a failure', async () => {
+  it('starts at a given line, and names the lines that may have been written after a failure', async () => {
     await choose('rows.csv', 'id\n1\n2\n3\n')
     const field = dialog()?.querySelector<HTMLInputElement>('.first-line input')
     if (field) field.value = '3'
@@ -421,7 +421,7 @@ describe('importing rows', () => {
       throw apiError({ code: 'CLIENT_OUTCOME_UNKNOWN', message: 'No answer.', details: {} })
     })
     await pressIn('Import')
-    await expect.poll(() => dialog()?.textContent).toContain('Some rows of lines 3 to 4 may be written.')
+    await expect.poll(() => dialog()?.textContent).toContain('Some rows in lines 3 to 4 may have been written.')
     expect(dialog()?.textContent).toContain('Continue the import when the cluster works again.')
     expect(sentLines()).toEqual([3, 4])
     expect(button('Continue from line 3')).toBeDefined()
