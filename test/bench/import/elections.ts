@@ -16,10 +16,13 @@ export async function countElections(client: ClusterClient, table: DefinedTable,
       for (const { id, voters } of await client.regions.scan(range)) {
         const request = { regionIds: [BigInt(id)] }
         const { entries } = await channels.to(voters[0] ?? '').unary(NodeService.method.getRaftStatus, request)
-        const term = Number(entries[0]?.raftStatus?.term ?? 0)
-        if (term === 0) continue
-        elections += Math.max(0, term - (terms.get(id) ?? term))
-        terms.set(id, Math.max(term, terms.get(id) ?? 0))
+        const status = entries[0]?.raftStatus
+        if (status === undefined || status.leaderPeerId === '' || status.leaderPeerId.startsWith('0.0.0.0')) continue
+        const term = Number(status.term)
+        const before = terms.get(id) ?? term
+        if (term > before) console.error(`Region ${String(id)} went from term ${String(before)} to ${String(term)}.`)
+        elections += Math.max(0, term - before)
+        terms.set(id, Math.max(term, before))
       }
     }
   }

@@ -5,7 +5,7 @@
 //   --namespace r|x    `x` is a table for transactions (default: r)
 //   --format csv|json  the format of both files (default: csv)
 //   --replace          imports with this option, which does not look for existing rows
-//   --schedulers MODE  `on` splits the table and moves its leaders as in a user's cluster (default: on)
+//   --balance          also moves leaders and replicas. Otherwise regions only split, and a leader change means a lost leader
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -32,7 +32,7 @@ export async function main(args: readonly string[]): Promise<number> {
       namespace: { type: 'string', default: 'r' },
       format: { type: 'string', default: 'csv' },
       replace: { type: 'boolean', default: false },
-      schedulers: { type: 'string', default: 'on' },
+      balance: { type: 'boolean', default: false },
     },
   })
   const { namespace, format } = values
@@ -50,8 +50,8 @@ export async function main(args: readonly string[]): Promise<number> {
     await pipeline(fileParts(rows, format), createWriteStream(imported))
     cluster = await startDingo(join(directory, 'cluster'), ['--base-port', '0'])
     const { client, process: running } = cluster
-    const switches = Object.values(schedulerSwitches).map((name) => [name, values.schedulers] as const)
-    await client.scheduling.configure(Object.fromEntries(switches))
+    const names = values.balance ? Object.values(schedulerSwitches) : [schedulerSwitches.split]
+    await client.scheduling.configure(Object.fromEntries(names.map((name) => [name, 'on'])))
     const table = await client.tables.create({ name: 'notes', namespace, columns })
     const load = loadavg()[0]
     const importing = secondsOf(cluster, ['import', 'notes', imported, ...(values.replace ? ['--replace'] : [])])
@@ -69,7 +69,7 @@ export async function main(args: readonly string[]): Promise<number> {
       'import, rows/s': Math.round(rows / importSeconds),
       'export, rows/s': Math.round(rows / exportSeconds),
       'regions after the import': regions,
-      'leader changes, planned ones too': elections,
+      'leader changes': elections,
       'most memory of the cluster, MiB': Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1024),
       'the files are equal': isEqual,
       'load before the import': load,
