@@ -17,7 +17,7 @@ import { pipeline } from 'node:stream/promises'
 import { parseArgs } from 'node:util'
 import { schedulerSwitches } from '../../../src-main/shared/scheduling'
 import type { DingoCluster } from '../cluster/dingo'
-import { startDingo } from '../cluster/dingo'
+import { cpuMs, startDingo } from '../cluster/dingo'
 import { columns, fileParts } from './generated-rows'
 import { countElections } from './elections'
 
@@ -54,11 +54,13 @@ export async function main(args: readonly string[]): Promise<number> {
     await client.scheduling.configure(Object.fromEntries(names.map((name) => [name, 'on'])))
     const table = await client.tables.create({ name: 'notes', namespace, columns })
     const load = loadavg()[0]
+    const cpuMsBefore = await cpuMs(running.pid)
     const importing = secondsOf(cluster, ['import', 'notes', imported, ...(values.replace ? ['--replace'] : [])])
     const [importSeconds, { regions, elections }] = await Promise.all([
       importing,
       countElections(client, table, importing),
     ])
+    const usedMs = (await cpuMs(running.pid)) - cpuMsBefore
     const status = await readFile(`/proc/${String(running.pid)}/status`, 'utf8')
     const exportSeconds = await secondsOf(cluster, ['export', 'notes', '--output', exported])
     const isEqual = (await digestOf(imported)) === (await digestOf(exported))
@@ -67,6 +69,7 @@ export async function main(args: readonly string[]): Promise<number> {
       'bytes of a row in the file': Math.round((await stat(imported)).size / rows),
       'import, s': Number(importSeconds.toFixed(1)),
       'import, rows/s': Math.round(rows / importSeconds),
+      'CPU of the cluster, µs/row': Math.round((usedMs * 1_000) / rows),
       'export, rows/s': Math.round(rows / exportSeconds),
       'regions after the import': regions,
       'leader changes': elections,

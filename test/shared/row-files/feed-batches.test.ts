@@ -76,7 +76,7 @@ it('writes the batches before an error of the file', async () => {
   expect(await result).toMatchObject({ end: 'failed', error, doneLine: 2, sentLine: 2 })
 })
 
-it('skips the rows before the line from which it goes on', async () => {
+it('skips the rows before the line at which it continues', async () => {
   const { result, end } = feeding(['ab', 'cd'], 4)
   await end('d')
   expect(await result).toMatchObject({ end: 'finished', doneLine: 4, accepted: 1 })
