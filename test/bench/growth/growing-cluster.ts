@@ -1,14 +1,11 @@
+import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ClientCore } from '../../../src-main/client/client-core'
 import type { TableKeys } from '../../../src-main/client/cluster-client'
-import { forEachRegion } from '../../../src-main/client/kv-client'
+import { connectToCluster } from '../../../src-main/client/connect'
 import { realEnv } from '../../../src-main/env/real'
-import { CoordinatorChannel } from '../../../src-main/rpc/coordinator-channel'
-import { StoreService } from '../../../src-main/rpc/generated/dingodb/store_pb'
-import { GrpcChannels } from '../../../src-main/rpc/grpc/grpc-channels'
 import type { KeyValue } from '../../../src-main/shared/bytes'
 import type { KeyRange } from '../../../src-main/shared/model/key-range'
 import { prefixRange } from '../../../src-main/shared/model/key-range'
@@ -106,26 +103,12 @@ export class GrowingCluster {
 
   /** Adds plain rows with KvBatchPut until there are `size`. */
   async fill(size: number): Promise<void> {
-    const env = realEnv()
-    const { clock, random } = env
-    const channels = new GrpcChannels({ env })
-    const coordinators = new CoordinatorChannel({ addresses: this.client.coordinators, channels, clock, random })
-    const core = new ClientCore({ clock, random, channels, coordinators, timeoutMs: undefined, retryUnknown: true })
-    const put = (batch: readonly KeyValue[]) =>
-      forEachRegion(
-        core,
-        batch,
-        ({ key }) => key,
-        PATIENT,
-        async (take, key, deadline) => {
-          const method = StoreService.method.kvBatchPut
-          await core.caller.call(
-            { method, key, effect: 'write', request: (context, route) => ({ context, kvs: take(route) }) },
-            deadline,
-          )
-        },
-      )
-    await inBatches(this.plain, size, put).finally(() => channels.close())
+    // A repeated put of the same row does no harm.
+    const client = connectToCluster(realEnv(), { coordinators: this.client.coordinators, retryUnknown: true })
+    const put = async (batch: readonly KeyValue[]) => {
+      assert.deepEqual(await client.kv.batchPut(batch, PATIENT), [])
+    }
+    await inBatches(this.plain, size, put).finally(() => client.close())
   }
 
   /** Adds rows in transactions until their table has `size`. */
