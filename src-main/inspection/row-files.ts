@@ -2,7 +2,7 @@ import type { KeyValue } from '../shared/bytes'
 import type { FileTable } from '../shared/row-files/file-table'
 import { cellsOfPair, pairFormat, pairOfCells } from '../shared/row-files/file-table'
 import type { Cell } from '../shared/rows/cells'
-import { encodeRowValue } from '../shared/rows/encode-row'
+import { encodeRowValue, storedCell } from '../shared/rows/encode-row'
 import { equalRowKeys } from '../shared/rows/possible-keys'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../client/table-description'
 import type { CatalogueTable } from './catalogue'
@@ -32,6 +32,8 @@ export function pairOfRow({ rows, definition }: CatalogueTable, cells: readonly 
     return { keys: [key], value }
   }
   const codecVersion = codecForNewRows(definition)
+  // `equalRowKeys` also finds keys with more digits than their column has, which must not be written.
+  for (const index of rows.keyColumns) if (rows.types[index]?.kind === 'decimal') storedCell(rows, index, cells)
   const keys = equalRowKeys(rows, cells, codecVersion)
   return { keys, value: encodeRowValue(rows, cells, { codecVersion, schemaVersion: definition.version }) }
 }

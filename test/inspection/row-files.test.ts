@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
+import type { CatalogueTable } from '../../src-main/inspection/catalogue'
 import { ClusterReader } from '../../src-main/inspection/cluster-reader'
+import { importRows } from '../../src-main/inspection/import-rows'
 import { ClusterKeyspaceViews } from '../../src-main/inspection/keyspace'
 import type { RowFilePart } from '../../src-main/inspection/export-rows'
 import { noBytes } from '../../src-main/shared/bytes'
@@ -90,3 +92,15 @@ it.each(['r', 'x'] as const)(
     expect((await readAll())[0]?.text).toBe('id,note\r\na,1\r\nb,3\r\n')
   },
 )
+
+it.each([1, 2])('refuses a DECIMAL key with more digits than its column has (codec %i)', async (codecVersion) => {
+  const cluster = await TestCluster.start()
+  const priced = [{ name: 'price', sqlType: 'DECIMAL(5,2)' }, columns[1] as (typeof columns)[number]]
+  const { tableId } = await cluster.run(cluster.client.tables.create({ name: 'prices', columns: priced }))
+  const catalogue = await cluster.run(new ClusterReader(() => cluster.client, cluster.env.clock).catalogue())
+  const created = catalogue.table(tableId) as CatalogueTable
+  const table = { ...created, definition: { ...created.definition, codecVersion } }
+  const rows = ['1.25', '1.255', '1000'].map((price, index) => ({ line: index + 1, cells: [price, 'a'] }))
+  const refused = await cluster.run(importRows(cluster.client, table, rows, { replaces: false, isDry: false }))
+  expect(refused).toMatchObject([2, 3].map((line) => ({ line, error: { details: { name: 'price' } } })))
+})
