@@ -1,4 +1,4 @@
-import { useIntervalFn } from '@vueuse/core'
+import { timestamp, useIntervalFn } from '@vueuse/core'
 import type { Ref } from 'vue'
 import { shallowRef, watch } from 'vue'
 import type { RowCounts, RowProgress } from '../../../../src-main/shared/row-files/row-meter'
@@ -9,7 +9,7 @@ export function useRowMeter(isRunning: () => boolean, counts: () => RowCounts): 
   const progress = shallowRef<RowProgress>()
   let meter = new RowMeter()
   function measure(): void {
-    progress.value = meter.measure(performance.now(), counts())
+    progress.value = meter.measure(timestamp(), counts())
   }
   const { pause, resume } = useIntervalFn(measure, MEASURE_EVERY_MS, { immediate: false, immediateCallback: true })
   watch(isRunning, (runs) => {
