@@ -121,7 +121,7 @@ watch(
     </ul>
     <div v-if="isOn && samples.length > 0" class="charts stack gap-4 relative">
       <TimeCursor />
-      <ChartCard v-for="figure in figures" :key="figure.id" :figure />
+      <ChartCard v-for="(figure, place) in figures" :key="figure.id" :figure :has-labels="place === 0" />
     </div>
     <RequestGrid v-if="hasTried" :nodes />
   </section>
