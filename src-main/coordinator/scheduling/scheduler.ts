@@ -146,7 +146,7 @@ export class Scheduler {
     if (!isLoadKnown({ view: control.state, reports })) {
       throw dingoError(Errno.ERETRY_LATER, text('regionErrors.regionsUnknown'), { advice: text('advice.soon') })
     }
-    return this.#run(name, this.load(), this.settings.limits, isDryRun ? 'suggest' : 'on')
+    return this.#run(name, this.load(), () => (isDryRun ? 'suggest' : 'on'))
   }
 
   #hasWork(): boolean {
@@ -166,10 +166,8 @@ export class Scheduler {
       let load = this.load()
       for (const name of schedulerNames) {
         if (this.#rounds % pace[name].rounds !== 0) continue
-        const { settings } = this
-        const mode = this.#modeNow(name, settings)
-        if (mode === 'off') this.#latest.delete(name)
-        else while (await this.#hasChanged(name, load, settings.limits, mode)) load = this.load()
+        if (this.settings.modeOf(name) === 'off') this.#latest.delete(name)
+        else while (await this.#hasChanged(name, load)) load = this.load()
       }
     } catch (thrown) {
       const error = SandboxError.from(thrown)
@@ -178,22 +176,29 @@ export class Scheduler {
     }
   }
 
-  #modeNow(name: SchedulerName, settings: SchedulingSettings): RunMode {
+  #modeNow(name: SchedulerName): RunMode {
+    if (!this.#isLeader || this.isResting) return 'off'
+    const { settings } = this
     const mode = settings.modeOf(name)
     if (name !== 'balance-leaders' || mode !== 'on') return mode
     return settings.keepLeadersUntilMs > this.#options.context.wallTimeMs() ? 'wait' : mode
   }
 
   /** Whether the scheduler has changed something, in which case it may have more to do. */
-  async #hasChanged(name: SchedulerName, load: ClusterLoad, limits: SchedulingLimits, mode: RunMode): Promise<boolean> {
-    return this.#isLeader && (await this.#run(name, load, limits, mode)).id !== 0
+  async #hasChanged(name: SchedulerName, load: ClusterLoad): Promise<boolean> {
+    const modeNow = () => this.#modeNow(name)
+    return modeNow() !== 'off' && (await this.#run(name, load, modeNow)).id !== 0
   }
 
-  async #run(name: SchedulerName, load: ClusterLoad, limits: SchedulingLimits, mode: RunMode): Promise<DecisionRecord> {
+  /** @param modeNow is asked after the decision, because a store may need long to find a split key */
+  async #run(name: SchedulerName, load: ClusterLoad, modeNow: () => RunMode): Promise<DecisionRecord> {
+    const { limits } = this.settings
     const isFull = this.#openChanges(name) >= pace[name].changes
     const decision: Decision = isFull ? { reason: 'waiting-for-job' } : await this.#decide(name, load, limits)
     const record = this.#recordOf(name, load, decision)
     const { change } = decision
+    const mode = modeNow()
+    if (mode === 'off') return record
     if (change === undefined || mode === 'suggest') return this.#note(name, record)
     if (mode === 'wait') return this.#note(name, this.#recordOf(name, load, { reason: 'watched' }))
     try {

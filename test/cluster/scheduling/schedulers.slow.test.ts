@@ -224,6 +224,26 @@ it('changes nothing before the time until which it should rest', async () => {
   expect((await decisions()).length).toBeGreaterThan(before)
 })
 
+it.each([
+  { schedulers_rest_until_ms: '99999999999999' },
+  { region_enable_auto_split: 'off' },
+  { region_enable_auto_split: 'suggest' },
+])('ends a round that has begun when it gets the setting %j', async (setting) => {
+  const { cluster, client, storeIds, decisions, pass } = await start(1, 2, 1)
+  await cluster.run(client.scheduling.configure({ region_enable_auto_split: 'off', enable_balance_leader: 'suggest' }))
+  for (const name of ['0/a', '0/b', '1/a', '1/b']) await cluster.put(name, 'v'.repeat(600_000))
+  await pass(90_000)
+  // The round waits until the store names a key for the first split.
+  const [storeId = 0] = storeIds
+  await cluster.run(cluster.host.pauseNode(storeId))
+  await cluster.run(client.scheduling.configure({ region_enable_auto_split: 'on' }))
+  await pass(5_500)
+  await cluster.run(client.scheduling.configure(setting))
+  await cluster.run(cluster.host.resumeNode(storeId))
+  await pass(20_000)
+  expect(await decisions()).toEqual([])
+})
+
 it('does not split a region that mostly has old versions', async () => {
   const { cluster, client, pass } = await start(3, 1)
   for (let place = 0; place < 1_200; place += 1) await cluster.put(`0/${String(place % 5)}`, 'v'.repeat(2_000))
