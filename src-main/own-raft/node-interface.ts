@@ -1,3 +1,5 @@
+import type { ShownSnapshot } from '../shared/shown-entries'
+import { NO_SHOWN_SNAPSHOT } from '../shared/shown-entries'
 import { visibleText } from '../shared/visible-text'
 import type { TextValue } from '../shared/words/text'
 import { text } from '../shared/words/text'
@@ -46,7 +48,8 @@ export interface ShownState {
   readonly role?: 'leader' | 'candidate' | 'follower'
   readonly term?: number
   readonly votedFor?: string | null
-  /** Entry 1 first. */
+  readonly snapshot?: ShownSnapshot
+  /** The entries after the snapshot. Without one, entry 1 is first. */
   readonly log?: readonly ShownEntry[]
   readonly commitIndex?: number
 }
@@ -162,6 +165,11 @@ const shownFields: ReadonlyArray<readonly [keyof ShownState, form: string, isVal
     '[{"term":1,"command":…}, …]',
     (value) => Array.isArray(value) && value.findIndex((entry) => !isFields(entry) || !isCount(entry['term'])) === -1,
   ],
+  [
+    'snapshot',
+    '{"index":5,"term":2} | null',
+    (value) => isFields(value) && isCount(value['index']) && isCount(value['term']),
+  ],
   ['commitIndex', '0, 1, 2, …', isCount],
 ]
 
@@ -170,11 +178,17 @@ export function readShown(given: unknown): { readonly show: ShownState } | NodeF
   if (given === undefined || given === null) return { show: {} }
   if (!isFields(given)) return wrongShow('show', given, '{"role":"follower","term":0}')
   // Go writes an empty list as null.
-  const show: Fields = given['log'] === null ? { ...given, log: [] } : given
+  let show: Fields = given['log'] === null ? { ...given, log: [] } : given
+  if (show['snapshot'] === null) show = { ...show, snapshot: NO_SHOWN_SNAPSHOT }
   for (const [field, form, isValid] of shownFields) {
     if (show[field] !== undefined && !isValid(show[field])) return wrongShow(`show.${field}`, show[field], form)
   }
-  return { show }
+  const { snapshot, log } = show as ShownState
+  if (snapshot === undefined) return { show }
+  if (log === undefined) return { failure: text('ownRaft.failed.snapshotWithoutLog') }
+  // A node may show its whole snapshot, and change it later.
+  const { index, term } = snapshot
+  return { show: { ...show, snapshot: index === 0 ? NO_SHOWN_SNAPSHOT : { index, term } } }
 }
 
 const wrongShow = (field: string, value: unknown, form: string): NodeFailure => ({

@@ -1,4 +1,6 @@
 import type { RaftCheck } from '../shared/raft-checks'
+import type { ShownSnapshot } from '../shared/shown-entries'
+import { NO_SHOWN_SNAPSHOT } from '../shared/shown-entries'
 import type { Text, TextId } from '../shared/words/text'
 import { text } from '../shared/words/text'
 import { CommittedForGood } from '../simulation/checkers/committed-for-good'
@@ -11,7 +13,7 @@ import { LogMatching } from '../simulation/checkers/log-matching'
 import { GroupRecord } from '../simulation/group-record'
 import type { NodeRecord } from '../simulation/node-record'
 import type { Violation } from '../simulation/violation'
-import type { ShownEntry, ShownState } from './node-interface'
+import type { ShownState } from './node-interface'
 import type { ReportViolation } from './raft-violation'
 import { ShownLog } from './shown-log'
 
@@ -33,6 +35,7 @@ interface WatchedNode {
   readonly name: string
   readonly record: NodeRecord
   readonly log: ShownLog
+  snapshot: ShownSnapshot
   /** Undefined until it has shown anything. */
   last: Record<'role' | 'votedFor' | 'commitIndex', unknown> | undefined
   /** By term: the votes that others can rely on. */
@@ -48,11 +51,13 @@ export class ShownWatch {
   readonly #report: ReportViolation
   readonly #leaders = new Map<number, string>()
   #showsRoles = false
+  /** A sentence that explains the violations of the current observation. */
+  #note: Text | undefined
 
   /** @param report also gets violations of the ignored checks that only this class has */
   constructor(names: readonly string[], ignoredChecks: readonly RaftCheck[], report: ReportViolation) {
     this.#names = names
-    this.#report = report
+    this.#report = (found) => report(this.#note ? { ...found, text: [found.text, this.#note] } : found)
     const group = new GroupRecord({ index: 0, term: 0 }, (found) => this.#translate(found), ignoredChecks)
     this.#group = group
     const needsOwnTerm = () => this.#showsRoles && !ignoredChecks.includes('committed-in-own-term')
@@ -64,7 +69,14 @@ export class ShownWatch {
     for (const [place, name] of names.entries()) {
       const record = group.node(place + 1)
       record.confState = { ...record.confState, voters }
-      this.#nodes.set(name, { name, record, log: new ShownLog(), last: undefined, votes: new Map() })
+      this.#nodes.set(name, {
+        name,
+        record,
+        log: new ShownLog(),
+        snapshot: NO_SHOWN_SNAPSHOT,
+        last: undefined,
+        votes: new Map(),
+      })
     }
   }
 
@@ -74,16 +86,20 @@ export class ShownWatch {
   }
 
   /** @param hasSameLog as at the last call, which saves comparing it @returns whether anything has changed */
-  observe(name: string, { role, term, votedFor, log, commitIndex }: ShownState, hasSameLog = false): boolean {
+  observe(name: string, show: ShownState, hasSameLog = false): boolean {
+    const { role, term, votedFor, log, commitIndex } = show
     const node = this.#node(name)
     const { record, last } = node
     const isStart = !record.isRunning
     if (isStart) Object.assign(record, { isRunning: true, role: 'StateFollower', commit: 0 })
     const isSame = role === last?.role && votedFor === last?.votedFor && commitIndex === last?.commitIndex
     let hasChanged = isStart || !isSame || (term !== undefined && term !== record.term)
+    if (log !== undefined && !hasSameLog) {
+      hasChanged = this.#observeSnapshot(node, show) || hasChanged
+      hasChanged = this.#observeLog(node, show, isStart) || hasChanged
+    }
     node.last = { role, votedFor, commitIndex }
     this.#showsRoles ||= role !== undefined && term !== undefined
-    if (log !== undefined && !hasSameLog) hasChanged = this.#observeLog(node, log, term ?? 0, isStart) || hasChanged
     if (role !== undefined && term !== undefined && (roleNames[role] !== record.role || term !== record.term)) {
       for (const checker of this.#checkers) checker.roleChanges?.(record, roleNames[role], term)
       record.role = roleNames[role]
@@ -95,16 +111,21 @@ export class ShownWatch {
     if (role === 'follower' && node.votes.get(record.term) === name && this.#leaders.get(record.term) !== name) {
       node.votes.delete(record.term)
     }
-    if (log === undefined || commitIndex === undefined || commitIndex <= record.commit) return hasChanged
-    if (commitIndex > log.length) {
+    if (log === undefined || commitIndex === undefined) return hasChanged
+    // After a start, some count their commit index from 0 again.
+    const committed = Math.max(commitIndex, node.snapshot.index)
+    if (committed <= record.commit) return hasChanged
+    if (committed > node.log.lastIndex) {
       const said = text('ownRaft.broken.commitsMissing', { node: name, index: commitIndex })
       this.#report({ check: 'committed-for-good', text: said })
     }
-    const index = Math.min(commitIndex, log.length)
+    const index = Math.min(committed, node.log.lastIndex)
     // Some Rafts begin with committed entries, such as the list of members.
     const { history } = this.#group
     if (last === undefined) history.append(node.log.cachedEntries(history.lastIndex + 1, index + 1))
+    if (committed > commitIndex) this.#note = text('ownRaft.broken.inSnapshot', { node: name, index })
     for (const checker of this.#checkers) checker.commits?.(record, index)
+    this.#note = undefined
     record.commit = index
     return true
   }
@@ -138,29 +159,58 @@ export class ShownWatch {
     return this.#node(name).record.term
   }
 
-  #observeLog({ name, record, log }: WatchedNode, shown: readonly ShownEntry[], term: number, isStart: boolean) {
-    record.log = log
-    const same = log.countSame(shown)
-    if (same === log.lastIndex && same === shown.length) return false
+  /** A snapshot must end with a committed entry. If the node's own log had that entry, the check of its commit follows. */
+  #observeSnapshot(node: WatchedNode, { snapshot = NO_SHOWN_SNAPSHOT, commitIndex }: ShownState): boolean {
+    const { index, term } = snapshot
+    if (index === node.snapshot.index && term === node.snapshot.term) return false
+    node.snapshot = snapshot
     const { history } = this.#group
+    const place = { node: node.name, index, term }
+    if (index >= history.start.index && index <= history.lastIndex && history.term(index) !== term) {
+      const said = text('ownRaft.broken.otherSnapshot', { ...place, committed: history.term(index) })
+      this.#report({ check: 'committed-for-good', text: said })
+    }
+    if (index <= history.lastIndex || node.log.leadsTo(snapshot)) return true
+    // Some Rafts begin with a snapshot, and a single node can append, commit and compact in one step.
+    if (node.last !== undefined && this.#names.length > 1 && commitIndex !== undefined) {
+      const check = this.#isOnMajority(index, term) ? 'committed-in-own-term' : 'committed-on-quorum'
+      this.#report({ check, text: text('ownRaft.broken.earlySnapshot', place) })
+    }
+    history.skipTo(snapshot)
+    return true
+  }
+
+  #observeLog({ name, record, log, snapshot }: WatchedNode, show: ShownState, isStart: boolean): boolean {
+    const { log: shown = [], term = 0, commitIndex = 0 } = show
+    record.log = log
+    const same = log.lastSame(snapshot, shown)
+    if (same === log.lastIndex && same === snapshot.index + shown.length && log.leadsTo(snapshot)) return false
+    const { history } = this.#group
+    const dropped: number[] = []
     const lastCommitted = Math.min(log.lastIndex, history.lastIndex)
-    const dropped = log
-      .cachedEntries(same + 1, lastCommitted + 1)
-      .filter((each) => each.term === history.term(each.index))
+    for (let index = Math.max(same + 1, history.start.index); index <= lastCommitted; index += 1) {
+      if (record.holdsDurably(index, history.term(index))) dropped.push(index)
+    }
     if (same < log.lastIndex && !isStart) {
+      const mayBeSnapshot = show.snapshot === undefined && same === 0 && log.looksCompacted(shown, commitIndex)
+      if (mayBeSnapshot) this.#note = text('ownRaft.broken.showSnapshot')
       const update = { hardState: { ...log.hardState, term }, reset: { index: same, term: log.term(same) } }
       for (const checker of this.#checkers) checker.logAppends?.(record, update)
     }
-    log.replace(shown, same)
-    const entries = log.cachedEntries(same + 1, log.lastIndex + 1)
+    const entries = log.replace(snapshot, shown, same)
     for (const checker of this.#checkers) checker.logAppended?.(record, { entries })
-    for (const entry of dropped) {
-      const holders = [...this.#nodes.values()].filter((each) => each.log.term(entry.index) === entry.term)
-      if (holders.length > this.#names.length / 2) continue
-      const said = text('ownRaft.broken.entryLost', { node: name, index: entry.index, term: entry.term })
+    for (const index of dropped) {
+      if (this.#isOnMajority(index, history.term(index))) continue
+      const said = text('ownRaft.broken.entryLost', { node: name, index, term: history.term(index) })
       this.#report({ check: 'committed-entry-lost', text: said })
     }
+    this.#note = undefined
     return true
+  }
+
+  #isOnMajority(index: number, term: number): boolean {
+    const holders = [...this.#nodes.values()].filter(({ record }) => record.holdsDurably(index, term))
+    return holders.length > this.#names.length / 2
   }
 
   #translate({ check, nodeId, text: found }: Violation): void {

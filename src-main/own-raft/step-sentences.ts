@@ -1,8 +1,9 @@
 import { pushAll } from '../shared/collections'
 import { messageVerdict } from '../shared/message-verdict'
+import { lastShownIndex, NO_SHOWN_SNAPSHOT, shownTermAt } from '../shared/shown-entries'
 import type { TextValue } from '../shared/words/text'
 import { text } from '../shared/words/text'
-import type { ShownEntry, ShownState } from './node-interface'
+import type { ShownState } from './node-interface'
 import { quotedValue } from './node-interface'
 import type { WatchedRequest } from './request-watch'
 import { commandText, requestKeyText } from './request-watch'
@@ -21,26 +22,37 @@ export function inSeries(parts: readonly TextValue[], kind: 'clauses' | 'names')
 const entries = (first: number, last: number): TextValue =>
   first === last ? text('ownRaft.step.entry', { first }) : text('ownRaft.step.entries', { first, last })
 
-function countSame(before: readonly ShownEntry[], after: readonly ShownEntry[]): number {
-  if (before === after) return before.length
-  const differs = before.findIndex((entry, place) => entry.term !== after[place]?.term)
-  return differs === -1 ? before.length : differs
+/** The entries of the new log that had another term before. */
+function replacedIndexes(before: ShownState, { log = [], snapshot }: ShownState): readonly number[] {
+  return log.flatMap(({ term }, place) => {
+    const index = (snapshot?.index ?? 0) + place + 1
+    return term === (shownTermAt(before, index) ?? term) ? [] : index
+  })
 }
 
-function logChanges(before: readonly ShownEntry[], after: readonly ShownEntry[]): readonly TextValue[] {
-  if (before === after) return []
+function logChanges(before: ShownState, after: ShownState): readonly TextValue[] {
+  if (before.log === after.log) return []
   const changes: TextValue[] = []
-  const first = countSame(before, after) + 1
-  const last = before.findLastIndex(({ term }, place) => term !== (after[place]?.term ?? term)) + 1
-  if (first < last) changes.push(text('ownRaft.does.replacesSeveral', { entries: entries(first, last) }))
+  const replaced = replacedIndexes(before, after)
+  const [first] = replaced
+  const last = replaced.at(-1) ?? 0
   if (first === last) {
-    const [old = 0, term = 0] = [before[last - 1]?.term, after[last - 1]?.term]
-    changes.push(text('ownRaft.does.replaces', { index: last, old, term }))
-  }
-  const [had, has] = [before.length, after.length]
+    const terms = { old: shownTermAt(before, last) ?? 0, term: shownTermAt(after, last) ?? 0 }
+    changes.push(text('ownRaft.does.replaces', { index: last, ...terms }))
+  } else if (first !== undefined) changes.push(text('ownRaft.does.replacesSeveral', { entries: entries(first, last) }))
+  const had = Math.max(lastShownIndex(before), after.snapshot?.index ?? 0)
+  const has = lastShownIndex(after)
   if (has < had) changes.push(text('ownRaft.does.deletes', { entries: entries(has + 1, had) }))
   if (has > had) changes.push(text('ownRaft.does.appends', { entries: entries(had + 1, has) }))
   return changes
+}
+
+/** `show` does not say whether the node has made a snapshot or has got it from its leader, so the words fit both. */
+function snapshotChanges(before: ShownState, after: ShownState): readonly TextValue[] {
+  const { index } = after.snapshot ?? NO_SHOWN_SNAPSHOT
+  const old = before.snapshot?.index ?? 0
+  if (index === old || index === 0) return []
+  return [text(index > old ? 'ownRaft.does.hasSnapshot' : 'ownRaft.does.olderSnapshot', { index })]
 }
 
 const isNo = ({ json }: { readonly json: string }): boolean => messageVerdict(json) === 'no'
@@ -48,7 +60,7 @@ const isNo = ({ json }: { readonly json: string }): boolean => messageVerdict(js
 /** The changes of a node, as clauses such as "votes for S1 in term 1". */
 export function shownChanges(node: string, before: ShownState, after: ShownState): readonly TextValue[] {
   const changes: TextValue[] = []
-  const { role, term = 0, votedFor, log = [], commitIndex = 0 } = after
+  const { role, term = 0, votedFor, commitIndex = 0 } = after
   const isNewTerm = term !== (before.term ?? 0)
   const hasVoted = typeof votedFor === 'string' && votedFor !== node && (isNewTerm || votedFor !== before.votedFor)
   if (role === 'leader' && (before.role !== role || isNewTerm)) changes.push(text('ownRaft.does.leads', { term }))
@@ -58,22 +70,24 @@ export function shownChanges(node: string, before: ShownState, after: ShownState
   else if (isNewTerm && !hasVoted) changes.push(text('ownRaft.does.enters', { term }))
   else if (role === 'follower' && before.role === 'candidate' && !hasVoted) changes.push(text('ownRaft.does.follows'))
   if (hasVoted) changes.push(text('ownRaft.does.votes', { votedFor, term }))
-  const { log: oldLog = [], commitIndex: oldCommit = 0 } = before
-  pushAll(changes, logChanges(oldLog, log))
+  const { commitIndex: oldCommit = 0 } = before
+  pushAll(changes, logChanges(before, after))
   if (commitIndex > oldCommit)
     changes.push(text('ownRaft.does.commits', { entries: entries(oldCommit + 1, commitIndex) }))
-  return changes
+  return [...changes, ...snapshotChanges(before, after)]
 }
 
 /** The state that a node has lost in a restart. Undefined if nothing is missing that Raft must save. */
 export function forgottenAtStart(before: ShownState, after: ShownState): TextValue | undefined {
-  const [{ term = 0, votedFor, log = [] }, parts] = [before, [] as TextValue[]]
+  const { term = 0, votedFor } = before
+  const parts: TextValue[] = []
   const hasLostTerm = (after.term ?? 0) < term
   if (typeof votedFor === 'string' && (hasLostTerm || (after.term === term && after.votedFor !== votedFor))) {
     parts.push(text('ownRaft.step.itsVote', { votedFor }))
   } else if (hasLostTerm) parts.push(text('ownRaft.step.itsTerm', { term }))
-  const same = countSame(log, after.log ?? [])
-  if (same < log.length) parts.push(entries(same + 1, log.length))
+  const had = lastShownIndex(before)
+  const firstLost = replacedIndexes(before, after)[0] ?? lastShownIndex(after) + 1
+  if (firstLost <= had) parts.push(entries(firstLost, had))
   return parts.length === 0 ? undefined : inSeries(parts, 'names')
 }
 

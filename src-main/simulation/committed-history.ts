@@ -3,11 +3,15 @@ import type { Entry, EntryId } from '../raft/core/model/entry'
 
 /** Every node must agree with these entries. */
 export class CommittedHistory {
-  readonly start: EntryId
+  #start: EntryId
   readonly #entries: Entry[] = []
 
   constructor(start: EntryId) {
-    this.start = start
+    this.#start = start
+  }
+
+  get start(): EntryId {
+    return this.#start
   }
 
   /** The founding entry if nothing is committed. */
@@ -26,6 +30,12 @@ export class CommittedHistory {
   term(index: number): number {
     if (index > this.start.index) return this.entry(index).term
     return index === this.start.index ? this.start.term : 0
+  }
+
+  /** Begins again after a committed entry whose predecessors are not known. */
+  skipTo(start: EntryId): void {
+    this.#start = start
+    this.#entries.length = 0
   }
 
   append(entries: readonly Entry[]): void {

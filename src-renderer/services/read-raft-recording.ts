@@ -43,6 +43,7 @@ const show = fields({
   role: maybe(oneOf(['leader', 'candidate', 'follower'])),
   ...{ term: maybe(count), commitIndex: maybe(count) },
   votedFor: maybe((value) => (value === null ? null : word(value))),
+  snapshot: maybe(fields({ index: count, term: count })),
   log: maybe(listOf(fields({ term: count, command: (value) => value }))),
 })
 

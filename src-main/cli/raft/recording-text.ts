@@ -1,3 +1,4 @@
+import type { ShownState } from '../../own-raft/node-interface'
 import type { RaftMoment, RaftRecording, RecordedOutput } from '../../own-raft/raft-recording'
 import { maxOf } from '../../shared/collections'
 import { counted } from '../../shared/counted'
@@ -146,9 +147,9 @@ export function raftMomentText({ moments, names, steps }: RaftRecording, positio
   const heading = number === undefined ? '' : `Step ${String(number)} of ${String(steps)}: `
   const outputLine = ({ line, place }: RecordedOutput) =>
     `    ${shortenedLine(line, LONGEST_STEP)}${place === undefined ? '' : `   (${place})`}`
-  const rows = nodes.map(({ isRunning, show: { role, term, votedFor, log, commitIndex }, timers }, place) => [
+  const rows = nodes.map(({ isRunning, show: { role, term, votedFor, snapshot, log, commitIndex }, timers }, place) => [
     ...[names[place] ?? '', isRunning ? (role ?? 'running') : 'down', String(term ?? ''), votedFor ?? ''],
-    ...[log === undefined ? '' : termsOf(log), String(commitIndex ?? ''), timers.join(' ')],
+    ...[log === undefined ? '' : snapshotText(snapshot) + termsOf(log), String(commitIndex ?? ''), timers.join(' ')],
   ])
   const table = textTable(['node', 'role', 'term', 'voted for', 'terms in log', 'committed', 'timers'], rows)
   return [
@@ -159,6 +160,9 @@ export function raftMomentText({ moments, names, steps }: RaftRecording, positio
     ...['', ...table.split('\n').map((line) => `  ${line}`), ''],
   ].join('\n')
 }
+
+const snapshotText = (snapshot: ShownState['snapshot']): string =>
+  snapshot === undefined || snapshot.index === 0 ? '' : `snapshot to ${String(snapshot.index)}, `
 
 const termsOf = (log: ReadonlyArray<{ readonly term: number }>): string =>
   `[${[...(log.length > MOST_TERMS ? ['…'] : []), ...log.slice(-MOST_TERMS).map(({ term }) => term)].join(' ')}]`

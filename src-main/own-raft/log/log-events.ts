@@ -213,16 +213,20 @@ function readOther(
 }
 
 function readShow(fields: Fields, line: number): EventFields {
-  const { role, term, votedFor, log, commitIndex } = isObject(fields['show']) ? fields['show'] : fields
+  const { role, term, votedFor, snapshot, log, commitIndex } = isObject(fields['show']) ? fields['show'] : fields
   const given = {
     role: typeof role === 'string' ? role.toLowerCase() : role,
-    ...{ term, log, commitIndex },
+    term,
+    snapshot,
+    log,
+    commitIndex,
     votedFor: votedFor === '' ? null : (nameOf(votedFor) ?? votedFor),
   }
   const read = readShown(Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)))
   if ('failure' in read) throw badLogLine(line, read.failure)
-  const { index = 1 } = (read.show.log?.[0] ?? {}) as Fields
-  if (index !== 1) throw badLogLine(line, text('raftLog.bad.first', { index: quotedValue(index) }))
+  const expected = (read.show.snapshot?.index ?? 0) + 1
+  const { index = expected } = (read.show.log?.[0] ?? {}) as Fields
+  if (index !== expected) throw badLogLine(line, text('raftLog.bad.first', { index: quotedValue(index), expected }))
   // Later steps rely on it.
   JSON.stringify(log)
   return { kind: 'show', show: read.show }

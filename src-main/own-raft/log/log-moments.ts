@@ -1,4 +1,5 @@
 import { printableLine } from '../../shared/visible-text'
+import { NO_SHOWN_SNAPSHOT } from '../../shared/shown-entries'
 import type { TextValue } from '../../shared/words/text'
 import { text } from '../../shared/words/text'
 import type { NodeOutput, ShownState } from '../node-interface'
@@ -144,13 +145,14 @@ export class LogMoments {
     return { ...node, show: next }
   }
 
-  /** Another term ends the vote and the leadership, unless the line repeats them. */
+  /** Another term ends the vote and the leadership, and another log ends the snapshot, unless the line repeats them. */
   #merged(before: ShownState, given: ShownState): ShownState {
     const isOtherTerm = given.term !== undefined && before.term !== undefined && given.term !== before.term
     return {
       ...before,
       ...(isOtherTerm && before.role === 'leader' && { role: 'follower' }),
       ...(isOtherTerm && before.votedFor !== undefined && { votedFor: null }),
+      ...(given.log && before.snapshot && { snapshot: NO_SHOWN_SNAPSHOT }),
       ...given,
       // Such as -1, or the 0 of etcd.
       ...(typeof given.votedFor === 'string' && !this.#names.includes(given.votedFor) && { votedFor: null }),

@@ -1,4 +1,5 @@
 import { lowerBound } from '../../shared/collections'
+import { lastShownIndex, shownTermAt } from '../../shared/shown-entries'
 import { text } from '../../shared/words/text'
 import type { ShownEntry, ShownState } from '../node-interface'
 import type { RaftRecording } from '../raft-recording'
@@ -30,6 +31,8 @@ interface NodeHistory {
   readonly timesMs: number[]
   /** By index and term: when it first showed the entry. */
   readonly entriesMs: Map<string, number>
+  /** When its snapshot first reached further than all before. */
+  readonly snapshots: Array<{ readonly index: number; readonly ms: number }>
 }
 
 const entryName = (index: number, term: number) => `${String(index)} ${String(term)}`
@@ -42,7 +45,7 @@ export class LogWatch {
   readonly #elections: Array<{
     readonly node: string
     readonly term: number
-    readonly log: readonly ShownEntry[]
+    readonly show: ShownState
     readonly at: number
   }> = []
   #first: Violation | undefined
@@ -59,7 +62,7 @@ export class LogWatch {
       if (!ignored.some((check) => check === violation.check)) this.#first ??= { ...violation, at: this.#at }
     })
     this.#nodes = new Map(
-      names.map((name) => [name, { last: {}, staleLog: undefined, timesMs: [], entriesMs: new Map() }]),
+      names.map((name) => [name, { last: {}, staleLog: undefined, timesMs: [], entriesMs: new Map(), snapshots: [] }]),
     )
   }
 
@@ -83,20 +86,21 @@ export class LogWatch {
     const { last } = node
     const { role, term, votedFor, commitIndex = 0 } = state
     const log = state.log === node.staleLog ? undefined : state.log
-    const committed = Math.min(commitIndex, log?.length ?? 0)
+    const snapshot = log && state.snapshot
+    const committed = Math.min(commitIndex, lastShownIndex({ snapshot, log }))
     // A log need not have `start` and `stop`. And a restart may lose entries that were not saved yet.
     const hasRestarted = (term ?? 0) < (last.term ?? 0) || commitIndex < (last.commitIndex ?? 0) || (log && !last.log)
     if (hasRestarted) this.#watch.stopped(name)
-    node.last = { role, term, votedFor, log, commitIndex } as ShownState
+    node.last = { role, term, votedFor, snapshot, log, commitIndex } as ShownState
     if (this.#first === undefined) this.#watch.observe(name, { ...node.last, commitIndex: committed }, log === last.log)
     if (log === undefined) return
     node.timesMs.push(ms)
-    if (log !== last.log) this.#noteEntries(node, log, last.log ?? [], ms)
-    const entryTerm = log[committed - 1]?.term
-    const isNew = committed > Math.min(last.commitIndex ?? 0, last.log?.length ?? 0)
+    if (log !== last.log) this.#noteEntries(node, last, ms)
+    const entryTerm = shownTermAt(state, committed)
+    const isNew = committed > Math.min(last.commitIndex ?? 0, lastShownIndex(last))
     if (entryTerm !== undefined && isNew) this.#commits.push({ node: name, index: committed, entryTerm, term, ms, at })
     const isElected = role === 'leader' && (last.role !== role || last.term !== term)
-    if (isElected && term !== undefined) this.#elections.push({ node: name, term, log, at })
+    if (isElected && term !== undefined) this.#elections.push({ node: name, term, show: state, at })
   }
 
   /** Call it after the last event. @param slackMs by which clocks may differ */
@@ -106,15 +110,13 @@ export class LogWatch {
     )
   }
 
-  #noteEntries(
-    { entriesMs }: NodeHistory,
-    log: readonly ShownEntry[],
-    before: readonly ShownEntry[],
-    ms: number,
-  ): void {
-    for (const [place, { term }] of log.entries()) {
-      if (before[place]?.term !== term && !entriesMs.has(entryName(place + 1, term)))
-        entriesMs.set(entryName(place + 1, term), ms)
+  #noteEntries({ last, entriesMs, snapshots }: NodeHistory, before: ShownState, ms: number): void {
+    const start = last.snapshot?.index ?? 0
+    if (start > (snapshots.at(-1)?.index ?? 0)) snapshots.push({ index: start, ms })
+    for (const [place, { term }] of (last.log ?? []).entries()) {
+      const index = start + place + 1
+      if (shownTermAt(before, index) !== term && !entriesMs.has(entryName(index, term)))
+        entriesMs.set(entryName(index, term), ms)
     }
   }
 
@@ -129,9 +131,10 @@ export class LogWatch {
       const before = highest.at(-1) ?? commit
       highest.push(commit.index > before.index ? commit : before)
     }
-    for (const { node, term, log, at } of this.#elections) {
+    for (const { node, term, show, at } of this.#elections) {
       const commit = highest[lowerBound(commits, (each) => termOf(each) < term) - 1]
-      if (commit === undefined || log[commit.index - 1]?.term === commit.entryTerm) continue
+      if (commit === undefined || commit.index < (show.snapshot?.index ?? 0)) continue
+      if (shownTermAt(show, commit.index) === commit.entryTerm) continue
       const said = text('ownRaft.broken.leadsWithout', {
         node,
         leads: term,
@@ -146,11 +149,13 @@ export class LogWatch {
   /** A node lacks an entry for certain only if it shows its state much later, and has still never shown the entry. */
   #findLonelyCommit(slackMs: number): Violation | undefined {
     for (const { node, index, entryTerm, ms, at } of this.#commits) {
-      const lacking = [...this.#nodes].filter(([, { timesMs, entriesMs }]) => {
+      const lacking = [...this.#nodes].filter(([, { timesMs, entriesMs, snapshots }]) => {
         const laterMs = timesMs[lowerBound(timesMs, (each) => each < ms + LATE_MS + slackMs)]
         // One that comes later may be a new member.
         const wasThere = (timesMs[0] ?? Infinity) <= ms
-        return wasThere && laterMs !== undefined && (entriesMs.get(entryName(index, entryTerm)) ?? Infinity) > laterMs
+        const inSnapshotMs = snapshots[lowerBound(snapshots, (each) => each.index < index)]?.ms ?? Infinity
+        const inLogMs = entriesMs.get(entryName(index, entryTerm)) ?? Infinity
+        return wasThere && laterMs !== undefined && Math.min(inLogMs, inSnapshotMs) > laterMs
       })
       if (lacking.length < this.#nodes.size / 2) continue
       const said = text('raftLog.notOnMajority', { node, index, lacking: lacking.map(([name]) => name).join(', ') })

@@ -33,7 +33,7 @@ export class CommittedForGood implements GroupChecker {
 
   #compare(node: NodeRecord, from: number, to: number): void {
     const { history } = this.#group
-    for (let index = Math.min(to, history.lastIndex); index >= from; index -= 1) {
+    for (let index = Math.min(to, history.lastIndex); index >= Math.max(from, history.start.index); index -= 1) {
       const term = node.termAt(index)
       // A snapshot was checked when it was installed.
       if (term === undefined) return

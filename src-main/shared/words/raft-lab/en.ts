@@ -8,6 +8,8 @@ export const en = {
   emptyLog: 'Its log is empty',
   entry: 'Entry {index} of term {term}: {command}',
   committedEntry: 'Entry {index} of term {term}, committed: {command}',
+  snapshot: 'Snapshot',
+  snapshotUpTo: 'Snapshot up to entry {index} of term {term}',
   earlier: '{count} earlier entry | {count} earlier entries',
   entryTerm: 'term {term}',
   readEntry: 'read {key}',

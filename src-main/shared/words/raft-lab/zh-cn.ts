@@ -10,6 +10,8 @@ export const zhCN: Texts<typeof en> = {
   emptyLog: '日志为空',
   entry: '条目 {index}，任期 {term}：{command}',
   committedEntry: '条目 {index}，任期 {term}，已提交：{command}',
+  snapshot: '快照',
+  snapshotUpTo: '截至条目 {index}（任期 {term}）的快照',
   earlier: '更早的 {count} 个条目',
   entryTerm: '任期 {term}',
   readEntry: '读 {key}',

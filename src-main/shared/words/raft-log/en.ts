@@ -5,7 +5,8 @@ export const en = {
     json: 'it names an event, but is not valid JSON. Print each event with one call, so that threads do not mix their lines: {content}',
     event: 'there is no event “{event}”. The events are {known}.',
     field: '“{field}” is missing or not valid. The line must look like {form}',
-    first: 'the first entry has the index {index}, but “log” must begin with entry 1.',
+    first:
+      'the first entry has the index {index}, but “log” must begin with entry {expected}. If the entries before it are in a snapshot, add “snapshot”: the index and term of the last one.',
     back: 'the time of {node} is much earlier than in line {before}. A file must have one run, and a clock that continues after a restart.',
     nodes: 'a log can have at most {most} nodes, but this one has {names}.',
     long: 'a log can have at most {most} events. Leave out heartbeats, or the end.',

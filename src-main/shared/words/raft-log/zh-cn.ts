@@ -7,7 +7,8 @@ export const zhCN: Texts<typeof en> = {
     json: '这一行写了事件，却不是有效的 JSON。请用一次调用打印一个事件，以免多个线程的输出混在一起：{content}',
     event: '没有“{event}”这种事件。可用的事件是 {known}。',
     field: '“{field}”缺失或无效。这一行应当形如 {form}',
-    first: '第一个条目的索引是 {index}，但“log”必须从条目 1 开始。',
+    first:
+      '第一个条目的索引是 {index}，但“log”必须从条目 {expected} 开始。如果之前的条目在快照中，请加上“snapshot”：其中最后一个条目的索引和任期。',
     back: '{node} 的时间比第 {before} 行早得多。一个文件只能包含一次运行，而且时钟在重启后不能归零。',
     nodes: '日志文件最多可以有 {most} 个节点，这里却有 {names}。',
     long: '日志文件最多可以有 {most} 个事件。请去掉心跳或末尾部分。',

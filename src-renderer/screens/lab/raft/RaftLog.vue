@@ -2,11 +2,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShownState } from '../../../../src-main/own-raft/node-interface'
+import { lastShownIndex } from '../../../../src-main/shared/shown-entries'
 
 /** The log that a node shows. Committed entries are filled. Equal indexes have equal places in all cards. */
 const { show, longest, room } = defineProps<{
   show: ShownState
-  /** The length of the longest log on the stage. */
+  /** The last index of the longest log on the stage. */
   longest: number
   /** In px. */
   room: number
@@ -14,12 +15,21 @@ const { show, longest, room } = defineProps<{
 
 /** In px, with the gap. */
 const TILE = 50
+const GAP = 4
 const EARLIER = 26
 
 const { t } = useI18n()
 const columns = computed(() => Math.max(1, Math.floor((longest * TILE > room ? room - EARLIER : room) / TILE)))
 const hidden = computed(() => Math.max(0, longest - columns.value))
-const earlier = computed(() => Math.min(hidden.value, show.log?.length ?? 0))
+const earlier = computed(() => Math.min(hidden.value, lastShownIndex(show)))
+const start = computed(() => Math.max(hidden.value, show.snapshot?.index ?? 0))
+/** The snapshot is one tile, as wide as the visible entries that it replaces. */
+const snapshot = computed(() => {
+  const { index = 0, term = 0 } = show.snapshot ?? {}
+  const count = index - hidden.value
+  if (count <= 0) return undefined
+  return { index, term, title: t('raftLab.snapshotUpTo', { index, term }), width: `${String(count * TILE - GAP)}px` }
+})
 
 /** `x=a`, `x+a` or `read x` for the commands of our clients. */
 function shortCommand(command: unknown): string {
@@ -31,8 +41,8 @@ function shortCommand(command: unknown): string {
 }
 
 const tiles = computed(() =>
-  (show.log ?? []).slice(hidden.value).map(({ term, command }, place) => {
-    const index = hidden.value + place + 1
+  (show.log ?? []).slice(start.value - (show.snapshot?.index ?? 0)).map(({ term, command }, place) => {
+    const index = start.value + place + 1
     const isCommitted = index <= (show.commitIndex ?? 0)
     const values = { index, term, command: JSON.stringify(command ?? null) }
     const title = t(isCommitted ? 'raftLab.committedEntry' : 'raftLab.entry', values)
@@ -42,9 +52,16 @@ const tiles = computed(() =>
 </script>
 
 <template>
-  <p v-if="show.log?.length === 0" class="empty small quiet">{{ t('raftLab.emptyLog') }}</p>
+  <p v-if="lastShownIndex(show) === 0" class="empty small quiet">{{ t('raftLab.emptyLog') }}</p>
   <ol v-else class="flex gap-1">
     <li v-if="hidden > 0" class="earlier quiet" :title="t('raftLab.earlier', { count: earlier })">{{ earlier }} …</li>
+    <li v-if="snapshot" :style="{ width: snapshot.width }" :title="snapshot.title" :aria-label="snapshot.title">
+      <span class="entry committed stack" :class="{ odd: snapshot.term % 2 === 1 }">
+        <span class="one-line">{{ t('raftLab.snapshot') }}</span>
+        <span class="one-line">{{ t('raftLab.entryTerm', { term: snapshot.term }) }}</span>
+      </span>
+      <span class="quiet numbers">… {{ snapshot.index }}</span>
+    </li>
     <li v-for="{ index, term, isCommitted, title, text } in tiles" :key="index" :title :aria-label="title">
       <span class="entry stack" :class="{ committed: isCommitted, odd: term % 2 === 1 }">
         <b class="one-line">{{ text }}</b>

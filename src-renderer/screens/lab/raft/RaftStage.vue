@@ -5,6 +5,7 @@ import type { RaftRecording, RecordedRaftNode } from '../../../../src-main/own-r
 import { maxOf } from '../../../../src-main/shared/collections'
 import { messageVerdict } from '../../../../src-main/shared/message-verdict'
 import { storeNumber } from '../../../../src-main/shared/node-number'
+import { lastShownIndex } from '../../../../src-main/shared/shown-entries'
 import { textWords } from '../../../services/text-words'
 import LiveStage from '../../live/LiveStage.vue'
 import type { StageLink, StageMessageView, StageRequest, StageStore } from '../../live/stage-view'
@@ -47,7 +48,7 @@ const nodes = computed(() => recording.moments[position]?.nodes ?? [])
 const showOf = (storeId: number) => nodes.value[storeNumber(storeId) - 1]?.show ?? {}
 const longest = computed(() =>
   maxOf(
-    nodes.value.map(({ show }) => show.log?.length ?? 0),
+    nodes.value.map(({ show }) => lastShownIndex(show)),
     0,
   ),
 )

@@ -1,6 +1,7 @@
 import type { RaftRecording, RecordedRaftMessage } from '../../../../src-main/own-raft/raft-recording'
 import { messageVerdict } from '../../../../src-main/shared/message-verdict'
 import { numberedNodeId } from '../../../../src-main/shared/node-number'
+import { lastShownIndex } from '../../../../src-main/shared/shown-entries'
 import type { TrackState } from '../run-picture'
 import { JSON_STRING } from '../../../../src-main/shared/json-string'
 
@@ -69,7 +70,7 @@ export function arrivingContent({ messages }: RaftRecording, position: number): 
 
 /** Whether any node has a log entry at any time. */
 export const hasLogEntries = ({ moments }: RaftRecording): boolean =>
-  moments.some(({ nodes }) => nodes.some(({ show }) => (show.log?.length ?? 0) > 0))
+  moments.some(({ nodes }) => nodes.some(({ show }) => lastShownIndex(show) > 0))
 
 /** Whether the advice or the lesson is about this position. */
 export const isDecisive = ({ advice, violation }: RaftRecording, at: number): boolean =>
