@@ -57,6 +57,14 @@ describe('raft new', () => {
     expect(read('mine.go')).toBe('a Raft in .go')
   })
 
+  it('writes the template with snapshots, which exists only in JavaScript', async () => {
+    const { raft, read } = commandLine('')
+    await raft('new', '--snapshots', 'mine.mjs')
+    expect(read('mine.mjs')).toBe('a Raft in -snapshots.mjs')
+    expect((await raft('new', '--snapshots', 'mine.go')).stderr).toContain('only in JavaScript')
+    expect((await raft('new', '--snapshots', '--course', 'other.mjs')).stderr).toContain('exclude each other')
+  })
+
   it('puts the adapter for MIT 6.5840 beside raft.go, and says how to build and test it', async () => {
     const { raft, read, write } = commandLine('')
     expect((await raft('new', '--mit', 'labs')).stderr).toContain('labs has no raft.go')

@@ -5,7 +5,7 @@ import { formatRaftRun, parseRaftRun } from '../../src-main/own-raft/run-text'
 import { searchRaft } from '../../src-main/own-raft/search-raft'
 import { classicMistakes } from './classic-mistakes'
 import { reportedMistakes } from './reported-mistakes'
-import { changedCode, templateCode, withNodes } from './template'
+import { changedCode, snapshotTemplateCode, templateCode, withNodes } from './template'
 
 /** Less than 5 s of processor time (`npm run bench:own-raft`). */
 const MOST_RUNS = 500
@@ -41,6 +41,14 @@ it('finds nothing in the template', async () => {
   const result = await withNodes(templateCode, (nodes) => searchRaft(nodes, { seed: 1, isOver: (runs) => runs >= 500 }))
 
   expect(result).toMatchObject({ runs: 500, finding: undefined })
+})
+
+it('finds nothing in the template with snapshots', async () => {
+  const result = await withNodes(snapshotTemplateCode, (nodes) =>
+    searchRaft(nodes, { seed: 1, isOver: (runs) => runs >= 300 }),
+  )
+
+  expect(result).toMatchObject({ runs: 300, finding: undefined })
 })
 
 it('finds figure 8 of the Raft paper from the answers to clients alone', async () => {

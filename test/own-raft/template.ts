@@ -6,6 +6,7 @@ import { ModuleNodes } from '../../src-main/own-raft/module-nodes'
 export type CodeChange = readonly [old: string, replacement: string]
 
 export const templateCode = readFileSync('resources/raft/my-raft.mjs', 'utf8')
+export const snapshotTemplateCode = readFileSync('resources/raft/my-raft-snapshots.mjs', 'utf8')
 
 export function changedCode(changes: readonly CodeChange[], code = templateCode): string {
   return changes.reduce((changed, [old, replacement]) => {

@@ -18,13 +18,17 @@ export const newRaftCommand: Command = {
   details: `FILE ends with ${endings.join(', ')}. An existing file is never changed.`,
   options: [
     { name: 'course', help: 'write the file of the course "Build your own Raft" instead; it ends with .mjs' },
+    { name: 'snapshots', help: 'write a Raft that also has snapshots; it ends with .mjs' },
     ...adapters.map(({ name, help }) => ({ name, placeholder: 'DIR', help })),
   ],
   async run(options, world) {
-    const [adapter, second] = adapters.filter(({ name }) => options.text(name) !== undefined)
-    if (second !== undefined) throw refused('--mit and --etcd exclude each other')
-    if (adapter !== undefined && options.flag('course'))
-      throw refused(`--course and --${adapter.name} exclude each other`)
+    const chosen = adapters.filter(({ name }) => options.text(name) !== undefined)
+    const [first, second] = [
+      ...['course', 'snapshots'].filter((name) => options.flag(name)),
+      ...chosen.map(({ name }) => name),
+    ]
+    if (first !== undefined && second !== undefined) throw refused(`--${first} and --${second} exclude each other`)
+    const [adapter] = chosen
     if (adapter !== undefined) {
       options.expectWords()
       await world.output.write(`${(await adapter.add(world, options.text(adapter.name) ?? '')).join('\n')}\n`)
@@ -40,7 +44,11 @@ export const newRaftCommand: Command = {
       return exitStatus.ok
     }
     if (!endings.includes(ending)) throw refused(`"${file}" must end with ${endings.join(', ')}`)
-    const raftFile = await createExample(world, file, await world.readExampleRaft(`my-raft${ending}`))
+    const hasSnapshots = options.flag('snapshots')
+    if (hasSnapshots && ending !== '.mjs')
+      throw refused(`"${file}" must end with .mjs, because the template with snapshots is only in JavaScript`)
+    const template = hasSnapshots ? 'my-raft-snapshots.mjs' : `my-raft${ending}`
+    const raftFile = await createExample(world, file, await world.readExampleRaft(template))
     const executable = raftFile.slice(0, -ending.length)
     const build = raftCompilers[ending]?.(raftFile, executable).map(quoted).join(' ')
     const byHand = programCommand(world, `raft test --exec ${quoted(quoted(executable))}`)
