@@ -147,6 +147,20 @@ export function unlessInterrupted<Result>(work: Promise<Result>, signal: AbortSi
   return Promise.race([work, interrupted])
 }
 
+/**
+ * Lets long work say how far it has come when the user interrupts it.
+ *
+ * @param describe returns the message of the error CANCELLED
+ */
+export async function reportInterruption<Result>(work: Promise<Result>, describe: () => string): Promise<Result> {
+  try {
+    return await work
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'CANCELLED')) throw thrown
+    throw new SandboxError('CANCELLED', describe(), { cause: thrown })
+  }
+}
+
 /** Formats an error for the terminal, as text or as JSON. */
 export function errorLine(thrown: unknown, json: boolean): string {
   const error = SandboxError.from(thrown)

@@ -18,7 +18,7 @@ import { isLabLink, linkedAddress, linkedRun, runNotInLink } from '../shared/lin
 import { coveragePoints } from '../shared/coverage-points'
 import { ownNodeNames } from '../shared/node-names'
 import type { Command, CommandWorld } from './command'
-import { errorLine, exitStatus, exitStatusOf, jsonLine, printResult } from './command'
+import { errorLine, exitStatus, exitStatusOf, jsonLine, printResult, reportInterruption } from './command'
 import type { Option, ParsedOptions } from './options'
 import { refused } from './options'
 import { searchSeeds } from './search-seeds'
@@ -94,16 +94,20 @@ const searchCommand: Command = {
     const first = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER) ?? 1
     const events = options.wholeNumber('events', 1, Number.MAX_SAFE_INTEGER) ?? DEFAULT_EVENTS
     const startedMs = performance.now()
-    let [tried, total, coverage] = [0, 0, noCoverage]
+    /** Whether a check failed, by seed. */
+    const tried = new Map<number, boolean>()
+    let total = 0
+    let coverage = noCoverage
     let progress = ''
-    const found = await searchSeeds(world, { first, seeds, events, focus, bug }, (result) => {
-      tried += 1
+    const search = searchSeeds(world, { first, seeds, events, focus, bug }, (result, seed) => {
+      tried.set(seed, result.found !== undefined)
       total += result.events
       coverage = addCoverage(coverage, result.coverage)
       const perSecond = Math.round((total / (performance.now() - startedMs)) * 1000)
-      progress = `${counted(tried, 'seed', 'seeds')} of ${String(seeds)}, ${String(total)} events, ${String(perSecond)} a second`
+      progress = `${counted(tried.size, 'seed', 'seeds')} of ${String(seeds)}, ${String(total)} events, ${String(perSecond)} a second`
       world.output.progress(progress)
     })
+    const found = await reportInterruption(search, () => interruptedText(tried, first, seeds))
     world.output.progress(undefined)
     if (found !== undefined) {
       const { seed, result, run } = found
@@ -185,6 +189,17 @@ export const labCommands = {
   run: labCommand(runCommand),
   search: labCommand(searchCommand),
   shrink: labCommand(shrinkCommand),
+}
+
+function interruptedText(tried: ReadonlyMap<number, boolean>, first: number, seeds: number): string {
+  const howFar = `The search was interrupted after ${String(tried.size)} of ${counted(seeds, 'seed')}.`
+  if (tried.size === 0) return howFar
+  const [failed] = [...tried].find(([, hasFailed]) => hasFailed) ?? []
+  if (failed !== undefined) return `${howFar} A check failed: to get that run, use --seed ${String(failed)}.`
+  // Threads finish their seeds in any order.
+  let next = first
+  while (tried.has(next)) next += 1
+  return `${howFar} No check failed in them. To continue, use --seed ${String(next)}.`
 }
 
 function missedText(coverage: Coverage): string {

@@ -27,7 +27,7 @@ interface FoundRun {
 export async function searchSeeds(
   { startLabThread, processors, signal }: Pick<CommandWorld, 'startLabThread' | 'processors' | 'signal'>,
   { first, seeds, events, ...options }: Search,
-  onResult: (result: TriedSeed) => void,
+  onResult: (result: TriedSeed, seed: number) => void,
 ): Promise<FoundRun | undefined> {
   const threads = Array.from(
     { length: Math.min(processors, seeds) },
@@ -43,7 +43,7 @@ export async function searchSeeds(
     while (next < first + seeds && found.size === 0) {
       const seed = next++
       const result = await thread.call('trySeed', String(seed), events, options)
-      onResult(result)
+      onResult(result, seed)
       if (result.found !== undefined) found.set(seed, { seed: String(seed), result, run: result.found.text })
     }
   }

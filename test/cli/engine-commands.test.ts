@@ -71,6 +71,20 @@ describe('engine test', () => {
     expect(status).toBe(0)
   })
 
+  it('names the runs that have not finished when it is interrupted', async () => {
+    const { commands } = commandLine(({ run }) => {
+      if (run === 'conformance') return []
+      commands.interrupt.abort()
+      throw new SandboxError('CANCELLED', 'Interrupted.')
+    })
+    const only = 'conformance,power-loss,volume'
+    const { status, stderr } = await commands.run('engine', 'test', './mine.mjs', '--only', only)
+    expect([status, stderr]).toEqual([
+      130,
+      'CANCELLED: The test was interrupted after 1 of 3 runs. Not finished: power-loss, volume.',
+    ])
+  })
+
   it('omits capabilities of which nothing is known', async () => {
     const { commands } = commandLine(() => [])
     commands.observed = { ...commands.observed, observed: { persistent: true, syncWrites: false } }

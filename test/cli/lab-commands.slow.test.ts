@@ -46,6 +46,18 @@ describe('lab search', () => {
       violation: { check: found.violation.check },
     })
   })
+
+  it('says how many seeds it has tried when it is interrupted, and how to continue', async () => {
+    const commands = new CommandLine()
+    commands.onProgress = (line) => {
+      if (line?.startsWith('2 seeds') === true) commands.interrupt.abort()
+    }
+    const { status, stderr } = await commands.run('lab', 'search', '--seed', '7', '--events', '100')
+    expect([status, stderr]).toEqual([
+      130,
+      'CANCELLED: The search was interrupted after 2 of 100 seeds. No check failed in them. To continue, use --seed 9.',
+    ])
+  })
 })
 
 describe('lab shrink', () => {

@@ -248,6 +248,23 @@ describe('raft test', () => {
     expect(JSON.parse(await unpackLinked(run))).toMatchObject({ title })
   })
 
+  it.each([
+    [undefined, 'The search was interrupted after 1,200 runs.'],
+    [
+      { check: 'liveness', steps: 9 } as const,
+      'The search was interrupted after 1,200 runs, while it shortened a run that breaks liveness.',
+    ],
+  ])('says how far the search has come when it is interrupted, with the finding %j', async (found, sentence) => {
+    const { commands, test } = commandLine(templateCode)
+    commands.runRaftJob = (_source, _job, listeners) => {
+      listeners?.onProgress?.({ runs: 1_200, inputs: 90_000, found })
+      commands.interrupt.abort()
+      return Promise.reject(new SandboxError('CANCELLED', 'Interrupted.'))
+    }
+    const { status, stderr } = await test()
+    expect([status, stderr]).toEqual([130, `CANCELLED: ${sentence}`])
+  })
+
   it('tests again after a change', async () => {
     const { commands, test, write } = commandLine(sendsFirst)
     const steps = [

@@ -11,7 +11,7 @@ import { runNames } from '../../workbench/run-events'
 import type { Baseline } from '../baseline'
 import { baselineLines, baselineOption, keepGoingOption, keepsGoing, knownOutcome, readBaseline } from '../baseline'
 import type { Command, CommandWorld } from '../command'
-import { exitStatus, jsonLine } from '../command'
+import { exitStatus, jsonLine, reportInterruption } from '../command'
 import { engineTextFrom, execOption, refuseUnusedSettings } from '../engine-option'
 import type { JunitCase } from '../junit'
 import { junitOption } from '../junit'
@@ -138,7 +138,7 @@ class PrintedTests {
 
   async run(signal?: AbortSignal): Promise<TestReport> {
     const { json, baseline } = this.#options
-    const first = await this.#tests.run(signal)
+    const first = await reportInterruption(this.#tests.run(signal), () => this.#interruptedText())
     const compared = [...this.#compared]
     // With JSON, each run has one line. Shortening all of many defects would take minutes.
     const results = this.#options.keepsGoing
@@ -177,6 +177,13 @@ class PrintedTests {
       ),
       ...{ notes, hasBaseline: baseline !== undefined, isPartial: endedEarly.length + leftOut.length > 0 },
     }
+  }
+
+  #interruptedText(): string {
+    const { runs } = this.#options
+    const left = runs.filter((run) => !this.#compared.has(run))
+    const howFar = `${String(runs.length - left.length)} of ${counted(runs.length, 'run')}`
+    return `The test was interrupted after ${howFar}. Not finished: ${left.join(', ')}.`
   }
 
   #save(run: RunName, finding: Finding): Promise<SavedFinding> {

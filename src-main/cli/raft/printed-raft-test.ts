@@ -13,7 +13,7 @@ import { quoted } from '../../shared/shell-words'
 import type { Baseline } from '../baseline'
 import { baselineLines, goneFromBaseline, isInBaseline, knownOutcome } from '../baseline'
 import type { CommandWorld } from '../command'
-import { jsonLine } from '../command'
+import { jsonLine, reportInterruption } from '../command'
 import type { JunitCase } from '../junit'
 import { programCommand } from '../own-code'
 import type { ReportedDefect, TestReport } from '../test-summary'
@@ -153,10 +153,17 @@ export class PrintedRaftTest {
       if (runText !== undefined)
         defects.add(await run({ kind: 'replay', run: runText, rules: search.rules }, { signal }), { printed: '' })
     }
-    const searchOnce = async (job: RaftJob) => {
+    const searchOnce = async (job: RaftTestOptions['search']) => {
       printed = ''
-      const onProgress = (progress: RaftSearchProgress) => output.progress(progressLine(progress))
-      return { result: await run(job, { ...listeners, onProgress }), printed }
+      let last: RaftSearchProgress | undefined
+      const onProgress = (progress: RaftSearchProgress) => {
+        last = progress
+        output.progress(progressLine(progress))
+      }
+      const result = await reportInterruption(run(job, { ...listeners, onProgress }), () =>
+        interruptedText(job.seed - search.seed + (last?.runs ?? 0), last?.found?.check, defects),
+      )
+      return { result, printed }
     }
     const result = keepsGoing ? await defects.search(search, searchOnce) : (await searchOnce(search)).result
     if (defects.add(result, { seed: search.seed + (result.found?.inRun ?? 1) - 1, printed }))
@@ -259,6 +266,13 @@ function doubtAbout(runText: string, recording: RaftRecording): string | undefin
   if (isUnfitRun(recording)) return 'no longer fits the code, and proves nothing'
   const [check, fields] = [...impossibleRaftChecks(recording)].find(([each]) => wasSavedFor(runText, each)) ?? []
   return fields && `proves nothing: "show" lacks ${fields.join(', ')} for ${String(check)}`
+}
+
+/** @param shortened the check that fails in the run that was being shortened */
+function interruptedText(runs: number, shortened: string | undefined, { all }: RaftDefects): string {
+  const during = shortened === undefined ? '' : `, while it shortened a run that breaks ${shortened}`
+  const found = all.length === 0 ? '' : ` It had found ${counted(all.length, 'defect')} before.`
+  return `The search was interrupted after ${counted(runs, 'run')}${during}.${found}`
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`

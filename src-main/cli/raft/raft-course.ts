@@ -16,6 +16,7 @@ import type { CourseTask } from '../../shared/words/raft-course/tasks'
 import { courseTasksEn } from '../../shared/words/raft-course/tasks-en'
 import { english, text } from '../../shared/words/text'
 import type { CommandWorld } from '../command'
+import { reportInterruption } from '../command'
 import type { NamedRaft } from './named-raft'
 import { readRaftCode, withNamedRaft } from './named-raft'
 import { raftRecordingText, raftVerdictTitle } from './recording-text'
@@ -61,13 +62,18 @@ export async function testCourseFile(
   const { step, hints } = readCourseMarker(code) ?? { step: COURSE_END, hints: 0 }
   const methods = givenCourseParts(code)
   const source = { module, borrowed: { code: template, methods } }
-  const result = await withNamedRaft(world, { ...raft, source }, signal, (run) =>
+  let tried = 0
+  const search = withNamedRaft(world, { ...raft, source }, signal, (run) =>
     run(courseJob(step), {
       signal,
-      onProgress: ({ runs }) => output.progress(`searching: ${counted(runs, 'run')}`),
+      onProgress: ({ runs }) => {
+        tried = runs
+        output.progress(`searching: ${counted(runs, 'run')}`)
+      },
       onOutput: (printed) => output.note(`The Raft has printed this:\n${printed.trimEnd()}\n`),
     }),
   )
+  const result = await reportInterruption(search, () => `The search was interrupted after ${counted(tried, 'run')}.`)
   const task = taskOf(step)
   if (result.recording !== undefined) {
     const run = raftRecordingText(result.recording, await readRaftCode(world, raft))
