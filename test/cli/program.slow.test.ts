@@ -142,7 +142,9 @@ describe('the program dingo-sandbox as a client', () => {
 
   it('prints the status of a real cluster', async () => {
     expect(await run('status')).toEqual(
-      done(/^COORDINATOR\n\S+ +leader\n\nSTORE[^\n]*\nS1 +NORMAL .*\nRegions: .* degraded\nOnly "doctor" [^\n]*\n$/s),
+      done(
+        /^COORDINATOR +SERVER\nC1 +\S+ +leader\n\nSTORE[^\n]*\nS1 +NORMAL .*\nRegions: .* degraded\nOnly "doctor" [^\n]*\n$/s,
+      ),
     )
     expect(await json('status')).toMatchObject({
       coordinators: [{ address: cluster.ready.coordinators[0], leader: true }],
