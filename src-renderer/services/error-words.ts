@@ -118,6 +118,7 @@ const places: Readonly<Record<KnownCode | Exclude<ErrorCode, UnwordedCode | Othe
   LESSON_NOT_WAITING: 'host',
   RUN_IS_OVER: 'host',
   RUN_FILE_INVALID: 'host',
+  RAFT_CODE_MISSING: 'page',
   LINK_INVALID: 'host',
   INTERNAL: 'host',
 }

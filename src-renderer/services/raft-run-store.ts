@@ -49,7 +49,7 @@ const SEARCH_MS = 5_000
 export const useRaftRunStore = defineStore('raft-run', () => {
   const router = useRouter()
   const opened = shallowRef<Omit<OpenedRaftRun, 'recording'>>()
-  /** The last subject that can run. A link does not replace it, so the user can try the link's run with it. */
+  /** The last subject that was tested or run. A link does not replace it, so the user can try the link's run with it. */
   const own = shallowRef<RaftSubject>()
   const branches = shallowRef<readonly RaftBranch[]>([])
   const shownName = ref(MAIN)
@@ -128,11 +128,7 @@ export const useRaftRunStore = defineStore('raft-run', () => {
   async function openText(run: string): Promise<void> {
     const subject = own.value
     if (subject === undefined) {
-      throw new ReportedError(
-        new SandboxError('RUN_FILE_INVALID', text('raftLab.noSubject'), {
-          advice: text('raftLab.getSubject'),
-        }).serialize(),
-      )
+      throw new ReportedError(new SandboxError('RAFT_CODE_MISSING', text('raftLab.noSubject')).serialize())
     }
     const { recording } = (await work({ kind: 'replay', run }, subject)) ?? {}
     if (recording === undefined) return

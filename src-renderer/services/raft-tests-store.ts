@@ -10,6 +10,7 @@ import { CrashMark } from './crash-mark'
 import { useRaftBenchStore } from './raft-bench-store'
 import { raftInProgram } from './raft-in-program'
 import type { RaftSubject } from './raft-run-store'
+import { useRaftRunStore } from './raft-run-store'
 import { RaftTests } from './raft-tests'
 import { typedRaftRunner } from './typed-raft'
 
@@ -25,6 +26,7 @@ export const useRaftTestsStore = defineStore('raftTests', () => {
   const client = useApiClient()
   const router = useRouter()
   const bench = useRaftBenchStore()
+  const lab = useRaftRunStore()
   /** Each keeps its findings while another one is chosen. */
   const known = new Map<string, BenchedRaft>()
   const chosen = shallowRef<BenchedRaft>()
@@ -63,6 +65,7 @@ export const useRaftTestsStore = defineStore('raftTests', () => {
       chosen.value = choice && (known.get(choice.location) ?? open(choice))
       if (chosen.value === undefined) return
       known.set(chosen.value.location, chosen.value)
+      lab.own = chosen.value.subject
       if (isFirstChoice && crashMark.isLeft.value) return
       void chosen.value.tests.test()
     },

@@ -3,12 +3,15 @@ import { useEventListener } from '@vueuse/core'
 import { ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { DECIDING_BYTES, fileEndings, fileKind, raftFileEndings } from '../../src-main/shared/file-kind'
+import { DECIDING_BYTES, fileEndings, fileKind, raftFileEndings, textOfFile } from '../../src-main/shared/file-kind'
+import { quoted } from '../../src-main/shared/shell-words'
 import type { OpenedItem } from '../../src-main/session/file-opener'
 import { useApiClient } from '../services/api-client'
 import { provideCommands } from '../services/commands/command-registry'
+import { onWebsite } from '../services/commands/platform'
 import { runAction } from '../services/commands/run-command'
 import { notice } from '../services/notice'
+import { codeKind, isJavaScriptModule, openedCode } from '../services/opened-code'
 import { useSessionStore } from '../services/session-store'
 import { useSystemStore } from '../services/system-store'
 import { mayDiscardAll } from '../ui/unsaved-input'
@@ -22,6 +25,7 @@ const system = useSystemStore()
 /** A file is over the page. */
 const isDragging = ref(false)
 const picker = useTemplateRef('picker')
+const endings = [...Object.values(fileEndings), ...raftFileEndings, ...(onWebsite() ? ['.mjs', '.js'] : [])]
 
 provideCommands([
   {
@@ -40,11 +44,9 @@ async function choose(event: Event): Promise<void> {
   if (file !== undefined) await open(file).finally(() => (input.value = ''))
 }
 
-/** File inputs and the editor handle files that are dropped on them. */
-const isForPage = ({ defaultPrevented, target, dataTransfer }: DragEvent) =>
-  !defaultPrevented &&
-  dataTransfer?.types.includes('Files') === true &&
-  !(target instanceof HTMLInputElement && target.type === 'file')
+/** File inputs handle files that are dropped on them. */
+const isForPage = ({ target, dataTransfer }: DragEvent) =>
+  dataTransfer?.types.includes('Files') === true && !(target instanceof HTMLInputElement && target.type === 'file')
 
 // Without this, the browser would leave the page to show the file.
 useEventListener(document, 'dragover', (event) => {
@@ -55,13 +57,16 @@ useEventListener(document, 'dragleave', ({ relatedTarget }) => {
   // Otherwise it is over another element.
   if (!relatedTarget) isDragging.value = false
 })
-useEventListener(document, 'drop', (event) => {
+// Before an editor gets the file, which would paste it into the middle of its code.
+useEventListener(document, 'drop', drop, { capture: true })
+
+function drop(event: DragEvent): void {
   isDragging.value = false
   if (!isForPage(event)) return
   event.preventDefault()
   const [file] = event.dataTransfer?.files ?? []
   if (file !== undefined) void open(file)
-})
+}
 
 async function open(file: File): Promise<void> {
   // About an earlier file.
@@ -73,7 +78,7 @@ async function open(file: File): Promise<void> {
     .catch(() => new ArrayBuffer())
   const kind = fileKind(new Uint8Array(beginning))
   if (kind === undefined) {
-    showUnknown(file.name)
+    await openCode(file, textOfFile(new Uint8Array(beginning)))
     return
   }
   // A saved cluster replaces the open one, and a run the one that the Lab shows on all screens.
@@ -83,6 +88,21 @@ async function open(file: File): Promise<void> {
     const content = new Uint8Array(await file.arrayBuffer())
     await router.push(await client.files.open.mutate({ name: file.name, content }))
   })
+}
+
+/** Only the website runs code that a page has read, because there it can harm nothing (docs/security.md#files-and-links). */
+async function openCode({ name, size }: File, code: string): Promise<void> {
+  const kind = size > DECIDING_BYTES ? undefined : codeKind(code)
+  if (kind === undefined) {
+    showUnknown(name)
+  } else if (onWebsite() && isJavaScriptModule(code)) {
+    openedCode.value = { kind, code }
+    await router.push(kind === 'raft' ? '/workbench/raft' : '/workbench')
+  } else {
+    const command = `dingo-sandbox ${kind} test ${quoted(`./${name}`)}`
+    const text = t(onWebsite() ? 'openFile.onlyJavaScript' : 'openFile.isCode', { name, command })
+    notice.value = { kind: 'reason', title: t('error.known.FILE_UNKNOWN.what'), text }
+  }
 }
 
 function showUnknown(name: string): void {
@@ -116,14 +136,7 @@ watch(
 </script>
 
 <template>
-  <input
-    ref="picker"
-    type="file"
-    :accept="[...Object.values(fileEndings), ...raftFileEndings].join()"
-    :aria-label="t('openFile.title')"
-    hidden
-    @change="choose"
-  />
+  <input ref="picker" type="file" :accept="endings.join()" :aria-label="t('openFile.title')" hidden @change="choose" />
   <p v-if="isDragging" class="drop">{{ t('openFile.drop') }}</p>
 </template>
 

@@ -4,7 +4,9 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { twoLeadersRun } from '../own-raft/two-leaders'
 import { brokenRules } from './support/page-checks'
+import { dropFile } from './support/page-scripts.js'
 import type { RunningProgram } from './support/window-hosts'
 import { asWebsite } from './support/window-hosts'
 
@@ -112,6 +114,17 @@ describe('the Workbench of the website', () => {
     await editor().getByText('// A raw engine to start from').waitFor()
     await editor().press('?')
     expect(await page.getByRole('dialog').count()).toBe(0)
+  })
+
+  it('asks for the code of a dropped run, and replays it with a Raft that is dropped, too', async () => {
+    const drop = (name: string, content: string) =>
+      page.evaluate(dropFile, { name, base64: Buffer.from(content).toString('base64') })
+    await drop('a.run', twoLeadersRun)
+    await page.getByText('The code for this run is missing').waitFor()
+    await drop('mine.mjs', `// My Raft\n${await readFile('resources/raft/my-raft.mjs', 'utf8')}`)
+    await page.getByRole('textbox', { name: 'Code of my-raft.mjs' }).getByText('// My Raft').waitFor()
+    await drop('a.run', twoLeadersRun)
+    await page.getByText('waits too long, and asks for votes').first().waitFor()
   })
 
   it('runs no code in the frame of the engines if a link opens it', async () => {

@@ -1,13 +1,16 @@
 <script setup lang="ts">
 import type { EditorView } from '@codemirror/view'
 import { useDebounceFn } from '@vueuse/core'
-import { onBeforeUnmount, onMounted, useTemplateRef } from 'vue'
+import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { runAction } from '../../services/commands/run-command'
+import type { CodeKind } from '../../services/opened-code'
+import { openedCode } from '../../services/opened-code'
 import { createCodeEditor, showCodeLine } from '../../ui/code-editor'
 
 /** The code of the example, in a browser tab. Each change is saved and tested. */
-const { name, read, change } = defineProps<{
+const { kind, name, read, change } = defineProps<{
+  kind: CodeKind
   name: string
   read: () => Promise<string>
   /** Without code, it restores the original. */
@@ -30,6 +33,19 @@ async function save(): Promise<void> {
 }
 const saveSoon = useDebounceFn(save, SAVE_AFTER_MS)
 
+/** The user can undo this edit. */
+function replaceCode(code: string): void {
+  editor?.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: code } })
+}
+
+function takeOpenedCode(): void {
+  if (editor === undefined || openedCode.value?.kind !== kind) return
+  replaceCode(openedCode.value.code)
+  openedCode.value = undefined
+  void save()
+}
+watch(openedCode, takeOpenedCode)
+
 onMounted(async () => {
   saved = await read()
   if (frame.value === null) return
@@ -39,6 +55,7 @@ onMounted(async () => {
     syntaxMessage: t('workbench.code.syntax'),
     onChange: () => void saveSoon(),
   })
+  takeOpenedCode()
   if (firstLine !== undefined) showCodeLine(editor, firstLine)
 })
 onBeforeUnmount(() => {
@@ -56,7 +73,7 @@ defineExpose({
   async restore(): Promise<void> {
     await change()
     saved = await read()
-    editor?.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: saved } })
+    replaceCode(saved)
   },
 })
 </script>

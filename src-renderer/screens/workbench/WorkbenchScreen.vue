@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { ChartNoAxesColumn, RotateCcw } from '@lucide/vue'
-import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTemplateRef } from 'vue'
+import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { onWebsite } from '../../services/commands/platform'
@@ -12,6 +12,7 @@ import { quoted } from '../../../src-main/shared/shell-words'
 import type { TextValue } from '../../../src-main/shared/words/text'
 import { failsUnderStrace } from '../../../src-main/shared/fails-under-strace'
 import type { NumberedCall } from '../../services/engine-calls-store'
+import { openedCode } from '../../services/opened-code'
 import ScreenFrame from '../../services/ScreenFrame.vue'
 import UnfinishedTest from '../../services/UnfinishedTest.vue'
 import { useWorkbenchStore } from '../../services/workbench-store'
@@ -126,6 +127,13 @@ async function choose(engineId: string): Promise<void> {
   show({ run: undefined, bug: undefined, step: undefined, view: undefined })
   await runAction(t('screen.workbench'), () => workbench.choose(engineId))
 }
+
+// Only the example has an editor.
+watch(
+  () => openedCode.value?.kind === 'engine' && view.value !== undefined && engine.value?.kind !== 'example',
+  (needsExample) => needsExample && void choose('example'),
+  { immediate: true },
+)
 
 const testWithheld = () => runAction(t('screen.workbench'), workbench.testWithheld)
 const chooseFile = () => runAction(t('workbench.chooseFile'), workbench.chooseFile)
@@ -260,6 +268,7 @@ provideCommands(
           <ExampleEditor
             v-if="onWebsite() && engine.kind === 'example'"
             ref="editor"
+            kind="engine"
             :name="engine.title"
             :read="workbench.exampleCode"
             :change="workbench.changeExample"

@@ -1,10 +1,12 @@
+import { readFileSync } from 'node:fs'
 import { flushPromises, mount } from '@vue/test-utils'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { OpenedItem } from '../../../src-main/session/file-opener'
 import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import { text } from '../../../src-main/shared/words/text'
 import OpenFile from '../../../src-renderer/shell/OpenFile.vue'
 import { notice } from '../../../src-renderer/services/notice'
+import { openedCode } from '../../../src-renderer/services/opened-code'
 import { useSystemStore } from '../../../src-renderer/services/system-store'
 import { FakeApi, someInfo } from '../support/fake-api'
 
@@ -18,6 +20,7 @@ beforeEach(() => {
 afterEach(() => {
   page.unmount()
   notice.value = undefined
+  openedCode.value = undefined
 })
 
 const shownPath = () => api.router.currentRoute.value.path
@@ -70,6 +73,38 @@ describe('a file that is dropped on the page', () => {
     }
     expect([await isAnnounced('dragover'), await isAnnounced('dragleave')]).toEqual([true, false])
     expect([await isAnnounced('dragover'), await isAnnounced('drop')]).toEqual([true, false])
+  })
+})
+
+describe('code that is dropped on the page', () => {
+  const example = (path: string) => new File([readFileSync(`resources/${path}`, 'utf8')], path.split('/')[1] ?? '')
+  function pretendWebsite(): void {
+    delete document.documentElement.dataset['served']
+    onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
+  }
+
+  it.each([
+    ['raft/my-raft.mjs', 'raft', '/workbench/raft'],
+    ['engines/my-engine.mjs', 'engine', '/workbench'],
+  ])('goes to the Workbench of the website if it is %s', async (path, kind, screen) => {
+    pretendWebsite()
+    await drag('drop', [example(path)])
+    await expect.poll(shownPath).toBe(screen)
+    expect(openedCode.value).toEqual({ kind, code: await example(path).text() })
+  })
+
+  it.each(['go', 'py', 'rs'])('gets the command that tests it if the website cannot run .%s', async (ending) => {
+    pretendWebsite()
+    await drag('drop', [example(`raft/my-raft.${ending}`)])
+    await expect
+      .poll(() => notice.value)
+      .toMatchObject({ text: expect.stringContaining(`run: dingo-sandbox raft test ./my-raft.${ending}`) as string })
+  })
+
+  it('does not run outside of the website', async () => {
+    await drag('drop', [example('raft/my-raft.mjs')])
+    await expect.poll(() => notice.value).toMatchObject({ text: expect.stringContaining('with your rights') as string })
+    expect([openedCode.value, api.calls]).toEqual([undefined, []])
   })
 })
 

@@ -145,7 +145,13 @@ export const en = {
       help: 'Help',
     },
   },
-  openFile: { title: 'Open a file …', drop: 'Drop the file to open it' },
+  openFile: {
+    title: 'Open a file …',
+    drop: 'Drop the file to open it',
+    isCode:
+      '{name} is code, which would run with your rights. To test it, choose it on the Workbench, or run: {command}',
+    onlyJavaScript: 'The website runs only JavaScript. To test {name}, install the program and run: {command}',
+  },
   search: {
     confirm: 'Choose it again to confirm',
     title: 'Search',

@@ -7,6 +7,7 @@ import { provideCommands } from '../../../services/commands/command-registry'
 import { onWebsite } from '../../../services/commands/platform'
 import { runAction } from '../../../services/commands/run-command'
 import ErrorCard from '../../../services/ErrorCard.vue'
+import { openedCode } from '../../../services/opened-code'
 import { useRaftBenchStore } from '../../../services/raft-bench-store'
 import { isOpenFinding } from '../../../services/raft-tests'
 import { useRaftTestsStore } from '../../../services/raft-tests-store'
@@ -78,6 +79,13 @@ const choices = computed<readonly MenuItem[]>(() =>
   })),
 )
 
+// Only the example has an editor.
+watch(
+  () => (openedCode.value?.kind === 'raft' && raft.value === undefined ? examples.value[0]?.raftId : undefined),
+  (raftId) => raftId !== undefined && void choose(raftId),
+  { immediate: true },
+)
+
 provideCommands(
   [{ id: 'workbench.testAgain', title: () => t('workbench.testAgain'), group: 'run', run: () => void testAgain() }],
   () => raft.value !== undefined,
@@ -119,6 +127,7 @@ provideCommands(
         <ExampleEditor
           v-if="onWebsite()"
           ref="editor"
+          kind="raft"
           :name="raft.title"
           :read="readExample"
           :change="store.changeExample"

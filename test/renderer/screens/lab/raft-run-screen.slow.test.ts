@@ -276,7 +276,7 @@ describe('the address', () => {
 
 it('replays a text with the open Raft, and says what is needed without one', async () => {
   const raft = await visit()
-  await expect(raft.openText(twoLeadersRun)).rejects.toThrow('needs the code of a Raft')
+  await expect(raft.openText(twoLeadersRun)).rejects.toMatchObject({ reported: { code: 'RAFT_CODE_MISSING' } })
   await raft.openByHand(subject)
   await raft.openText(twoLeadersRun)
   await flushPromises()

@@ -92,6 +92,13 @@ describe('Raft on the workbench screen', () => {
     expect([api.router.currentRoute.value.path, branch?.recording.steps]).toEqual(['/lab/raft', 7])
   })
 
+  it('lets the Lab replay the text of a run with the tested Raft', async () => {
+    await open(votesFirst)
+    const lab = useRaftRunStore(api.pinia)
+    await lab.openText(twoLeadersRun)
+    expect(lab.branch?.recording.violation?.check).toBe('election-safety')
+  })
+
   it('replays a finding after each save, and searches again only when it is fixed', async () => {
     const { screen, save, rows } = await open(votesFirst)
     const searches = () => jobs.filter(({ kind }) => kind === 'search').length
