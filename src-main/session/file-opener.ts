@@ -2,6 +2,7 @@ import { basename } from 'node:path'
 import { toDiskPath } from '../cluster/disk-path'
 import type { Disk } from '../env'
 import { MOST_FILE_BYTES } from '../inspection/saved-cluster/file-limit'
+import type { RaftLogFile, ShownLogRun } from '../own-raft/log/raft-log-file'
 import { Emitter } from '../shared/emitter'
 import type { FileKind } from '../shared/file-kind'
 import { exactTextOfFile, fileKind, textOfFile } from '../shared/file-kind'
@@ -28,8 +29,7 @@ export interface OpenedItem {
 /** A file about a user's Raft. Only the page has that Raft, so it repeats a run. */
 export type OpenedRaftFile = { readonly fileId: number; readonly name: string } & (
   | { readonly run: string }
-  /** A PackedRaftLog as JSON, which is many times faster than the API's own format. */
-  | { readonly log: string }
+  | ShownLogRun
 )
 
 /** Of files that are text. No run or list of operations is longer, and the clusters wait while it is read. */
@@ -53,7 +53,7 @@ export class FileOpener {
   /** @returns unsubscribes */
   readonly onItem = this.#items.event
   #last: OpenedItem | undefined
-  #raftFile: OpenedRaftFile | undefined
+  #raftFile: { readonly fileId: number; readonly name: string; readonly content: string | RaftLogFile } | undefined
 
   constructor(parts: FileOpenerParts) {
     this.#parts = parts
@@ -64,10 +64,19 @@ export class FileOpener {
     return this.#last
   }
 
-  /** @param fileId of the address that {@link open} has returned @throws SandboxError LINK_INVALID unless it is the last one */
-  raftFile(fileId: number): OpenedRaftFile {
-    if (this.#raftFile?.fileId === fileId) return this.#raftFile
-    throw new SandboxError('LINK_INVALID', text('raftLog.closed'), { advice: text('raftLog.openAgain') })
+  /**
+   * Returns the log or the run of a user's Raft that was opened last.
+   *
+   * @param fileId of the address that {@link open} has returned
+   * @param test chooses a run of a log that has several, from 1
+   * @throws SandboxError LINK_INVALID unless it is the last file; RUN_FILE_INVALID
+   */
+  raftFile(fileId: number, test?: number): OpenedRaftFile {
+    if (this.#raftFile?.fileId !== fileId) {
+      throw new SandboxError('LINK_INVALID', text('raftLog.closed'), { advice: text('raftLog.openAgain') })
+    }
+    const { name, content } = this.#raftFile
+    return typeof content === 'string' ? { fileId, name, run: content } : { fileId, name, ...content.read(test) }
   }
 
   /**
@@ -91,18 +100,18 @@ export class FileOpener {
         this.#parts.workbench.openFile(name, exactTextOfFile(content))
         return '/workbench?view=file'
       case 'raftRun':
-        return this.#keepRaftFile(name, { run: exactTextOfFile(content) })
+        return this.#keepRaftFile(name, exactTextOfFile(content))
       case 'raftLog': {
         // Most users never open one.
-        const { packedRaftLogOf } = await import('../own-raft/log/pack-raft-log')
-        return this.#keepRaftFile(name, { log: JSON.stringify(packedRaftLogOf(textOfFile(content))) })
+        const logs = await import('../own-raft/log/raft-log-file')
+        return this.#keepRaftFile(name, new logs.RaftLogFile(textOfFile(content)))
       }
     }
   }
 
-  #keepRaftFile(name: string, content: { readonly run: string } | { readonly log: string }): string {
+  #keepRaftFile(name: string, content: string | RaftLogFile): string {
     const fileId = (this.#raftFile?.fileId ?? 0) + 1
-    this.#raftFile = { fileId, name, ...content }
+    this.#raftFile = { fileId, name, content }
     return `${RAFT_RUN_PATH}?file=${String(fileId)}`
   }
 

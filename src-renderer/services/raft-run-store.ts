@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef } from 'vue'
 import { useRouter } from 'vue-router'
+import type { ShownLogRun } from '../../src-main/own-raft/log/raft-log-file'
 import type { RaftJob, RaftJobResult } from '../../src-main/own-raft/raft-job'
 import type { RaftRecording } from '../../src-main/own-raft/raft-recording'
 import type { RunRaftJob } from '../../src-main/own-raft/raft-runner'
@@ -31,7 +32,13 @@ export interface RaftSubject {
   /** Shows a line of the code, from 1. */
   readonly openLine?: ((line: number) => void) | undefined
   /** Of the log of a real run, which the program keeps until the next one. */
-  readonly log?: { readonly fileId: number; readonly events: number; readonly otherLines: number } | undefined
+  readonly log?: OpenedLog | undefined
+}
+
+interface OpenedLog extends Pick<ShownLogRun, 'tests' | 'test'> {
+  readonly fileId: number
+  readonly events: number
+  readonly otherLines: number
 }
 
 export interface OpenedRaftRun {

@@ -79,7 +79,9 @@ export const filesRouter = router({
     .input(z.strictObject({ name: z.string().max(1_000), content: bytesUpTo(MOST_FILE_BYTES) }))
     .mutation(({ ctx, input }) => ctx.files.open(input.name, input.content)),
   /** The log or run of a user's Raft that was opened last. */
-  raftFile: procedure.input(z.strictObject({ fileId: id })).query(({ ctx, input }) => ctx.files.raftFile(input.fileId)),
+  raftFile: procedure
+    .input(z.strictObject({ fileId: id, test: id.optional() }))
+    .query(({ ctx, input }) => ctx.files.raftFile(input.fileId, input.test)),
 })
 
 const change = z.strictObject({

@@ -28,8 +28,8 @@ const forms = {
 } as const
 const kinds = Object.keys(forms)
 const namesEvent = new RegExp(`(?<!\\\\)"event"\\s*:\\s*"(${kinds.join('|')})"`)
-/** Also if it ends before its kind, or the kind is misspelled. */
-const looksLikeEvent = (content: string): boolean =>
+/** Whether a line is meant as an event, also if it ends before its kind, or the kind is misspelled. */
+export const looksLikeEvent = (content: string): boolean =>
   namesEvent.test(content) || (/(?<!\\)"ms"\s*:/.test(content) && /(?<!\\)"node"\s*:/.test(content))
 
 export interface LoggedMessage {
@@ -81,8 +81,13 @@ export const badLogLine = (line: number, problem: TextValue): SandboxError =>
 /** Sorts S2 before S10. */
 export const byLoggedName = new Intl.Collator('en', { numeric: true }).compare
 
-/** @throws SandboxError RUN_FILE_INVALID with the line */
-export function parseLogEvents(logText: string): LogEvents {
+/**
+ * Reads the events of one run.
+ *
+ * @param lineNumbers in the file, if the text is only a part of it
+ * @throws SandboxError RUN_FILE_INVALID with the line
+ */
+export function parseLogEvents(logText: string, lineNumbers: readonly number[] = []): LogEvents {
   const lines = logText.split('\n')
   const events: LogEvent[] = []
   const latest = new Map<string, LogEvent>()
@@ -90,11 +95,11 @@ export function parseLogEvents(logText: string): LogEvents {
   let otherLines = 0
   let cutLine: number | undefined
   for (const [place, content] of lines.entries()) {
-    const line = place + 1
+    const line = lineNumbers[place] ?? place + 1
     const { fields, rest } = /"event"|"ms"/.test(content) ? objectIn(content) : { fields: undefined, rest: '' }
     // The object that was found may be only the message of an event without its end, or the second event of the line.
     if (looksLikeEvent(rest)) {
-      if (line < lines.length) {
+      if (place < lines.length - 1) {
         throw badLogLine(line, text('raftLog.bad.json', { content: printableLine(content.slice(0, 200)) }))
       }
       // A program that is killed may leave half a line, without a line break.

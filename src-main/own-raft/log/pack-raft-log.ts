@@ -22,11 +22,11 @@ function countKept(before: readonly ShownEntry[], after: readonly ShownEntry[]):
 }
 
 /** Reads a log for `unpackRaftLog` of the page. @throws SandboxError RUN_FILE_INVALID with the line */
-export function packedRaftLogOf(logText: string): PackedRaftLog {
+export function packedRaftLogOf(...run: Parameters<typeof readRaftLog>): PackedRaftLog {
   const {
     recording: { moments: whole, ...recording },
     ...log
-  } = readRaftLog(logText)
+  } = readRaftLog(...run)
   const moments = whole.map(({ nodes, ...moment }, at) => {
     const place = recording.names.indexOf(moment.node ?? '')
     const [before, node] = [whole[at - 1]?.nodes[place], nodes[place]]

@@ -7,6 +7,7 @@ import type { MatchedMessage } from './log-messages'
 import { matchMessages } from './log-messages'
 import { loggedMessageLine, LogMoments } from './log-moments'
 import { checkLoggedAnswers, collectRequests, recordedRequests } from './log-requests'
+import type { LoggedRun } from './split-raft-log'
 
 /** The log of a run that the program did not steer. */
 export interface CheckedRaftLog {
@@ -17,15 +18,18 @@ export interface CheckedRaftLog {
   readonly otherLines: number
   /** The checks that were not possible, and why. */
   readonly notes: readonly TextValue[]
+  /** The signs that the log has several runs, which would make the verdict wrong. */
+  readonly doubts: readonly TextValue[]
 }
 
 /**
  * Reads JSON lines (docs/raft-logs.md), and finds the first broken rule. Time and memory grow with the length of the text.
  *
+ * @param part says more about the text, if `splitRaftLog` has returned it
  * @throws SandboxError RUN_FILE_INVALID with the line
  */
-export function readRaftLog(logText: string): CheckedRaftLog {
-  const { events, names, otherLines, cutLine } = parseLogEvents(logText)
+export function readRaftLog(logText: string, part?: Pick<LoggedRun, 'lineNumbers' | 'isMixed'>): CheckedRaftLog {
+  const { events, names, otherLines, cutLine } = parseLogEvents(logText, part?.lineNumbers)
   const { messages, skewMs } = matchMessages(events)
   // The message that shows the difference has also been on its way for some time.
   const slackMs = 2 * skewMs
@@ -42,6 +46,10 @@ export function readRaftLog(logText: string): CheckedRaftLog {
       .sort((one, other) => one.sentAt - other.sentAt),
     requests: recordedRequests(requests, positionOf),
   }
+  const doubts = [
+    ...(part?.isMixed === true ? [text('raftLog.note.parallel')] : []),
+    ...(violation === undefined ? [] : signsOfAnotherRun(events)),
+  ]
   const notes = [
     ...(cutLine === undefined ? [] : [text('raftLog.note.cut', { line: String(cutLine) })]),
     ...(skewMs > 0 ? [text('raftLog.note.clocks', { ms: Math.ceil(skewMs) })] : []),
@@ -51,7 +59,7 @@ export function readRaftLog(logText: string): CheckedRaftLog {
       : [text('raftLog.note.noReads')]),
     ...missingFields(events),
   ]
-  return { recording, events: events.length, otherLines, notes }
+  return { recording, events: events.length, otherLines, notes, doubts }
 }
 
 /** @param hasReceives otherwise all messages would look lost */
@@ -65,6 +73,19 @@ function recordedMessage(
   const arrivedAt = (hasReceives ? receives : [first]).map(positionOf)
   const sentAt = Math.min(positionOf(first), arrivedAt[0] ?? Infinity)
   return { from, to, label, line: loggedMessageLine(first.message), sentAt, arrivedAt }
+}
+
+/** Without the lines of `go test -v`, nothing else shows where a test begins. */
+function signsOfAnotherRun(events: readonly LogEvent[]): readonly TextValue[] {
+  const terms = new Map<string, number>()
+  for (const event of events) {
+    if (event.kind !== 'show' || event.show.term === undefined) continue
+    if (event.show.term < (terms.get(event.node) ?? 0)) {
+      return [text('raftLog.note.termBack', { node: event.node, line: String(event.line) })]
+    }
+    terms.set(event.node, event.show.term)
+  }
+  return []
 }
 
 function missingFields(events: readonly LogEvent[]): readonly TextValue[] {

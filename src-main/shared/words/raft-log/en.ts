@@ -7,7 +7,7 @@ export const en = {
     field: '“{field}” is missing or not valid. The line must look like {form}',
     first:
       'the first entry has the index {index}, but “log” must begin with entry {expected}. If the entries before it are in a snapshot, add “snapshot”: the index and term of the last one.',
-    back: 'the time of {node} is much earlier than in line {before}. A file must have one run, and a clock that continues after a restart.',
+    back: 'the time of {node} is much earlier than in line {before}. The clock must continue after a restart. If a new test begins here, print a line “=== RUN NAME” before it.',
     nodes: 'a log can have at most {most} nodes, but this one has {names}.',
     long: 'a log can have at most {most} events. Leave out heartbeats, or the end.',
     id: 'line {before} has another request with the same id. Give each request its own id.',
@@ -31,6 +31,10 @@ export const en = {
     '{node} commits entry {index}, but no majority shows it: even a second later, it is missing on {lacking}. This assumes that the clocks of the nodes agree.',
   ifComplete: 'This assumes that the log has all writes, and that the clocks of the nodes agree.',
   note: {
+    parallel:
+      'Tests ran in parallel, so this run may have lines of another one. Print with t.Log, or use “go test -v -parallel 1”.',
+    termBack:
+      'The term of {node} goes back in line {line}. If a new test begins there, use “go test -v”, or print a line “=== RUN NAME” before each test.',
     cut: 'Line {line} was skipped: the file ends before this event is complete.',
     clocks:
       'The clocks differ by at least {ms} ms: a message arrives before it is sent. The checks allow for twice that.',

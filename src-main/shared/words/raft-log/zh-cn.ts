@@ -9,7 +9,7 @@ export const zhCN: Texts<typeof en> = {
     field: '“{field}”缺失或无效。这一行应当形如 {form}',
     first:
       '第一个条目的索引是 {index}，但“log”必须从条目 {expected} 开始。如果之前的条目在快照中，请加上“snapshot”：其中最后一个条目的索引和任期。',
-    back: '{node} 的时间比第 {before} 行早得多。一个文件只能包含一次运行，而且时钟在重启后不能归零。',
+    back: '{node} 的时间比第 {before} 行早得多。时钟在重启后不能归零。如果新的测试从这里开始，请在它之前打印一行“=== RUN NAME”。',
     nodes: '日志文件最多可以有 {most} 个节点，这里却有 {names}。',
     long: '日志文件最多可以有 {most} 个事件。请去掉心跳或末尾部分。',
     id: '第 {before} 行的另一个请求用了相同的 ID。请给每个请求一个不同的 ID。',
@@ -33,6 +33,9 @@ export const zhCN: Texts<typeof en> = {
     '{node} 提交了条目 {index}，但显示该条目的节点不到多数：一秒之后，{lacking} 上仍然没有它。前提是各节点的时钟一致。',
   ifComplete: '前提是日志文件包含所有写入，而且各节点的时钟一致。',
   note: {
+    parallel: '有测试并行运行，因此这次运行可能混有其他测试的输出。请用 t.Log 打印，或使用“go test -v -parallel 1”。',
+    termBack:
+      '{node} 的任期在第 {line} 行变小了。如果新的测试从那里开始，请使用“go test -v”，或在每个测试之前打印一行“=== RUN NAME”。',
     cut: '已跳过第 {line} 行：文件在这个事件写完之前就结束了。',
     clocks: '各节点的时钟至少相差 {ms} ms：有消息在发出之前就到达了。检查时允许两倍于此的误差。',
     undecided: '有 {count} 个键的结果没有检查：同时进行的请求太多。',

@@ -90,8 +90,7 @@ export function useRaftAddress() {
     const run = await packed.value
     if (!isLatest() || !isHere() || opening.value > 0 || raft.branch === undefined) return
     isTooLong.value = run === undefined
-    const file = files.fileId.value
-    const query = { ...(run === undefined ? file !== undefined && { file } : { run }), step: String(raft.position) }
+    const query = { ...(run === undefined ? files.query.value : { run }), step: String(raft.position) }
     written = router.resolve({ query }).fullPath
     await router.replace({ query })
   }
@@ -99,13 +98,13 @@ export function useRaftAddress() {
   if (raft.opened === undefined) void restore(raft, router)
   watch(
     router.currentRoute,
-    async ({ fullPath, query: { run, file, step } }) => {
+    async ({ fullPath, query: { run, file, test, step } }) => {
       if (!isHere() || fullPath === written) return
       opening.value += 1
       linkError.value = undefined
       try {
         if (typeof run === 'string') await follow(run)
-        else if (typeof file === 'string') await files.open(Number(file))
+        else if (typeof file === 'string') await files.open(Number(file), Number(test) || undefined)
         if (step !== undefined) raft.goTo(Math.trunc(Number(step)) || 0)
       } catch (thrown) {
         linkError.value = thrown instanceof SandboxError ? thrown.serialize() : toApiError(thrown)

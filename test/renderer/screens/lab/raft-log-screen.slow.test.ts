@@ -3,8 +3,10 @@ import type { Window as HappyWindow } from 'happy-dom'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { PackedRaftLog } from '../../../../src-main/own-raft/log/pack-raft-log'
 import { packedRaftLogOf } from '../../../../src-main/own-raft/log/pack-raft-log'
+import { RaftLogFile } from '../../../../src-main/own-raft/log/raft-log-file'
 import { readRaftLog } from '../../../../src-main/own-raft/log/read-raft-log'
 import RaftRunScreen from '../../../../src-renderer/screens/lab/raft/RaftRunScreen.vue'
+import RunMenu from '../../../../src-renderer/screens/lab/RunMenu.vue'
 import { unpackRaftLog } from '../../../../src-renderer/services/unpack-raft-log'
 import { FakeApi } from '../../support/fake-api'
 
@@ -34,7 +36,7 @@ it('gets the whole log from the program, without the entries of all nodes in eac
 it('opens a log at its first broken rule, with bars, and lists only the steps around the cursor', async () => {
   ;(window as unknown as HappyWindow).happyDOM.setViewport({ width: 1440 })
   const api = new FakeApi()
-  api.answers.set('files.raftFile', () => ({ fileId: 1, name: 'test.log', log: packed }))
+  api.answers.set('files.raftFile', () => ({ fileId: 1, name: 'test.log', tests: [''], test: 1, log: packed }))
   await api.router.push('/lab/raft?file=1')
   const screen = mount(RaftRunScreen, { global: { plugins: [api.plugin('en')] } })
   onTestFinished(() => screen.unmount())
@@ -50,4 +52,20 @@ it('opens a log at its first broken rule, with bars, and lists only the steps ar
   expect(screen.findAll('.sentences li').length).toBeLessThan(200)
   await screen.get('.sentences .end button').trigger('click')
   expect(screen.get('[role=slider]').attributes('aria-valuenow')).toBe('7')
+})
+
+it('opens the test of a log that breaks a rule, and offers the others in the menu', async () => {
+  const leads = (node: string) => JSON.stringify({ ms: 1, node, event: 'show', role: 'leader', term: 1 })
+  const file = new RaftLogFile(['=== RUN TestOne', leads('a'), '=== RUN TestTwo', leads('a'), leads('b')].join('\n'))
+  const api = new FakeApi()
+  api.answers.set('files.raftFile', ({ test }: { test?: number }) => ({ fileId: 1, name: 'a.log', ...file.read(test) }))
+  await api.router.push('/lab/raft?file=1')
+  const screen = mount(RaftRunScreen, { global: { plugins: [api.plugin('en')] } })
+  onTestFinished(() => screen.unmount())
+  await vi.waitFor(() => expect(screen.text()).toContain('a.log 2/2 TestTwo'))
+  expect(screen.get('h2').text()).toBe('Two nodes lead the same term')
+  const { items } = screen.getComponent(RunMenu).props()
+  items.find(({ label }) => label === '1. TestOne')?.run()
+  await vi.waitFor(() => expect(screen.text()).toContain('a.log 1/2 TestOne'))
+  expect(screen.text()).not.toContain('Two nodes lead the same term')
 })
