@@ -124,7 +124,8 @@ export class ShownWatch {
     const { history } = this.#group
     if (last === undefined) history.append(node.log.cachedEntries(history.lastIndex + 1, index + 1))
     if (committed > commitIndex) this.#note = text('ownRaft.broken.inSnapshot', { node: name, index })
-    for (const checker of this.#checkers) checker.commits?.(record, index)
+    const proven = isStart && index > history.lastIndex ? this.#committedAtPowerCut(node, index) : index
+    for (const checker of this.#checkers) checker.commits?.(record, proven)
     this.#note = undefined
     record.commit = index
     return true
@@ -206,6 +207,17 @@ export class ShownWatch {
     }
     this.#note = undefined
     return true
+  }
+
+  /**
+   * A leader may commit an entry of its own term, save a snapshot of older entries, and lose power before it has shown
+   * either. Returns the index of that entry, or the given one if no majority has such an entry.
+   */
+  #committedAtPowerCut({ record, log }: WatchedNode, index: number): number {
+    for (let own = index; own <= log.lastIndex; own += 1) {
+      if (log.term(own) === record.lastLedTerm && this.#isOnMajority(own, log.term(own))) return own
+    }
+    return index
   }
 
   #isOnMajority(index: number, term: number): boolean {

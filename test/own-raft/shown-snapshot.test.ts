@@ -48,6 +48,20 @@ describe('the checks of a Raft with snapshots', () => {
     expect(firstViolation([...compacted, ...shows])).toBeUndefined()
   })
 
+  it.each([
+    [[1, 1, 1, 2], undefined],
+    [[1, 1, 1], 'committed-in-own-term'],
+  ])('judge a snapshot that a leader saved as it lost power by what its follower has: %j', (terms, check) => {
+    const shows: Shown[] = [
+      ['S1', leads(holds(NONE, [1, 1, 1, 2]))],
+      ['S2', holds(NONE, terms)],
+      ['S1', 'stops'],
+      ['S1', holds([3, 1], [2])],
+    ]
+
+    expect(firstViolation(shows)?.split(':')[0]).toBe(check)
+  })
+
   it('pass if all nodes begin with a snapshot', () => {
     const shows: Shown[] = [
       ['S2', holds([9, 1], [2])],
