@@ -1,5 +1,6 @@
 import type { DefectSignature } from '../shared/defect-signature'
 import type { KnownRaftRun } from '../shared/known-raft-run'
+import { text } from '../shared/words/text'
 import type { PassingTime } from './continue-run'
 import { continueRaftRun } from './continue-run'
 import { recordKnownRun } from './known-runs'
@@ -123,8 +124,9 @@ async function recordFinding(
       (inputs += 1) === lastInput ? { failure: '', isStuck: true } : code.answer(input, withPlaces),
   }
   const recording = await recordRaftRun(patient, run, rules)
-  const isRepeated = recording.violation?.check === violation.check && violation.isStuck !== true
-  return isRepeated
-    ? recording
-    : { ...recording, violation: { ...violation, at: recording.moments.length - 1 }, advice: undefined }
+  const isStuck = violation.isStuck === true
+  if (recording.violation?.check === violation.check && !isStuck) return recording
+  const isExpected = isStuck || violation.check === 'same-answers'
+  const said = isExpected ? violation.text : [violation.text, text('ownRaft.broken.notRepeated')]
+  return { ...recording, violation: { ...violation, text: said, at: recording.moments.length - 1 }, advice: undefined }
 }

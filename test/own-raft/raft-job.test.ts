@@ -220,6 +220,16 @@ describe('a node that fails', () => {
     expect([Date, Date.now, Math.random, setTimeout]).toEqual(before)
   })
 
+  it('by failing only once is not shown as if the steps led to it', async () => {
+    const failsOnce: readonly CodeChange[] = [
+      ['export default', 'let timers = 0\nexport default'],
+      ['  timer(name) {', "  timer(name) {\nif ((timers += 1) === 1) throw new Error('once')"],
+    ]
+    const { recording } = await perform(failsOnce, { kind: 'search', seed: 1, timeMs: 1, mostRuns: 1 })
+
+    expect(english(recording!.violation!.text)).toMatch(/once.* did not happen again/)
+  })
+
   it('by answering differently in the same run is shown with both answers', async () => {
     const counts: readonly CodeChange[] = [
       ['export default', 'let sent = 0\nexport default'],
