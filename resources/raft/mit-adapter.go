@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"maps"
 	mathrand "math/rand"
 	mathrand2 "math/rand/v2"
 	"os"
@@ -39,12 +40,12 @@ import (
 	"unsafe"
 )
 
-// The fields of your Raft that the checks read. If --fields misses one, add its name. Upper and lower case do not matter,
-// and the field may be in a struct inside Raft. An empty list hides the field.
+// The names of the fields of your Raft that the checks read. If --fields misses one, put its name first. A * stands for any
+// text, upper and lower case do not matter, and the field may be in a struct inside Raft. An empty list hides the field.
 var (
-	dingoVoteNames   = []string{"votedFor", "voteFor", "votedTo"}
-	dingoLogNames    = []string{"log", "logs", "entries", "logEntries"}
-	dingoCommitNames = []string{"commitIndex", "committedIndex", "commitIdx", "committed"}
+	dingoVoteNames   = []string{"vote*For", "votedTo", "vote*ForId", "votedId", "voted", "vote"}
+	dingoLogNames    = []string{"log", "logs", "*entries", "*"}
+	dingoCommitNames = []string{"commitIndex", "commitIdx", "*commit*"}
 )
 
 const (
@@ -161,10 +162,13 @@ func dingoBegin() *os.File {
 func TestDingoWorker(t *testing.T) {
 	dingoPrepareRuntime()
 	gob.RegisterName("command", dingoCommand{})
-	fields := dingoFindFields(t)
+	fields, doubts := dingoFindFields(t)
 	if slices.Contains(os.Args, "--fields") {
-		fmt.Fprintln(dingoAnswers, fields)
+		fmt.Fprint(dingoAnswers, fields, doubts)
 		os.Exit(0)
+	}
+	if os.Getenv("DINGO_STARTED") == "" {
+		fmt.Fprint(os.Stderr, doubts)
 	}
 	servers := map[string]func(dingoInput) dingoAnswer{}
 	starts, fresh := 0, map[string]dingoInput{}
@@ -172,7 +176,7 @@ func TestDingoWorker(t *testing.T) {
 		if input.Type == "start" {
 			starts++
 			fresh[input.Node] = input
-			servers[input.Node] = dingoInBubble(t, &dingoServer{fields: fields, hasSnapshots: dingoHasSnapshots})
+			servers[input.Node] = dingoInBubble(t, &dingoServer{fields: fields})
 		}
 		if input.Type != "start" || input.Saved.State != nil || input.Saved.Snapshot != nil {
 			delete(fresh, input.Node)
@@ -346,7 +350,7 @@ type dingoCall struct {
 
 type dingoServer struct {
 	fields         dingoFields
-	hasSnapshots   bool
+	isInTrial      bool
 	names          []string
 	me             int
 	seed, inputs   int64
@@ -366,6 +370,9 @@ type dingoServer struct {
 	repeats  map[uint32]int
 	waiting  map[int]bool // ids of requests
 	store    dingoStore
+	previous string     // what the store got last, for an error message
+	skipped  int        // the last entry of the snapshot that CondInstallSnapshot has accepted
+	accepted dingoPlace // what Start has returned to a leader last
 	term     int
 	isLeader bool
 	isAsking bool // GetState has not returned yet
@@ -446,7 +453,11 @@ func (s *dingoServer) start(input dingoInput) {
 	s.me = slices.Index(s.names, input.Node)
 	s.repeats, s.waiting, s.made = map[uint32]int{}, map[int]bool{}, make(chan struct{})
 	s.disk = input.Saved
-	s.store.restore(s.disk.Snapshot)
+	s.store, s.previous = dingoStore{Data: map[string]string{}}, "a start without a snapshot in the Persister"
+	if len(s.disk.Snapshot) > 0 && dingoHasSnapshots {
+		s.restore(s.disk.Snapshot, "has saved")
+		s.previous = fmt.Sprintf("a start with a snapshot up to entry %d in the Persister", s.store.Index)
+	}
 	maker := reflect.ValueOf(Make)
 	peers := reflect.MakeSlice(maker.Type().In(0), len(s.names), len(s.names))
 	for peer, name := range s.names {
@@ -666,10 +677,17 @@ type dingoStore struct {
 	Data  map[string]string
 }
 
-func (store *dingoStore) restore(snapshot []byte) {
-	*store = dingoStore{Data: map[string]string{}}
-	if len(snapshot) > 0 && json.Unmarshal(snapshot, store) != nil {
-		dingoFail("This snapshot is not one that Snapshot was given: %q", snapshot)
+// The trial continues after a mistake, so that the search can show a short run with it.
+func (s *dingoServer) reject(format string, values ...any) {
+	if !s.isInTrial {
+		dingoFail(s.names[s.me]+" "+format, values...)
+	}
+}
+
+func (s *dingoServer) restore(snapshot []byte, verb string) {
+	s.store = dingoStore{Data: map[string]string{}}
+	if json.Unmarshal(snapshot, &s.store) != nil {
+		s.reject("%s a snapshot that Snapshot was never given: %q.", verb, snapshot)
 	}
 }
 
@@ -678,12 +696,15 @@ func (s *dingoServer) request(command dingoCommand) {
 	s.mu.Lock()
 	s.waiting[command.ID] = true
 	s.mu.Unlock()
-	if _, _, isLeader := s.raft.Start(command); !isLeader {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.waiting, command.ID)
-		s.emit(dingoOutput{Type: "refuse", ID: &command.ID})
+	index, term, isLeader := s.raft.Start(command)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if isLeader {
+		s.accepted = dingoPlace{index, term}
+		return
 	}
+	delete(s.waiting, command.ID)
+	s.emit(dingoOutput{Type: "refuse", ID: &command.ID})
 }
 
 // Like the course's tester, it calls Snapshot before it takes the next message.
@@ -697,35 +718,61 @@ func (s *dingoServer) applyAll(applied reflect.Value) {
 		if valid := field("SnapshotValid"); valid.IsValid() && valid.Bool() {
 			s.install(dingoInt(field("SnapshotTerm")), dingoInt(field("SnapshotIndex")), field("Snapshot").Bytes())
 		} else if field("CommandValid").Bool() && s.apply(dingoInt(field("CommandIndex")), field("Command").Interface()) {
-			if s.hasSnapshots && s.store.Index%dingoSnapshotEvery == 0 {
-				snapshot, _ := json.Marshal(s.store)
-				<-s.made
-				s.raft.(interface{ Snapshot(int, []byte) }).Snapshot(s.store.Index, snapshot)
-			}
+			s.takeSnapshot()
 		}
 	}
 }
 
-func (s *dingoServer) install(term, index int, snapshot []byte) {
+func (s *dingoServer) takeSnapshot() {
+	if !dingoHasSnapshots || s.store.Index%dingoSnapshotEvery != 0 {
+		return
+	}
 	<-s.made
-	// The labs of 2021 and 2022 ask first.
-	asked, asks := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
-	if len(snapshot) > 0 && (!asks || asked.CondInstallSnapshot(term, index, snapshot)) {
-		s.store.restore(snapshot)
+	// The lab of 2020 has no such method.
+	if raft, hasMethod := s.raft.(interface{ Snapshot(int, []byte) }); hasMethod {
+		snapshot, _ := json.Marshal(s.store)
+		raft.Snapshot(s.store.Index, snapshot)
 	}
 }
 
-// Returns false for an entry that it has applied already.
+// Like the course's tester, it accepts a snapshot that goes back, and then expects the entries after that one again.
+func (s *dingoServer) install(term, index int, snapshot []byte) {
+	if !dingoHasSnapshots {
+		return
+	}
+	<-s.made
+	// The labs of 2021 and 2022 ask first.
+	if raft, asks := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool }); asks {
+		if !raft.CondInstallSnapshot(term, index, snapshot) {
+			return
+		}
+		s.skipped = index
+	}
+	before := s.store.Index
+	s.restore(snapshot, "sent on applyCh")
+	if index != s.store.Index {
+		s.reject("sent a snapshot on applyCh with SnapshotIndex %d, but that snapshot ends with entry %d.", index, s.store.Index)
+	}
+	s.previous = fmt.Sprintf("a snapshot up to entry %d", index)
+	if index < before {
+		s.previous = fmt.Sprintf("a snapshot that went back from entry %d to entry %d", before, index)
+	}
+}
+
+// Returns whether it has applied the entry.
 func (s *dingoServer) apply(index int, given any) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if index <= s.store.Index {
+	// The tester of 2021 ignores entries that a snapshot has overtaken.
+	if s.skipped > 0 && index <= s.skipped {
 		return false
 	}
-	if index > s.store.Index+1 {
-		dingoFail("applyCh got entry %d, but the next one must be entry %d.", index, s.store.Index+1)
+	if index != s.store.Index+1 {
+		s.reject("sent entry %d on applyCh after %s. The next one must be entry %d: a service needs each entry once, and in order.",
+			index, s.previous, s.store.Index+1)
+		return false
 	}
-	s.store.Index = index
+	s.store.Index, s.previous = index, fmt.Sprintf("entry %d", index)
 	command, isOurs := given.(dingoCommand)
 	before := s.store.Data[command.Key]
 	switch command.Op {
@@ -743,24 +790,6 @@ func (s *dingoServer) apply(index int, given any) bool {
 
 // ---- What a server shows
 
-// The path from Raft to a field. Empty if there is none.
-type dingoPath []string
-
-type dingoFields struct {
-	vote, log, commit dingoPath
-	dummies           int // entries in the slice before entry 1
-}
-
-func (f dingoFields) String() string {
-	name := func(path dingoPath) string {
-		if path == nil {
-			return "not shown"
-		}
-		return "rf." + strings.Join(path, ".")
-	}
-	return fmt.Sprintf("votedFor: %s\nlog: %s\ncommitIndex: %s", name(f.vote), name(f.log), name(f.commit))
-}
-
 func dingoInt(value reflect.Value) int {
 	if value.CanUint() {
 		return int(value.Uint())
@@ -768,81 +797,162 @@ func dingoInt(value reflect.Value) int {
 	return int(value.Int())
 }
 
-func dingoIsInt(kind reflect.Type) bool {
-	return kind.Kind() >= reflect.Int && kind.Kind() <= reflect.Uint64
+// A copy of the numbers and commands in a Raft, by their paths, such as "rf.commitIndex". A slice gives a column for each
+// field of its elements, such as "rf.log[].Term". The numbers of its first element are also "rf.log[0].Term".
+type dingoMemory struct {
+	numbers  map[string]int
+	columns  map[string][]int
+	commands map[string][]*dingoCommand
 }
 
-func dingoTarget(kind reflect.Type) reflect.Type {
-	if kind.Kind() == reflect.Pointer {
-		return kind.Elem()
+const (
+	dingoNoRow    = -1
+	dingoMaxDepth = 5 // of structs in structs
+)
+
+// All goroutines of the server are blocked, so its fields can be read without its lock.
+func (s *dingoServer) memory() dingoMemory {
+	memory := dingoMemory{map[string]int{}, map[string][]int{}, map[string][]*dingoCommand{}}
+	memory.add(reflect.ValueOf(s.raft), "rf", dingoNoRow)
+	return memory
+}
+
+func (m dingoMemory) add(value reflect.Value, path string, row int) {
+	switch kind := value.Kind(); {
+	case value.CanInt() || value.CanUint():
+		if row == dingoNoRow {
+			m.numbers[path] = dingoInt(value)
+			return
+		}
+		m.columns[path] = dingoWithRow(m.columns[path], row, dingoInt(value))
+		if row == 0 {
+			m.numbers[strings.Replace(path, "[]", "[0]", 1)] = dingoInt(value)
+		}
+	case kind == reflect.Interface && row != dingoNoRow:
+		m.commands[path] = dingoWithRow(m.commands[path], row, dingoCommandIn(value.Elem()))
+		if m.commands[path][row] == nil {
+			m.add(value.Elem(), path, row)
+		}
+	case kind == reflect.Interface || kind == reflect.Pointer:
+		m.add(value.Elem(), path, row)
+	case kind == reflect.Struct:
+		m.addFields(value, path, row)
+	case kind == reflect.Slice && row == dingoNoRow && value.Type().Elem().Kind() != reflect.Uint8:
+		for place := range value.Len() {
+			m.add(value.Index(place), path+"[]", place)
+		}
 	}
-	return kind
 }
 
-// The nearest field with one of these names, in the solution's own structs.
-func dingoFind(kind reflect.Type, names []string, fits func(reflect.Type) bool, depth int) (nearest dingoPath) {
-	kind = dingoTarget(kind)
-	if depth == 0 || kind.Kind() != reflect.Struct || kind.PkgPath() != reflect.TypeFor[Raft]().PkgPath() {
+var (
+	dingoModule, _, _ = strings.Cut(reflect.TypeFor[Raft]().PkgPath(), "/")
+	dingoMakeType     = reflect.TypeOf(Make)
+)
+
+func (m dingoMemory) addFields(value reflect.Value, path string, row int) {
+	kind := value.Type()
+	if kind.PkgPath() == "sync/atomic" {
+		m.add(value.FieldByName("v"), path, row)
+		return
+	}
+	module, _, _ := strings.Cut(kind.PkgPath(), "/")
+	isOwn := (module == dingoModule || module == "") && kind != dingoMakeType.In(0).Elem().Elem()
+	leadsBack := kind == reflect.TypeFor[Raft]() && path != "rf"
+	if isOwn && !leadsBack && strings.Count(path, ".") < dingoMaxDepth {
+		for field := range kind.NumField() {
+			m.add(value.Field(field), path+"."+kind.Field(field).Name, row)
+		}
+	}
+}
+
+// The rows before it may be missing, if their elements are nil.
+func dingoWithRow[T any](column []T, row int, value T) []T {
+	return append(append(column, make([]T, row-len(column))...), value)
+}
+
+// Go does not allow Interface for the value of a private field.
+func dingoCommandIn(value reflect.Value) *dingoCommand {
+	if !value.IsValid() || value.Type() != reflect.TypeFor[dingoCommand]() {
 		return nil
 	}
-	for place := range kind.NumField() {
-		field := kind.Field(place)
-		if fits(field.Type) && slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, field.Name) }) {
-			return dingoPath{field.Name}
-		}
-		if rest := dingoFind(field.Type, names, fits, depth-1); rest != nil && (nearest == nil || len(rest)+1 < len(nearest)) {
-			nearest = append(dingoPath{field.Name}, rest...)
-		}
-	}
-	return nearest
+	return &dingoCommand{dingoInt(value.Field(0)), value.Field(1).String(), value.Field(2).String(), value.Field(3).String()}
 }
 
-func dingoTermOf(entry reflect.Type) dingoPath {
-	return dingoFind(entry, []string{"term", "logTerm", "commandTerm", "termReceived"}, dingoIsInt, 1)
+// Says where a solution keeps its log. A path is empty if there is no such field.
+type dingoLayout struct {
+	commands, terms string
+	indexes         string // if set, the log begins at the first index after the snapshot, and not after the dummies
+	dummies         [2]int // elements before the first entry: without a snapshot, and with one
+	snapshotIndex   string
+	snapshotTerm    string
+	hidesEmpty      bool // Start and applyCh do not count entries without a command
 }
 
-// Not valid if a pointer on the way is nil.
-func (path dingoPath) in(value reflect.Value) reflect.Value {
-	for _, name := range path {
-		if value = reflect.Indirect(value); value.IsValid() {
-			value = value.FieldByName(name)
+// The number of these entries that Start and applyCh count.
+func (l dingoLayout) count(entries []dingoEntry) (count int) {
+	for _, entry := range entries {
+		if entry.Command != nil || !l.hidesEmpty {
+			count++
 		}
 	}
-	return value
+	return count
 }
 
-func (s *dingoServer) number(path dingoPath) int {
-	if value := path.in(reflect.ValueOf(s.raft)); value.IsValid() {
-		return dingoInt(value)
+// Some solutions write -1 before their first snapshot.
+func (l dingoLayout) snapshotIn(memory dingoMemory) int {
+	if index := memory.numbers[l.snapshotIndex]; index > 0 {
+		return index
 	}
-	return -1
+	return 0
 }
 
-func (s *dingoServer) entries(f dingoFields) []dingoEntry {
+func (l dingoLayout) entries(memory dingoMemory) []dingoEntry {
+	commands, terms, snapshot := memory.commands[l.commands], memory.columns[l.terms], l.snapshotIn(memory)
+	first := l.dummies[0]
+	if snapshot > 0 {
+		first = l.dummies[1]
+	}
+	for indexes := memory.columns[l.indexes]; first < len(indexes) && indexes[first] <= snapshot; {
+		first++
+	}
 	entries := []dingoEntry{}
-	list := f.log.in(reflect.ValueOf(s.raft))
-	if !list.IsValid() {
-		return entries
-	}
-	term := dingoTermOf(list.Type().Elem())
-	for place := f.dummies; place < list.Len(); place++ {
-		var entry dingoEntry
-		if given := reflect.Indirect(list.Index(place)); given.IsValid() {
-			entry.Term = dingoInt(term.in(given))
-			for field := range given.NumField() {
-				if command, isOurs := dingoOpen(given.Field(field)).Interface().(dingoCommand); isOurs {
-					entry.Command = &command
-				}
-			}
-		}
-		entries = append(entries, entry)
+	for row := first; row < len(commands) && row < len(terms); row++ {
+		entries = append(entries, dingoEntry{terms[row], commands[row]})
 	}
 	return entries
 }
 
+type dingoPlace struct {
+	Index int `json:"index"`
+	Term  int `json:"term"`
+}
+
+type dingoFields struct {
+	vote   string
+	log    dingoLayout
+	commit string
+}
+
+func (f dingoFields) String() string {
+	line := func(name, path, more string) string {
+		if path == "" {
+			return name + ": not shown\n"
+		}
+		return name + ": " + path + more + "\n"
+	}
+	text := line("votedFor", f.vote, "") + line("log", f.log.commands, ", "+f.log.terms) + line("commitIndex", f.commit, "")
+	if dingoHasSnapshots {
+		text += line("snapshot", f.log.snapshotIndex, ", "+f.log.snapshotTerm)
+	}
+	return text
+}
+
 // Not each value of the field is a vote: some solutions keep that of an older term there, or note the leader.
-func (s *dingoServer) readVote(input dingoInput) {
-	vote := s.number(s.fields.vote)
+func (s *dingoServer) readVote(input dingoInput, memory dingoMemory) {
+	vote, exists := memory.numbers[s.fields.vote]
+	if !exists {
+		vote = -1
+	}
 	if vote != s.vote || s.term != s.voteTerm {
 		s.hasVoted = input.Type == "start" || (input.Type == "timer" && vote == s.me)
 	}
@@ -852,19 +962,21 @@ func (s *dingoServer) readVote(input dingoInput) {
 	s.hasVoted = vote >= 0 && vote < len(s.names) && s.term > 0 && (s.hasVoted || (isAsked && input.From == s.names[vote]))
 }
 
-// All goroutines of the server are blocked, so its fields can be read without its lock.
 func (s *dingoServer) show(input dingoInput) map[string]any {
-	show := map[string]any{"role": "follower", "term": s.term}
-	if s.fields.log != nil && s.raft != nil {
-		show["log"] = s.entries(s.fields)
+	show, memory := map[string]any{"role": "follower", "term": s.term}, s.memory()
+	if layout := s.fields.log; layout.commands != "" && s.raft != nil {
+		show["log"] = layout.entries(memory)
+		if index := layout.snapshotIn(memory); index > 0 {
+			show["snapshot"] = dingoPlace{index, memory.numbers[layout.snapshotTerm]}
+		}
 	}
 	// The role is unknown then, and of a follower that commits nothing, the checks demand least.
 	if s.isAsking {
 		return show
 	}
-	if s.fields.vote != nil {
+	if s.fields.vote != "" {
 		show["votedFor"] = nil
-		if s.readVote(input); s.hasVoted {
+		if s.readVote(input, memory); s.hasVoted {
 			show["votedFor"] = s.names[s.vote]
 			if s.vote == s.me {
 				show["role"] = "candidate"
@@ -874,71 +986,296 @@ func (s *dingoServer) show(input dingoInput) map[string]any {
 	if s.isLeader {
 		show["role"] = "leader"
 	}
-	if s.fields.commit != nil && s.number(s.fields.commit) >= 0 {
-		show["commitIndex"] = s.number(s.fields.commit)
+	if s.fields.commit != "" {
+		show["commitIndex"] = memory.numbers[s.fields.commit]
 	}
 	return show
 }
 
-// A name is only a guess, and a wrong guess would be a false alarm. So three servers first do a trial: a leader commits an
-// entry, is cut off, and loses later entries to the next leader. A field is shown only if it has had the right values.
-// The trial also makes gob number its types in the same order in each worker.
-func dingoFindFields(t *testing.T) dingoFields {
+// ---- Finding the fields
+//
+// A wrong guess would be a false alarm. So three servers first do a trial, in which the right values are known from Start
+// and applyCh. A field is shown only if it has had them all the time.
+
+// Also returns a line for each thing that stays unchecked, which says what to do.
+func dingoFindFields(t *testing.T) (f dingoFields, doubts string) {
+	// With the trial, this makes gob number its types in the same order in each worker.
 	raft := reflect.TypeFor[*Raft]()
 	for place := range raft.NumMethod() {
 		if method := raft.Method(place); dingoIsHandler(method) {
-			gob.NewEncoder(io.Discard).EncodeValue(reflect.New(dingoTarget(method.Type.In(1))))
+			gob.NewEncoder(io.Discard).EncodeValue(reflect.New(method.Type.In(1)))
 			gob.NewEncoder(io.Discard).EncodeValue(reflect.New(method.Type.In(2).Elem()))
 		}
 	}
-	isLog := func(kind reflect.Type) bool { return kind.Kind() == reflect.Slice && dingoTermOf(kind.Elem()) != nil }
-	f := dingoFields{
-		vote:   dingoFind(raft, dingoVoteNames, dingoIsInt, 3),
-		log:    dingoFind(raft, dingoLogNames, isLog, 3),
-		commit: dingoFind(raft, dingoCommitNames, dingoIsInt, 3),
-	}
+	doubt := func(format string, values ...any) { doubts += "dingo_test.go " + fmt.Sprintf(format, values...) + "\n" }
 	trial := dingoNewTrial(t)
-	fresh := trial.servers[0]
-	if fresh.raft == nil {
-		return dingoFields{}
+	isComplete := trial.replaceEntries()
+	if isComplete && dingoHasSnapshots {
+		isComplete = trial.installSnapshots()
 	}
-	if f.log != nil {
-		f.dummies = len(fresh.entries(f))
+	if f.vote = trial.findVote(); f.vote == "" && len(trial.votes) >= 2 {
+		doubt("cannot read votedFor. Keep the number of the server in a field, and put its name into dingoVoteNames.")
 	}
-	first := trial.elect(&f)
-	if first == nil {
-		return dingoFields{}
+	if !isComplete {
+		doubt("cannot read the log and commitIndex: its trial got stuck when %s. Does your code pass the course's tests?", trial.stage)
+		return f, doubts
 	}
-	// After a snapshot, the slice no longer begins with entry 1.
-	if dingoHasSnapshots || f.log == nil || !trial.replaceEntries(first, &f) {
-		f.log, f.commit = nil, nil
+	if dingoHasSnapshots && !trial.hasSnapshot() {
+		doubt("cannot test snapshots: Snapshot has saved none in the Persister. Write part D first.")
 	}
-	// A field that never changes can be right in one election.
-	if trial.elections < 2 {
-		trial.cutOff = first
-		trial.elect(&f)
+	var stage string
+	if f.log, stage = trial.findLog(); stage != "" {
+		doubt("cannot read the log and commitIndex: no field had the right entries when %s. That may be a mistake of yours. "+
+			"If not, docs/own-raft-languages.md says which logs it can read.", stage)
+	} else if f.commit = trial.findCommit(f.log); f.commit == "" {
+		doubt("cannot read commitIndex. Keep it in a field, and put its name into dingoCommitNames.")
 	}
-	return f
+	return f, doubts
 }
 
+// The memory of one server at one moment of the trial, and what is known about it then.
+type dingoSample struct {
+	dingoMemory
+	stage                    string
+	isSettled                bool // only then are the numbers below known
+	last, commit, savedIndex int
+}
+
+type dingoVote struct {
+	leader    int
+	followers []dingoMemory
+}
+
+// The paths that end in one of the names, the likeliest first. The name of a column is that of its slice.
+func dingoPaths[T any](samples []dingoSample, names []string, part func(dingoSample) map[string]T) (paths []string) {
+	seen := map[string]T{}
+	for _, sample := range samples {
+		maps.Copy(seen, part(sample))
+	}
+	all := slices.Sorted(maps.Keys(seen))
+	slices.SortStableFunc(all, func(one, other string) int { return len(one) - len(other) })
+	for _, name := range names {
+		for _, path := range all {
+			field, _, _ := strings.Cut(path, "[")
+			fits, _ := filepath.Match(strings.ToLower(name), strings.ToLower(field[strings.LastIndex(field, ".")+1:]))
+			if fits && !slices.Contains(paths, path) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
+}
+
+func (trial *dingoTrial) numbers(names ...string) []string {
+	return dingoPaths(trial.samples, names, func(sample dingoSample) map[string]int { return sample.numbers })
+}
+
+// A field that never changes can be right in one election, so it takes two.
+func (trial *dingoTrial) findVote() string {
+	for _, path := range trial.numbers(dingoVoteNames...) {
+		isWrong := func(vote dingoVote) bool {
+			return !slices.ContainsFunc(vote.followers, func(memory dingoMemory) bool {
+				value, exists := memory.numbers[path]
+				return exists && value == vote.leader
+			})
+		}
+		if len(trial.votes) >= 2 && !slices.ContainsFunc(trial.votes, isWrong) {
+			return path
+		}
+	}
+	return ""
+}
+
+// The values alone are not enough, because lastApplied has the same ones.
+func (trial *dingoTrial) findCommit(layout dingoLayout) string {
+	for _, path := range trial.numbers(dingoCommitNames...) {
+		isWrong := func(sample dingoSample) bool {
+			commit := sample.numbers[path]
+			if commit < 0 || !sample.isSettled {
+				return commit < 0
+			}
+			if entries := layout.entries(sample.dingoMemory); layout.hidesEmpty {
+				return commit > len(entries) || layout.count(entries[:commit]) != sample.commit
+			}
+			return commit != sample.commit
+		}
+		if !slices.ContainsFunc(trial.samples, isWrong) {
+			return path
+		}
+	}
+	return ""
+}
+
+// If no layout fits, it returns the stage at which the best one went wrong.
+func (trial *dingoTrial) findLog() (found dingoLayout, stage string) {
+	best := 0
+	fits := func(layout dingoLayout, isRight func(dingoLayout, dingoSample) bool) bool {
+		wrong := slices.IndexFunc(trial.samples, func(sample dingoSample) bool { return !isRight(layout, sample) })
+		if wrong > best {
+			best = wrong
+		}
+		return wrong == -1
+	}
+	for _, layout := range trial.layouts() {
+		if !fits(layout, trial.hasRightEntries) {
+			continue
+		}
+		if layout.snapshotIndex == "" {
+			return layout, ""
+		}
+		best = 0
+		for _, layout.snapshotTerm = range trial.numbers("*") {
+			if fits(layout, trial.hasRightSnapshot) {
+				return layout, ""
+			}
+		}
+		break
+	}
+	return dingoLayout{}, trial.samples[best].stage
+}
+
+// All ways to read a log from the fields, the likeliest first. They lack the term of the snapshot.
+func (trial *dingoTrial) layouts() (layouts []dingoLayout) {
+	snapshots := []string{""}
+	if trial.hasSnapshot() {
+		snapshots = trial.numbers("*")
+	}
+	columns := dingoPaths(trial.samples, []string{"*"}, func(sample dingoSample) map[string][]int { return sample.columns })
+	lists := dingoPaths(trial.samples, dingoLogNames, func(sample dingoSample) map[string][]*dingoCommand { return sample.commands })
+	for _, commands := range lists {
+		list, _, _ := strings.Cut(commands, "[")
+		for _, terms := range columns {
+			if !strings.HasPrefix(terms, list+"[") && !strings.Contains(strings.ToLower(terms), "term") {
+				continue
+			}
+			for _, snapshot := range snapshots {
+				for _, dummies := range [][2]int{{1, 1}, {0, 0}, {1, 0}, {0, 1}} {
+					layouts = append(layouts, dingoLayout{commands: commands, terms: terms, dummies: dummies, snapshotIndex: snapshot})
+				}
+				for _, indexes := range columns {
+					if strings.HasPrefix(indexes, list+"[") {
+						layouts = append(layouts, dingoLayout{commands: commands, terms: terms, indexes: indexes, snapshotIndex: snapshot})
+					}
+				}
+			}
+			if !trial.hasSnapshot() {
+				for _, dummies := range []int{0, 1} {
+					layouts = append(layouts, dingoLayout{commands: commands, terms: terms, dummies: [2]int{dummies}, hidesEmpty: true})
+				}
+			}
+		}
+	}
+	return layouts
+}
+
+func (trial *dingoTrial) hasRightEntries(layout dingoLayout, sample dingoSample) bool {
+	snapshot, entries := layout.snapshotIn(sample.dingoMemory), layout.entries(sample.dingoMemory)
+	if snapshot%dingoSnapshotEvery != 0 {
+		return false
+	}
+	for row, entry := range entries {
+		place := dingoPlace{snapshot + layout.count(entries[:row+1]), entry.Term}
+		if entry.Term <= 0 || entry.Command != nil && trial.places[entry.Command.ID] != place {
+			return false
+		}
+	}
+	endsWithCommand := len(entries) == 0 || entries[len(entries)-1].Command != nil
+	return !sample.isSettled || endsWithCommand && snapshot+layout.count(entries) == sample.last && snapshot >= sample.savedIndex
+}
+
+func (trial *dingoTrial) hasRightSnapshot(layout dingoLayout, sample dingoSample) bool {
+	term, isKnown := trial.terms[layout.snapshotIn(sample.dingoMemory)]
+	return !isKnown || sample.numbers[layout.snapshotTerm] == term
+}
+
+// ---- The trial
+
 type dingoTrial struct {
-	servers   []*dingoServer
-	answers   []func(dingoInput) dingoAnswer
-	due       [3]int64 // when each server's tick comes, in ms
-	now       int64
-	cutOff    *dingoServer
-	elections int
+	t       *testing.T
+	servers [3]*dingoServer
+	answers [3]func(dingoInput) dingoAnswer
+	due     [3]int64 // when each server's tick comes, in ms
+	now     int64
+	leader  *dingoServer
+	cutOff  *dingoServer // gets no messages and no ticks, and its messages are lost
+	muted   *dingoServer // its messages are lost
+
+	stage   string // ends a sentence that begins with "when"
+	samples []dingoSample
+	votes   []dingoVote
+	places  []dingoPlace // by the id of the command
+	terms   map[int]int  // of committed entries, by index
 }
 
 func dingoNewTrial(t *testing.T) *dingoTrial {
-	trial, names := &dingoTrial{}, []string{"S1", "S2", "S3"}
-	for me, name := range names {
-		trial.servers = append(trial.servers, &dingoServer{})
-		trial.answers = append(trial.answers, dingoInBubble(t, trial.servers[me]))
-		peers := slices.Delete(slices.Clone(names), me, me+1)
-		trial.give(me, dingoInput{Node: name, Type: "start", Peers: peers, Seed: int64(me+1) * 7919})
+	trial := &dingoTrial{t: t, places: []dingoPlace{{}}, terms: map[int]int{}, stage: "the first leader was to commit an entry"}
+	for me := range trial.servers {
+		trial.start(me, dingoDisk{})
 	}
 	return trial
+}
+
+// A leader commits an entry, is cut off, and loses later entries to the next leader.
+func (trial *dingoTrial) replaceEntries() bool {
+	if !trial.elect() {
+		return false
+	}
+	isCommitted := trial.commit(1)
+	trial.cutOff = trial.leader
+	// A solution without a log still has votes.
+	if !isCommitted {
+		trial.elect()
+		return false
+	}
+	trial.stage = "a new leader was to replace the entries of the old one"
+	trial.write(3)
+	trial.noteSettled(trial.leader)
+	return trial.elect() && trial.commit(1) && trial.repair()
+}
+
+// A snapshot gets into a server in four ways, and a solution may keep its log in another form after each. Each snapshot
+// has a new term, so that a field with the term of an older one stands out.
+func (trial *dingoTrial) installSnapshots() bool {
+	trial.stage = "Snapshot was called"
+	if !trial.commit(trial.toSnapshot()) || !trial.commit(1) {
+		return false
+	}
+	if !trial.hasSnapshot() {
+		return true
+	}
+
+	trial.stage = "a follower was to replace its whole log with a snapshot"
+	trial.cutOff = trial.leader
+	if !trial.elect() || !trial.commit(1) || !trial.commit(trial.toSnapshot()) || !trial.repair() {
+		return false
+	}
+
+	trial.stage = "a follower was to install a snapshot of entries that it had already"
+	trial.cutOff = trial.leader
+	if !trial.elect() || !trial.commit(1) || !trial.repair() {
+		return false
+	}
+	follower, other := trial.servers[(trial.leader.me+1)%3], trial.servers[(trial.leader.me+2)%3]
+	trial.muted, trial.cutOff = follower, other
+	trial.write(trial.toSnapshot() + 1)
+	// Some leaders send entries only with a heartbeat.
+	trial.give(trial.leader.me, dingoInput{Type: "timer"})
+	trial.muted, trial.cutOff = nil, follower
+	if !trial.commit(0) || !trial.repair() {
+		return false
+	}
+
+	trial.stage = "a server was to start from its snapshot"
+	trial.start(other.me, other.disk)
+	return trial.findLeader() && trial.commit(1)
+}
+
+func (trial *dingoTrial) start(me int, saved dingoDisk) {
+	names := []string{"S1", "S2", "S3"}
+	trial.servers[me] = &dingoServer{isInTrial: true}
+	trial.answers[me] = dingoInBubble(trial.t, trial.servers[me])
+	peers := slices.Delete(slices.Clone(names), me, me+1)
+	trial.give(me, dingoInput{Node: names[me], Type: "start", Peers: peers, Saved: saved, Seed: int64(me+1)*7919 + trial.now})
 }
 
 // Also delivers the messages that follow from it, but not a whole storm.
@@ -951,80 +1288,111 @@ func (trial *dingoTrial) give(to int, input dingoInput) {
 				trial.due[s.me] = trial.now + s.tick.Milliseconds()
 			}
 			to := slices.Index(s.names, output.To)
-			if to != -1 && to < len(trial.servers) && s != trial.cutOff && trial.servers[to] != trial.cutOff {
+			if to != -1 && s != trial.cutOff && s != trial.muted && trial.servers[to] != trial.cutOff {
 				receivers = append(receivers, to)
 				inputs = append(inputs, dingoInput{Type: "message", From: s.names[s.me], Message: *output.Message})
 			}
 		}
+		trial.samples = append(trial.samples, dingoSample{dingoMemory: s.memory(), stage: trial.stage})
 	}
 }
 
-func (trial *dingoTrial) waitFor(isDone func() bool) bool {
-	for end := trial.now + 10_000; !isDone() && trial.now < end; {
-		trial.now = slices.Min(trial.due[:])
-		trial.give(slices.Index(trial.due[:], trial.now), dingoInput{Type: "timer"})
+func (trial *dingoTrial) connected() []*dingoServer {
+	return slices.DeleteFunc(slices.Clone(trial.servers[:]), func(s *dingoServer) bool { return s == trial.cutOff })
+}
+
+func (trial *dingoTrial) waitFor(ms int64, isDone func() bool) bool {
+	for end := trial.now + ms; !isDone() && trial.now < end; {
+		next := slices.MinFunc(trial.connected(), func(one, other *dingoServer) int { return int(trial.due[one.me] - trial.due[other.me]) })
+		if trial.due[next.me] > trial.now {
+			trial.now = trial.due[next.me]
+		}
+		trial.give(next.me, dingoInput{Type: "timer"})
 	}
 	return isDone()
 }
 
-func (trial *dingoTrial) count(fits func(*dingoServer) bool) int {
-	return len(slices.DeleteFunc(slices.Clone(trial.servers), func(s *dingoServer) bool { return !fits(s) }))
+// Waits until exactly one of the connected servers leads.
+func (trial *dingoTrial) findLeader() bool {
+	return trial.waitFor(10_000, func() bool {
+		leaders := slices.DeleteFunc(trial.connected(), func(s *dingoServer) bool { return !s.isLeader })
+		if len(leaders) == 1 {
+			trial.leader = leaders[0]
+		}
+		return len(leaders) == 1
+	})
 }
 
-// Returns the new leader, or nil. Hides the vote unless a follower has the right one.
-func (trial *dingoTrial) elect(f *dingoFields) *dingoServer {
-	trial.elections++
-	leads := func(s *dingoServer) bool { return s.isLeader && s != trial.cutOff }
-	if !trial.waitFor(func() bool { return trial.count(leads) == 1 }) {
-		f.vote = nil
-		return nil
+func (trial *dingoTrial) elect() bool {
+	if !trial.findLeader() {
+		return false
 	}
-	leader := trial.servers[slices.IndexFunc(trial.servers, leads)]
-	if f.vote != nil && trial.count(func(s *dingoServer) bool { return s != leader && s.number(f.vote) == leader.me }) == 0 {
-		f.vote = nil
-	}
-	return leader
-}
-
-// Returns whether all logs are right in the end. Hides the commit index if that was wrong.
-func (trial *dingoTrial) replaceEntries(first *dingoServer, f *dingoFields) bool {
-	write := func(leader *dingoServer, id int) {
-		trial.give(leader.me, dingoInput{Type: "request", Command: dingoCommand{id, "append", "x", fmt.Sprint(id)}})
-	}
-	allHave := func(value string) bool {
-		return trial.waitFor(func() bool {
-			return trial.count(func(s *dingoServer) bool { return s.store.Data["x"] == value }) == 3
-		})
-	}
-	checkCommit := func(s *dingoServer) {
-		if f.commit != nil && s.number(f.commit) != s.store.Index {
-			f.commit = nil
+	vote := dingoVote{leader: trial.leader.me}
+	for _, s := range trial.connected() {
+		if s != trial.leader {
+			vote.followers = append(vote.followers, s.memory())
 		}
 	}
-	if write(first, 1); !allHave("1") {
-		return false
+	trial.votes = append(trial.votes, vote)
+	return true
+}
+
+func (trial *dingoTrial) write(count int) {
+	for range count {
+		leader := trial.leader
+		leader.accepted = dingoPlace{}
+		trial.give(leader.me, dingoInput{Type: "request", Command: dingoCommand{len(trial.places), "put", "x", "a"}})
+		if leader.accepted.Index > 0 {
+			trial.places = append(trial.places, leader.accepted)
+		}
 	}
-	trial.cutOff = first
-	for id := 2; id <= 4; id++ {
-		write(first, id)
+}
+
+func (trial *dingoTrial) lastIndex() int {
+	return trial.places[len(trial.places)-1].Index
+}
+
+// The number of entries up to the next call of Snapshot.
+func (trial *dingoTrial) toSnapshot() int {
+	return dingoSnapshotEvery - trial.lastIndex()%dingoSnapshotEvery
+}
+
+func (trial *dingoTrial) hasSnapshot() bool {
+	return slices.ContainsFunc(trial.samples, func(sample dingoSample) bool { return sample.savedIndex > 0 })
+}
+
+// Writes, and waits until the connected servers have applied the last command. Like the course's tester, it tries again
+// with another command, because a new leader cannot commit older entries without one.
+func (trial *dingoTrial) commit(count int) bool {
+	lags := func(s *dingoServer) bool {
+		return s.isAsking || (dingoPlace{s.store.Index, s.term}) != trial.places[len(trial.places)-1]
 	}
-	checkCommit(first)
-	second := trial.elect(f)
-	if second == nil {
-		return false
-	}
-	term := second.term
-	write(second, 5)
-	if trial.cutOff = nil; !allHave("15") {
-		return false
-	}
-	return trial.count(func(s *dingoServer) bool {
-		checkCommit(s)
-		entries := s.entries(*f)
-		if len(entries) != s.store.Index {
+	trial.write(count)
+	for tries := 1; !trial.waitFor(1500, func() bool { return !slices.ContainsFunc(trial.connected(), lags) }); tries++ {
+		if tries == 6 || !trial.findLeader() {
 			return false
 		}
-		last := entries[len(entries)-1]
-		return last.Term == term && last.Command != nil && last.Command.ID == 5
-	}) == 3
+		trial.write(1)
+	}
+	for _, s := range trial.connected() {
+		trial.noteSettled(s)
+	}
+	for _, place := range trial.places {
+		if place.Term == trial.leader.term {
+			trial.terms[place.Index] = place.Term
+		}
+	}
+	return trial.findLeader()
+}
+
+func (trial *dingoTrial) repair() bool {
+	trial.cutOff = nil
+	return trial.commit(0)
+}
+
+// The server's log ends with the last command, and it has applied all that it has committed.
+func (trial *dingoTrial) noteSettled(s *dingoServer) {
+	var saved dingoStore
+	json.Unmarshal(s.disk.Snapshot, &saved)
+	trial.samples = append(trial.samples, dingoSample{s.memory(), trial.stage, true, trial.lastIndex(), s.store.Index, saved.Index})
 }

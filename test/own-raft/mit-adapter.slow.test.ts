@@ -27,6 +27,21 @@ async function withNewGo<Example extends { readonly file: string }>(examples: re
 
 const adapters = await withNewGo(await withTheirCompilers([{ file: 'mit-adapter.go', needs: 'go' }]))
 
+const fiveWrites = `S1 timer tick 3 times
+S1 -> S2 RequestVote {}
+S2 -> S1 RequestVote-reply {}
+${['a', 'b', 'c', 'd', 'e'].map((value) => `S1 request put "x" "${value}"`).join('\n')}
+S1 timer tick
+S1 -> S2 AppendEntries {}
+S2 -> S1 AppendEntries-reply {}
+S1 timer tick 3 times`
+
+const afterFiveWrites = {
+  snapshot: { index: 3, term: 1 },
+  log: ['d', 'e'].map((value) => ({ term: 1, command: { value } })),
+  commitIndex: 5,
+}
+
 it('ships the build command that raft new prints in the adapter, too', async () => {
   expect(await readFile('resources/raft/mit-adapter.go', 'utf8')).toContain(mitBuildCommand)
 })
@@ -47,6 +62,13 @@ describe.each(adapters)('$file beside a solution', ({ file }) => {
   const replay = async (nodes: ProcessNodes, steps: string) =>
     (await doJob(nodes, { kind: 'replay', run: `raft run\nnodes 3\n\n${steps}\n` })).recording
 
+  const fields = async (...words: readonly string[]) => (await run(program(), ['--fields', ...words])).stdout
+  const lastShown = async (...words: readonly string[]) => {
+    const recording = await replay(start(...words), fiveWrites)
+    expect(recording?.violation).toBeUndefined()
+    return recording?.moments.at(-1)?.nodes[0]?.show
+  }
+
   beforeAll(async () => {
     root = await mkdtemp(join(tmpdir(), 'mit-lab-'))
     await cp('test/own-raft/mit-lab', root, { recursive: true })
@@ -60,9 +82,60 @@ describe.each(adapters)('$file beside a solution', ({ file }) => {
   })
 
   it('reads the fields that it has tried, and not one that only has a usual name', async () => {
-    const fields = async (...words: readonly string[]) => (await run(program(), ['--fields', ...words])).stdout
-    expect(await fields()).toBe('votedFor: rf.voteFor\nlog: rf.Saved.Log\ncommitIndex: rf.commitIndex\n')
-    expect(await fields('unused-field')).toContain('votedFor: not shown\n')
+    expect(await fields('--snapshots')).toBe(`votedFor: rf.voteFor
+log: rf.Saved.Log[].Command, rf.Saved.Log[].Term
+commitIndex: rf.shape.commitIndex
+snapshot: rf.Saved.First, rf.Saved.Log[0].Term
+`)
+    expect(await fields('unused-field')).toContain('votedFor: rf.Saved.VotedFor\n')
+    expect(await fields('no-commit-index')).toMatch(/^commitIndex: not shown\n.* put its name into dingoCommitNames/m)
+  })
+
+  it.each([
+    ['pointers', 'rf.shape.tail[].Op, rf.shape.tail[].Epoch', 'rf.shape.highestCommitted'],
+    ['two-slices', 'rf.shape.commands[], rf.shape.terms[]', 'rf.shape.commitIndex'],
+  ])('reads a log in the shape “%s”', async (shape, log, commit) => {
+    const words = ['--snapshots', 'hidden', shape]
+    expect(await fields(...words)).toContain(`log: ${log}\ncommitIndex: ${commit}\nsnapshot: rf.Saved.First, `)
+    expect(await lastShown(...words)).toMatchObject(afterFiveWrites)
+  })
+
+  it('reads a log with empty entries that Start does not count', async () => {
+    const shown = await lastShown('hidden', 'empty-entries')
+    expect([shown?.log?.[0], shown?.log?.length, shown?.commitIndex]).toEqual([{ term: 1 }, 6, 6])
+  })
+
+  it('shows the snapshot, and only the entries after it', async () => {
+    expect(await lastShown('--snapshots')).toMatchObject(afterFiveWrites)
+  })
+
+  it('shows the whole log of a solution without part D, and says that snapshots are not tested', async () => {
+    const shown = await lastShown('--snapshots', 'no-part-d')
+    expect([shown?.snapshot, shown?.log?.length, shown?.commitIndex]).toEqual([undefined, 5, 5])
+    await expect.poll(() => printed).toContain('cannot test snapshots')
+  })
+
+  it('shows no log that it cannot read, and says so', async () => {
+    expect((await lastShown('hidden'))?.log).toBeUndefined()
+    await expect.poll(() => printed).toContain('cannot read the log and commitIndex')
+  })
+
+  it.each([
+    ['applies-twice', 'S1 sent entry 1 on applyCh after entry 1. The next one must be entry 2'],
+    ['skips-entry', 'S1 sent entry 2 on applyCh after a start without a snapshot in the Persister'],
+    ['goes-back', 'S1 sent entry 5 on applyCh after a snapshot that went back from entry 4 to entry 3'],
+    ['wrong-snapshot-index', 'with SnapshotIndex 4, but that snapshot ends with entry 3'],
+    ['empty-snapshot', 'S1 sent on applyCh a snapshot that Snapshot was never given'],
+  ])('rejects the mistake “%s” on applyCh, as the course does', async (mistake, sentence) => {
+    const recording = await replay(start('--snapshots', mistake), `${fiveWrites}\nS1 power cut\nS1 start`)
+    expect(recording?.violation).toMatchObject({
+      check: 'node-failed',
+      output: expect.stringContaining(sentence) as string,
+    })
+  })
+
+  it('accepts a snapshot that goes back if the later entries follow again, as the course does', async () => {
+    expect(await lastShown('--snapshots', 'goes-back', 'repeats')).toMatchObject(afterFiveWrites)
   })
 
   it('gives the same answers after it has moved on to a new worker process', async () => {

@@ -1,5 +1,5 @@
 // A small Raft in the style of the course's solutions, with their habits: it prints, seeds from the clock, sleeps until a
-// deadline, polls in several goroutines at the same rate, and never ends them. An argument switches on a mistake.
+// deadline, polls in several goroutines at the same rate, and never ends them. Arguments switch on mistakes and shapes.
 package raft
 
 import (
@@ -14,7 +14,14 @@ import (
 	"lab/labrpc"
 )
 
-func has(mistake string) bool { return os.Args[len(os.Args)-1] == mistake }
+func has(word string) bool {
+	for _, given := range os.Args {
+		if given == word {
+			return true
+		}
+	}
+	return false
+}
 
 type ApplyMsg struct {
 	CommandValid, SnapshotValid               bool
@@ -37,15 +44,16 @@ type Saved struct {
 type Raft struct {
 	mu sync.Mutex
 	Saved
-	peers                []*labrpc.ClientEnd
-	persister            *Persister
-	snapshot             []byte
-	me, votes            int
-	isLeader             bool
-	deadline             time.Time
-	voteFor              int // a copy of VotedFor, or with a mistake never used
-	commitIndex, applied int
-	next, match          []int
+	peers           []*labrpc.ClientEnd
+	persister       *Persister
+	snapshot        []byte
+	me, votes       int
+	isLeader        bool
+	deadline        time.Time
+	voteFor         int         // a copy of VotedFor, or with a mistake never used
+	agreed, applied int         // the adapter must take neither for the commit index: their names do not say so
+	shape           interface{} // see shapes.go
+	next, match     []int
 }
 
 type Args struct {
@@ -65,7 +73,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 	if gob.NewDecoder(bytes.NewReader(persister.ReadRaftState())).Decode(&rf.Saved) != nil {
 		rf.Saved = Saved{VotedFor: -1, Log: []Entry{{}}}
 	}
-	rf.commitIndex = rf.First
+	rf.agreed = rf.First
 	rf.waitForLeader()
 	go rf.campaignWhenDue()
 	go rf.poll(rf.sendEntries)
@@ -80,6 +88,7 @@ func (rf *Raft) GetState() (int, bool) {
 	if !has("unused-field") {
 		rf.voteFor = rf.VotedFor
 	}
+	rf.shape = rf.copyInShape()
 	return rf.Term, rf.isLeader
 }
 
@@ -90,7 +99,7 @@ func (rf *Raft) Start(command interface{}) (int, int, bool) {
 	}
 	defer rf.mu.Unlock()
 	if rf.isLeader {
-		rf.Log = append(rf.Log, Entry{rf.Term, command})
+		rf.Log = append(rf.Log, Entry{rf.Term, hidden(command)})
 		rf.persist()
 	} else if has("panics") {
 		_ = rf.Log[rf.last()+1]
@@ -101,7 +110,7 @@ func (rf *Raft) Start(command interface{}) (int, int, bool) {
 func (rf *Raft) Snapshot(index int, snapshot []byte) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
-	if index > rf.First {
+	if index > rf.First && !has("no-part-d") {
 		rf.Log, rf.First, rf.snapshot = rf.Log[index-rf.First:], index, snapshot
 		rf.persist()
 	}
@@ -144,8 +153,8 @@ func (rf *Raft) AppendEntries(args *Args, reply *Reply) {
 			rf.Log = append(rf.Log[:index-rf.First], entry)
 		}
 	}
-	for rf.commitIndex < args.Commit && rf.commitIndex < args.Index+len(args.Entries) {
-		rf.commitIndex++
+	for rf.agreed < args.Commit && rf.agreed < args.Index+len(args.Entries) {
+		rf.agreed++
 	}
 	reply.OK = true
 }
@@ -196,7 +205,7 @@ func (rf *Raft) poll(asLeader func()) {
 
 func (rf *Raft) sendEntries() {
 	for peer := range rf.peers {
-		peer, args, last := peer, Args{Index: rf.next[peer] - 1, Commit: rf.commitIndex}, rf.last()
+		peer, args, last := peer, Args{Index: rf.next[peer] - 1, Commit: rf.agreed}, rf.last()
 		if args.Index <= rf.First {
 			args.Index, args.Snapshot = rf.First, rf.snapshot
 		}
@@ -212,7 +221,7 @@ func (rf *Raft) sendEntries() {
 }
 
 func (rf *Raft) commit() {
-	for index := rf.last(); index > rf.commitIndex && rf.termAt(index) == rf.Term; index-- {
+	for index := rf.last(); index > rf.agreed && rf.termAt(index) == rf.Term; index-- {
 		holders := 1
 		for _, match := range rf.match {
 			if match >= index {
@@ -220,7 +229,7 @@ func (rf *Raft) commit() {
 			}
 		}
 		if holders > len(rf.peers)/2 {
-			rf.commitIndex = index
+			rf.agreed = index
 		}
 	}
 }
@@ -232,16 +241,35 @@ func (rf *Raft) applyCommitted(applyCh chan ApplyMsg) {
 		if rf.applied < rf.First {
 			rf.applied = rf.First
 			message = ApplyMsg{SnapshotValid: true, Snapshot: rf.snapshot, SnapshotIndex: rf.First, SnapshotTerm: rf.Log[0].Term}
-		} else if rf.applied < rf.commitIndex && rf.applied < rf.last() {
+			if has("wrong-snapshot-index") {
+				message.SnapshotIndex++
+			} else if has("empty-snapshot") {
+				message.Snapshot = nil
+			}
+		} else if rf.applied < rf.agreed && rf.applied < rf.last() {
 			rf.applied++
-			message = ApplyMsg{CommandValid: true, Command: rf.Log[rf.applied-rf.First].Command, CommandIndex: rf.applied}
+			message = ApplyMsg{CommandValid: true, Command: revealed(rf.Log[rf.applied-rf.First].Command), CommandIndex: rf.applied}
 		}
 		rf.mu.Unlock()
 		if message.CommandValid || message.SnapshotValid {
-			applyCh <- message
+			rf.send(applyCh, message)
 		} else {
 			time.Sleep(20 * time.Millisecond)
 		}
+	}
+}
+
+func (rf *Raft) send(applyCh chan ApplyMsg, message ApplyMsg) {
+	if has("skips-entry") && message.CommandIndex == 1 {
+		return
+	}
+	applyCh <- message
+	goesBack := has("goes-back") && message.CommandIndex == 4
+	if goesBack {
+		applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: rf.snapshot, SnapshotIndex: rf.First}
+	}
+	if has("applies-twice") || goesBack && has("repeats") {
+		applyCh <- message
 	}
 }
 
