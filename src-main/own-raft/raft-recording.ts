@@ -65,9 +65,9 @@ export interface RecordedRaftRequest {
   readonly answer: { readonly at: number; readonly isRefusal: boolean; readonly value: string } | undefined
 }
 
-/** A change with which the run breaks no rule. The program has tried it. */
+/** A cause that experiments on the run point at. */
 export interface RaftAdvice {
-  readonly kind: 'save-first' | 'forgotten' | 'power-cut' | 'repeated' | 'late'
+  readonly kind: 'one-save' | 'save-first' | 'forgotten' | 'power-cut' | 'repeated' | 'late' | 'majority'
   readonly text: TextValue
   /** The position of the step that it is about. */
   readonly at: number

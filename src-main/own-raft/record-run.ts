@@ -2,6 +2,7 @@ import { SandboxError } from '../shared/sandbox-error'
 import { text } from '../shared/words/text'
 import type { TextValue } from '../shared/words/text'
 import type { NodeOutput, RaftNodes, ShownState } from './node-interface'
+import type { RaftStepWithStates } from './raft-advice'
 import { findAdvice } from './raft-advice'
 import type { RaftMoment, RaftRecording, RecordedOutput, RecordedRaftRequest } from './raft-recording'
 import type { RaftRun } from './raft-run'
@@ -12,7 +13,7 @@ import { formatRaftRun, repairLine, stepLine } from './run-text'
 import type { RunningOptions, TakenStep } from './running-raft'
 import { reachesOthers, RunningRaft } from './running-raft'
 import { outputText } from './same-answers'
-import { inSeries, stepSentence } from './step-sentences'
+import { forgottenAtStart, inSeries, stepSentence } from './step-sentences'
 
 /** After the repair, thousands of inputs may follow. The first ones show what goes wrong. */
 const MOST_AFTER_REPAIR = 60
@@ -60,16 +61,18 @@ export async function recordRaftRun(
       ...recorder.traffic(),
     },
     violation: violation && { ...violation, at: moments.length - 1 },
-    advice: canTry ? await findAdvice(code, { run, violation, names, taken, moments }, options) : undefined,
+    advice: canTry ? await findAdvice(code, { run, violation, taken, moments }, options) : undefined,
   }
 }
 
 class Recorder {
   readonly moments: RaftMoment[] = []
   /** The steps before the repair. */
-  readonly taken: TakenStep[] = []
+  readonly taken: RaftStepWithStates[] = []
   readonly #raft: RunningRaft
   readonly #shown = new Map<string, ShownState>()
+  /** What a node would have shown after the step in which it lost power. It may have saved that. */
+  readonly #hidden = new Map<string, ShownState>()
   /** By the number of steps that had happened. Steps without a moment have none. */
   readonly #positions = new Map([[0, 0]])
   #repairedAt: number | undefined
@@ -127,18 +130,20 @@ class Recorder {
 
   #observe(taken: TakenStep): void {
     const { step, outputs, lost, show, hasChanged } = taken
-    const before = this.#shown.get(step.node) ?? {}
+    const last = this.#shown.get(step.node) ?? {}
     const isKnown = show !== undefined && (lost.length === 0 || outputs.some(reachesOthers))
     // The node may change what it has shown.
-    const after =
-      isKnown && (hasChanged || step.kind === 'start')
-        ? (JSON.parse(this.#counted(JSON.stringify(show))) as ShownState)
-        : before
+    const copy = () => JSON.parse(this.#counted(JSON.stringify(show))) as ShownState
+    const after = isKnown && (hasChanged || step.kind === 'start') ? copy() : last
+    const hidden = this.#hidden.get(step.node)
+    const before = hidden !== undefined && forgottenAtStart(hidden, after) === undefined ? hidden : last
+    if (show !== undefined && !isKnown) this.#hidden.set(step.node, copy())
+    else this.#hidden.delete(step.node)
     this.#shown.set(step.node, after)
     if (this.moments.length === 0) return
     const hasReplied = outputs.some(({ type }) => type === 'reply')
     const isQuiet = !hasChanged && !hasReplied && !outputs.some(({ type }) => type === 'save')
-    if (this.#repairedAt === undefined) this.taken.push(taken)
+    if (this.#repairedAt === undefined) this.taken.push({ ...taken, before, after })
     else {
       const count = this.moments.length - this.#repairedAt
       const isNoise = isQuiet && taken.sent.length === 0 && step.kind !== 'message' && count > this.#raft.names.length

@@ -5,6 +5,7 @@ import type { ClientCommand } from './node-interface'
 import type { StepTiming } from './raft-timeline'
 import { RaftTimeline } from './raft-timeline'
 import type { WatchedRequest } from './request-watch'
+import { requestKeyText } from './request-watch'
 import type { RunningRaft } from './running-raft'
 
 const LIMIT_MS = 10_000
@@ -79,7 +80,9 @@ export async function repairAll(raft: RunningRaft, stayDown: readonly string[]):
       return text('ownRaft.broken.storm', { count: MOST_STEPS, ms: Math.round(timeline.nowMs) })
     const seconds = LIMIT_MS / 1_000
     if (raft.shown.showsRoles && !hadLeader) return text('ownRaft.broken.noLeader', { seconds })
-    return text(wanted[0]?.op === 'get' ? 'ownRaft.broken.noRead' : 'ownRaft.broken.noWrite', { seconds })
+    const [open] = wanted
+    if (open?.op === 'get') return text('ownRaft.broken.noRead', { seconds, key: requestKeyText(open.key) })
+    return text('ownRaft.broken.noWrite', { seconds })
   }
   raft.report({ check: 'liveness', text: why() })
 }

@@ -70,6 +70,9 @@ export function shownChanges(node: string, before: ShownState, after: ShownState
   else if (isNewTerm && !hasVoted) changes.push(text('ownRaft.does.enters', { term }))
   else if (role === 'follower' && before.role === 'candidate' && !hasVoted) changes.push(text('ownRaft.does.follows'))
   if (hasVoted) changes.push(text('ownRaft.does.votes', { votedFor, term }))
+  if (votedFor === null && !isNewTerm && typeof before.votedFor === 'string') {
+    changes.push(text('ownRaft.does.dropsVote', { votedFor: before.votedFor }))
+  }
   const { commitIndex: oldCommit = 0 } = before
   pushAll(changes, logChanges(before, after))
   if (commitIndex > oldCommit)

@@ -73,7 +73,7 @@ export function readRaftRecording(value: unknown): RaftRecording {
     ...{ wrongRequest: maybe(count), missedRequest: maybe(count) },
     ...{ lesson: maybe(said), decisive: maybe(listOf(position)) },
   })
-  const kind = oneOf(['save-first', 'forgotten', 'power-cut', 'repeated', 'late'])
+  const kind = oneOf(['one-save', 'save-first', 'forgotten', 'power-cut', 'repeated', 'late', 'majority'])
   return fields({
     ...{ names: () => names, runText: maybe(word), steps: count, skipped: count, moments: listOf(moment) },
     skippedLines: maybe(listOf(word)),

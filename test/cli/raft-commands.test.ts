@@ -151,11 +151,11 @@ describe('raft test', () => {
     )
   })
 
-  it('mentions --ignore only if the nodes fail while a minority is down', async () => {
+  it('does not suggest to ignore a check if the nodes fail while a minority is down', async () => {
     const needsAll = changedCode([['count > (this.node.peers.length + 1) / 2', 'count > this.node.peers.length']])
     const { stdout } = await commandLine(needsAll, 'raft run\neverything is repaired except S2').test()
-    expect(stdout).toContain('needs all nodes, leave out this check: --ignore liveness')
-    expect((await commandLine(sendsFirst).test()).stdout).not.toContain('--ignore')
+    expect(stdout).toContain('What to change: A majority must be enough')
+    expect(stdout).not.toContain('--ignore')
   })
 
   it('saves a run only once, under the next free number', async () => {

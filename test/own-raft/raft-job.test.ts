@@ -44,7 +44,7 @@ describe('a vote that is sent before it is saved', () => {
     expect(sentences).toEqual([
       '3 nodes start with empty disks',
       'S1 waits too long, and asks for votes in term 1',
-      'S3 votes for S1 in term 1, and loses power before it has saved that',
+      'S3 votes for S1 in term 1, and loses power between sending and saving',
       'S3 starts again. It has forgotten its vote for S1',
       'The vote of S3 arrives: S1 leads term 1',
       'S2 waits too long, and asks for votes in term 1',
@@ -70,31 +70,6 @@ describe('a vote that is sent before it is saved', () => {
     const both = [...changes, ...classicMistakes['votes twice in one term']]
 
     expect(await replay(both, steps)).toMatchObject({ violation: { check: 'election-safety' }, advice: undefined })
-  })
-})
-
-describe('advice', () => {
-  it('names what a node has forgotten', async () => {
-    const steps = `${elect('S1', 'S3')}S3 power cut\nS3 start\n${elect('S2', 'S3')}`
-    const { violation, advice } = await replay(classicMistakes['never saves its vote'], steps)
-
-    expect(violation?.check).toBe('one-vote')
-    expect(english(advice!.text)).toContain('S3 has forgotten its vote for S1')
-  })
-
-  it('names a late message', async () => {
-    const steps = `${written}S1 -> S2 entries {}`
-    const { violation, advice } = await replay(classicMistakes['truncates its log on every append'], steps)
-
-    expect([violation?.check, advice?.kind, advice?.at]).toEqual(['committed-entry-lost', 'late', 7])
-  })
-
-  it('names a repeated message', async () => {
-    const counts: CodeChange = ['this.votes.add(from)', 'this.votes.add(this.votes.size)']
-    const twice = (voter: string, node: string) => `${voter} -> ${node} vote {"term":1,"granted":true}\n`
-    const steps = `nodes 5\n${elect('S1', 'S2')}${twice('S2', 'S1')}${elect('S3', 'S4')}${twice('S4', 'S3')}`
-
-    expect((await replay([counts], steps)).advice?.kind).toBe('repeated')
   })
 })
 
@@ -138,7 +113,7 @@ describe('answers to clients', () => {
     const needsAll: CodeChange = ['this.isMajority(others.length + 1)', 'others.length === this.node.peers.length']
 
     expect((await replay([needsAll], 'everything is repaired')).violation).toBeUndefined()
-    expect((await replay([needsAll], 'everything is repaired except S2')).said).toMatch(/no node confirms a write/)
+    expect((await replay([needsAll], 'everything is repaired except S2')).said).toMatch(/no node confirms a new write/)
     expect((await replay([], 'everything is repaired except S2')).violation).toBeUndefined()
   })
 

@@ -28,7 +28,7 @@ it('finds a bug in a Raft, shows it in the Lab, and notices when the file is fix
 
   await page.getByRole('button', { name: 'Show it in the Lab' }).click()
   await page.getByRole('heading', { name: 'Lab', level: 1 }).waitFor()
-  await page.getByText('loses power before it has saved that').first().waitFor()
+  await page.getByText('loses power between sending and saving').first().waitFor()
 
   await writeFile(file, templateCode)
   await page.getByRole('link', { name: 'Workbench' }).click()

@@ -22,7 +22,7 @@ import { RaftDefects } from './all-raft-defects'
 import type { NamedRaft } from './named-raft'
 import { ignoreWords, readRaftCode, withNamedRaft } from './named-raft'
 import { linkToRaftRecording } from './raft-run-link'
-import { minorityHint, raftRecordingJson, raftRecordingText, raftVerdictTitle } from './recording-text'
+import { raftRecordingJson, raftRecordingText, raftVerdictTitle } from './recording-text'
 import { readSavedRaftRuns, saveRaftRun, wasSavedFor } from './saved-raft-runs'
 
 export interface RaftTestOptions {
@@ -215,7 +215,7 @@ export class PrintedRaftTest {
       file === undefined ? 'Try it again' : `${savedFile === undefined ? `Saved as ${file}. ` : ''}See each step`
     const details = [
       `FAILED  ${title}. ${where} ${counted(recording.steps, 'step')}:\n`,
-      raftRecordingText(recording, await readRaftCode(world, raft)) + minorityHint(recording),
+      raftRecordingText(recording, await readRaftCode(world, raft)),
       `${next}:\n${repeat}\n`,
     ].join('\n')
     const link = await linkToRaftRecording(raft.name, recording)

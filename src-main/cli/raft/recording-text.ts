@@ -55,12 +55,6 @@ export function skippedStepsText({ skipped, skippedLines = [] }: RaftRecording):
   return `Skipped ${counted(skipped, 'step')} that this code does not make possible:\n${named.join('')}`
 }
 
-/** For a run that fails while a minority is down, as one line of {@link raftRecordingText}. Otherwise empty. */
-export const minorityHint = ({ violation, runText = '' }: RaftRecording): string =>
-  violation?.check === 'liveness' && /^everything is repaired except /m.test(runText)
-    ? '  If your protocol needs all nodes, leave out this check: --ignore liveness\n'
-    : ''
-
 /** Equal timer steps in a row. Other steps are alone. */
 interface StepGroup {
   readonly first: RaftMoment

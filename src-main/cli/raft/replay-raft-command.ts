@@ -15,13 +15,7 @@ import {
   readRaftCode,
   withNamedRaft,
 } from './named-raft'
-import {
-  minorityHint,
-  raftRecordingJson,
-  raftRecordingText,
-  raftVerdictTitle,
-  skippedStepsText,
-} from './recording-text'
+import { raftRecordingJson, raftRecordingText, raftVerdictTitle, skippedStepsText } from './recording-text'
 import { stepThroughRaftRun } from './step-through-run'
 
 export const replayRaftCommand: Command = ownCodeCommand('Raft', {
@@ -68,7 +62,7 @@ export const replayRaftCommand: Command = ownCodeCommand('Raft', {
       const next =
         violation === undefined
           ? `\nLook for other runs:\n${programCommand(world, `raft test ${raft.testWords}`)}\n`
-          : minorityHint(recording)
+          : ''
       await output.write(
         `${verdict} ${counted(steps, 'step')}.\n${ignored}${notPossible}\n${raftRecordingText(recording, codeAt)}${next}`,
       )

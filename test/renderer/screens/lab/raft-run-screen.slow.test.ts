@@ -235,7 +235,9 @@ describe('the address', () => {
     sessionStorage.clear()
     await visit(linkedAddress(`see dingodb-sandbox:/${fullPath}`))
     await vi.waitFor(() => expect(cards()).toEqual(picture))
-    expect(screen.get('.cause').text()).toContain('S3 votes for S1 in term 1, and loses power before it has saved that')
+    expect(screen.get('.cause').text()).toContain(
+      'S3 votes for S1 in term 1, and loses power between sending and saving',
+    )
     expect(screen.text()).not.toContain('Run it again')
   })
 
