@@ -310,10 +310,17 @@ describe('raft replay', () => {
   })
 
   it('prints equal timer steps as one, and names the steps that are not possible', async () => {
-    const { stdout } = await replay(templateCode, 'raft run\nS1 timer election 3 times\nS2 timer nonsense')
+    const elected = 'S1 timer election\nS1 -> S2 ask-vote {}\nS2 -> S1 vote {}'
+    const impossible = 'S2 timer nonsense\nS3 timer nonsense'
+    const { stdout } = await replay(templateCode, `raft run\n${elected}\nS1 timer heartbeat 3 times\n${impossible}`)
     expect(stdout).toMatch(
-      /^unclear .*\nSkipped 1 step .*:\n {2}S2 timer nonsense\n\n {2}1-3 {2}S1 .* term 3\.\n +S1 timer election 3 times\n/,
+      /^unclear .*\nSkipped 2 steps .*:\n {2}S2 timer nonsense\n {2}S3 timer nonsense\n\n[^]* {2}4-6 {2}S1.* ends: .*\n +S1 timer heartbeat 3 times\n/,
     )
+  })
+
+  it('gives each of two elections in a row its own sentence', async () => {
+    const { stdout } = await replay(templateCode, 'raft run\nS1 timer election 2 times')
+    expect(stdout).toMatch(/ 1 {2}S1 .* in term 1\.\n.*\n +2 {2}S1 .* in term 2\./)
   })
 
   it('prints only the end of a long run', async () => {

@@ -55,7 +55,7 @@ export function skippedStepsText({ skipped, skippedLines = [] }: RaftRecording):
   return `Skipped ${counted(skipped, 'step')} that this code does not make possible:\n${named.join('')}`
 }
 
-/** Equal timer steps in a row. Other steps are alone. */
+/** Equal timer steps in a row, of which only the last may change its node. Other steps are alone. */
 interface StepGroup {
   readonly first: RaftMoment
   last: RaftMoment
@@ -66,7 +66,7 @@ function stepLines({ moments, violation }: RaftRecording, codeAt: CodeAtPlace): 
   const groups: StepGroup[] = []
   for (const moment of moments.slice(1, violation && violation.at + 1)) {
     const group = groups.at(-1)
-    if (group?.last.line === moment.line && /^\S+ timer /.test(moment.line)) {
+    if (group?.last.line === moment.line && group.last.isQuiet && /^\S+ timer /.test(moment.line)) {
       group.last = moment
       group.times += 1
     } else groups.push({ first: moment, last: moment, times: 1 })
