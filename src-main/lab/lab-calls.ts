@@ -6,7 +6,7 @@ import type { SimulationRun } from '../simulation/cluster/run-file'
 import type { RunAttempt } from '../simulation/cluster/shrink-attempt'
 import type { ClusterReport } from '../simulation/cluster/simulate-cluster'
 import type { BranchRecording, LabPosition, LabRunView } from './lab-view'
-import type { RuleName } from '../shared/lab-rules'
+import type { CheckName } from '../shared/lab-rules'
 
 /** One RPC to a node at a position of the run. */
 export interface NodeQuestion {
@@ -57,7 +57,7 @@ export interface SeedOptions {
 export interface TriedSeed extends Omit<ClusterReport, 'run'> {
   readonly coverage: Coverage
   /** The run that breaks a rule. Undefined if all rules hold. */
-  readonly found: { readonly text: string; readonly rule: RuleName } | undefined
+  readonly found: { readonly text: string; readonly check: CheckName } | undefined
 }
 
 export interface MessageToLab {

@@ -30,6 +30,7 @@ import {
   sharedWith,
   startIn,
   storyOfBranch,
+  violationOfBranch,
   timeAt,
   timelineOf,
   branchViewOf,
@@ -298,11 +299,11 @@ export class LabRun {
     branch.unreached = plan.slice(replay.performed.length)
     branch.sharedActions = shared.length
     branch.traceHash = run.traceHash
-    branch.violation = run.violation && { ...run.violation, event: run.event }
-    branch.isDifferent = run.event <= MOST_EVENTS && differsFromRecording(branch)
     branch.regions = recordedRegionsOf(run, partsOf(branch))
     // The replay may continue in another branch, and end open requests there.
     branch.requests = run.workload.log.requests.map((request) => ({ ...request }))
+    branch.violation = run.violation && violationOfBranch(branch, { ...run.violation, event: run.event })
+    branch.isDifferent = run.event <= MOST_EVENTS && differsFromRecording(branch)
     branch.coordinators = run.cluster.host.addresses().coordinators
     branch.story = storyOfBranch(branch, this.#run.settings, replay.journal)
     branch.isDone = true

@@ -3,7 +3,8 @@ import type { PlantedBugName } from '../simulation/cluster/planted-bugs'
 import type { LoggedRequest } from '../simulation/cluster/request-log'
 import type { RecordedCluster, RecordedRegion } from './recording'
 import type { TextValue } from '../shared/words/text'
-import type { RuleName } from '../shared/lab-rules'
+import type { CheckName } from '../shared/lab-rules'
+import type { JudgedViolation } from '../shared/lab-verdicts'
 
 /** After this many events of a branch, and all their immediate effects. */
 export interface LabPosition {
@@ -41,13 +42,10 @@ export interface LabAction {
   readonly failure?: LabFailure
 }
 
-export interface LabViolation {
+export interface LabViolation extends JudgedViolation {
   readonly event: number
-  /** Such as `linearizability`. */
-  readonly check: string
+  /** The `text` in English. */
   readonly message: string
-  /** The message as a text that can be translated. */
-  readonly text: TextValue
   /** 0 if it concerns no single node. */
   readonly nodeId: number
   readonly regionId: number | undefined
@@ -67,7 +65,7 @@ export interface StorySentence {
   readonly isMinor?: boolean
   /** On the last sentence, if it is `explained`: the reason in one sentence. */
   readonly why?: TextValue | undefined
-  /** Set on the last sentence, which names the broken rule, at the event of the mistake. `unexplained`: only the check's message explains it. */
+  /** Set on the last sentence, which is the verdict, at the event of the mistake. `unexplained`: only the check's message explains it. */
   readonly broken?: 'explained' | 'unexplained'
 }
 
@@ -110,8 +108,8 @@ export interface LabSearch {
   readonly runs: number
   /** The number of events in all runs, including unfinished ones. */
   readonly events: number
-  /** The rule that the found run breaks. Undefined until one is found. */
-  readonly broken: RuleName | undefined
+  /** The check that fails in the found run. Shortening keeps the check, but not always its message. Undefined until a run is found. */
+  readonly broken: CheckName | undefined
   /** Of the shortest run so far that still breaks the rule. Undefined until the run has been shortened. */
   readonly actions: number | undefined
   /** Which run the user has opened: the shortest so far, or an earlier one. Undefined if none. */

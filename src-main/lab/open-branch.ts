@@ -11,6 +11,7 @@ import type { BranchRecording, LabAnswer, LabBranch, LabCause, LabFailure, LabVi
 import type { RecordedRegion, RegionRecording } from './recording'
 import type { RecordedPart } from './run-recorder'
 import type { ActionJournal } from './story/action-journal'
+import { findWriteMissingOnLeader } from './story/explain-violation'
 import { tellStory } from './story/tell-story'
 
 /** How long a run continues after its last action, unless it says when it ends. */
@@ -204,6 +205,14 @@ export function regionRecordingOf(branch: OpenBranch, regionId: number): RegionR
     replicas: parts.flatMap(({ replicas }) => replicas),
     messages: parts.flatMap(({ messages }) => messages).sort((one, other) => one.sentAt - other.sentAt),
   }
+}
+
+/** Adds to a violation what only the recording and the requests of its branch show. */
+export function violationOfBranch(branch: OpenBranch, violation: LabViolation): LabViolation {
+  const { check, regionId } = violation
+  if (check !== 'leader-completeness' || regionId === undefined) return violation
+  const { replicas } = regionRecordingOf(branch, regionId)
+  return { ...violation, isWriteLost: findWriteMissingOnLeader(violation, branch.requests, replicas) !== undefined }
 }
 
 /** The story of a recorded branch. Undefined if the branch breaks no rule. */

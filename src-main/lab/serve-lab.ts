@@ -17,7 +17,6 @@ import { shrinkRun } from '../simulation/cluster/shrink'
 import { attemptRun } from '../simulation/cluster/shrink-attempt'
 import type { LabCalls, MessageFromLab, MessageToLab, NodeQuestion } from './lab-calls'
 import { LabRun } from './lab-run'
-import { ruleOf } from '../shared/lab-rules'
 
 const services = createRegistry(
   file_dingodb_coordinator,
@@ -85,7 +84,7 @@ export function serveLab(post: (message: MessageFromLab) => void): (message: Mes
       const { report, coverage } = await coverCluster(seed, events, { ...options, onProgress })
       const { run: tried, ...result } = report
       const { violation } = result
-      return { ...result, coverage, found: violation && { text: formatRun(tried), rule: ruleOf(violation) } }
+      return { ...result, coverage, found: violation && { text: formatRun(tried), check: violation.check } }
     },
     async shrink(text, helpers) {
       let posted: SimulationRun | undefined

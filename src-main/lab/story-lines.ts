@@ -1,3 +1,4 @@
+import { riskOf } from '../shared/lab-verdicts'
 import { english } from '../shared/words/text'
 import type { SimulationRun } from '../simulation/cluster/run-file'
 import { formatRun } from '../simulation/cluster/run-file'
@@ -19,21 +20,22 @@ export async function storyLines(
 ): Promise<readonly string[]> {
   if (run.violation === undefined || run.actions.length > mostActions || signal?.aborted === true) return []
   const lab = LabRun.open(formatRun({ ...run, branches: [] }), Infinity)
-  const story = await new Promise<LabBranch['story']>((resolve) => {
+  const branch = await new Promise<LabBranch | undefined>((resolve) => {
     const end = () => {
       signal?.removeEventListener('abort', end)
       lab.close()
-      resolve(lab.view.branches[0]?.story)
+      resolve(lab.view.branches[0])
     }
     signal?.addEventListener('abort', end)
     lab.onChange(({ branches }) => {
       if (branches[0]?.state === 'done') end()
     })
   })
-  if (story === undefined) return []
+  const { story, violation } = branch ?? {}
+  if (story === undefined || violation === undefined) return []
   const lines = story.map(
     ({ step, text }) => `${(step === undefined ? '' : `${String(step)}.`).padStart(4)} ${english(text)}`,
   )
-  const why = story.at(-1)?.why
-  return ['What happened:', ...lines, ...(why === undefined ? [] : [`     ${english(why)}`])]
+  const details = [story.at(-1)?.why, riskOf(violation)].filter((each) => each !== undefined)
+  return ['What happened:', ...lines, ...details.map((each) => `     ${english(each)}`)]
 }

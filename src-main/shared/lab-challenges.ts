@@ -1,4 +1,5 @@
-import { ruleOf } from './lab-rules'
+import type { JudgedViolation } from './lab-verdicts'
+import { verdictNameOf } from './lab-verdicts'
 
 /** A task in an example run of the Lab. Its texts are in `words/lab`. */
 export interface LabChallenge {
@@ -41,7 +42,7 @@ interface Branch {
   readonly state: 'running' | 'done'
   readonly lastMs: number
   readonly actions: readonly Action[]
-  readonly violation: { readonly check: string } | undefined
+  readonly violation: JudgedViolation | undefined
 }
 
 /** The verdict on a try. `tooMany`: it reaches the goal, but with more actions than allowed. */
@@ -81,7 +82,7 @@ export function verdictOn(
   if (reads === undefined) {
     if (branch.violation === undefined) return verdict('notLost')
     // A wrong answer of the final check also means that a write is lost.
-    if (!/^(writes|reads)$/.test(ruleOf(branch.violation))) return verdict('otherRule')
+    if (!['lost-write', 'linearizability'].includes(verdictNameOf(branch.violation))) return verdict('otherRule')
   } else {
     const fromMs = run.actions.find(({ text }) => text === notBefore)?.atMs ?? 0
     if (added.some(({ atMs }) => atMs <= fromMs - 1)) return verdict('tooEarly')

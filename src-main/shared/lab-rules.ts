@@ -35,6 +35,11 @@ const checksOf = {
 
 export type RuleName = keyof typeof checksOf
 
+/** The name of a check of a simulated run. Each needs a rule here, and a verdict in `lab-verdicts.ts`. */
+export type CheckName = (typeof checksOf)[RuleName][number]
+
+export const checkNames: readonly CheckName[] = Object.values(checksOf).flat()
+
 export const ruleNames = Object.keys(checksOf) as readonly RuleName[]
 
 export const ruleOf = ({ check }: { readonly check: string }): RuleName =>

@@ -5,6 +5,7 @@ import type { NodeId } from '../raft/core/model/node-id'
 import { CommittedHistory } from './committed-history'
 import { NodeRecord } from './node-record'
 import type { Violation } from './violation'
+import type { CheckName } from '../shared/lab-rules'
 import { english } from '../shared/words/text'
 import type { TextValue } from '../shared/words/text'
 
@@ -67,7 +68,7 @@ export class GroupRecord {
   }
 
   /** @returns false if the check is ignored */
-  report(check: string, nodeId: NodeId, said: TextValue): boolean {
+  report(check: CheckName, nodeId: NodeId, said: TextValue): boolean {
     if (this.#ignoredChecks.includes(check)) return false
     if (this.#violation !== undefined) return true
     this.#violation = { check, nodeId, message: english(said), text: said }

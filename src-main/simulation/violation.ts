@@ -1,9 +1,10 @@
 import type { NodeId } from '../raft/core/model/node-id'
+import type { CheckName } from '../shared/lab-rules'
 import type { TextValue } from '../shared/words/text'
 
 export interface Violation {
   /** The name of the checker. */
-  readonly check: string
+  readonly check: CheckName
   readonly message: string
   /** The message as a text that can be translated. */
   readonly text: TextValue

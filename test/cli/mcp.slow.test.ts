@@ -124,7 +124,8 @@ describe('mcp', () => {
     line.serveLab =
       (received) =>
       ({ question, name, parameters }) => {
-        const found = name === 'trySeed' && parameters[0] === '8' ? { text: run, rule: 'writes' } : undefined
+        const found =
+          name === 'trySeed' && parameters[0] === '8' ? { text: run, check: 'leader-completeness' } : undefined
         received({ kind: 'answer', question, answer: { events: 1, found } })
       }
     const { ask } = await connectAssistant(line, '--website', 'https://example.org/')

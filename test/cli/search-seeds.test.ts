@@ -10,7 +10,7 @@ it('reports the violation with the lowest seed, also if another thread is faster
     post: ({ question, parameters }: MessageToLab) => {
       const seed = String(parameters[0])
       tried.push(seed)
-      const found = { text: `run ${seed}`, rule: 'writes' }
+      const found = { text: `run ${seed}`, check: 'leader-completeness' }
       underWay.set(seed, () => received({ kind: 'answer', question, answer: { events: 1, found } }))
       // The second seed ends first.
       if (underWay.size === 2) for (const end of [...underWay.values()].reverse()) end()

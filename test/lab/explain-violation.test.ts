@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { RecordedReplica } from '../../src-main/lab/recording'
 import type { Explanation } from '../../src-main/lab/story/explain-answer'
 import { explainAnswer, requestSentence } from '../../src-main/lab/story/explain-answer'
-import { explainViolation } from '../../src-main/lab/story/explain-violation'
+import { explainViolation, findWriteMissingOnLeader } from '../../src-main/lab/story/explain-violation'
 import { english, text } from '../../src-main/shared/words/text'
 import type { TextValue } from '../../src-main/shared/words/text'
 import { replica } from '../renderer/screens/lab/recorded-replica'
@@ -33,8 +33,8 @@ const leadsWithout = text('violations.leadsWithout', {
 })
 
 function explained(said: TextValue, shown: readonly RecordedReplica[] = replicas, isTwice = false): readonly string[] {
-  const violation = { event: 40, check: '', message: english(said), text: said, nodeId: 20_002, regionId: 1001 }
-  return linesOf(explainViolation(violation, [put], shown, isTwice))
+  const violation = { event: 40, message: english(said), text: said, nodeId: 20_002, regionId: 1001 }
+  return linesOf(explainViolation({ ...violation, check: 'leader-completeness' }, [put], shown, isTwice))
 }
 
 const linesOf = (found: Explanation | undefined) =>
@@ -92,6 +92,22 @@ it('shows where a committed entry was lost', () => {
     ...loss,
     '40: S2 learns that entry 3 is committed, but does not have it, so it stops.',
   ])
+})
+
+it('calls a write lost only if it was confirmed, and the leader has none of its entries', () => {
+  const violation = { nodeId: 20_002, regionId: 1001 }
+  const write = { ...put, regionId: 1001 }
+  const lacking = [...replicas, replica(40, { storeId: 20_002, role: 'leader', lastIndex: 2 })]
+  expect(findWriteMissingOnLeader(violation, [write], lacking)).toBe(write)
+  expect(findWriteMissingOnLeader(violation, [write], replicas)).toBeUndefined()
+  const others = [
+    { ...write, outcome: 'unknown' },
+    { ...write, value: 'y' },
+    { ...write, regionId: 1002 },
+  ] as const
+  expect(findWriteMissingOnLeader(violation, others, lacking)).toBeUndefined()
+  const firstTry = replica(5, { committedIndex: 2, entries: [{ ...entries[0]!, index: 2 }] })
+  expect(findWriteMissingOnLeader(violation, [write], [firstTry, ...lacking])).toBeUndefined()
 })
 
 it('does not mistake a replaced entry of another term for the lost one', () => {

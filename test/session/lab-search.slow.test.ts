@@ -19,7 +19,8 @@ it('searches until a run breaks a rule, and opens it only when asked', async () 
       ...thread,
       post: (message) => {
         if (message.name !== 'trySeed') return thread.post(message)
-        const found = tried.push(message.parameters[2]) === 3 ? { text: losesRow, rule: 'writes' } : undefined
+        const found =
+          tried.push(message.parameters[2]) === 3 ? { text: losesRow, check: 'leader-completeness' } : undefined
         queueMicrotask(() =>
           listener.received({ kind: 'answer', question: message.question, answer: { events: 1, found } }),
         )

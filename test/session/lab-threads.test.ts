@@ -59,7 +59,7 @@ function labWithFindings() {
         }
         if (name === 'open') opened.push(parameters[0])
         const answers: Record<string, unknown> = {
-          trySeed: { events: 1, found: { text: 'found', rule: 'writes' } },
+          trySeed: { events: 1, found: { text: 'found', check: 'leader-completeness' } },
           open: { branches: [main] },
           text: opened.at(-1),
           branchText: opened.at(-1),
@@ -125,7 +125,7 @@ it('shortens a run from a file when asked, and offers only shorter ones', async 
   await expect(lab.shorten('other')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
   await lab.shorten('main')
   expect(await shortening()).toEqual(['a file'])
-  expect(lab.view.search).toMatchObject({ broken: 'writes', opened: 'shortest', isDone: false })
+  expect(lab.view.search).toMatchObject({ broken: 'leader-completeness', opened: 'shortest', isDone: false })
   shorten(5)
   await lab.openFinding()
   expect(opened).toEqual(['a file', '5 actions'])

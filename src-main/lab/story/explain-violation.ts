@@ -45,6 +45,35 @@ export function explainViolation(
   return { requests: [before, write].filter((each) => each !== undefined), sentences, why }
 }
 
+/**
+ * Finds a confirmed write whose committed entry the leader lacks. The entry that the check names may be no write of a client.
+ *
+ * @param violation its node is the leader
+ * @param replicas of the region in which the rule is broken
+ */
+export function findWriteMissingOnLeader(
+  { nodeId, regionId }: Pick<LabViolation, 'nodeId' | 'regionId'>,
+  requests: readonly ToldRequest[],
+  replicas: readonly RecordedReplica[],
+): ToldRequest | undefined {
+  const leader = replicas.findLast(({ storeId }) => storeId === nodeOfMember(nodeId))
+  if (leader === undefined) return undefined
+  const isLacking = ({ index, term }: ShortEntry) =>
+    index > leader.lastIndex || leader.entries.some((own) => own.index === index && own.term !== term)
+  const committed = replicas.flatMap(({ entries, committedIndex }) =>
+    entries.filter(({ index }) => index <= committedIndex),
+  )
+  return requests.findLast((request) => {
+    if (request.regionId !== regionId || request.outcome !== 'done' || !isRowWrite(request)) return false
+    // A client that repeats a request causes several entries, and one of them is enough.
+    const own = committed.filter((entry) => isEntryOf(request, entry))
+    return own.length > 0 && own.every(isLacking)
+  })
+}
+
+const isEntryOf = ({ kind, key, value }: ToldRequest, entry: ShortEntry): boolean =>
+  entry.key === key && (kind === 'delete' ? entry.kind === 'delete' : entry.value === value)
+
 /** Returns the transactions that the message of a check names, by their start timestamps or by the values that they append. */
 export function transactionsBehind(
   { text: said }: Pick<LabViolation, 'text'>,

@@ -1,4 +1,5 @@
 import { ruleOf } from '../../shared/lab-rules'
+import { verdictNameOf } from '../../shared/lab-verdicts'
 import { valuesOf } from '../../shared/statements'
 import { text } from '../../shared/words/text'
 import type { RunAction } from '../../simulation/cluster/run-file'
@@ -54,7 +55,8 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
   const requests = journal.requestsOf(run.actions)
   const wrong = ruleOf(violation) === 'reads' ? requests.find(({ mark }) => mark === 'wrong') : undefined
   const mistakeAt = wrong?.endedAt ?? violation.event
-  const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? regions[0] ?? {}
+  // The group of the coordinators is not recorded.
+  const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? {}
   const explanation =
     wrong === undefined
       ? explainViolation(violation, requests, replicas, settings.bug === 'double-writes')
@@ -91,7 +93,7 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
     {
       event: mistakeAt,
       regionId: violation.regionId,
-      text: text('story.broken', { rule: text(`lab.broken.${ruleOf(violation)}`, {}) }),
+      text: text('story.broken', { rule: text(`lab.broken.${verdictNameOf(violation)}`) }),
       broken: explanation === undefined ? 'unexplained' : 'explained',
       why: explanation?.why,
     },

@@ -62,10 +62,10 @@ export class CurrentSearch {
     this.#isShown = isShown
     this.#pauseIfHidden()
     const search = this.#search
-    const { bug, broken: rule, actions } = search?.view ?? {}
+    const { bug, broken: check, actions } = search?.view ?? {}
     const text = search?.shortest
-    if (isShown && this.#isPaused && text !== undefined && rule !== undefined && actions !== undefined) {
-      await this.#begin({ bug, firstSeed: 0, given: { text, rule, actions } }, search?.opened)
+    if (isShown && this.#isPaused && text !== undefined && check !== undefined && actions !== undefined) {
+      await this.#begin({ bug, firstSeed: 0, given: { text, check, actions } }, search?.opened)
     }
     await this.#ended
   }

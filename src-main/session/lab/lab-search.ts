@@ -1,6 +1,7 @@
 import type { SeedOptions, TriedSeed } from '../../lab/lab-calls'
 import type { LabSearch } from '../../lab/lab-view'
-import type { RuleName } from '../../shared/lab-rules'
+import type { CheckName, RuleName } from '../../shared/lab-rules'
+import { ruleOf } from '../../shared/lab-rules'
 import { SandboxError } from '../../shared/sandbox-error'
 import type { PlantedBugName } from '../../simulation/cluster/planted-bugs'
 import type { StartLabThread } from '../../lab/lab-thread'
@@ -12,6 +13,11 @@ const EVENTS = 10_000
 const RUNS_AFTER_OTHER_RULE = 12
 const clearest: readonly RuleName[] = ['writes', 'reads', 'transactions']
 
+function clarityRank(check: CheckName): number {
+  const place = clearest.indexOf(ruleOf({ check }))
+  return place < 0 ? clearest.length : place
+}
+
 export interface SearchOptions {
   readonly startThread: StartLabThread
   /** Each simulates one run at a time. */
@@ -21,7 +27,7 @@ export interface SearchOptions {
   readonly bug: PlantedBugName | undefined
   readonly focus?: SeedOptions['focus']
   /** A run that breaks a rule. If it is given, the search shortens it and tries no seeds. */
-  readonly given?: { readonly text: string; readonly rule: RuleName; readonly actions: number }
+  readonly given?: { readonly text: string; readonly check: CheckName; readonly actions: number }
   /** Only runs with fewer actions are offered. By default, any simpler run is. */
   readonly fewerThan?: number | undefined
   readonly onProgress: () => void
@@ -49,7 +55,7 @@ export class RunSearch {
     if (given !== undefined) {
       this.#shortest = given.text
       this.#runsLeft = 0
-      this.#view = { ...this.#view, broken: given.rule, actions: given.actions }
+      this.#view = { ...this.#view, broken: given.check, actions: given.actions }
     }
     this.#underWay = Array.from({ length: options.threads }, () => 0)
     let results = 0
@@ -138,13 +144,12 @@ export class RunSearch {
     return thread
   }
 
-  #take({ text, rule }: NonNullable<TriedSeed['found']>): void {
+  #take({ text, check }: NonNullable<TriedSeed['found']>): void {
     const { broken } = this.#view
-    const place = (name: RuleName) => (clearest.includes(name) ? clearest.indexOf(name) : clearest.length)
-    if (broken !== undefined && place(broken) <= place(rule)) return
+    if (broken !== undefined && clarityRank(broken) <= clarityRank(check)) return
     this.#shortest = text
-    this.#runsLeft = place(rule) === 0 ? 0 : Math.min(this.#runsLeft, RUNS_AFTER_OTHER_RULE)
-    this.#report({ broken: rule })
+    this.#runsLeft = clarityRank(check) === 0 ? 0 : Math.min(this.#runsLeft, RUNS_AFTER_OTHER_RULE)
+    this.#report({ broken: check })
   }
 
   async #close(): Promise<void> {

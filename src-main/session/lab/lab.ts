@@ -3,7 +3,6 @@ import type { Clock, Disk, Random } from '../../env'
 import type { NodeQuestion } from '../../lab/lab-calls'
 import type { BranchRecording, LabPosition } from '../../lab/lab-view'
 import { Emitter } from '../../shared/emitter'
-import { ruleOf } from '../../shared/lab-rules'
 import { SerialQueue } from '../../shared/queues'
 import type { LabLink, LinkedPosition } from '../../shared/links'
 import { addressOfRun, linkedRun, runNotInLink } from '../../shared/links'
@@ -202,7 +201,7 @@ export class Lab {
       if (violation === undefined) throw new SandboxError('INVALID_ARGUMENT', words('labErrors.noViolation'))
       const text = await this.#thread.call('branchText', name)
       if (this.#isClosed) throw labClosed()
-      const given = { text, rule: ruleOf(violation), actions: actions.length }
+      const given = { text, check: violation.check, actions: actions.length }
       await this.#current.start({ bug, firstSeed: 0, given }, text)
     })
   }

@@ -9,6 +9,7 @@ import type { RaftLogStore } from '../../raft/log/raft-log-store'
 import type { RaftNodeObserver, RaftNodeOptions, RaftSettings } from '../../raft/node/raft-node-options'
 import type { StateMachine } from '../../raft/node/state-machine'
 import type { PeerMessage, PeerMessageHandler } from '../../raft/transport/peer-message'
+import type { CheckName } from '../../shared/lab-rules'
 import { maxOf } from '../../shared/collections'
 import { bytesToHex } from '../../shared/hex'
 import { memberIdOf, nodeOfMember } from '../../shared/member-id'
@@ -115,7 +116,7 @@ export class ClusterWatch {
     return newest
   }
 
-  report(check: string, said: TextValue, nodeId = 0, regionId?: number): void {
+  report(check: CheckName, said: TextValue, nodeId = 0, regionId?: number): void {
     if (this.ignoredChecks.has(check)) return
     this.#violation ??= { check, message: english(said), text: said, nodeId, regionId }
   }

@@ -1,5 +1,6 @@
 import { errnoOf } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { CheckName } from '../../shared/lab-rules'
 import { compareBytes, keyAfter } from '../../shared/bytes'
 import type { KeyRange } from '../../shared/model/key-range'
 import { rangeContains } from '../../shared/model/key-range'
@@ -59,7 +60,7 @@ export interface KeyValueWorkloadOptions {
   readonly events: () => number
   /** Reads before it may be refused, because old versions are removed. */
   readonly safePoint: () => bigint
-  readonly report: (check: string, said: Text, table: UsedTable, key: string) => void
+  readonly report: (check: CheckName, said: Text, table: UsedTable, key: string) => void
 }
 
 /** Where an answer in the history came from, and at which event. */

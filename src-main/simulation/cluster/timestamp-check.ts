@@ -2,6 +2,7 @@ import { fromBinary } from '@bufbuild/protobuf'
 import { MetaService, TsoResponseSchema } from '../../rpc/generated/dingodb/meta_pb'
 import type { LocalMessage } from '../../rpc/local-message'
 import { methodName } from '../../rpc/call-errors'
+import type { CheckName } from '../../shared/lab-rules'
 import { LOGICAL_BITS } from '../../shared/timestamp'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
@@ -16,14 +17,14 @@ interface TimestampRange {
 
 /** Timestamps are unique, and above all that the coordinators had returned when they were requested. */
 export class TimestampCheck {
-  readonly #report: (check: string, said: Text) => void
+  readonly #report: (check: CheckName, said: Text) => void
   readonly #onReturned: ((address: string, last: bigint) => void) | undefined
   /** That were returned, in ascending order. */
   readonly #returned: TimestampRange[] = []
   /** The newest timestamp at the time of each request. */
   readonly #requested = new WeakMap<object, bigint>()
 
-  constructor(report: (check: string, said: Text) => void, onReturned?: (address: string, last: bigint) => void) {
+  constructor(report: (check: CheckName, said: Text) => void, onReturned?: (address: string, last: bigint) => void) {
     this.#onReturned = onReturned
     this.#report = report
   }

@@ -1,3 +1,4 @@
+import { maxOf } from '../../shared/collections'
 import { text } from '../../shared/words/text'
 import type { Text } from '../../shared/words/text'
 
@@ -101,8 +102,9 @@ export class TransactionHistory {
       const counts = keys.map((key) => final.get(key)?.filter((each) => each === value).length ?? 0)
       const [first = 0] = counts
       const who = { value, keys: keys.join(', ') }
+      const times = maxOf(counts, 0)
+      if (times > 1) return text('violations.repeatedWrite', { ...who, times })
       if (counts.some((count) => count !== first)) return text('violations.tornWrite', who)
-      if (first > 1) return text('violations.repeatedWrite', { ...who, times: first })
       if (first === 0 && end === 'committed' && keys.length > 0) return text('violations.lostWrite', who)
       if (first === 1 && end === 'aborted') return text('violations.refusedWrite', who)
     }

@@ -3,6 +3,7 @@ import type { Transaction, TransactionOptions } from '../../client/transactions/
 import type { Clock } from '../../env'
 import { errnoOf } from '../../rpc/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { CheckName } from '../../shared/lab-rules'
 import { keyAfter } from '../../shared/bytes'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -50,7 +51,7 @@ export interface TransactionWorkloadOptions {
   readonly clock: Clock
   /** Transactions that began before it may be refused, because old versions are removed. */
   readonly safePoint: () => bigint
-  readonly report: (check: string, said: Text) => void
+  readonly report: (check: CheckName, said: Text) => void
 }
 
 /** The lists that a transaction has read, by path, or why it has failed. */

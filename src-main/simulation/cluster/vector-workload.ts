@@ -1,3 +1,4 @@
+import type { CheckName } from '../../shared/lab-rules'
 import type { NearRow } from '../../shared/model/vector-row'
 import { SandboxError } from '../../shared/sandbox-error'
 import { text } from '../../shared/words/text'
@@ -21,7 +22,7 @@ export interface VectorWorkloadOptions {
   /** By default, the client chooses. */
   readonly replicas: number | undefined
   /** @param path TABLE/ID of the vector concerned */
-  readonly report: (check: string, said: Text, path?: string) => void
+  readonly report: (check: CheckName, said: Text, path?: string) => void
 }
 
 interface UsedVectorTable {

@@ -1,3 +1,4 @@
+import type { CheckName } from '../../shared/lab-rules'
 import { compareBytes, keyAfter } from '../../shared/bytes'
 import { rangeContains } from '../../shared/model/key-range'
 import type { RegionEntry } from '../../shared/model/region'
@@ -24,7 +25,7 @@ import type { Text } from '../../shared/words/text'
 const INSIST_EVERY_MS = 300
 
 export interface WorkloadFault {
-  readonly check: string
+  readonly check: CheckName
   readonly text: Text
   /** 0 if no single store is concerned. */
   readonly nodeId: number
@@ -271,7 +272,7 @@ export class Workload {
     const node = this.#cluster.host.nodes().find(({ serverAddress }) => serverAddress === origin?.from)
     // The region may have split since the answer.
     const regionId = origin?.request.regionId ?? this.regionIdOf(path)
-    const check =
+    const check: CheckName =
       blocked.input.kind === 'get' && blocked.input.isScanned === true ? 'complete-scans' : 'linearizability'
     const found = { check, nodeId: node?.nodeId ?? 0, regionId }
     if (origin === undefined || node === undefined || regionId === undefined) {

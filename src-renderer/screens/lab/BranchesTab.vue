@@ -2,7 +2,7 @@
 import { Trash2 } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { ruleOf } from '../../../src-main/shared/lab-rules'
+import { verdictNameOf } from '../../../src-main/shared/lab-verdicts'
 import type { LabBranch } from '../../../src-main/lab/lab-view'
 import { runAction } from '../../services/commands/run-command'
 import { useLabStore } from '../../services/lab-store'
@@ -30,7 +30,7 @@ const { branchLabel } = useLabWords()
 
 function outcome({ state, violation }: LabBranch): string {
   if (state === 'running') return t('lab.recording')
-  return violation === undefined ? t('lab.sound') : t(`lab.broken.${ruleOf(violation)}`)
+  return violation === undefined ? t('lab.sound') : t(`lab.broken.${verdictNameOf(violation)}`)
 }
 
 /** All that start in it, directly or not. */

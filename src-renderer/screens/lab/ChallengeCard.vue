@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LabBranch } from '../../../src-main/lab/lab-view'
 import { isSolved, labChallenges, openingOf, verdictOn } from '../../../src-main/shared/lab-challenges'
-import { ruleOf } from '../../../src-main/shared/lab-rules'
+import { verdictNameOf } from '../../../src-main/shared/lab-verdicts'
 import { useLabStore } from '../../services/lab-store'
 import ActionButton from '../../ui/ActionButton.vue'
 
@@ -29,7 +29,7 @@ const answer = computed(() => {
   if (verdict.value === undefined || hasSolved.value) return undefined
   const { kind, used, value = '' } = verdict.value
   const { actions: allowed, reads: wanted = '' } = challenge.value
-  const broken = branch.violation === undefined ? '' : t(`lab.broken.${ruleOf(branch.violation)}`)
+  const broken = branch.violation === undefined ? '' : t(`lab.broken.${verdictNameOf(branch.violation)}`)
   return {
     text: t(`lab.verdict.${kind}`, { value, wanted, broken }),
     used: t('lab.actionsUsed', { used, allowed }),

@@ -30,8 +30,9 @@ const missed = computed(() => {
   if (linked.branch !== instead.branch) return t('labErrors.noBranch', { branch: linked.branch })
   const [name, subject] = linked.sight === undefined ? [] : kindAndSubjectOf(linked.sight)
   const rule = ruleNames.find((each) => name === 'violation' && each === subject)
+  if (rule !== undefined) return t('lab.missedCheck', { rule: t(`lab.rule.${rule}`) })
   const kind = kinds.find((each) => each === name)
-  const what = rule ? t(`lab.broken.${rule}`) : kind && t(`lab.sight.${kind}`, { node: nameOf(Number(subject) || 0) })
+  const what = kind && t(`lab.sight.${kind}`, { node: nameOf(Number(subject) || 0) })
   return what === undefined ? t('lab.maybeMissed') : t('lab.missed', { what })
 })
 </script>

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { needsFinalCheck, ruleNames, ruleOf } from '../../../src-main/shared/lab-rules'
+import { verdictNameOf } from '../../../src-main/shared/lab-verdicts'
 import type { LabBranch } from '../../../src-main/lab/lab-view'
 import type { PlantedBugName } from '../../../src-main/simulation/cluster/planted-bugs'
 import { runAction } from '../../services/commands/run-command'
@@ -20,9 +21,10 @@ const emit = defineEmits<{ seek: [event: number] }>()
 
 const { t } = useI18n()
 const lab = useLabStore()
-const { violationText } = useLabWords()
+const { violationText, riskText } = useLabWords()
 const violation = computed(() => branch.violation)
 const broken = computed(() => violation.value && ruleOf(violation.value))
+const risk = computed(() => violation.value && riskText(violation.value))
 const hasFinished = computed(
   () => violation.value === undefined && branch.actions.some(({ text }) => text === 'finish'),
 )
@@ -39,13 +41,13 @@ const finish = () => runAction(t('lab.finish'), () => lab.act(['finish'], { even
 
 <template>
   <div>
-    <template v-if="violation && broken">
+    <template v-if="violation">
       <BrokenRule
-        :rule="t(`lab.rule.${broken}`)"
+        :rule="t(`lab.broken.${verdictNameOf(violation)}`)"
         :where="t('lab.brokenAt', { event: violation.event })"
         @click="emit('seek', violation.event)"
       />
-      <p>{{ t(`lab.why.${broken}`) }}</p>
+      <p v-if="risk">{{ risk }}</p>
       <details :key="violation.event" class="quiet">
         <summary>{{ t('lab.details') }}</summary>
         <p>{{ violationText(violation) }}</p>
@@ -76,7 +78,7 @@ ul {
 }
 
 details {
-  margin-bottom: 14px;
+  margin-block: 14px;
 }
 
 p {

@@ -22,7 +22,7 @@ const text = computed(() => {
       runs,
     )
   }
-  const what = t(`lab.found.${broken}`)
+  const what = t(`lab.broken.${broken}`)
   if (actions === undefined) return t(isDone ? 'lab.notShortened' : 'lab.looksFurther', { what })
   if (opened === 'shortest') return t(isDone ? 'lab.noShorter' : 'lab.stillShortening')
   if (opened === 'earlier') return t(isDone ? 'lab.simplest' : 'lab.simpler', { count: actions }, actions)

@@ -1,6 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { ruleOf } from '../../../src-main/shared/lab-rules'
+import { verdictNameOf } from '../../../src-main/shared/lab-verdicts'
 import { useLabStore } from '../../services/lab-store'
 import { textWords } from '../../services/text-words'
 import { mistakeOf, newsOf, placeAfter, RegionTimeline } from './run-picture'
@@ -12,7 +12,7 @@ import { useLabWords } from './use-lab-words'
 export function useLabScene() {
   const { t } = useI18n()
   const lab = useLabStore()
-  const { actionLabel, newsText, violationText } = useLabWords()
+  const { actionLabel, newsText, violationText, riskText } = useLabWords()
 
   const branch = computed(() => lab.branch)
   /** Until it is done, the stage shows the branch from before. */
@@ -46,8 +46,9 @@ export function useLabScene() {
     const { violation, lastEvent = 0 } = branch.value ?? {}
     if (isSimulating.value && lab.view?.run?.pausedAfter !== undefined) return t('lab.waiting')
     if (isSimulating.value) return t('lab.simulating', { events: lastEvent })
-    if (violation !== undefined && mistake.value === event.value) return t(`lab.broken.${ruleOf(violation)}`)
-    if (violation?.event === event.value + 1) return t('lab.soon', { news: t(`lab.broken.${ruleOf(violation)}`) })
+    if (violation !== undefined && mistake.value === event.value) return t(`lab.broken.${verdictNameOf(violation)}`)
+    if (violation?.event === event.value + 1)
+      return t('lab.soon', { news: t(`lab.broken.${verdictNameOf(violation)}`) })
     const until = placeAfter(news.value, event.value, (each) => each.event)
     for (let place = until - 1; place >= 0; place -= 1) {
       const last = news.value[place]
@@ -64,12 +65,14 @@ export function useLabScene() {
     return t('lab.started')
   })
 
-  /** Why the rule is broken. Undefined unless the headline says that it is. */
+  /** Why the rule is broken, and what could follow. Undefined unless the headline says that it is. */
   const why = computed(() => {
     const { violation, story } = branch.value ?? {}
     if (violation === undefined || (event.value !== mistake.value && event.value !== violation.event)) return undefined
     const reason = story?.at(-1)?.why
-    return reason === undefined ? violationText(violation) : textWords(t, reason)
+    const first = reason === undefined ? violationText(violation) : textWords(t, reason)
+    const second = riskText(violation)
+    return second === undefined ? first : t('sentences', { first, second })
   })
   const planted = computed(() => {
     const bug = lab.view?.run?.bug

@@ -1,7 +1,8 @@
 import { useI18n } from 'vue-i18n'
 import { nodeOfMember } from '../../../src-main/shared/member-id'
 import type { LabViolation } from '../../../src-main/lab/lab-view'
-import { resultOfEntry, ruleOf } from '../../../src-main/shared/lab-rules'
+import { resultOfEntry } from '../../../src-main/shared/lab-rules'
+import { riskOf, verdictNameOf } from '../../../src-main/shared/lab-verdicts'
 import { ownNodeNames } from '../../../src-main/shared/node-names'
 import { splitWords } from '../../../src-main/shared/statements'
 import { nameNodes } from '../../../src-main/shared/words/name-nodes'
@@ -145,7 +146,7 @@ export function useLabWords() {
     { kind, replica, message, text, answer, storeId = 0 }: RunNews,
     violation: LabViolation | undefined,
   ): string | undefined {
-    if (kind === 'violation') return violation && t(`lab.broken.${ruleOf(violation)}`)
+    if (kind === 'violation') return violation && t(`lab.broken.${verdictNameOf(violation)}`)
     if (kind === 'restarted' || kind === 'ended') return t(`lab.${kind}`, { node: nameOf(storeId) })
     if (kind === 'action') return t('lab.youDid', { action: actionLabel(text ?? '') })
     if (answer?.summary !== undefined) {
@@ -195,5 +196,11 @@ export function useLabWords() {
     return textWords(t, { ...named, parameters: { ...named.parameters, ...Object.fromEntries(results) } })
   }
 
-  return { nameOf, actionLabel, branchLabel, requestText, newsText, violationText }
+  /** The harm that could follow. Undefined if the verdict names the harm. */
+  function riskText(violation: LabViolation): string | undefined {
+    const risk = riskOf(violation)
+    return risk && textWords(t, risk)
+  }
+
+  return { nameOf, actionLabel, branchLabel, requestText, newsText, violationText, riskText }
 }

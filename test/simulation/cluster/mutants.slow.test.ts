@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest'
+import { verdictNameOf } from '../../../src-main/shared/lab-verdicts'
+import { verdictsEn } from '../../../src-main/shared/words/lab/verdicts-en'
 import { promiseChecks } from '../../../src-main/simulation/cluster/promises/promise-checks'
+import type { LoggedRequest } from '../../../src-main/simulation/cluster/request-log'
 import { parseRun } from '../../../src-main/simulation/cluster/run-file'
 import type { ClusterReport } from '../../../src-main/simulation/cluster/simulate-cluster'
 import { replayRun } from '../../../src-main/simulation/cluster/simulate-cluster'
+import { unsupportedWords } from '../../renderer/claims/lab/verdict-facts'
 import { coordinatorMutants } from './mutants/coordinator-mutants'
 import { dataMutants } from './mutants/data-mutants'
 import { loadMutants } from './mutants/load-mutants'
@@ -18,13 +22,24 @@ const MAX_SEEDS = 20
 
 const runOf = (actions: string, seed: number) => parseRun(`dingo-lab 1\nseed ${String(seed)}\n${actions}`)
 
+interface Hunt extends ClusterReport {
+  readonly requests: readonly LoggedRequest[]
+}
+
 /** The first run in which a check notices the mutant, or else the last run. */
-async function hunt({ actions, caughtBy, plant: onOpen }: ClusterMutant): Promise<ClusterReport> {
+async function hunt({ actions, caughtBy, plant: onOpen }: ClusterMutant): Promise<Hunt> {
   // Otherwise, few mutants would reach the checks that notice the harm.
   const ignoredChecks = promiseChecks.some((check) => caughtBy.includes(check)) ? [] : promiseChecks
   for (let seed = 1; ; seed += 1) {
-    const report = await replayRun(runOf(actions, seed), { onOpen, ignoredChecks })
-    if (report.violation !== undefined || seed === MAX_SEEDS) return report
+    let requests: Hunt['requests'] = []
+    const report = await replayRun(runOf(actions, seed), {
+      onOpen,
+      ignoredChecks,
+      onAction: (_action, { workload }) => {
+        requests = workload.log.requests
+      },
+    })
+    if (report.violation !== undefined || seed === MAX_SEEDS) return { ...report, requests }
   }
 }
 
@@ -42,9 +57,11 @@ describe('the checks of a cluster', () => {
   ]
 
   it.each(mutants)('notice that $name', async (mutant) => {
-    const { violation } = await hunt(mutant)
+    const { violation, requests } = await hunt(mutant)
     expect(violation).toBeDefined()
     expect(mutant.caughtBy, violation?.message).toContain(violation?.check)
+    const verdict = verdictsEn.broken[verdictNameOf(violation!)]
+    expect(unsupportedWords(verdict, requests), verdict).toEqual([])
   })
 
   // Several mutants can share a run.

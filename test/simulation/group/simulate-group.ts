@@ -1,3 +1,4 @@
+import type { CheckName } from '../../../src-main/shared/lab-rules'
 import { SandboxError } from '../../../src-main/shared/sandbox-error'
 import { SeededRandom } from '../../../src-main/env'
 import type { NodeId } from '../../../src-main/raft/core/model/node-id'
@@ -261,7 +262,7 @@ class GroupSimulation {
     this.#report('no-exception', 0, SandboxError.from(error).message)
   }
 
-  #report(check: string, nodeId: number, message: string): void {
+  #report(check: CheckName, nodeId: number, message: string): void {
     this.#group.watch.group.report(check, nodeId, message)
   }
 

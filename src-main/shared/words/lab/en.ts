@@ -1,3 +1,5 @@
+import { verdictsEn } from './verdicts-en'
+
 export const en = {
   tools: 'Rules and experiments',
   challenge: 'Challenge',
@@ -49,6 +51,7 @@ export const en = {
     'This run is too long for an address, so this address will not open it elsewhere. To share the run, send it as a file.',
   save: 'Save run as file',
   missed: 'The link pointed to “{what}”. In this version, that no longer happens in this run.',
+  missedCheck: 'The link pointed to a failed check of the rule “{rule}”. In this version, none fails in this run.',
   maybeMissed: 'This version simulates the run differently, so the link may now point to a different event.',
   sight: {
     action: 'One of the actions on the cluster',
@@ -95,17 +98,6 @@ export const en = {
   },
   searching:
     'Looking for a run that breaks a rule: {runs} run, {events} events so far | Looking for a run that breaks a rule: {runs} runs, {events} events so far',
-  found: {
-    writes: 'A confirmed write was lost',
-    leaders: 'Two stores led the same term',
-    logs: 'Two logs contradicted each other',
-    changes: 'Two stores applied different changes',
-    reads: 'A client got a wrong answer',
-    transactions: 'A transaction took effect only in part',
-    regions: 'A key was in two regions, or in none',
-    stores: 'A store failed',
-    recovery: 'The cluster did not recover',
-  },
   looksFurther: '{what}. Looking for a simpler example …',
   shortening:
     '{what}. Shortened to {count} action so far. Shortening continues while you read. | {what}. Shortened to {count} actions so far. Shortening continues while you read.',
@@ -259,31 +251,9 @@ export const en = {
     stores: 'Stores do not fail on their own',
     recovery: 'A repaired cluster works again',
   },
-  broken: {
-    writes: 'A confirmed write is lost',
-    leaders: 'Two stores lead the same term',
-    logs: 'A log contradicts another one',
-    changes: 'Two stores applied different changes',
-    reads: 'A client got a wrong answer',
-    transactions: 'A transaction took effect only in part',
-    regions: 'A key is in two regions, or in none',
-    stores: 'A store has failed',
-    recovery: 'The cluster did not recover',
-  },
-  why: {
-    writes: 'The cluster confirmed a write to a client, but a later leader does not have it.',
-    leaders:
-      'A store may vote only once in each term. If two stores lead the same term, a store has voted twice, or has forgotten its vote.',
-    logs: 'The log of a store contradicts the log of another one, or has lost entries that it had to keep.',
-    changes: 'The same entry had different results on two stores, so their rows can differ.',
-    reads: 'A client got an answer that does not fit the other requests for the same row.',
-    transactions: 'A client saw only some of the changes of a transaction.',
-    regions: 'A key belongs to two regions or to none, so requests for it can be lost.',
-    stores: 'A store has stopped or reported an error. The faults of this run alone do not explain it.',
-    recovery: 'All faults were repaired, but the cluster did not work again in time.',
-  },
+  ...verdictsEn,
   details: 'Details',
-  brokenAt: 'Broken at event {event}',
+  brokenAt: 'Found at event {event}',
   findingCause: 'Searching for the cause …',
   goToCause: 'Go to the cause',
   causeText: 'The cause is the first event after which repairing all faults no longer helps.',

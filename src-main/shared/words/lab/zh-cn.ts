@@ -1,5 +1,6 @@
 import type { Texts } from '../messages'
 import type { en } from './en'
+import { verdictsZhCN } from './verdicts-zh-cn'
 
 export const zhCN: Texts<typeof en> = {
   challenge: '挑战',
@@ -50,6 +51,7 @@ export const zhCN: Texts<typeof en> = {
   tooLong: '这次运行太长，无法放进地址，因此在别处无法用此地址打开它。要分享这次运行，请发送文件。',
   save: '保存为文件',
   missed: '链接指向的是“{what}”。在当前版本中，这次运行不再发生这件事。',
+  missedCheck: '链接指向规则“{rule}”的一项未通过的检查。在当前版本中，这次运行没有这样的检查失败。',
   maybeMissed: '当前版本模拟这次运行的过程不同，链接现在可能指向另一个事件。',
   sight: {
     action: '对集群的某个操作',
@@ -94,17 +96,6 @@ export const zhCN: Texts<typeof en> = {
     'double-writes': 'Store 把每次写入应用两次',
   },
   searching: '正在查找违反规则的运行：已完成 {runs} 次运行，{events} 个事件',
-  found: {
-    writes: '一次已确认的写入丢失了',
-    leaders: '同一 term 中有两个 leader',
-    logs: '两个日志互相矛盾',
-    changes: '两个 Store 应用了不同的更改',
-    reads: '客户端得到了错误的应答',
-    transactions: '一个事务只生效了一部分',
-    regions: '某个 key 同时属于两个 Region，或不属于任何 Region',
-    stores: '一个 Store 出现故障',
-    recovery: '集群没有恢复',
-  },
   looksFurther: '{what}。正在寻找更简单的例子……',
   shortening: '{what}。目前已缩短到 {count} 个操作。你查看时会继续缩短。',
   shortened: '{what}，共需 {count} 个操作。',
@@ -257,31 +248,9 @@ export const zhCN: Texts<typeof en> = {
     stores: 'Store 不会自行出现故障',
     recovery: '故障修复后，集群恢复工作',
   },
-  broken: {
-    writes: '已确认的写入丢失了',
-    leaders: '两个 Store 在同一个 term 中都是 leader',
-    logs: '某个 Store 的日志与其他日志矛盾',
-    changes: '两个 Store 应用了不同的更改',
-    reads: '客户端收到了错误的应答',
-    transactions: '有事务只生效了一部分',
-    regions: '有 key 属于两个 Region，或不属于任何 Region',
-    stores: '有 Store 出现了故障',
-    recovery: '集群没有恢复',
-  },
-  why: {
-    writes: '集群已向客户端确认了一次写入，但后来的 leader 上没有它。',
-    leaders:
-      '每个 Store 在一个 term 中只能投一次票。同一个 term 出现两个 leader，说明有 Store 投了两次票，或忘记了自己投过票。',
-    logs: '某个 Store 的日志与其他 Store 的日志矛盾，或丢失了必须保留的条目。',
-    changes: '同一条目在两个 Store 上的结果不同，因此它们的数据可能不一致。',
-    reads: '客户端收到的应答与同一行的其他请求对不上。',
-    transactions: '客户端只看到了同一事务的部分更改。',
-    regions: '有 key 属于两个 Region，或不属于任何 Region，因此对它的请求可能丢失。',
-    stores: '有 Store 停止运行或报告了错误，仅凭这次运行中的故障无法解释。',
-    recovery: '所有故障都已修复，但集群没有及时恢复工作。',
-  },
+  ...verdictsZhCN,
   details: '详情',
-  brokenAt: '在事件 {event} 被违反',
+  brokenAt: '在事件 {event} 发现',
   findingCause: '正在查找原因……',
   goToCause: '转到原因',
   causeText: '“原因”是第一个无法挽回的事件：从它开始，即使修复所有故障也无济于事。',

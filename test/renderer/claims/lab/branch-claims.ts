@@ -1,4 +1,3 @@
-import { ruleOf } from '../../../../src-main/shared/lab-rules'
 import { formatDurationMs } from '../../../../src-renderer/ui/format'
 import { valueAt } from '../true-run'
 import type { Happening } from './happenings'
@@ -142,7 +141,7 @@ export const branchClaims = inLab({
   'lab.verdict.tooMany': (_said, truth) =>
     lastRead(truth.branch) === 'Paris' ? triesOf(truth).length > 1 : hasLostWrite(truth) && triesOf(truth).length > 2,
   'lab.verdict.notLost': (_said, truth) => !hasLostWrite(truth),
-  'lab.verdict.otherRule': (_said, truth) => ruleOf(truth.branch.violation!) !== 'writes' && !hasLostWrite(truth),
+  'lab.verdict.otherRule': (_said, truth) => truth.branch.violation !== undefined && !hasLostWrite(truth),
   'lab.verdict.otherValue': ({ value, wanted }, { branch }) => lastRead(branch) === value && value !== wanted,
   'lab.verdict.noValue': (_said, { branch }) => typeof lastRead(branch) !== 'string',
   'lab.verdict.leftOut': ({ wanted }, truth) => lastRead(truth.branch) === wanted && isTry(truth, /^without /),

@@ -37,6 +37,7 @@ export class BranchWatch extends RunWatch {
     return structuredClone({
       ...{ ...place, run, timesMs: this.#timesMs, lastEvent: replay.event, statements: this.#statements },
       ...{ heard: this.#heard, tables: this.#tables, violation: replay.violation },
+      requests: replay.workload.log.requests,
     })
   }
 

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest'
+import { checkNames } from '../../../../src-main/shared/lab-rules'
+import { en } from '../../../../src-main/shared/words/en'
 import { isThorough } from '../../../support/thorough'
 import { ClaimCheck } from '../claim'
 import { labClaims } from './lab-claims'
@@ -27,7 +29,13 @@ const names = [...(seeds === undefined ? Object.keys(plannedRuns()) : []), ...ra
 
 /** A claim that no screen has shown proves nothing. These need a defect that cannot be planted, or a rare order of messages. */
 const notShown = [
-  ...['leaders', 'logs', 'transactions', 'regions', 'recovery'].map((rule) => `lab.why.${rule}`),
+  // `test/simulation/cluster/mutants.slow.test.ts` compares the verdicts of such defects with their runs.
+  ...Object.keys(en.lab.broken)
+    .filter((name) => ![...checkNames, 'lost-write', 'other-result'].includes(name))
+    .map((name) => `lab.broken.${name}`),
+  ...Object.keys(en.lab.could)
+    .filter((name) => !['loseWrite', 'differ'].includes(name))
+    .map((name) => `lab.could.${name}`),
   ...['otherKeys', 'refused', 'locked', 'conflict'].map((result) => `lab.result.${result}`),
   ...['lab.story.applied', 'live.ballot.old-term', 'live.line.empty', 'lab.isLong'],
 ]

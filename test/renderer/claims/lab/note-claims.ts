@@ -1,5 +1,4 @@
 import type { LabSearch } from '../../../../src-main/lab/lab-view'
-import { ruleNames } from '../../../../src-main/shared/lab-rules'
 import { en } from '../../../../src-main/shared/words/en'
 import type { Said } from '../claim'
 import { idOf } from '../truth'
@@ -55,10 +54,8 @@ export const noteClaims = inLab({
   'lab.tooLong': ({ address }) => String(address).includes('long='),
   'lab.otherRun': ({ isRefused }) => isRefused === true,
   'lab.maybeMissed': (_said, truth) => viewOf(truth)?.isDifferent === true,
-  'lab.missed': ({ sight }, _truth, { parts }) => {
-    const [kind, subject] = String(sight).split('.')
-    return parts[0]?.id === (kind === 'violation' ? `lab.broken.${subject}` : `lab.sight.${kind}`)
-  },
+  'lab.missed': ({ sight }, _truth, { parts }) => parts[0]?.id === `lab.sight.${String(sight).split('.')[0]}`,
+  'lab.missedCheck': ({ sight }, _truth, { parts }) => parts[0]?.id === String(sight).replace('violation', 'lab.rule'),
   ...claimsFor('lab.sight', Object.keys(en.lab.sight), isMissed),
 
   'lab.searchPlanted': ({ searchedFor }, _truth, { parts }) => parts[0]?.id === `lab.bug.${String(searchedFor)}`,
@@ -69,7 +66,6 @@ export const noteClaims = inLab({
       said['runs'] === runs.toLocaleString('en') &&
       said['events'] === events.toLocaleString('en'),
   ),
-  ...claimsFor('lab.found', ruleNames, (rule) => search(({ broken }) => broken === rule)),
   'lab.looksFurther': search(({ isDone, actions }) => !isDone && actions === undefined),
   'lab.notShortened': search(({ isDone, actions }) => isDone && actions === undefined),
   'lab.shortening': shortest(false, undefined),

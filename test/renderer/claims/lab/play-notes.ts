@@ -1,6 +1,6 @@
 import { flushPromises } from '@vue/test-utils'
 import type { LabBranch, LabSearch } from '../../../../src-main/lab/lab-view'
-import { ruleNames } from '../../../../src-main/shared/lab-rules'
+import { checkNames, ruleNames } from '../../../../src-main/shared/lab-rules'
 import { SandboxError } from '../../../../src-main/shared/sandbox-error'
 import type { Sight } from '../../../../src-main/shared/links'
 import { en } from '../../../../src-main/shared/words/en'
@@ -48,7 +48,7 @@ export async function playNotes(player: LabPlayer, run: SimulatedRun): Promise<v
     player.check(player.all('h2')[0], player.truth)
     player.check((await player.openTab('branches')).querySelector('small'), player.truth)
   }
-  const search = { ...[...searches()][0]!, broken: 'reads', actions: 7, opened: 'shortest' } as const
+  const search = { ...[...searches()][0]!, broken: 'linearizability', actions: 7, opened: 'shortest' } as const
   const long = run.view.branches.map((each) => ({ ...each, story: [{ event: 500, step: 31, text: '' }] }))
   await player.open(run, { runId, search, run: { ...run.view, branches: long } })
   player.check((await player.openTab('story')).querySelector('.long'), player.truth)
@@ -66,11 +66,11 @@ export async function playNotes(player: LabPlayer, run: SimulatedRun): Promise<v
 function* searches(): Iterable<LabSearch> {
   const start = { bug: undefined, runs: 1_200, events: 34_000, broken: undefined, actions: undefined, isDone: false }
   yield start
-  for (const broken of ruleNames) yield { ...start, broken }
+  for (const broken of checkNames) yield { ...start, broken }
   for (const isDone of [false, true]) {
-    yield { ...start, broken: 'reads', isDone }
+    yield { ...start, broken: 'linearizability', isDone }
     for (const opened of [undefined, 'shortest', 'earlier'] as const) {
-      yield { ...start, broken: 'reads', actions: 7, isDone, opened }
+      yield { ...start, broken: 'linearizability', actions: 7, isDone, opened }
     }
   }
 }

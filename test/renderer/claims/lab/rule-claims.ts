@@ -1,5 +1,7 @@
 import type { RuleName } from '../../../../src-main/shared/lab-rules'
 import { ruleNames, ruleOf } from '../../../../src-main/shared/lab-rules'
+import type { VerdictName } from '../../../../src-main/shared/lab-verdicts'
+import { verdictNameOf } from '../../../../src-main/shared/lab-verdicts'
 import { en } from '../../../../src-main/shared/words/en'
 import type { Said } from '../claim'
 import type { TrueAction } from '../true-run'
@@ -8,6 +10,7 @@ import { rowOf } from './action-claims'
 import type { LabClaim, LabTruth } from './lab-truth'
 import { claimsFor, inLab } from './lab-truth'
 import type { TrueBranch } from './true-branch'
+import { unsupportedWords } from './verdict-facts'
 
 /** The requests for single rows. */
 export const requestsOf = ({ statements, run }: TrueBranch) =>
@@ -84,6 +87,19 @@ const hasFinished = ({ branch }: LabTruth) =>
 const holds = (rule: RuleName, truth: LabTruth) =>
   brokenRule(truth) !== rule && evidence[rule]?.(truth) !== true && (rule !== 'recovery' || hasFinished(truth))
 
+/** A verdict belongs to the check that has failed, and the run has each write, transaction or answer that it names. */
+const verdictClaim =
+  (name: VerdictName): LabClaim =>
+  (_said, truth, { english }) => {
+    const { search } = truth.scene.view
+    // The run that a search has found is not open yet.
+    if (search !== undefined) return search.broken === name
+    const { violation, requests } = truth.branch
+    if (violation === undefined || unsupportedWords(english, requests).length > 0) return false
+    if (name === 'lost-write') return hasLostWrite(truth)
+    return name === verdictNameOf(violation) && isBroken(ruleOf(violation), truth)
+  }
+
 /** The checker reports the results of applying an entry, as JSON. */
 const result =
   (test: (json: string, said: Said) => boolean): LabClaim =>
@@ -115,18 +131,19 @@ const answerAtEvent = ({ branch, event }: LabTruth) => requestsOf(branch).filter
 
 /** The tabs "Rules" and "What happened". Each sentence of a story is checked at its own event, in the region of the violation. */
 export const ruleClaims = inLab({
-  ...claimsFor('lab.rule', ruleNames, (rule) => ({ mark }, truth) => {
+  ...claimsFor('lab.rule', ruleNames, (rule) => ({ mark, sight }, truth) => {
+    if (sight !== undefined) return brokenRule(truth) !== rule
     if (mark === 'open') return !hasFinished(truth) && brokenRule(truth) !== rule
-    return mark === 'broken' ? isBroken(rule, truth) : holds(rule, truth)
+    return mark === 'held' && holds(rule, truth)
   }),
+  ...claimsFor('lab.broken', Object.keys(en.lab.broken) as VerdictName[], verdictClaim),
   ...claimsFor(
-    'lab.broken',
-    ruleNames,
-    (rule) =>
-      ({ sight }, truth) =>
-        sight === undefined ? isBroken(rule, truth) : brokenRule(truth) !== rule,
+    'lab.could',
+    Object.keys(en.lab.could),
+    () =>
+      (_said, { branch }) =>
+        branch.violation !== undefined,
   ),
-  ...claimsFor('lab.why', ruleNames, (rule) => (_said, truth) => isBroken(rule, truth)),
   'lab.answer.wrong': (_said, truth) => isBroken('reads', truth),
   'lab.allHold': (_said, truth) => ruleNames.every((rule) => holds(rule, truth)),
   'lab.noneFound': (_said, truth) => brokenRule(truth) === undefined && !hasFinished(truth),

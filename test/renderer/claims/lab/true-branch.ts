@@ -1,5 +1,6 @@
 import type { Action } from '../../../../src-main/simulation/cluster/actions'
 import type { ClusterViolation } from '../../../../src-main/simulation/cluster/cluster-watch'
+import type { LoggedRequest } from '../../../../src-main/simulation/cluster/request-log'
 import type { TrueRun } from '../true-run'
 
 /** What has really happened in a branch, from the start of its cluster on. */
@@ -16,6 +17,8 @@ export interface TrueBranch {
   readonly statements: ReadonlyArray<Action & { readonly at: number; readonly atMs: number }>
   /** The appends and heartbeats of leaders, when they arrive. */
   readonly heard: ReadonlyArray<Readonly<{ at: number; regionId: number; storeId: number; term: number }>>
+  /** Of all clients, including the final check. */
+  readonly requests: readonly LoggedRequest[]
   /** By region. */
   readonly tables: ReadonlyMap<number, string>
   /** As the checkers of the simulation have found it, at the last event. */

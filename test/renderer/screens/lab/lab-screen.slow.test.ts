@@ -36,6 +36,7 @@ const main: LabBranch = {
   ],
   violation: {
     ...{ event: 40, check: 'leader-completeness', nodeId: 20_002, regionId: 1001 },
+    isWriteLost: true,
     message: '',
     text: text('violations.secondLeader', { node: 20_002, term: 3, peer: 20_001 }),
   },
@@ -131,7 +132,14 @@ describe('lab screen', () => {
     ])
     await screen.get('.long button').trigger('click')
     expect(called('lab.shorten')).toEqual([{ branch: 'main' }])
-    const search = { bug: undefined, runs: 0, events: 0, broken: 'writes', actions: 31, isDone: false } as const
+    const search = {
+      bug: undefined,
+      runs: 0,
+      events: 0,
+      broken: 'leader-completeness',
+      actions: 31,
+      isDone: false,
+    } as const
     useLabStore(api.pinia).receive({ ...view, search: { ...search, opened: 'shortest' } })
     await flushPromises()
     expect(screen.get('.long').text()).toBe('This run is long, and is being shortened.')
@@ -153,7 +161,7 @@ describe('lab screen', () => {
 
   it('opens a finding at its wrong answer, which only the final check has noticed', async () => {
     const why = 'S2 answers 0 for people/ada.'
-    const violation = { ...main.violation!, check: 'linearizability' }
+    const violation = { ...main.violation!, check: 'linearizability' as const, isWriteLost: false }
     const story = [{ event: 28, text: 'Wrong.', broken: 'explained' as const, why }]
     view = { ...view, isFinding: true, run: { ...view.run!, branches: [{ ...main, violation, story }] } }
     const recording = api.answers.get('lab.recording')?.(undefined as never) as object
@@ -527,7 +535,7 @@ describe('lab screen', () => {
   })
 
   it.each([
-    ['violation.leaders', '“Two stores lead the same term”. In this version, that no longer happens'],
+    ['violation.leaders', '“Each term has at most one leader”. In this version, none fails'],
     ['vote-refused.20003_2', '“S3 does not vote”'],
     ['of-a-later-version', 'may now point to a different event'],
   ])('says at the top that %s no longer happens, and keeps it in the address', async (what, said) => {
@@ -660,7 +668,14 @@ describe('lab screen', () => {
 
   it('says that the shortening continues, and offers a simpler run', async () => {
     api.answers.set('lab.openFinding', () => undefined)
-    const search = { bug: undefined, runs: 1, events: 9, broken: 'writes', actions: 7, isDone: false } as const
+    const search = {
+      bug: undefined,
+      runs: 1,
+      events: 9,
+      broken: 'leader-completeness',
+      actions: 7,
+      isDone: false,
+    } as const
     view = { ...view, search: { ...search, opened: 'earlier' } }
     const note = (await open()).get('[role=status]')
     expect(note.text()).toContain('Shortened to 7 actions so far')

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest'
+import { checkNames } from '../../../src-main/shared/lab-rules'
+import { riskOf, verdictNameOf } from '../../../src-main/shared/lab-verdicts'
+import { verdictsEn } from '../../../src-main/shared/words/lab/verdicts-en'
+import { verdictsZhCN } from '../../../src-main/shared/words/lab/verdicts-zh-cn'
+import { english } from '../../../src-main/shared/words/text'
+import { unsupportedWords } from './lab/verdict-facts'
+
+it.each([verdictsEn, verdictsZhCN])('no two checks share a verdict (language %#)', ({ broken }) => {
+  const verdicts = checkNames.map((check) => broken[verdictNameOf({ check, text: '' })])
+  expect(new Set(verdicts).size).toBe(checkNames.length)
+})
+
+it('a check that can fail without any request names no request in its verdict', () => {
+  const naming = checkNames.filter((check) => unsupportedWords(verdictsEn.broken[check], []).length > 0)
+  expect(naming).toEqual([
+    'linearizability',
+    'complete-scans',
+    'vector-search',
+    'snapshot-isolation',
+    'no-needless-abort',
+    'one-outcome',
+  ])
+})
+
+it('harm that has not happened is a second sentence with "could"', () => {
+  const risk = riskOf({ check: 'durable-recovery', text: '' })
+  expect(english(risk ?? '')).toBe('A confirmed write could be lost this way.')
+  expect(riskOf({ check: 'leader-completeness', text: '', isWriteLost: true })).toBeUndefined()
+  expect(Object.values(verdictsEn.could).filter((sentence) => !sentence.includes('could'))).toEqual([])
+  expect(Object.values(verdictsZhCN.could).filter((sentence) => !sentence.includes('可能'))).toEqual([])
+})
+
+it('a write that was refused does not support "A confirmed write is lost"', () => {
+  const write = { client: 'client 1', kind: 'put-if', key: 'ada', value: '1', askedAt: 1 } as const
+  const verdict = verdictsEn.broken['lost-write']
+  expect(unsupportedWords(verdict, [{ ...write, outcome: 'refused' }])).toEqual(['confirmed write'])
+  expect(unsupportedWords(verdict, [{ ...write, outcome: 'done' }])).toEqual([])
+})
