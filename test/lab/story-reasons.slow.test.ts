@@ -132,6 +132,25 @@ describe.each(Object.entries(findings))('the story of the planted bug %s', (_bug
   })
 })
 
+it.each(['get-many people/ada and people/bob and people/zoe', 'scan people/a to people/z'])(
+  'blames no store for the answer to "%s", which the client joins from several',
+  async (request) => {
+    const run = findings['early-results'].run.replace('@0/10000ms', `@0/9000ms ${request}\n@0/10000ms`)
+    const { branch, story } = await record(run)
+    expect(english(story.at(-1)?.why ?? '')).toMatch(/^The answer is missing people\/ada, although/)
+    expect(branch.violation?.message).toMatch(/^No order explains the answer that client \d got: .*people\/ada/)
+  },
+)
+
+it('says that a read of the past is skipped if no write is old enough', async () => {
+  const { story } = await record(
+    findings['double-writes'].run.replace('@0/4000ms', '@0/3500ms get people/ada as of 2000\n@0/4000ms'),
+  )
+  expect(story.map(({ text }) => english(text))).toContain(
+    'A client reads people/ada as it was 2 s ago. That is skipped: no write of that time is known.',
+  )
+})
+
 it('does not say that a store is cut off from itself', async () => {
   const links = stores.flatMap((store) => [
     `@0/3300ms disconnect leader of people/ada from ${store}`,

@@ -34,6 +34,11 @@ it('names the store that leads at that moment', () => {
 it.each([
   ['put t/k "" if ""', 'A client writes "" to t/k if it is new.'],
   ['put t/k 2 if 1', 'A client writes 2 to t/k if it is 1.'],
+  // The request may end before that call.
+  [
+    'append 1 to t/a and t/b for 12 calls',
+    'A transaction adds 1 to t/a and t/b; its client is set to die after 12 calls.',
+  ],
   ['clock store-1 0.99', 'The clock of S1 runs 1% slow.'],
   ['slow-apply coordinator-1 0', 'C1 applies entries at once again.'],
   ['network loss=0.07 delay=1..5ms', 'The network changes: messages take 1–5 ms, 7% of messages get lost.'],

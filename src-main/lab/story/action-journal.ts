@@ -121,6 +121,7 @@ export class ActionJournal {
 
 function wordsOf({ form, values }: Action, answer: unknown): Text | undefined {
   if (SandboxError.is(answer)) return failureWords(answer, form, values)
+  if (form === 'get KEY as of MS') return text('story.answer.noVersion')
   if (form.startsWith('append ')) return values[3] === 'rolled-back' ? undefined : text('story.answer.committed')
   if (answer instanceof Map) return rowWords(answer as Rows)
   if (Array.isArray(answer) && form.startsWith('batch ')) {

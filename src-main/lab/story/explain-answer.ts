@@ -114,8 +114,9 @@ function whyWrong(wrong: LoggedRequest, missed: LoggedRequest | undefined): Text
 function wrongAnswer(wrong: LoggedRequest): Text {
   const { key, value } = wrong.wrongRow ?? wrong
   const names = { node: storeOf(wrong), key: pathOf(wrong, key), value: shownWord(String(value)) }
-  if (wrong.wrongRow !== undefined) return text(value === null ? 'story.wrong.lacks' : 'story.wrong.has', names)
   if (isRowWrite(wrong)) return text(wrong.outcome === 'done' ? 'story.wrong.done' : 'story.wrong.refused', names)
+  // In an answer with several rows, the mistake may be the client's own.
+  if (wrong.storeId === undefined) return text(value === null ? 'story.wrong.lacks' : 'story.wrong.has', names)
   return text(value === null ? 'story.wrong.nothing' : 'story.wrong.value', names)
 }
 

@@ -27,7 +27,7 @@ const RECENT_WRITES = 20
 /** To a request; `output` is null if the key does not exist. */
 export interface KeyValueAnswer {
   readonly output: KeyValueOutput
-  /** `host:port` of the node that has answered. */
+  /** `host:port` of the node that has answered. Empty if the client has joined the answers of several nodes. */
   readonly from: string
 }
 
@@ -196,7 +196,8 @@ export class KeyValueWorkload {
         const pair = (await found).find((each) => compareBytes(each.key, encoded) === 0)
         const output = pair === undefined ? null : decodeClientValue(pair.value)
         if (output !== null) rows.set(`${table.name}/${key}`, output)
-        return { output, from: clients.lastAddressOf(name) }
+        // The client joins the answers of several stores, and the last one may not have been asked for this key.
+        return { output, from: '' }
       }),
     )
     return (await Promise.all(reads)).find((answer) => SandboxError.is(answer)) ?? rows
@@ -331,11 +332,10 @@ export class KeyValueWorkload {
     return thrown
   }
 
-  /** The position of an answer that the history gets at its end. */
+  /** The position of an answer that the history gets at its end. Several stores may have given a part of it. */
   #position(request: LoggedRequest): number {
     const position = this.history.nextPosition()
-    const from = this.#options.clients.lastAddressOf(request.client)
-    this.#origins.set(position, { event: this.#options.events(), from, request })
+    this.#origins.set(position, { event: this.#options.events(), from: '', request })
     return position
   }
 }

@@ -275,11 +275,11 @@ export class Workload {
     const check: CheckName =
       blocked.input.kind === 'get' && blocked.input.isScanned === true ? 'complete-scans' : 'linearizability'
     const found = { check, nodeId: node?.nodeId ?? 0, regionId }
+    const operation = this.#describe(blocked)
     if (origin === undefined || node === undefined || regionId === undefined) {
-      this.#options.report({ ...found, text: fault.text })
+      this.#options.report({ ...found, text: text('violations.noOrder', { client: blocked.client, operation }) })
       return
     }
-    const operation = this.#describe(blocked)
     const answer = { store: node.name, region: regionId, client: blocked.client, event: origin.event, operation }
     const since = before?.event
     this.#options.report({

@@ -5,7 +5,7 @@ export const verdictsEn = {
     'committed-for-good': 'A node overwrites or contradicts a committed entry',
     'committed-on-quorum': 'A node treats an entry as committed too early',
     'durable-promises': 'A node votes twice, or answers before it has saved',
-    'durable-recovery': 'A node has lost Raft state that it had saved',
+    'durable-recovery': 'A node restarts without Raft state that it had saved',
     'durable-cuts': 'A node cuts its log before its data is on disk',
     'election-safety': 'Two nodes lead the same term',
     'one-lease': 'A replaced leader still holds its lease',

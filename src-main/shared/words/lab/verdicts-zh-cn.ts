@@ -7,7 +7,7 @@ export const verdictsZhCN: Texts<typeof verdictsEn> = {
     'committed-for-good': '有节点覆盖了已提交的条目，或与之矛盾',
     'committed-on-quorum': '有节点过早地把条目当作已提交',
     'durable-promises': '有节点重复投票，或在落盘之前就应答',
-    'durable-recovery': '有节点丢失了已保存的 Raft 状态',
+    'durable-recovery': '有节点重启后缺少已保存的 Raft 状态',
     'durable-cuts': '有节点在数据落盘之前就截断了日志',
     'election-safety': '两个节点在同一个 term 中都是 leader',
     'one-lease': '已被取代的 leader 仍持有租约',

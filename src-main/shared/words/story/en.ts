@@ -56,7 +56,7 @@ export const en = {
     tableOf: 'A client creates the table {table}, with {regions} regions.',
     append: 'A transaction adds {value} to {key} and {other}.',
     appendAndDie:
-      'A transaction adds {value} to {key} and {other}; its client dies after {count} call. | A transaction adds {value} to {key} and {other}; its client dies after {count} calls.',
+      'A transaction adds {value} to {key} and {other}; its client is set to die after {count} call. | A transaction adds {value} to {key} and {other}; its client is set to die after {count} calls.',
     appendAs: '{transaction} adds {value} to {key} and {other}.',
     appendAndWait: '{transaction} adds {value} to {key} and {other}, and waits {time}.',
     read: 'A transaction reads {key} and {other}.',
@@ -73,8 +73,8 @@ export const en = {
       'A client searches {table} for the odd vector nearest to [{point}]. | A client searches {table} for the {count} odd vectors nearest to [{point}].',
     readAll: 'A transaction reads all of {table}.',
     drop: 'A client deletes the table {table}.',
-    clientPauses: 'The next client pauses for {ms} ms {place}.',
-    clientSleeps: 'The machine of the next client sleeps for {ms} ms {place}.',
+    clientPauses: 'The next client is set to pause for {ms} ms {place}.',
+    clientSleeps: 'The machine of the next client is set to sleep for {ms} ms {place}.',
     stopMoment: {
       before: 'before it sends “{call}” number {number}',
       during: 'during “{call}” number {number}, whose answer is lost',
@@ -177,6 +177,7 @@ export const en = {
     logKept: 'The damage is skipped',
     killedFirst: 'It is killed first, because its disk had a fault',
     alreadyUp: 'That is skipped: it is already up',
+    noVersion: 'That is skipped: no write of that time is known',
     noLeader: 'But there is no leader now',
   },
   news: {
@@ -211,7 +212,7 @@ export const en = {
     itsWrite: 'its write',
     deletion: 'its deletion',
     leads: '{node} leads without entry {index} ({entry}), although that entry was committed.',
-    lacksEntry: '{node} has lost entry {index} ({entry}), although that entry was committed.',
+    lacksEntry: '{node} lacks entry {index} ({entry}), although that entry was committed.',
     results: 'Entry {index} ({entry}) was applied with two different results.',
   },
 } as const

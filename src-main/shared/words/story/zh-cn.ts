@@ -57,7 +57,7 @@ export const zhCN: Texts<typeof en> = {
     table: '客户端创建表 {table}。',
     tableOf: '客户端创建表 {table}，含 {regions} 个 Region。',
     append: '事务把 {value} 追加到 {key} 和 {other}。',
-    appendAndDie: '事务把 {value} 追加到 {key} 和 {other}，其客户端在 {count} 次调用后崩溃。',
+    appendAndDie: '事务把 {value} 追加到 {key} 和 {other}，其客户端被设定在 {count} 次调用后崩溃。',
     appendAs: '{transaction}把 {value} 追加到 {key} 和 {other}。',
     appendAndWait: '{transaction}把 {value} 追加到 {key} 和 {other}，并等待 {time}。',
     read: '事务读取 {key} 和 {other}。',
@@ -71,8 +71,8 @@ export const zhCN: Texts<typeof en> = {
     searchOdd: '客户端在 {table} 中搜索离 [{point}] 最近的 {count} 个奇数向量。',
     readAll: '事务读取整张表 {table}。',
     drop: '客户端删除表 {table}。',
-    clientPauses: '下一个客户端{place}暂停 {ms} 毫秒。',
-    clientSleeps: '下一个客户端所在的机器{place}休眠 {ms} 毫秒。',
+    clientPauses: '下一个客户端被设定{place}暂停 {ms} 毫秒。',
+    clientSleeps: '下一个客户端所在的机器被设定{place}休眠 {ms} 毫秒。',
     stopMoment: {
       before: '在发出第 {number} 次“{call}”之前',
       during: '在第 {number} 次“{call}”期间（其应答丢失）',
@@ -175,6 +175,7 @@ export const zhCN: Texts<typeof en> = {
     logKept: '损坏日志这一步被跳过',
     killedFirst: '它的磁盘出过故障，所以先被强制终止',
     alreadyUp: '此步被跳过：它已在运行',
+    noVersion: '已跳过：没有那时的已知写入',
     noLeader: '但此时没有 leader',
   },
   news: {
@@ -209,7 +210,7 @@ export const zhCN: Texts<typeof en> = {
     itsWrite: '对它的写入',
     deletion: '对它的删除',
     leads: '条目 {index}（{entry}）已经提交，但 leader {node} 没有这个条目。',
-    lacksEntry: '条目 {index}（{entry}）已经提交，但 {node} 丢失了这个条目。',
+    lacksEntry: '条目 {index}（{entry}）已经提交，但 {node} 没有这个条目。',
     results: '条目 {index}（{entry}）的两次应用结果不同。',
   },
 }
