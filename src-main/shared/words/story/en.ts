@@ -186,7 +186,7 @@ export const en = {
     leaderOf: '{node} becomes the leader of region {region}.',
     split: 'Region {region} has split.',
     merge: 'Region {region} has taken over its neighbour.',
-    voters: 'Region {region} is now on {nodes}.',
+    voters: 'According to its leader, region {region} is now on {nodes}.',
     down: '{node} goes down now.',
     paused: '{node} pauses now.',
   },

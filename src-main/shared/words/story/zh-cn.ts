@@ -184,7 +184,7 @@ export const zhCN: Texts<typeof en> = {
     leaderOf: '{node} 成为 Region {region} 的 leader。',
     split: 'Region {region} 完成分裂。',
     merge: 'Region {region} 合并了相邻的 Region。',
-    voters: 'Region {region} 现在位于 {nodes}。',
+    voters: '在其 leader 看来，Region {region} 现在位于 {nodes}。',
     down: '{node} 此时停止运行。',
     paused: '{node} 此时暂停。',
   },
