@@ -22,7 +22,8 @@ export async function randomRaftRun(code: RaftNodes, seed: number, rules: RaftSe
   const raft = new RunningRaft(code, { nodes: random.pick([3, 3, 3, 5]), seed }, { ignoredChecks })
   const choices = new RandomChoices(raft, random, hasPowerCuts)
   await raft.begin()
-  await new (seed % 4 === 0 ? TimedRun : SceneRun)(raft, random, choices).perform()
+  const stayDown = await new (seed % 4 === 0 ? TimedRun : SceneRun)(raft, random, choices).perform()
+  if (stayDown !== undefined) return endRun(raft, { isRepaired: true, stayDown })
   const minority = Array.from({ length: raft.names.length >> 1 }, () => choices.someNode(0.5))
   return endRun(raft, { isRepaired: true, stayDown: random.chance(0.3) ? [...new Set(minority)].sort() : undefined })
 }

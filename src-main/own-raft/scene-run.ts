@@ -3,11 +3,13 @@ import type { SeededRandom } from '../env/seeded-random'
 import type { RandomChoices } from './random-choices'
 import { changesNode } from './random-choices'
 import type { RaftStep } from './raft-run'
-import type { RunningRaft, SentMessage, TakenStep } from './running-raft'
+import type { ChooseCut, RunningRaft, SentMessage, TakenStep } from './running-raft'
 
 /** Some nodes count ticks, and act only after many. */
 const MOST_TICKS = 100
 const MOST_DELIVERIES = 40
+/** The share of scenes in which a node falls behind, once any node shows a snapshot. */
+const FALLS_BEHIND = 0.5
 
 /**
  * A random run without time. In each scene, one node acts and a few others answer, while the rest wait. Scenes break
@@ -21,6 +23,8 @@ export class SceneRun {
   #inFlight: SentMessage[]
   /** Until the scene breaks off. */
   #changesLeft = 0
+  /** Messages that may have a snapshot in them. They arrive in a later scene, some for the second time. */
+  readonly #late: SentMessage[] = []
 
   constructor(raft: RunningRaft, random: SeededRandom, choices: RandomChoices) {
     this.#raft = raft
@@ -40,8 +44,22 @@ export class SceneRun {
     }
   }
 
-  async perform(): Promise<void> {
-    for (let scene = 0; scene < this.#mix.scenes && this.#raft.violation === undefined; scene += 1) await this.#scene()
+  /** Plays the scenes. Returns the minority that must stay down after the repair, if the last scene needs that. */
+  async perform(): Promise<readonly string[] | undefined> {
+    const { shown } = this.#raft
+    for (let scene = 0; scene < this.#mix.scenes && this.#raft.violation === undefined; scene += 1) {
+      const [leader] = this.#choices.leaders.toSorted((one, other) => shown.termOf(other) - shown.termOf(one))
+      const hasSnapshots = this.#raft.names.some((node) => shown.snapshotIndexOf(node) > 0)
+      if (leader !== undefined && hasSnapshots && this.#random.chance(FALLS_BEHIND)) {
+        const behind = await this.#fallBehind(leader)
+        // Clients notice that a node never catches up only if the majority needs it.
+        if (this.#random.chance(0.1)) return this.#minorityWithout(leader, behind)
+        await this.#catchUp(leader, behind)
+        if (this.#random.chance(0.5)) await this.#takeOver(behind)
+      } else await this.#scene()
+      if (this.#late.length > 0 && this.#random.chance(0.5)) await this.#arrive(this.#random.pick(this.#late))
+    }
+    return undefined
   }
 
   async #scene(): Promise<void> {
@@ -105,9 +123,85 @@ export class SceneRun {
       if (message === undefined) return
       this.#inFlight.splice(this.#inFlight.indexOf(message), 1)
       if (random.chance(mix.repeats)) this.#inFlight.push(message)
-      await this.#take({ kind: 'start', node: message.to })
-      this.#follow(await this.#raft.deliver(message, this.#choices.chooseCut))
+      await this.#arrive(message)
     }
+  }
+
+  async #arrive(message: SentMessage, chooseCut = this.#choices.chooseCut): Promise<void> {
+    await this.#take({ kind: 'start', node: message.to })
+    this.#follow(await this.#raft.deliver(message, chooseCut))
+  }
+
+  /** Lets a leader work without one node, so that this node may need a snapshot. Returns that node. */
+  async #fallBehind(leader: string): Promise<string> {
+    const random = this.#random
+    const others = this.#raft.names.filter((node) => node !== leader)
+    // A former leader has entries that conflict with the snapshot.
+    const former = this.#choices.leaders.filter((node) => node !== leader)
+    const behind = random.pick(former.length > 0 && random.chance(0.7) ? former : others)
+    const rest = this.#raft.names.filter((node) => node !== behind)
+    this.#changesLeft = Infinity
+    // If only its answers are held up, it has entries that the leader does not know of.
+    const receives = random.chance(0.5)
+    for (let rounds = random.integer(1, 3); rounds > 0; rounds -= 1) {
+      for (let count = random.integer(1, 3); count > 0; count -= 1) {
+        const { sent = [] } = (await this.#take(this.#choices.request(leader))) ?? {}
+        const isLost = random.chance(0.3)
+        this.#inFlight = this.#inFlight.filter((each) => !sent.includes(each) || (each.to !== behind && !isLost))
+        for (const message of sent) if (receives && message.to === behind) await this.#arrive(message)
+      }
+      await this.#deliver(rest)
+    }
+    // The node may also learn what is committed, and take a snapshot of its own.
+    if (receives && random.chance(0.5)) {
+      for (const message of await this.#nextMessages(leader, behind)) await this.#arrive(message)
+    }
+    return behind
+  }
+
+  #minorityWithout(...needed: readonly string[]): readonly string[] {
+    const { names } = this.#raft
+    return names.filter((node) => !needed.includes(node)).slice(0, names.length >> 1)
+  }
+
+  /** Waits until the leader sends, and takes its messages for one node off the network. */
+  async #nextMessages(leader: string, node: string): Promise<readonly SentMessage[]> {
+    const firstSent = this.#raft.messages.length
+    await this.#wait(leader, [leader])
+    const sent = this.#raft.messages.slice(firstSent).filter(({ to }) => to === node)
+    this.#inFlight = this.#inFlight.filter((each) => !sent.includes(each))
+    return sent
+  }
+
+  /** Nothing says which message is a snapshot, so the scene watches what the node shows. */
+  async #catchUp(leader: string, behind: string): Promise<void> {
+    const random = this.#random
+    const { shown } = this.#raft
+    const hasPowerCuts = this.#choices.powerCuts > 0
+    const chooseCut: ChooseCut = (outputs) =>
+      hasPowerCuts && outputs.some(({ type }) => type === 'save') && random.chance(0.3)
+        ? random.integer(1, outputs.length)
+        : undefined
+    for (let rounds = random.integer(1, 3); rounds > 0; rounds -= 1) {
+      for (const message of await this.#nextMessages(leader, behind)) {
+        const before = shown.snapshotIndexOf(behind)
+        const isHeld = random.chance(0.2)
+        if (!isHeld) await this.#arrive(message, chooseCut)
+        if (isHeld || shown.snapshotIndexOf(behind) !== before) this.#late.push(message)
+      }
+      if (random.chance(0.8)) await this.#deliver([leader, behind])
+      if (random.chance(this.#choices.powerCuts / 2)) await this.#take({ kind: 'power-cut', node: behind })
+    }
+  }
+
+  /** Only the answers of a leader show what its snapshot lacks. */
+  async #takeOver(node: string): Promise<void> {
+    const group = this.#groupOf(node)
+    for (const each of group) await this.#take({ kind: 'start', node: each })
+    await this.#wait(node, group)
+    await this.#deliver(group)
+    await this.#take(this.#choices.request(node, 'get'))
+    await this.#deliver(group)
   }
 
   async #take(step: RaftStep | undefined): Promise<TakenStep | undefined> {

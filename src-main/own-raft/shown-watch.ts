@@ -155,6 +155,11 @@ export class ShownWatch {
     return this.#showsRoles
   }
 
+  /** Returns the index of the last entry in the node's snapshot, or 0 if it shows none. */
+  snapshotIndexOf(name: string): number {
+    return this.#node(name).snapshot.index
+  }
+
   /** 0 if the node shows none. */
   termOf(name: string): number {
     return this.#node(name).record.term

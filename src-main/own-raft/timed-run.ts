@@ -52,7 +52,7 @@ export class TimedRun {
     })
   }
 
-  async perform(): Promise<void> {
+  async perform(): Promise<undefined> {
     const raft = this.#raft
     for (const message of raft.messages) this.#timeline.send(message)
     const observer = (taken: TakenStep) => this.#react(taken)
