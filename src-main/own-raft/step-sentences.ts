@@ -141,14 +141,15 @@ export function stepEffects(
   return effects
 }
 
-/** A clause about the messages of a step; none if it sends nothing. */
+/** A clause for each type of message that a step sends. */
 export function sendEffects({ sent }: TakenStep): readonly TextValue[] {
   const [first] = sent
   if (first === undefined) return []
   if (isNo(first)) return [text('ownRaft.does.saysNo', { to: first.to })]
-  const { label } = first
-  const to = inSeries([...new Set(sent.filter((each) => each.label === label).map((each) => each.to))], 'names')
-  return [text('ownRaft.does.sends', { message: messageText(label), to })]
+  return [...new Set(sent.map(({ label }) => label))].map((label) => {
+    const to = inSeries([...new Set(sent.filter((each) => each.label === label).map((each) => each.to))], 'names')
+    return text('ownRaft.does.sends', { message: messageText(label), to })
+  })
 }
 
 function stepWithoutCut(

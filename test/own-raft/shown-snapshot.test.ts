@@ -6,6 +6,8 @@ import type { RaftViolation } from '../../src-main/own-raft/raft-violation'
 import { ShownWatch } from '../../src-main/own-raft/shown-watch'
 import { forgottenAtStart, shownChanges } from '../../src-main/own-raft/step-sentences'
 import { english } from '../../src-main/shared/words/text'
+import { snapshotTemplateCode } from './template'
+import { recordingOf } from './two-leaders'
 
 /** The entries after the snapshot have the given terms. Each command names its entry. */
 function holds([index, term]: readonly [number, number], terms: readonly number[], commitIndex = index): ShownState {
@@ -135,6 +137,25 @@ it.each([
 it('says that a node has forgotten entries only if neither its log nor its snapshot has them', () => {
   expect(forgottenAtStart(holds([3, 2], [2]), holds(NONE, [1, 2, 2, 2]))).toBeUndefined()
   expect(english(forgottenAtStart(holds([3, 2], [2]), holds([1, 1], []))!)).toBe('entries 2 to 4')
+})
+
+it('names the snapshot that a leader sends to one node while it sends entries to another', async () => {
+  const { moments } = await recordingOf(
+    snapshotTemplateCode,
+    `raft run
+    S1 timer election
+    S1 -> S2 ask-vote {}
+    S2 -> S1 vote {}
+    S1 request append "x" "a"
+    S1 request append "x" "b"
+    S1 -> S2 entries {}
+    S2 -> S1 entries-answer {}
+    S1 timer heartbeat`,
+  )
+
+  expect(english(moments.at(-1)!.text)).toBe(
+    'S1’s timer “heartbeat” ends: it sends “entries” to S2 and sends “snapshot” to S3',
+  )
 })
 
 describe('the log of a real run with snapshots', () => {
