@@ -4,7 +4,9 @@ import { replayRaftRun } from '../../src-main/own-raft/replay-run'
 import { formatRaftRun, parseRaftRun } from '../../src-main/own-raft/run-text'
 import { searchRaft } from '../../src-main/own-raft/search-raft'
 import { classicMistakes } from './classic-mistakes'
+import { installationMistakes } from './installation-mistakes'
 import { reportedMistakes } from './reported-mistakes'
+import { snapshotMistakes } from './snapshot-mistakes'
 import { changedCode, snapshotTemplateCode, templateCode, withNodes } from './template'
 
 /** Less than 5 s of processor time (`npm run bench:own-raft`). */
@@ -24,13 +26,29 @@ it.each(Object.entries(classicMistakes))('finds a short run for a Raft that %s',
 })
 
 /** docs/own-raft-search.md says why they take longer. */
-const rare = ['keeps matchIndex from its last time as leader', 'takes the hint in a rejection as matchIndex']
+const rare = [
+  'rejects entries that begin inside its snapshot',
+  'keeps matchIndex from its last time as leader',
+  'takes the hint in a rejection as matchIndex',
+]
 
 it.each(Object.entries(reportedMistakes).filter(([name]) => !rare.includes(name)))(
   'finds the reported mistake “%s”',
   async (_name, changes) => {
     const { finding } = await withNodes(changedCode(changes), (nodes) =>
       searchRaft(nodes, { seed: 1, isOver: (runs) => runs >= 3_000, isShorteningOver: () => true }),
+    )
+
+    expect(finding).toBeDefined()
+  },
+)
+
+// Without the scenes in which a node falls behind, three of these take more than 1,000 runs.
+it.each(Object.entries({ ...snapshotMistakes, ...installationMistakes }).filter(([name]) => !rare.includes(name)))(
+  'finds within 300 runs that a Raft with snapshots %s',
+  async (_name, changes) => {
+    const { finding } = await withNodes(changedCode(changes, snapshotTemplateCode), (nodes) =>
+      searchRaft(nodes, { seed: 1, isOver: (runs) => runs >= 300, isShorteningOver: () => true }),
     )
 
     expect(finding).toBeDefined()

@@ -5,15 +5,18 @@
 //   --runs N      of the correct Raft (default: 20000)
 //   --seed N      of the first run (default: 1)
 //   --no-show     the nodes show nothing, so only answers to clients are checked
+//   --snapshots   the template with snapshots and its mistakes
 import { parseArgs } from 'node:util'
 import type { RaftJobResult } from '../../../src-main/own-raft/raft-job'
 import { doRaftJob } from '../../../src-main/own-raft/raft-job'
 import { classicMistakes } from '../../own-raft/classic-mistakes'
+import { installationMistakes } from '../../own-raft/installation-mistakes'
 import { reportedMistakes } from '../../own-raft/reported-mistakes'
+import { snapshotMistakes } from '../../own-raft/snapshot-mistakes'
 import type { CodeChange } from '../../own-raft/template'
-import { changedCode, withNodes } from '../../own-raft/template'
+import { changedCode, snapshotTemplateCode, templateCode, withNodes } from '../../own-raft/template'
 
-const NO_SHOW: CodeChange = ['return { role, term, votedFor, log, commitIndex }', 'return {}']
+const NO_SHOW: CodeChange = ['  show() {\n', '  show() {\n    return {}\n']
 
 function processorMs(): number {
   const { user, system } = process.cpuUsage()
@@ -37,13 +40,18 @@ export async function main(args: readonly string[]): Promise<number> {
       runs: { type: 'string', default: '20000' },
       seed: { type: 'string', default: '1' },
       'no-show': { type: 'boolean', default: false },
+      snapshots: { type: 'boolean', default: false },
     },
   })
+  const code = values.snapshots ? snapshotTemplateCode : templateCode
+  const mistakes: Readonly<Record<string, readonly CodeChange[]>> = values.snapshots
+    ? { ...snapshotMistakes, ...installationMistakes }
+    : { ...classicMistakes, ...reportedMistakes }
   const search = (changes: readonly CodeChange[], timeMs: number, mostRuns?: number) =>
-    withNodes(changedCode(values['no-show'] ? [...changes, NO_SHOW] : changes), (nodes) =>
+    withNodes(changedCode(values['no-show'] ? [...changes, NO_SHOW] : changes, code), (nodes) =>
       doRaftJob(nodes, { kind: 'search', seed: Number(values.seed), timeMs, mostRuns }, { monotonicMs: processorMs }),
     )
-  for (const [name, changes] of Object.entries({ ...classicMistakes, ...reportedMistakes })) {
+  for (const [name, changes] of Object.entries(mistakes)) {
     console.log(`${name}: ${describe(await search(changes, Number(values.seconds) * 1_000))}`)
   }
   const correct = await search([], Infinity, Number(values.runs))
