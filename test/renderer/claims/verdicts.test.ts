@@ -37,3 +37,8 @@ it('a write that was refused does not support "A confirmed write is lost"', () =
   expect(unsupportedWords(verdict, [{ ...write, outcome: 'refused' }])).toEqual(['confirmed write'])
   expect(unsupportedWords(verdict, [{ ...write, outcome: 'done' }])).toEqual([])
 })
+
+it('does not call a passed lock open, because a defect may have removed it without a commit or a rollback', () => {
+  expect(verdictsEn.broken['passed-lock']).toMatch(/neither committed nor rolled back/)
+  expect(verdictsZhCN.broken['passed-lock']).toMatch(/既未提交也未回滚/)
+})

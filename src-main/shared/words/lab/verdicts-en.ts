@@ -47,7 +47,7 @@ export const verdictsEn = {
     'other-result': 'One entry is applied with two different results',
     'failed-scan': 'A scan fails although all faults are repaired',
     'not-too-old': 'A request is refused as too old, although it is not',
-    'passed-lock': 'The safe point passes a lock that is still open',
+    'passed-lock': 'The safe point passes a lock that was neither committed nor rolled back',
     'torn-transaction': 'A transaction took effect only in part',
     'repeated-transaction': 'A transaction took effect more than once',
     'lost-transaction': 'A committed transaction is lost',

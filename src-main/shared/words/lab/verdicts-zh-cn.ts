@@ -48,7 +48,7 @@ export const verdictsZhCN: Texts<typeof verdictsEn> = {
     'other-result': '同一条目被应用出两种不同的结果',
     'failed-scan': '故障都已修复，扫描却失败了',
     'not-too-old': '有请求被当作过旧而拒绝，但它并不旧',
-    'passed-lock': '安全点越过了一把尚未结束的锁',
+    'passed-lock': '安全点越过了一把既未提交也未回滚的锁',
     'torn-transaction': '有事务只生效了一部分',
     'repeated-transaction': '有事务生效了不止一次',
     'lost-transaction': '已提交的事务丢失了',
