@@ -40,8 +40,8 @@ import (
 	"unsafe"
 )
 
-// The names of the fields of your Raft that the checks read. If --fields misses one, put its name first. A * stands for any
-// text, upper and lower case do not matter, and the field may be in a struct inside Raft. An empty list hides the field.
+// The names of the fields of your Raft that the checks read. If --fields misses one, put its name first. A * matches any
+// text, case does not matter, and the field may be in a struct inside Raft. An empty list hides the field.
 var (
 	dingoVoteNames   = []string{"vote*For", "votedTo", "vote*ForId", "votedId", "voted", "vote"}
 	dingoLogNames    = []string{"log", "logs", "*entries", "*"}
@@ -132,7 +132,7 @@ var dingoHasSnapshots = slices.Contains(os.Args, "--snapshots")
 // Before any init function of the solution can print.
 var dingoAnswers = dingoBegin()
 
-// Returns standard output to a worker. What the solution prints goes to standard error.
+// Returns standard output to a worker. The solution's own output goes to standard error.
 func dingoBegin() *os.File {
 	if os.Getenv("DINGO_STARTS") != "" {
 		answers := *os.Stdout
@@ -677,7 +677,7 @@ type dingoStore struct {
 	Data  map[string]string
 }
 
-// The trial continues after a mistake, so that the search can show a short run with it.
+// The trial continues after a mistake, so that the search can show the mistake in a short run.
 func (s *dingoServer) reject(format string, values ...any) {
 	if !s.isInTrial {
 		dingoFail(s.names[s.me]+" "+format, values...)
@@ -728,7 +728,7 @@ func (s *dingoServer) takeSnapshot() {
 		return
 	}
 	<-s.made
-	// The lab of 2020 has no such method.
+	// The 2020 lab has no such method.
 	if raft, hasMethod := s.raft.(interface{ Snapshot(int, []byte) }); hasMethod {
 		snapshot, _ := json.Marshal(s.store)
 		raft.Snapshot(s.store.Index, snapshot)
@@ -741,7 +741,7 @@ func (s *dingoServer) install(term, index int, snapshot []byte) {
 		return
 	}
 	<-s.made
-	// The labs of 2021 and 2022 ask first.
+	// The 2021 and 2022 labs ask first.
 	if raft, asks := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool }); asks {
 		if !raft.CondInstallSnapshot(term, index, snapshot) {
 			return
@@ -759,11 +759,11 @@ func (s *dingoServer) install(term, index int, snapshot []byte) {
 	}
 }
 
-// Returns whether it has applied the entry.
+// Returns whether the entry was applied.
 func (s *dingoServer) apply(index int, given any) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// The tester of 2021 ignores entries that a snapshot has overtaken.
+	// The 2021 tester ignores entries that a snapshot already covers.
 	if s.skipped > 0 && index <= s.skipped {
 		return false
 	}
@@ -797,7 +797,7 @@ func dingoInt(value reflect.Value) int {
 	return int(value.Int())
 }
 
-// A copy of the numbers and commands in a Raft, by their paths, such as "rf.commitIndex". A slice gives a column for each
+// A copy of the numbers and commands in a Raft, keyed by path, such as "rf.commitIndex". A slice gives a column for each
 // field of its elements, such as "rf.log[].Term". The numbers of its first element are also "rf.log[0].Term".
 type dingoMemory struct {
 	numbers  map[string]int
@@ -865,12 +865,12 @@ func (m dingoMemory) addFields(value reflect.Value, path string, row int) {
 	}
 }
 
-// The rows before it may be missing, if their elements are nil.
+// Earlier rows are missing if their elements are nil.
 func dingoWithRow[T any](column []T, row int, value T) []T {
 	return append(append(column, make([]T, row-len(column))...), value)
 }
 
-// Go does not allow Interface for the value of a private field.
+// Go does not allow calling Interface on a private field.
 func dingoCommandIn(value reflect.Value) *dingoCommand {
 	if !value.IsValid() || value.Type() != reflect.TypeFor[dingoCommand]() {
 		return nil
@@ -878,7 +878,7 @@ func dingoCommandIn(value reflect.Value) *dingoCommand {
 	return &dingoCommand{dingoInt(value.Field(0)), value.Field(1).String(), value.Field(2).String(), value.Field(3).String()}
 }
 
-// Says where a solution keeps its log. A path is empty if there is no such field.
+// Describes where a solution keeps its log. A path is empty if there is no such field.
 type dingoLayout struct {
 	commands, terms string
 	indexes         string // if set, the log begins at the first index after the snapshot, and not after the dummies
@@ -947,7 +947,7 @@ func (f dingoFields) String() string {
 	return text
 }
 
-// Not each value of the field is a vote: some solutions keep that of an older term there, or note the leader.
+// Not every value of the field is a vote: some solutions keep an older term's vote there, or the current leader.
 func (s *dingoServer) readVote(input dingoInput, memory dingoMemory) {
 	vote, exists := memory.numbers[s.fields.vote]
 	if !exists {
@@ -970,7 +970,7 @@ func (s *dingoServer) show(input dingoInput) map[string]any {
 			show["snapshot"] = dingoPlace{index, memory.numbers[layout.snapshotTerm]}
 		}
 	}
-	// The role is unknown then, and of a follower that commits nothing, the checks demand least.
+	// The role is unknown here, so show a follower that commits nothing: the checks demand the least of it.
 	if s.isAsking {
 		return show
 	}
@@ -994,12 +994,12 @@ func (s *dingoServer) show(input dingoInput) map[string]any {
 
 // ---- Finding the fields
 //
-// A wrong guess would be a false alarm. So three servers first do a trial, in which the right values are known from Start
-// and applyCh. A field is shown only if it has had them all the time.
+// A wrong guess would cause a false alarm. So three servers first run a trial, in which the right values are known from Start
+// and applyCh. A field is shown only if it had the right values throughout.
 
-// Also returns a line for each thing that stays unchecked, which says what to do.
+// Also returns a line of advice for each thing that cannot be checked.
 func dingoFindFields(t *testing.T) (f dingoFields, doubts string) {
-	// With the trial, this makes gob number its types in the same order in each worker.
+	// Together with the trial, this makes gob number its types in the same order in each worker.
 	raft := reflect.TypeFor[*Raft]()
 	for place := range raft.NumMethod() {
 		if method := raft.Method(place); dingoIsHandler(method) {
@@ -1021,11 +1021,11 @@ func dingoFindFields(t *testing.T) (f dingoFields, doubts string) {
 		return f, doubts
 	}
 	if dingoHasSnapshots && !trial.hasSnapshot() {
-		doubt("cannot test snapshots: Snapshot has saved none in the Persister. Write part D first.")
+		doubt("cannot test snapshots: Snapshot did not save one in the Persister. Implement part D first.")
 	}
 	var stage string
 	if f.log, stage = trial.findLog(); stage != "" {
-		doubt("cannot read the log and commitIndex: no field had the right entries when %s. That may be a mistake of yours. "+
+		doubt("cannot read the log and commitIndex: no field had the right entries when %s. That may be a mistake in your code. "+
 			"If not, docs/own-raft-languages.md says which logs it can read.", stage)
 	} else if f.commit = trial.findCommit(f.log); f.commit == "" {
 		doubt("cannot read commitIndex. Keep it in a field, and put its name into dingoCommitNames.")
@@ -1033,7 +1033,7 @@ func dingoFindFields(t *testing.T) (f dingoFields, doubts string) {
 	return f, doubts
 }
 
-// The memory of one server at one moment of the trial, and what is known about it then.
+// The memory of one server at one moment of the trial, and the values that are expected at that moment.
 type dingoSample struct {
 	dingoMemory
 	stage                    string
@@ -1046,7 +1046,7 @@ type dingoVote struct {
 	followers []dingoMemory
 }
 
-// The paths that end in one of the names, the likeliest first. The name of a column is that of its slice.
+// The paths that end in one of the names, the likeliest first. A column has the name of its slice.
 func dingoPaths[T any](samples []dingoSample, names []string, part func(dingoSample) map[string]T) (paths []string) {
 	seen := map[string]T{}
 	for _, sample := range samples {
@@ -1070,7 +1070,7 @@ func (trial *dingoTrial) numbers(names ...string) []string {
 	return dingoPaths(trial.samples, names, func(sample dingoSample) map[string]int { return sample.numbers })
 }
 
-// A field that never changes can be right in one election, so it takes two.
+// A field that never changes can be right by chance in one election, so this needs two.
 func (trial *dingoTrial) findVote() string {
 	for _, path := range trial.numbers(dingoVoteNames...) {
 		isWrong := func(vote dingoVote) bool {
@@ -1134,7 +1134,7 @@ func (trial *dingoTrial) findLog() (found dingoLayout, stage string) {
 	return dingoLayout{}, trial.samples[best].stage
 }
 
-// All ways to read a log from the fields, the likeliest first. They lack the term of the snapshot.
+// All ways to read a log from the fields, the likeliest first. They do not include the snapshot's term yet.
 func (trial *dingoTrial) layouts() (layouts []dingoLayout) {
 	snapshots := []string{""}
 	if trial.hasSnapshot() {
@@ -1208,7 +1208,7 @@ type dingoTrial struct {
 }
 
 func dingoNewTrial(t *testing.T) *dingoTrial {
-	trial := &dingoTrial{t: t, places: []dingoPlace{{}}, terms: map[int]int{}, stage: "the first leader was to commit an entry"}
+	trial := &dingoTrial{t: t, places: []dingoPlace{{}}, terms: map[int]int{}, stage: "the first leader had to commit an entry"}
 	for me := range trial.servers {
 		trial.start(me, dingoDisk{})
 	}
@@ -1227,13 +1227,13 @@ func (trial *dingoTrial) replaceEntries() bool {
 		trial.elect()
 		return false
 	}
-	trial.stage = "a new leader was to replace the entries of the old one"
+	trial.stage = "a new leader had to replace the entries of the old one"
 	trial.write(3)
 	trial.noteSettled(trial.leader)
 	return trial.elect() && trial.commit(1) && trial.repair()
 }
 
-// A snapshot gets into a server in four ways, and a solution may keep its log in another form after each. Each snapshot
+// A snapshot gets into a server in four ways, and a solution may keep its log in a different form after each. Each snapshot
 // has a new term, so that a field with the term of an older one stands out.
 func (trial *dingoTrial) installSnapshots() bool {
 	trial.stage = "Snapshot was called"
@@ -1244,13 +1244,13 @@ func (trial *dingoTrial) installSnapshots() bool {
 		return true
 	}
 
-	trial.stage = "a follower was to replace its whole log with a snapshot"
+	trial.stage = "a follower had to replace its whole log with a snapshot"
 	trial.cutOff = trial.leader
 	if !trial.elect() || !trial.commit(1) || !trial.commit(trial.toSnapshot()) || !trial.repair() {
 		return false
 	}
 
-	trial.stage = "a follower was to install a snapshot of entries that it had already"
+	trial.stage = "a follower had to install a snapshot of entries that it already had"
 	trial.cutOff = trial.leader
 	if !trial.elect() || !trial.commit(1) || !trial.repair() {
 		return false
@@ -1265,7 +1265,7 @@ func (trial *dingoTrial) installSnapshots() bool {
 		return false
 	}
 
-	trial.stage = "a server was to start from its snapshot"
+	trial.stage = "a server had to start from its snapshot"
 	trial.start(other.me, other.disk)
 	return trial.findLeader() && trial.commit(1)
 }
@@ -1278,7 +1278,7 @@ func (trial *dingoTrial) start(me int, saved dingoDisk) {
 	trial.give(me, dingoInput{Node: names[me], Type: "start", Peers: peers, Saved: saved, Seed: int64(me+1)*7919 + trial.now})
 }
 
-// Also delivers the messages that follow from it, but not a whole storm.
+// Also delivers the resulting messages, up to a limit.
 func (trial *dingoTrial) give(to int, input dingoInput) {
 	receivers, inputs := []int{to}, []dingoInput{input}
 	for next := 0; next < len(inputs) && next < 50; next++ {

@@ -207,7 +207,7 @@ export function regionRecordingOf(branch: OpenBranch, regionId: number): RegionR
   }
 }
 
-/** Adds to a violation what only the recording and the requests of its branch show. */
+/** Completes a violation with facts that only the recording and the requests of its branch show. */
 export function violationOfBranch(branch: OpenBranch, violation: LabViolation): LabViolation {
   const { check, regionId } = violation
   if (check !== 'leader-completeness' || regionId === undefined) return violation

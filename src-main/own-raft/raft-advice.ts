@@ -11,8 +11,8 @@ import type { RunningOptions, SentMessage, TakenStep } from './running-raft'
 import { reachesOthers } from './running-raft'
 import { forgottenAtStart, inSeries, messageText, shownChanges } from './step-sentences'
 
-// A shortened run passes without any one of its steps, so that alone blames none of them. Each piece of advice needs more:
-// an experiment that changes only the suspect, or a change of a node that Raft forbids.
+// Removing any step makes a shortened run pass, so that alone does not identify the cause. Each piece of advice needs more:
+// an experiment that changes only the suspect, or a state change that Raft forbids.
 
 /** A step, with copies of what its node showed before and after it. */
 export interface RaftStepWithStates extends TakenStep {
@@ -32,20 +32,20 @@ interface Inquiry extends AdviceSubject {
   readonly experiments: RaftExperiments
 }
 
-/** Tests whether the step of number `at` shows the cause. */
+/** Tests whether step number `at` shows the cause. */
 type Suspicion = (inquiry: Inquiry, taken: RaftStepWithStates, at: number) => Promise<RaftAdvice | undefined>
 
 /** A node may save each of its keys in a field of its own. */
 const MOST_FIELDS = 8
 
-/** "What to change". Undefined if no experiment points at a cause. */
+/** Returns the advice for "What to change", or undefined if no experiment points to a cause. */
 export async function findAdvice(
   code: RaftNodes,
   subject: AdviceSubject,
   options: RunningOptions,
 ): Promise<RaftAdvice | undefined> {
   const inquiry = { ...subject, experiments: new RaftExperiments(code, subject.run, subject.violation, options) }
-  // Any change of a step also changes the timing after the repair, so such a run may pass by luck.
+  // Any change to a step also changes the timing after the repair, so such a run may pass by luck.
   if (subject.violation.check === 'liveness') return needsAllNodes(inquiry)
   for (const suspicion of [joinSaves, saveFirst, forgets, repeated, outdated, overtaken, rebuildsWrongly]) {
     for (const [place, taken] of [...subject.taken.entries()].reverse()) {
@@ -61,7 +61,7 @@ const isSave = ({ type }: NodeOutput): boolean => type === 'save'
 const fieldsOf = (output: NodeOutput | undefined): readonly string[] =>
   output?.type === 'save' ? output.fields.map(([field]) => field) : []
 
-/** Three timings, because one may fail or pass by luck. */
+/** Tries three timings, because a single one may fail or pass by luck. */
 async function needsAllNodes({ run, experiments }: Inquiry): Promise<RaftAdvice | undefined> {
   const { stayDown } = run
   if (stayDown === undefined) return undefined
@@ -73,7 +73,7 @@ async function needsAllNodes({ run, experiments }: Inquiry): Promise<RaftAdvice 
   return { kind: 'majority', text: said, at: run.steps.length + 1, place: undefined }
 }
 
-/** If saves are one, the power fails before all of them or after all of them. The run must pass in both cases. */
+/** If the saves are combined, the power fails either before or after all of them. The run must pass in both cases. */
 const joinSaves: Suspicion = async ({ run, experiments }, { step, outputs, lost }, at) => {
   const all = [...outputs, ...lost]
   const from = outputs.findLastIndex(reachesOthers)
@@ -115,7 +115,7 @@ const saveFirst: Suspicion = async ({ moments, experiments }, { step, outputs, l
   return { kind: 'save-first', text: said, at, place: moments[at]?.cut?.before?.place }
 }
 
-/** The place in `steps` of the power cut before the start of number `at`. */
+/** Returns the index in `steps` of the power cut that precedes the start in step `at`. */
 const cutBefore = ({ steps }: RaftRun, at: number): number =>
   steps.findLastIndex(({ node }, place) => place < at - 1 && node === steps[at - 1]?.node)
 
@@ -147,7 +147,7 @@ const forgets: Suspicion = async ({ run, violation, taken, experiments }, { step
   return { kind: 'forgotten', text: said, at, place: undefined }
 }
 
-/** In many runs, a power cut is only the shortest way to end a leader's term. Then other messages follow without it. */
+/** In many runs, a power cut is only the shortest way to end a leader's term. Removing such a cut changes the later messages. */
 const rebuildsWrongly: Suspicion = async ({ run, violation, taken, experiments }, { step }, at) => {
   if (step.kind !== 'start' || (violation.check !== 'linearizability' && violation.check !== 'node-failed')) {
     return undefined
@@ -155,7 +155,7 @@ const rebuildsWrongly: Suspicion = async ({ run, violation, taken, experiments }
   const { node, id } = step
   const advice = { kind: 'power-cut', at, place: undefined } as const
   const earlier = taken.slice(0, at - 1).filter((each) => each.step.node === node)
-  // A node that fails on what it has read would pass without it, whatever its mistake is.
+  // A node that fails on a saved field would pass without that field, regardless of the real mistake.
   const fields = violation.check === 'node-failed' ? [] : earlier.flatMap(({ outputs }) => outputs.flatMap(fieldsOf))
   for (const field of [...new Set(fields)].slice(0, MOST_FIELDS)) {
     if (await experiments.passesWithSameTraffic({ startsWithout: { id, field } }, taken)) {
@@ -168,7 +168,7 @@ const rebuildsWrongly: Suspicion = async ({ run, violation, taken, experiments }
 
 const withoutStep = ({ steps }: RaftRun, at: number): readonly RaftStep[] => steps.toSpliced(at - 1, 1)
 
-/** The step of number `at` comes earlier, after `count` others. */
+/** Returns the steps with step `at` moved earlier, so that it follows the first `count` steps. */
 const movedUp = (run: RaftRun, at: number, count: number): readonly RaftStep[] =>
   withoutStep(run, at).toSpliced(count, 0, run.steps[at - 1] as RaftStep)
 
@@ -179,7 +179,7 @@ const repeated: Suspicion = async ({ run, violation, taken, experiments }, { ste
   const firstAt = arrived?.arrivedAt.findLast((each) => each < at)
   if (arrived === undefined || firstAt === undefined || taken[firstAt - 1]?.step.cutAfter !== undefined)
     return undefined
-  // Many leaders go back one entry for each no, which does no harm.
+  // Many leaders go back one entry for each rejection, which does no harm.
   if (messageVerdict(arrived.json) === 'no' && violation.check !== 'node-failed') return undefined
   if (step.cutAfter !== undefined || !(await experiments.passes({ steps: withoutStep(run, at) }))) return undefined
   if (!(await experiments.stillFails({ steps: movedUp(run, at, firstAt) }))) return undefined
@@ -203,7 +203,7 @@ const outdated: Suspicion = async ({ run, experiments }, { step, arrived, before
 const isOneOf = (change: TextValue, ...ids: readonly TextId[]): boolean =>
   typeof change === 'object' && 'id' in change && ids.includes(change.id)
 
-/** A message that only takes away what a newer one has brought. The run must pass if the two arrive in order. */
+/** Looks for a message that only undoes a newer one. The run must pass if the two arrive in order. */
 const overtaken: Suspicion = async ({ run, taken, experiments }, { step, arrived, before, after }, at) => {
   if (arrived === undefined) return undefined
   const newer = taken.findIndex(
@@ -211,7 +211,7 @@ const overtaken: Suspicion = async ({ run, taken, experiments }, { step, arrived
   )
   if (newer === -1 || newer >= at) return undefined
   const changes = shownChanges(step.node, before, after)
-  // The entries after a conflict must go.
+  // Deleting the entries after a conflict is correct.
   if (changes.some((each) => isOneOf(each, 'ownRaft.does.replaces', 'ownRaft.does.replacesSeveral'))) return undefined
   const undone = changes.find((each) => isOneOf(each, 'ownRaft.does.deletes', 'ownRaft.does.olderSnapshot'))
   if (undone === undefined || !(await experiments.passes({ steps: movedUp(run, at, newer) }))) return undefined

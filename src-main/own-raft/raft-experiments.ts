@@ -5,9 +5,9 @@ import { endRun } from './replay-run'
 import type { RunningOptions, TakenStep } from './running-raft'
 import { RunningRaft } from './running-raft'
 
-/** A change of a failing run, of what its nodes do, or of both. */
+/** A change to a failing run, to the behaviour of its nodes, or to both. */
 export interface RaftExperiment extends Partial<Pick<RaftRun, 'steps' | 'seed' | 'stayDown'>> {
-  /** The node that loses power in the step of this number has saved everything before it has sent. */
+  /** The node that loses power in the step with this number saves everything before it sends. */
   readonly savesFirstAt?: number
   /** The node that starts in the step with this id does not find this field on its disk. */
   readonly startsWithout?: { readonly id: RaftStep['id']; readonly field: string }
@@ -15,11 +15,11 @@ export interface RaftExperiment extends Partial<Pick<RaftRun, 'steps' | 'seed' |
 
 interface Outcome {
   readonly violation: RaftViolation | undefined
-  /** By the id of each step that was possible: its messages, and which requests it answers. */
+  /** The messages and answered requests of each step that was possible, by step id. */
   readonly traffic: ReadonlyMap<RaftStep['id'], string>
 }
 
-/** A slow program needs a moment for each. */
+/** Replays are limited, because each one takes a while with a slow program. */
 const MOST_REPLAYS = 40
 
 function trafficOf({ outputs }: TakenStep): string {
@@ -40,7 +40,7 @@ function withoutField(code: RaftNodes, field: string, isDue: () => boolean): Raf
   }
 }
 
-/** Replays a failing run with changes. After 40 replays, or one that got stuck, the answer to each question is no. */
+/** Replays a failing run with changes. After 40 replays, or after one gets stuck, every method returns false. */
 export class RaftExperiments {
   readonly #code: RaftNodes
   readonly #run: RaftRun

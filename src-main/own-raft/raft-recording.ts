@@ -65,7 +65,7 @@ export interface RecordedRaftRequest {
   readonly answer: { readonly at: number; readonly isRefusal: boolean; readonly value: string } | undefined
 }
 
-/** A cause that experiments on the run point at. */
+/** A cause that experiments on the run point to. */
 export interface RaftAdvice {
   readonly kind: 'one-save' | 'save-first' | 'forgotten' | 'power-cut' | 'repeated' | 'late' | 'majority'
   readonly text: TextValue

@@ -71,7 +71,7 @@ class Recorder {
   readonly taken: RaftStepWithStates[] = []
   readonly #raft: RunningRaft
   readonly #shown = new Map<string, ShownState>()
-  /** What a node would have shown after the step in which it lost power. It may have saved that. */
+  /** The state that a node would have shown after the step in which it lost power. It may have saved that state. */
   readonly #hidden = new Map<string, ShownState>()
   /** By the number of steps that had happened. Steps without a moment have none. */
   readonly #positions = new Map([[0, 0]])

@@ -53,7 +53,7 @@ export interface RunningOptions {
   readonly ignoredChecks?: readonly RaftCheck[] | undefined
   /** Gets the line of code of each output. */
   readonly withPlaces?: boolean
-  /** An experiment: the node that loses power in the step of this number has saved everything before it has sent. */
+  /** An experiment: the node that loses power in the step with this number saves everything before it sends. */
   readonly savesFirstAt?: number | undefined
 }
 

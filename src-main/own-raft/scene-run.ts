@@ -23,7 +23,7 @@ export class SceneRun {
   #inFlight: SentMessage[]
   /** Until the scene breaks off. */
   #changesLeft = 0
-  /** Messages that may have a snapshot in them. They arrive in a later scene, some for the second time. */
+  /** Messages that may contain a snapshot. They arrive in a later scene, some for the second time. */
   readonly #late: SentMessage[] = []
 
   constructor(raft: RunningRaft, random: SeededRandom, choices: RandomChoices) {
@@ -141,7 +141,7 @@ export class SceneRun {
     const behind = random.pick(former.length > 0 && random.chance(0.7) ? former : others)
     const rest = this.#raft.names.filter((node) => node !== behind)
     this.#changesLeft = Infinity
-    // If only its answers are held up, it has entries that the leader does not know of.
+    // If only its answers are delayed, it has entries that the leader does not know of.
     const receives = random.chance(0.5)
     for (let rounds = random.integer(1, 3); rounds > 0; rounds -= 1) {
       for (let count = random.integer(1, 3); count > 0; count -= 1) {
@@ -173,7 +173,7 @@ export class SceneRun {
     return sent
   }
 
-  /** Nothing says which message is a snapshot, so the scene watches what the node shows. */
+  /** Snapshot messages are not marked as such, so the scene watches what the node shows. */
   async #catchUp(leader: string, behind: string): Promise<void> {
     const random = this.#random
     const { shown } = this.#raft
@@ -194,7 +194,7 @@ export class SceneRun {
     }
   }
 
-  /** Only the answers of a leader show what its snapshot lacks. */
+  /** Lets the node campaign, because only a leader's answers reveal data that is missing from its snapshot. */
   async #takeOver(node: string): Promise<void> {
     const group = this.#groupOf(node)
     for (const each of group) await this.#take({ kind: 'start', node: each })

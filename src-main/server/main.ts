@@ -80,7 +80,7 @@ async function welcome(
   if (command.json) console.log(JSON.stringify({ address, port, workspaceDirectory, processId: process.pid }))
   else console.log(`${program.title} ${program.version}: open ${address} in a browser. Ctrl+C ends it.`)
   for (const engine of [...command.testEngines, ...command.testRafts]) {
-    console.error(`${rawEngineTitle(engine)} runs with your rights: it can read and change all your files.`)
+    console.error(`${rawEngineTitle(engine)} runs with your permissions: it can read and change all your files.`)
   }
   if (!isLoopback(command.bindHost)) {
     console.error(

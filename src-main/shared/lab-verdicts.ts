@@ -3,14 +3,14 @@ import type { verdictsEn } from './words/lab/verdicts-en'
 import type { Text, TextId, TextValue } from './words/text'
 import { text } from './words/text'
 
-/** Each check has a verdict of its own name, which is true for all its messages. The others say more. */
+/** Each check has a verdict with the same name, which is true for all its messages. The other verdicts are more specific. */
 export type VerdictName = keyof typeof verdictsEn.broken
 
 /** The parts of a violation that decide its verdict. */
 export interface JudgedViolation {
   readonly check: CheckName
   readonly text: TextValue
-  /** Whether a leader lacks the entry of a write that a client got confirmed. Only the recording of a run shows that. */
+  /** Whether a leader lacks the entry of a write that was confirmed to a client. Only the recording of a run shows that. */
   readonly isWriteLost?: boolean
 }
 
@@ -107,7 +107,7 @@ const risks: Readonly<Record<VerdictName, keyof typeof verdictsEn.could | undefi
   'lasting-lock': 'stall',
 }
 
-/** Returns the most exact verdict that a violation proves. A check without a verdict does not compile here. */
+/** Returns the most specific verdict that a violation proves. A check without a verdict does not compile here. */
 export function verdictNameOf({ check, text: said, isWriteLost = false }: JudgedViolation): VerdictName {
   if (isWriteLost) return 'lost-write'
   return (typeof said === 'object' && 'id' in said ? verdictOfMessage[said.id] : undefined) ?? check

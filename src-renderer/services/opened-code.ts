@@ -6,7 +6,7 @@ export type CodeKind = 'raft' | 'engine'
 /** The code of a file that the user has opened on the website, until the editor of the Workbench has taken it. */
 export const openedCode = shallowRef<{ readonly kind: CodeKind; readonly code: string }>()
 
-/** Recognises a Raft in any language, or a raw engine in JavaScript, by what it cannot do without. */
+/** Recognises a Raft in any language, or a raw engine in JavaScript, by the words that such code must contain. */
 export function codeKind(code: string): CodeKind | undefined {
   if (/set_?timer\b/i.test(code) && /vote/i.test(code)) return 'raft'
   return isJavaScriptModule(code) && /\bopen\s*[(:]/.test(code) ? 'engine' : undefined

@@ -57,7 +57,7 @@ useEventListener(document, 'dragleave', ({ relatedTarget }) => {
   // Otherwise it is over another element.
   if (!relatedTarget) isDragging.value = false
 })
-// Before an editor gets the file, which would paste it into the middle of its code.
+// Catch the file before an editor does, because the editor would paste it into the middle of its code.
 useEventListener(document, 'drop', drop, { capture: true })
 
 function drop(event: DragEvent): void {
@@ -90,7 +90,7 @@ async function open(file: File): Promise<void> {
   })
 }
 
-/** Only the website runs code that a page has read, because there it can harm nothing (docs/security.md#files-and-links). */
+/** Only the website runs code that a page has read, because it can do no harm there (docs/security.md#files-and-links). */
 async function openCode({ name, size }: File, code: string): Promise<void> {
   const kind = size > DECIDING_BYTES ? undefined : codeKind(code)
   if (kind === undefined) {

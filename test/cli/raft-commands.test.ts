@@ -151,7 +151,7 @@ describe('raft test', () => {
     )
   })
 
-  it('does not suggest to ignore a check if the nodes fail while a minority is down', async () => {
+  it('does not suggest ignoring a check if the nodes fail while a minority is down', async () => {
     const needsAll = changedCode([['count > (this.node.peers.length + 1) / 2', 'count > this.node.peers.length']])
     const { stdout } = await commandLine(needsAll, 'raft run\neverything is repaired except S2').test()
     expect(stdout).toContain('What to change: A majority must be enough')

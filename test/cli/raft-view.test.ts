@@ -96,7 +96,7 @@ describe('a log of several Go tests', () => {
   it.each([
     [`${inParallel}\n${a}\n${b}`, 'Tests ran in parallel'],
     [[leads(0, 'a', 1), leads(5, 'a', 2), leads(10, 'a', 1), leads(15, 'b', 1)].join('\n'), 'goes back in line 3'],
-  ])('says so if it cannot tell the tests apart', async (log, note) => {
+  ])('says so if it cannot separate the tests', async (log, note) => {
     expect((await view(log).result).stdout).toContain(note)
   })
 })

@@ -147,7 +147,7 @@ it('says that a read of the past is skipped if no write is old enough', async ()
     findings['double-writes'].run.replace('@0/4000ms', '@0/3500ms get people/ada as of 2000\n@0/4000ms'),
   )
   expect(story.map(({ text }) => english(text))).toContain(
-    'A client reads people/ada as it was 2 s ago. That is skipped: no write of that time is known.',
+    'A client reads people/ada as it was 2 s ago. That is skipped: there is no known write from that time.',
   )
 })
 

@@ -3,7 +3,7 @@ import type { CodeChange } from './template'
 const saveInstalled = '      this.applied = snapshot.index\n      this.save()\n'
 
 /**
- * Mistakes around the installation of a snapshot, as changes of `my-raft-snapshots.mjs`. Unlike those of
+ * Mistakes around the installation of a snapshot, as changes to `my-raft-snapshots.mjs`. Unlike those of
  * `snapshot-mistakes.ts`, they were written together with the scenes that find them.
  */
 export const installationMistakes = {

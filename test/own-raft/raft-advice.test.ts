@@ -33,9 +33,9 @@ const cutBetweenSaves = `${elect('S1', 'S2')}S3 timer election 2 times
   S3 -> S2 ask-vote {} power cut after 1 output\nS2 start\n`
 
 describe('advice', () => {
-  it('names two saves that must be one, with their lines', async () => {
+  it('names two saves that must be combined, with their lines', async () => {
     expect((await replay(twoSaves, `${cutBetweenSaves}S3 -> S2 ask-vote {}`)).advice).toContain(
-      'Make two saves one: that of "votedFor" (my-raft.mjs:83) and that of "term" (my-raft.mjs:84). The power of S2 fails',
+      'Combine two saves into one: the save of "votedFor" (my-raft.mjs:83) and the save of "term" (my-raft.mjs:84). S2 loses power',
     )
   })
 
@@ -43,7 +43,7 @@ describe('advice', () => {
     const threeSaves: CodeChange = ['{ votedFor: null })\n', '{ votedFor: null })\n    this.node.save({ other: 1 })\n']
 
     expect((await replay([...twoSaves, threeSaves], `${cutBetweenSaves}S3 -> S2 ask-vote {}`)).advice).toContain(
-      '"votedFor" (my-raft.mjs:83) and that of "term" (my-raft.mjs:85)',
+      '"votedFor" (my-raft.mjs:83) and the save of "term" (my-raft.mjs:85)',
     )
   })
 
@@ -99,7 +99,7 @@ describe('advice', () => {
   })
 })
 
-describe('no advice blames', () => {
+describe('advice does not blame', () => {
   const unchecked = classicMistakes['votes without comparing logs']
   const blamesNothing = async (changes: readonly CodeChange[], steps: string, check: string) =>
     expect(await replay(changes, steps)).toMatchObject({ check, advice: undefined })
@@ -143,7 +143,7 @@ describe('no advice blames', () => {
 })
 
 describe('the story', () => {
-  it('does not call an entry forgotten that a node has replaced just before a power cut', async () => {
+  it('does not call an entry forgotten if the node replaced it just before a power cut', async () => {
     const steps = `${elect('S1', 'S2')}S1 request get "x"\n${elect('S2', 'S3')}S2 -> S1 entries {}\nS2 request get "y"
       S2 -> S1 entries {} power cut after 2 outputs\nS1 start`
 

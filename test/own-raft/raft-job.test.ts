@@ -195,7 +195,7 @@ describe('a node that fails', () => {
     expect([Date, Date.now, Math.random, setTimeout]).toEqual(before)
   })
 
-  it('by failing only once is not shown as if the steps led to it', async () => {
+  it('only once is not reported as if the steps caused the failure', async () => {
     const failsOnce: readonly CodeChange[] = [
       ['export default', 'let timers = 0\nexport default'],
       ['  timer(name) {', "  timer(name) {\nif ((timers += 1) === 1) throw new Error('once')"],

@@ -8,7 +8,7 @@ const checkPrevious = '    if (!this.hasEntry(prevIndex, prevTerm)) return false
 const becomeLeader = "    this.role = 'leader'\n"
 
 /**
- * Mistakes about snapshots from public bug reports, as changes of `my-raft-snapshots.mjs`. They were written without a look
+ * Mistakes about snapshots from public bug reports, as changes to `my-raft-snapshots.mjs`. They were written without a look
  * at the checks or the search. Each comment names the report, and says what harm the mistake does in the template.
  */
 export const snapshotMistakes = {

@@ -45,7 +45,7 @@ const MOST_EASY_OPERATIONS = 10
 
 export const testCommand: Command = engineCommand({
   details:
-    `${engineWords} It runs in a process of its own, with your rights. Each defect is saved in engine-failures/, and the ` +
+    `${engineWords} It runs in a process of its own, with your permissions. Each defect is saved in engine-failures/, and the ` +
     'last line is a command that repeats it.',
   options: [
     execOption,

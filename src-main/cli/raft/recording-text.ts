@@ -55,7 +55,7 @@ export function skippedStepsText({ skipped, skippedLines = [] }: RaftRecording):
   return `Skipped ${counted(skipped, 'step')} that this code does not make possible:\n${named.join('')}`
 }
 
-/** Equal timer steps in a row, of which only the last may change its node. Other steps are alone. */
+/** Consecutive identical timer steps; only the last may change its node. Any other step is a group of one. */
 interface StepGroup {
   readonly first: RaftMoment
   last: RaftMoment

@@ -21,9 +21,9 @@ const command: Command = {
   details:
     'FILE has a line of JSON for each event, such as {"ms":1210,"node":"S1","event":"show","role":"leader","term":3}. Other ' +
     'lines are skipped. The events are send, receive, start, stop, show, request, reply and refuse: see docs/raft-logs.md. ' +
-    'In the output of "go test -v", each test is a run of its own.',
+    'In the output of "go test -v", each test is a separate run.',
   options: [
-    { name: 'run', placeholder: 'N|NAME', help: 'check only this run of a log that has several' },
+    { name: 'run', placeholder: 'N|NAME', help: 'check only this run, if the log has several' },
     { name: 'open', help: 'also play the log in the Lab' },
     { name: 'headless', help: 'with --open, always use a browser' },
     { name: 'json', help: 'print JSON instead of text' },

@@ -46,7 +46,7 @@ export function explainViolation(
 }
 
 /**
- * Finds a confirmed write whose committed entry the leader lacks. The entry that the check names may be no write of a client.
+ * Finds a confirmed write whose committed entry the leader lacks. The entry that the check names is not always a client's write.
  *
  * @param violation its node is the leader
  * @param replicas of the region in which the rule is broken

@@ -55,7 +55,7 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
   const requests = journal.requestsOf(run.actions)
   const wrong = ruleOf(violation) === 'reads' ? requests.find(({ mark }) => mark === 'wrong') : undefined
   const mistakeAt = wrong?.endedAt ?? violation.event
-  // The group of the coordinators is not recorded.
+  // The coordinators' Raft group is not recorded.
   const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? {}
   const explanation =
     wrong === undefined

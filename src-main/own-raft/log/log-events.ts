@@ -28,7 +28,7 @@ const forms = {
 } as const
 const kinds = Object.keys(forms)
 const namesEvent = new RegExp(`(?<!\\\\)"event"\\s*:\\s*"(${kinds.join('|')})"`)
-/** Whether a line is meant as an event, also if it ends before its kind, or the kind is misspelled. */
+/** Whether a line is meant as an event, even if it ends before its kind, or the kind is misspelled. */
 export const looksLikeEvent = (content: string): boolean =>
   namesEvent.test(content) || (/(?<!\\)"ms"\s*:/.test(content) && /(?<!\\)"node"\s*:/.test(content))
 
@@ -84,7 +84,7 @@ export const byLoggedName = new Intl.Collator('en', { numeric: true }).compare
 /**
  * Reads the events of one run.
  *
- * @param lineNumbers in the file, if the text is only a part of it
+ * @param lineNumbers in the file, if the text is only part of it
  * @throws SandboxError RUN_FILE_INVALID with the line
  */
 export function parseLogEvents(logText: string, lineNumbers: readonly number[] = []): LogEvents {

@@ -15,7 +15,7 @@ export interface ShownLogRun {
   readonly log: string
 }
 
-/** They limit the search for a run that breaks a rule, because the clusters wait meanwhile. */
+/** These limit the search for a run that breaks a rule, because it blocks the clusters. */
 const MOST_CHECKED_RUNS = 30
 const MOST_CHECKED_EVENTS = 200_000
 
@@ -32,7 +32,7 @@ export class RaftLogFile {
   /**
    * Returns one of its runs.
    *
-   * @param test from 1. Default: the first run that breaks a rule, or else the first of all
+   * @param test counts from 1. The default is the first run that breaks a rule, or else run 1
    * @throws SandboxError LINK_INVALID if there is no such run
    */
   read(test = this.#preferred.test): ShownLogRun {

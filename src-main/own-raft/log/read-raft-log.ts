@@ -18,14 +18,14 @@ export interface CheckedRaftLog {
   readonly otherLines: number
   /** The checks that were not possible, and why. */
   readonly notes: readonly TextValue[]
-  /** The signs that the log has several runs, which would make the verdict wrong. */
+  /** Signs that the log contains several runs, which would make the verdict wrong. */
   readonly doubts: readonly TextValue[]
 }
 
 /**
  * Reads JSON lines (docs/raft-logs.md), and finds the first broken rule. Time and memory grow with the length of the text.
  *
- * @param part says more about the text, if `splitRaftLog` has returned it
+ * @param part describes the text, if it comes from `splitRaftLog`
  * @throws SandboxError RUN_FILE_INVALID with the line
  */
 export function readRaftLog(logText: string, part?: Pick<LoggedRun, 'lineNumbers' | 'isMixed'>): CheckedRaftLog {
@@ -75,7 +75,7 @@ function recordedMessage(
   return { from, to, label, line: loggedMessageLine(first.message), sentAt, arrivedAt }
 }
 
-/** Without the lines of `go test -v`, nothing else shows where a test begins. */
+/** Without the markers of `go test -v`, a term that goes back is the only sign of a new test. */
 function signsOfAnotherRun(events: readonly LogEvent[]): readonly TextValue[] {
   const terms = new Map<string, number>()
   for (const event of events) {

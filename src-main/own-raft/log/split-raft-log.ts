@@ -8,7 +8,7 @@ export interface LoggedRun {
   readonly text: string
   /** For each line of `text`, its number in the file. */
   readonly lineNumbers: readonly number[]
-  /** Whether it may have lines of a test that ran in parallel. */
+  /** Whether it may contain lines from a test that ran in parallel. */
   readonly isMixed: boolean
 }
 
@@ -34,7 +34,7 @@ export function splitRaftLog(logText: string): readonly LoggedRun[] {
 
   function begin(name: string): OpenRun {
     const parent = name.includes('/') ? byTest.get(name.slice(0, name.lastIndexOf('/'))) : undefined
-    // A subtest works with the cluster that its parent has started.
+    // A subtest uses the cluster that its parent has started.
     const isShared = parent?.hasEvents === true
     const run = isShared ? parent : { name, lines: [], lineNumbers: [], hasEvents: false, isMixed: false }
     if (!isShared) runs.push(run)

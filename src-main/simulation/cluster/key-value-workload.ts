@@ -332,7 +332,7 @@ export class KeyValueWorkload {
     return thrown
   }
 
-  /** The position of an answer that the history gets at its end. Several stores may have given a part of it. */
+  /** The position of an answer that the history gets at its end. Several stores may have contributed to it. */
   #position(request: LoggedRequest): number {
     const position = this.history.nextPosition()
     this.#origins.set(position, { event: this.#options.events(), from: '', request })

@@ -65,7 +65,7 @@ export function useLabScene() {
     return t('lab.started')
   })
 
-  /** Why the rule is broken, and what could follow. Undefined unless the headline says that it is. */
+  /** Why the rule is broken, and what could follow. Undefined unless the headline reports a broken rule. */
   const why = computed(() => {
     const { violation, story } = branch.value ?? {}
     if (violation === undefined || (event.value !== mistake.value && event.value !== violation.event)) return undefined

@@ -23,7 +23,7 @@ it('a check that can fail without any request names no request in its verdict', 
   ])
 })
 
-it('harm that has not happened is a second sentence with "could"', () => {
+it('possible harm goes in a second sentence with "could"', () => {
   const risk = riskOf({ check: 'durable-recovery', text: '' })
   expect(english(risk ?? '')).toBe('A confirmed write could be lost this way.')
   expect(riskOf({ check: 'leader-completeness', text: '', isWriteLost: true })).toBeUndefined()

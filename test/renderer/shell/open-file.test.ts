@@ -101,9 +101,11 @@ describe('code that is dropped on the page', () => {
       .toMatchObject({ text: expect.stringContaining(`run: dingo-sandbox raft test ./my-raft.${ending}`) as string })
   })
 
-  it('does not run outside of the website', async () => {
+  it('does not run outside the website', async () => {
     await drag('drop', [example('raft/my-raft.mjs')])
-    await expect.poll(() => notice.value).toMatchObject({ text: expect.stringContaining('with your rights') as string })
+    await expect
+      .poll(() => notice.value)
+      .toMatchObject({ text: expect.stringContaining('with your permissions') as string })
     expect([openedCode.value, api.calls]).toEqual([undefined, []])
   })
 })

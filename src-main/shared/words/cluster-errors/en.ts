@@ -53,7 +53,7 @@ export const en = {
   noRecord: 'The workspace {directory} has nodes ({nodes}), but its {file} is missing.',
   noPorts: 'The file workspace.json in {directory} has no ports for {node}.',
   otherCluster: 'The workspace {directory} holds another cluster: {differences}.',
-  runsCode: 'The workspace {directory} uses the raw engine {engine}, whose code would run with your rights.',
+  runsCode: 'The workspace {directory} uses the raw engine {engine}, whose code would run with your permissions.',
   wrongSize: 'A cluster has 1 to {coordinators} coordinators and 1 to {stores} stores.',
   wrongDelay: 'A delay of {time} ms is not possible.',
   relativePath: '"{path}" is not an absolute path.',

@@ -51,7 +51,8 @@ export const en = {
     'This run is too long for an address, so this address will not open it elsewhere. To share the run, send it as a file.',
   save: 'Save run as file',
   missed: 'The link pointed to “{what}”. In this version, that no longer happens in this run.',
-  missedCheck: 'The link pointed to a failed check of the rule “{rule}”. In this version, none fails in this run.',
+  missedCheck:
+    'The link pointed to a failed check of the rule “{rule}”. In this version, no check of that rule fails in this run.',
   maybeMissed: 'This version simulates the run differently, so the link may now point to a different event.',
   sight: {
     action: 'One of the actions on the cluster',

@@ -32,7 +32,7 @@ export const en = {
   ifComplete: 'This assumes that the log has all writes, and that the clocks of the nodes agree.',
   note: {
     parallel:
-      'Tests ran in parallel, so this run may have lines of another one. Print with t.Log, or use “go test -v -parallel 1”.',
+      'Tests ran in parallel, so this run may contain lines from another test. Print with t.Log, or use “go test -v -parallel 1”.',
     termBack:
       'The term of {node} goes back in line {line}. If a new test begins there, use “go test -v”, or print a line “=== RUN NAME” before each test.',
     cut: 'Line {line} was skipped: the file ends before this event is complete.',

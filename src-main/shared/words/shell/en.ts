@@ -149,7 +149,7 @@ export const en = {
     title: 'Open a file …',
     drop: 'Drop the file to open it',
     isCode:
-      '{name} is code, which would run with your rights. To test it, choose it on the Workbench, or run: {command}',
+      '{name} is code, which would run with your permissions. To test it, choose it on the Workbench, or run: {command}',
     onlyJavaScript: 'The website runs only JavaScript. To test {name}, install the program and run: {command}',
   },
   search: {

@@ -177,7 +177,7 @@ export const en = {
     logKept: 'The damage is skipped',
     killedFirst: 'It is killed first, because its disk had a fault',
     alreadyUp: 'That is skipped: it is already up',
-    noVersion: 'That is skipped: no write of that time is known',
+    noVersion: 'That is skipped: there is no known write from that time',
     noLeader: 'But there is no leader now',
   },
   news: {

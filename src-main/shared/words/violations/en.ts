@@ -91,7 +91,8 @@ export const en = {
   repeatedWrite: 'The transaction that appended {value} to {keys} took effect {times} times.',
   lostWrite: 'The transaction that appended {value} to {keys} was committed, but is lost.',
   refusedWrite: 'The transaction that appended {value} to {keys} was reported as aborted, but took effect.',
-  readUncommitted: 'The transaction of {start} has read {value} in {key}, but the final list lacks it at that place.',
+  readUncommitted:
+    'The transaction of {start} has read {value} in {key}, but the final list does not have it at that position.',
   readLess:
     'The transaction of {start} has read {count} value in {key}, but that of {other} had read {before}. | The transaction of {start} has read {count} values in {key}, but that of {other} had read {before}.',
   tornRead: 'The transaction of {start} has read {value} in {key}, but not in {other}.',
@@ -123,7 +124,7 @@ export const en = {
   otherMetadata:
     'Nodes {peer} and {node} have applied the same entries of the metadata, but only one has {difference}.',
   otherData: 'Nodes {peer} and {node} have applied the same entries of region {region}, but only one has {difference}.',
-  leftover: 'Store {node} still has {what}, which belongs to none of its regions.',
+  leftover: 'Store {node} still has {what}, which does not belong to any of its regions.',
   garbage:
     'Store {node} still has an old version of {key} in region {region}, although it has removed all that it could.',
   partialSnapshot: 'Node {node} keeps {path}, a part of a snapshot that no replica needs.',

@@ -68,7 +68,7 @@ export const en = {
   chooseRaft: 'Choose your Raft',
   runRaft: 'Run this Raft?',
   runEngineDetail:
-    'Its code runs with your rights: it can read and change all your files. Run it only if you trust it. This question is asked once for each file.',
+    'Its code runs with your permissions: it can read and change all your files. Run it only if you trust it. This question is asked once for each file.',
   runThis: 'Run',
   cancel: 'Cancel',
   folderNotOpened: 'The folder did not open.',

@@ -1,5 +1,5 @@
 // A small Raft in the style of the course's solutions, with their habits: it prints, seeds from the clock, sleeps until a
-// deadline, polls in several goroutines at the same rate, and never ends them. Arguments switch on mistakes and shapes.
+// deadline, polls in several goroutines at the same rate, and never ends them. Arguments enable mistakes and log shapes.
 package raft
 
 import (

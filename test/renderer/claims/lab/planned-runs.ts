@@ -53,7 +53,7 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
   unsolved: { text: example('7-lose-a-write'), exampleId: '7-lose-a-write', tries: [] },
   saved: { text: example('3-figure-8'), exampleId: '3-figure-8', tries: [{ at: paris, action: 'reconnect' }] },
   'stale-read-without-final-check': { text: example('4-stale-read').replace(/.*finish/, ''), tries: [] },
-  // The leader lacks a committed entry, but no client was told that it had written anything.
+  // The leader lacks a committed entry, but no write was confirmed to any client.
   'lost-entry-without-write': { text: example('1-power-cut').replace(write, `${write} if Byron`), tries: [] },
   branches: {
     text: run(

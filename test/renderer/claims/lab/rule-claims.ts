@@ -87,7 +87,7 @@ const hasFinished = ({ branch }: LabTruth) =>
 const holds = (rule: RuleName, truth: LabTruth) =>
   brokenRule(truth) !== rule && evidence[rule]?.(truth) !== true && (rule !== 'recovery' || hasFinished(truth))
 
-/** A verdict belongs to the check that has failed, and the run has each write, transaction or answer that it names. */
+/** A verdict belongs to the check that has failed, and the run contains each write, transaction or answer that it mentions. */
 const verdictClaim =
   (name: VerdictName): LabClaim =>
   (_said, truth, { english }) => {

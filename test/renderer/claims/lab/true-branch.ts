@@ -17,7 +17,7 @@ export interface TrueBranch {
   readonly statements: ReadonlyArray<Action & { readonly at: number; readonly atMs: number }>
   /** The appends and heartbeats of leaders, when they arrive. */
   readonly heard: ReadonlyArray<Readonly<{ at: number; regionId: number; storeId: number; term: number }>>
-  /** Of all clients, including the final check. */
+  /** The requests of all clients, including the final check. */
   readonly requests: readonly LoggedRequest[]
   /** By region. */
   readonly tables: ReadonlyMap<number, string>

@@ -19,6 +19,6 @@ const needs: ReadonlyArray<readonly [RegExp, (request: LoggedRequest) => boolean
   [/\bvectors\b/, ({ kind }) => kind.startsWith('search')],
 ]
 
-/** Returns the words of an English verdict that name something which no request of the run has done. */
+/** Returns the words of an English verdict that no request of the run supports. */
 export const unsupportedWords = (verdict: string, requests: readonly LoggedRequest[]): readonly string[] =>
   needs.flatMap(([words, isNeeded]) => (requests.some(isNeeded) ? [] : (words.exec(verdict) ?? [])))

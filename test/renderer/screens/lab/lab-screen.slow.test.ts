@@ -535,7 +535,7 @@ describe('lab screen', () => {
   })
 
   it.each([
-    ['violation.leaders', '“Each term has at most one leader”. In this version, none fails'],
+    ['violation.leaders', '“Each term has at most one leader”. In this version, no check of that rule fails'],
     ['vote-refused.20003_2', '“S3 does not vote”'],
     ['of-a-later-version', 'may now point to a different event'],
   ])('says at the top that %s no longer happens, and keeps it in the address', async (what, said) => {
