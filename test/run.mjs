@@ -2,7 +2,7 @@
 // `npm run test:slow` runs `*.slow.test.ts`.
 // What could not run is listed with its reason; with CI=true that fails the run. Arguments go to vitest.
 //
-// What is imported before the version of Node is known must be readable to an old Node.
+// An old Node must be able to parse the modules that are imported before its version is checked.
 
 const OLDEST_NODE = [20, 19]
 

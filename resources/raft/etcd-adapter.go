@@ -138,7 +138,7 @@ func start(name string, peers []string, disk Disk) *Node {
 }
 
 // timer lets time pass. The library draws its election timeout from a generator that has no seed. So a node that does
-// not lead gets no ticks until the program's timer ends, and then as many as it needs to campaign. The number that the
+// not lead gets no ticks until the program's timer ends, and then enough ticks to campaign. The number that the
 // library has drawn makes no difference, and runs have no steps that only count.
 func (n *Node) timer(name string) {
 	n.raw.Tick()

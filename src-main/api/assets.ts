@@ -51,7 +51,7 @@ function plainSegments(path: string): readonly string[] | undefined {
 const rootElement = /<html lang="[^"]*">/
 
 /**
- * Adds the chosen theme and language to the root element, so that the first paint is right. `data-served` tells the page
+ * Adds the chosen theme and language to the root element, so that the first paint is right. `data-served` signals to the page
  * that a program serves it: as a plain website, it runs the cluster itself.
  */
 export function withPreferences(page: string, { theme, language }: Preferences): string {

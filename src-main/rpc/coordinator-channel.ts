@@ -182,7 +182,7 @@ export class CoordinatorChannel {
     const { getCoordinatorMap } = CoordinatorService.method
     try {
       const map = await this.#send(address, getCoordinatorMap, { getCoordinatorMap: true }, { timeoutMs })
-      // Slow calls must go on at the leader's announced address, and at DingoDB's separate leaders for timestamps and the like.
+      // Slow calls must continue at the leader's announced address, and at DingoDB's separate leaders for timestamps and the like.
       const inUse = this.#leader
       const isAlsoLeading = inUse !== undefined && inUse !== address && leadersIn(map).includes(inUse)
       return isAlsoLeading && (await this.#answers(inUse, timeoutMs)) ? inUse : address

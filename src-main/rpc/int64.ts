@@ -15,7 +15,7 @@ export function toNumber(value: bigint, what: string): number {
 }
 
 /**
- * Checks a field of our own services that is a double, but stands for an id, an index or a count.
+ * Checks a field of our own services that is a double, but represents an id, an index or a count.
  *
  * @param field names it in the error
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS unless it is a whole number from 0 to 2^53 - 1

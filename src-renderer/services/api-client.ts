@@ -13,7 +13,7 @@ export type ApiClient = TRPCClient<ApiRouter>
 
 export type { SystemInfo } from '../../src-main/api/procedures/program'
 
-/** Like `fetch`, but sends the request to the program, wherever that runs; see program.ts. */
+/** Like `fetch`, but sends the request to the program, regardless of where it runs; see program.ts. */
 export type FetchFromProgram = (address: string | URL | Request, init?: RequestInit) => Promise<Response>
 
 export function createApiClient(fetchFromProgram: FetchFromProgram): ApiClient {

@@ -229,7 +229,7 @@ export const useRaftRunStore = defineStore('raft-run', () => {
   }
 })
 
-/** Other code may skip so many steps that nothing is left to break a rule. */
+/** Other code may skip steps, and the remaining ones may be too few to break a rule. */
 function outcomeWithCode(how: TextValue, recording: RaftRecording): TextValue {
   const { violation, skipped, steps } = recording
   if (violation !== undefined || !isUnfitRun(recording)) return outcomeOf(how, recording)

@@ -74,7 +74,7 @@ describe('a split in DingoDB that waits for a store', () => {
     expect(await run('region show 80060')).toContain('has just given it keys')
   })
 
-  it('keeps the new region if the stores were told to split just before the cancellation', async () => {
+  it('keeps the new region if the stores got the split command just before the cancellation', async () => {
     const { clock, cluster } = await whileSplitWaits()
     Object.assign(cluster.jobs[0] ?? {}, { nextStep: 1n })
     const cancelled = cancelAndDrop(cluster.client(), clock, { jobId: SPLIT.jobId, orphanId: newRegionId })
@@ -82,7 +82,7 @@ describe('a split in DingoDB that waits for a store', () => {
     expect(cluster.regions.has(newRegionId)).toBe(true)
   })
 
-  it('is not cleaned up once the stores were told to split', async () => {
+  it('is not cleaned up once the stores have got the split command', async () => {
     const { cluster, run } = await whileSplitWaits()
     Object.assign(cluster.jobs[0] ?? {}, { nextStep: 1n })
     expect(await run('jobs cancel 1098 --clean-up')).toMatch(/may already be splitting region 1055.*--force/s)

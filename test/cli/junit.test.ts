@@ -13,7 +13,7 @@ describe('JUnit XML', () => {
     expect(xml).toContain('<failure message="wrong">one\ntwo</failure>')
   })
 
-  it('has only characters that XML allows, whatever the texts contain', () => {
+  it('has only characters that XML allows, regardless of what the texts contain', () => {
     const any = `${String.fromCharCode(...Array.from({ length: 256 }, (_, code) => code))}]]>\ud800 \udc00\ufffe\uffff😀`
     const xml = junitXml(any, [{ name: any, outcome: { kind: 'failure', message: any, details: any } }])
     // The production "Char" of XML 1.0.

@@ -39,7 +39,7 @@ describe('readWhole', () => {
   )
 })
 
-it('tells lines that are not UTF-8 from all others, however their bytes arrive', async () => {
+it('distinguishes lines that are not UTF-8 from all others, however their bytes arrive', async () => {
   const bytes = Buffer.concat([Buffer.from('\ufeff键😀\ufffd\r\n'), Buffer.from('caf\xe9\n\xe9\x94', 'latin1')])
   for (const parts of [[bytes], [...bytes].map((byte) => Buffer.of(byte))]) {
     const lines: string[] = []

@@ -161,9 +161,9 @@ describe('command trace get', () => {
   })
 
   it('exits with 3 when the traced key has no value', async () => {
-    const { status, stdout } = await run('trace', 'get', 'r-test--nobody')
-    expect([status, stdout]).toEqual([3, expect.stringContaining('\nThe key r-test--nobody has no value.\n')])
-    const missing = await run('trace', 'get', 'r-test--nobody', '--json')
+    const { status, stdout } = await run('trace', 'get', 'r-test--absent')
+    expect([status, stdout]).toEqual([3, expect.stringContaining('\nThe key r-test--absent has no value.\n')])
+    const missing = await run('trace', 'get', 'r-test--absent', '--json')
     const { found, value } = JSON.parse(missing.stdout) as { found: boolean; value: unknown }
     expect([missing.status, found, value]).toEqual([3, false, null])
   })

@@ -114,7 +114,7 @@ describe('an operator who is called at night', () => {
     expect(await run('doctor')).toContain('10.0.0.3:22003 leads now, and 2 of the 3 coordinators answer.')
   })
 
-  it('is told how to send a suggested command to the same cluster', async () => {
+  it('learns how to send a suggested command to the same cluster', async () => {
     const { run } = await commandsAfter('split-cancelled')
     expect(await run('doctor', '--coordinators', '10.0.0.1:22001')).toContain('add: --coordinators 10.0.0.1:22001')
   })

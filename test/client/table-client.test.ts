@@ -29,7 +29,7 @@ describe('a table', () => {
     expect(await client.tables.list()).toMatchObject([{ name: 'people' }])
   })
 
-  it('creates three replicas by default, or as many as there are stores', async () => {
+  it('creates three replicas by default, or one for each store if there are fewer', async () => {
     const { cluster, client } = setUp()
     expect((await client.tables.create({ name: 'many' })).definition.replica).toBe(3)
     cluster.storeCount = 2

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { findCause } from '../../src-main/lab/find-cause'
 import type { LabCause } from '../../src-main/lab/lab-view'
 
-it('finds the first event after which a rule breaks whatever happens, and the chances before', async () => {
+it('finds the first event after which a rule always breaks, and the chances before', async () => {
   const found: LabCause[] = []
   // One of three seeds breaks the rule from event 50 on, and all of them from event 90 on.
   const breaks = (event: number, seed: string) => Promise.resolve(event >= (seed === '1' ? 50 : 90))

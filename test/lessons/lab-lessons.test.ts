@@ -40,7 +40,7 @@ async function settled(): Promise<LessonProgress> {
 }
 
 describe('lessons in the Lab', () => {
-  it('goes on while the cluster closes, and ends when another run is opened', async () => {
+  it('continues while the cluster closes, and ends when another run is opened', async () => {
     await runner.start('two-candidates')
     await settled()
     await runner.abandon()

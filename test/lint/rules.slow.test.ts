@@ -31,7 +31,7 @@ beforeAll(() => {
   }
 })
 
-/** Adds a test that oxlint finds just these problems in a script. A `*` in its path stands for any name. */
+/** Adds a test that oxlint finds just these problems in a script. A `*` in its path matches any name. */
 function testScript(pattern: string, text: string, ...rules: string[]): void {
   const path = pattern.replace('*', `file-${files.size}`)
   files.set(path, text)

@@ -38,7 +38,7 @@ describe('a vote that is sent before it is saved', () => {
     S3 -> S1 vote {}
     ${elect('S2', 'S3')}`
 
-  it('is told step by step, with the two lines around the power cut and a change that was tried', async () => {
+  it('is explained step by step, with the two lines around the power cut and a change that was tried', async () => {
     const { sentences, said, violation, moments, advice } = await replay(changes, steps)
 
     expect(sentences).toEqual([

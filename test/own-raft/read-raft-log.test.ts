@@ -56,7 +56,7 @@ describe('reading a log', () => {
     ])
   })
 
-  it('tells lost, repeated and differently printed messages apart', () => {
+  it('distinguishes lost, repeated and differently printed messages', () => {
     const { messages } = read(
       ...[send(0, 'a', 'b'), send(10, 'a', 'b'), receive(20, 'b', 'a')],
       ...[send(30, 'a', 'b', { type: 'vote', term: 2 }), receive(40, 'b', 'a', { type: 'vote' })],

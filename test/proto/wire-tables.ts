@@ -7,7 +7,7 @@ export interface TableField {
   readonly oneof: string | undefined
 }
 
-/** What the tables say of one package. */
+/** The contents of the tables for one package. */
 export interface TablePackage {
   readonly name: string
   /** By name; a nested message by `Outer.Inner`. */

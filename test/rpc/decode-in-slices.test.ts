@@ -73,7 +73,7 @@ describe('decodeInSlices', () => {
     expect($unknown?.map(({ no }) => no)).toEqual([1023, 1023])
   })
 
-  it('returns the same message wherever the slices end', async () => {
+  it('returns the same message regardless of where the slices end', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 1, max: 40 }),

@@ -67,7 +67,7 @@ describe('encodeInSlices', () => {
     expect(fromBinary(GetRegionMapResponseSchema, bytes).$unknown?.map(({ no }) => no)).toEqual([1023])
   })
 
-  it('encodes the same message whatever the length of the list', async () => {
+  it('encodes the same message regardless of the length of the list', async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: LONG_LIST - 2, max: LONG_LIST + 2 * SLICE_ELEMENTS }), async (count) => {
         const message = create(GetRegionMapResponseSchema, { regionmap: { regions: someRegions(count) } })

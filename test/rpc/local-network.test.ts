@@ -147,7 +147,7 @@ describe('streams of a LocalNetwork', () => {
     return { server, stream, accepted, near, far }
   }
 
-  test('frames arrive in order, whatever their delays, and a normal end reaches both sides', async () => {
+  test('frames arrive in order, regardless of their delays, and a normal end reaches both sides', async () => {
     const clock = new SimulatedClock()
     const random = new SeededRandom(1)
     const { stream, accepted, near, far } = openStream(

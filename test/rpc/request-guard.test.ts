@@ -133,7 +133,7 @@ interface Case {
   readonly method: string
   readonly request: Record<string, unknown>
   readonly context?: GuardContext
-  /** What is sent instead; undefined if the request is refused. */
+  /** The request that is sent instead; undefined if the request is refused. */
   readonly sent: Record<string, unknown> | undefined
 }
 

@@ -67,7 +67,7 @@ describe('OverviewPoll', () => {
     const overview = (): Promise<ClusterOverview> => {
       world.looks += 1
       const { regionCount, heartbeatAgeMs, isUp, answersAfterMs, freeBytes, totalBytes } = world
-      if (world.fails) return clock.sleep(answersAfterMs).then(() => Promise.reject(new Error('nobody answers')))
+      if (world.fails) return clock.sleep(answersAfterMs).then(() => Promise.reject(new Error('no node answers')))
       const disk = { totalBytes, freeBytes }
       const stores = [{ storeId: 20_001, heartbeatAgeMs, answers: isUp, peakMemoryBytes: world.looks, ...disk }]
       const picture = { takenAtMs: clock.wallTimeMs(), regionCount, stores } as unknown as ClusterOverview

@@ -9,7 +9,7 @@ import { TsoResponseSchema } from '../../src-main/rpc/generated/dingodb/meta_pb'
 import type { CoordinatorCalls } from '../../src-main/store/store-node-options'
 import { CoordinatorTimestampProvider } from '../../src-main/store/coordinator-timestamp-provider'
 
-/** An oracle that counts on, takes 10 ms for an answer, and can be told to fail. */
+/** An oracle that counts on, takes 10 ms for an answer, and can be made to fail. */
 class Oracle {
   readonly clock: SimulatedClock
   nextTs = 1000n
@@ -112,7 +112,7 @@ describe('CoordinatorTimestampProvider', () => {
     expect(oracle.mostUnderWay).toBe(1)
   })
 
-  it('skips within a batch, and fetches anew for what is beyond it', async () => {
+  it('skips within a batch, and fetches a new batch for timestamps beyond it', async () => {
     const timestamps = provider()
     await take(timestamps.next(0n))
     expect(timestamps.next(1002n)).toBe(1003n)
@@ -143,9 +143,9 @@ describe('CoordinatorTimestampProvider', () => {
 
   it('tries again after a failure, and refuses after its time', async () => {
     const timestamps = provider()
-    oracle.failure = dingoError(Errno.ERAFT_NOTLEADER, 'nobody leads')
+    oracle.failure = dingoError(Errno.ERAFT_NOTLEADER, 'there is no leader')
     const waiting = take(timestamps.next(0n))
-    await expect(waiting).rejects.toThrow(/ERAFT_NOTLEADER: nobody leads/)
+    await expect(waiting).rejects.toThrow(/ERAFT_NOTLEADER: there is no leader/)
     await expect(waiting.catch((thrown: unknown) => errnoOf(thrown))).resolves.toBe(Errno.ETSO_NOT_AVAILABLE)
     expect(oracle.fetches).toBeGreaterThan(10)
     expect(timestamps.metrics()).toMatchObject({ refused: 1, fetched: 0 })
@@ -169,7 +169,7 @@ describe('CoordinatorTimestampProvider', () => {
     expect(clock.pendingCount).toBe(0)
   })
 
-  it('always grows and is always above what was asked for, whatever comes', async () => {
+  it('always grows and is always above what was asked for, in any sequence of events', async () => {
     const step = fc.record({ ahead: fc.integer({ min: -20, max: 20 }), waitMs: fc.integer({ min: 0, max: 3000 }) })
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {

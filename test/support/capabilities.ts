@@ -50,7 +50,7 @@ const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> =
   dingosdk: once(() => programThatAnswers(pythonWithDingoSdk, '-c', 'import dingosdk')),
 }
 
-/** What is missing, and the command that installs it. */
+/** Names each missing capability, and the command that installs it. */
 const missing: Readonly<Record<Capability, string>> = {
   electron:
     'there is no Electron that can be started; see why with: node test/carried-electron/start.mjs --print-runtime',

@@ -1,4 +1,4 @@
-/** Stands in for `electron`, which exists only in its own program. Tests replace what they need with `vi.spyOn`. */
+/** A fake of `electron`, which exists only in its own program. Tests replace what they need with `vi.spyOn`. */
 export const shell = {
   openExternal: () => Promise.resolve(),
   openPath: () => Promise.resolve(''),

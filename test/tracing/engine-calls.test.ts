@@ -15,7 +15,7 @@ describe('calls of a raw engine that a traced request needs', () => {
     return calls.map(({ kind, keys }) => [kind, keys[0]?.columnFamily])
   }
 
-  it('are kept by the leader and its followers, although nobody watches them', async () => {
+  it('are kept by the leader and its followers, although no client watches them', async () => {
     const traceId = await cluster.tracePut('ada', 'lovelace')
     await cluster.traceWith(traceId, 'rawEngine.write', 3)
     await cluster.put('grace', 'not traced')

@@ -32,7 +32,7 @@ interface Truth {
   readonly why: string | undefined
 }
 
-/** What the cluster itself says about the region, in the words of the page. */
+/** Returns the cluster's own view of the region, in the words of the page. */
 async function truthOf(api: Api, regionId: number): Promise<Truth> {
   const [replicas, { nodes }, { pauses }] = await Promise.all([
     api.inspection.watchRegion.query({ regionId }),
@@ -60,7 +60,7 @@ async function truthOf(api: Api, regionId: number): Promise<Truth> {
   }
 }
 
-/** Undefined if the page tells the truth. */
+/** Undefined if the page is correct. */
 function lie(frame: LiveFrame, truth: Truth): string | undefined {
   const { stores, messageCount, about, why } = truth
   for (const { name, role, term } of stores) {
@@ -99,86 +99,91 @@ function contradiction({ headline, stores, phase, about }: LiveFrame): string | 
 const partsOf = ({ headline, phase, stores, messages, why }: LiveFrame) =>
   JSON.stringify({ headline, phase, stores, messages, why })
 
-it('shows one moment and nothing but the truth, whatever the user does', { timeout: 600_000 }, async (context) => {
-  await inChromium.require(context)
-  program = await inChromium.start(context, userData.path, ['--coordinators', '1', '--base-port', '0'])
-  const { page } = program
-  context.onTestFailed(() => reportPage(page, 'one-moment'))
-  const api = apiOfPage(page)
-  const { regionId } = await peopleTable(api)
-  await page.setViewportSize({ width: 1440, height: 900 })
-  await page.evaluate(goToAddress, `/live?region=${String(regionId)}`)
-  await page.locator('.stage article').first().waitFor()
-  await page.evaluate(followLive)
-  const random = new SeededRandom('one-moment')
-  /** What the page showed while a moment was the newest. */
-  const seen = new Map<string, Set<string>>()
-  const done: string[] = []
-  let shown: LiveFrame | undefined
+it(
+  'shows one moment and nothing but the truth, regardless of what the user does',
+  { timeout: 600_000 },
+  async (context) => {
+    await inChromium.require(context)
+    program = await inChromium.start(context, userData.path, ['--coordinators', '1', '--base-port', '0'])
+    const { page } = program
+    context.onTestFailed(() => reportPage(page, 'one-moment'))
+    const api = apiOfPage(page)
+    const { regionId } = await peopleTable(api)
+    await page.setViewportSize({ width: 1440, height: 900 })
+    await page.evaluate(goToAddress, `/live?region=${String(regionId)}`)
+    await page.locator('.stage article').first().waitFor()
+    await page.evaluate(followLive)
+    const random = new SeededRandom('one-moment')
+    /** The states that the page showed while a moment was the newest. */
+    const seen = new Map<string, Set<string>>()
+    const done: string[] = []
+    let shown: LiveFrame | undefined
 
-  async function look(): Promise<LiveFrame | undefined> {
-    for (const frame of await page.evaluate(takeLiveFrames)) {
-      const problem = contradiction(frame)
-      expect(problem, `${done.slice(-5).join(', ')}: ${JSON.stringify(frame)}`).toBeUndefined()
-      if (frame.isNewest) seen.set(frame.moment ?? '', (seen.get(frame.moment ?? '') ?? new Set()).add(partsOf(frame)))
-      shown = frame
+    async function look(): Promise<LiveFrame | undefined> {
+      for (const frame of await page.evaluate(takeLiveFrames)) {
+        const problem = contradiction(frame)
+        expect(problem, `${done.slice(-5).join(', ')}: ${JSON.stringify(frame)}`).toBeUndefined()
+        if (frame.isNewest)
+          seen.set(frame.moment ?? '', (seen.get(frame.moment ?? '') ?? new Set()).add(partsOf(frame)))
+        shown = frame
+      }
+      return shown
     }
-    return shown
-  }
 
-  const press = (key: string) => page.keyboard.press(key)
-  const button = (name: string) => page.getByRole('button', { name, exact: true })
-  const ifThere = async (name: string) => {
-    const found = button(name)
-    if ((await found.count()) === 0) return
-    // It may disappear meanwhile.
-    await found
-      .first()
-      .click({ timeout: 1_000 })
-      .catch(() => undefined)
-  }
-  /** A user writes if nothing is paused, and steps otherwise. */
-  const act = async () =>
-    (await page.getByRole('button', { name: 'Next step' }).isVisible())
-      ? press('F10')
-      : ifThere('Write a row, step by step')
-  const actions: Readonly<Record<string, () => Promise<unknown>>> = {
-    ...{ act, 'act more': act, 'act on': act, 'act further': act, 'act again': act, 'act still': act },
-    finish: () => ifThere('Finish'),
-    back: () => ifThere('Back'),
-    'far back': () => press('ArrowLeft').then(() => press('ArrowLeft')),
-    forward: () => press('ArrowRight'),
-    now: () => ifThere('Return to now'),
-    'kill the leader': async () => {
-      const leader = (await api.inspection.watchRegion.query({ regionId })).find(({ role }) => role === 'leader')
-      if (leader !== undefined) await api.nodes.kill.mutate({ nodeId: leader.storeId })
-    },
-    'kill or start': async () => {
-      const { nodes } = await api.session.get.query()
-      const stopped = nodes.find(({ nodeId, state }) => storeIds.includes(nodeId) && state !== 'running')
-      const nodeId = stopped?.nodeId ?? random.pick(storeIds)
-      await (stopped === undefined ? api.nodes.kill.mutate({ nodeId }) : api.nodes.start.mutate({ nodeId }))
-    },
-  }
+    const press = (key: string) => page.keyboard.press(key)
+    const button = (name: string) => page.getByRole('button', { name, exact: true })
+    const ifThere = async (name: string) => {
+      const found = button(name)
+      if ((await found.count()) === 0) return
+      // It may disappear meanwhile.
+      await found
+        .first()
+        .click({ timeout: 1_000 })
+        .catch(() => undefined)
+    }
+    /** A user writes if nothing is paused, and steps otherwise. */
+    const act = async () =>
+      (await page.getByRole('button', { name: 'Next step' }).isVisible())
+        ? press('F10')
+        : ifThere('Write a row, step by step')
+    const actions: Readonly<Record<string, () => Promise<unknown>>> = {
+      ...{ act, 'act more': act, 'act on': act, 'act further': act, 'act again': act, 'act still': act },
+      finish: () => ifThere('Finish'),
+      back: () => ifThere('Back'),
+      'far back': () => press('ArrowLeft').then(() => press('ArrowLeft')),
+      forward: () => press('ArrowRight'),
+      now: () => ifThere('Return to now'),
+      'kill the leader': async () => {
+        const leader = (await api.inspection.watchRegion.query({ regionId })).find(({ role }) => role === 'leader')
+        if (leader !== undefined) await api.nodes.kill.mutate({ nodeId: leader.storeId })
+      },
+      'kill or start': async () => {
+        const { nodes } = await api.session.get.query()
+        const stopped = nodes.find(({ nodeId, state }) => storeIds.includes(nodeId) && state !== 'running')
+        const nodeId = stopped?.nodeId ?? random.pick(storeIds)
+        await (stopped === undefined ? api.nodes.kill.mutate({ nodeId }) : api.nodes.start.mutate({ nodeId }))
+      },
+    }
 
-  for (let count = 0; count < ACTIONS; count++) {
-    // First a write while the region has no leader: then a vote and a request compete for the screen.
-    const name = ['kill the leader', 'act'][count] ?? random.pick(Object.keys(actions))
-    done.push(name)
-    await actions[name]?.()
-    await expect
-      .poll(
-        async () => {
-          const frame = await look()
-          if (frame === undefined) return 'The page shows nothing.'
-          if (frame.isNewest) return lie(frame, await truthOf(api, regionId))
-          const before = seen.get(frame.moment ?? '')
-          if (before === undefined || before.has(partsOf(frame))) return undefined
-          return `Another picture than before: ${[partsOf(frame), ...before].join('\n')}`
-        },
-        { timeout: PATIENCE_MS, message: `After ${done.join(', ')}` },
-      )
-      .toBeUndefined()
-  }
-  expect(seen.size).toBeGreaterThan(5)
-})
+    for (let count = 0; count < ACTIONS; count++) {
+      // First a write while the region has no leader: then a vote and a request compete for the screen.
+      const name = ['kill the leader', 'act'][count] ?? random.pick(Object.keys(actions))
+      done.push(name)
+      await actions[name]?.()
+      await expect
+        .poll(
+          async () => {
+            const frame = await look()
+            if (frame === undefined) return 'The page shows nothing.'
+            if (frame.isNewest) return lie(frame, await truthOf(api, regionId))
+            const before = seen.get(frame.moment ?? '')
+            if (before === undefined || before.has(partsOf(frame))) return undefined
+            return `Another picture than before: ${[partsOf(frame), ...before].join('\n')}`
+          },
+          { timeout: PATIENCE_MS, message: `After ${done.join(', ')}` },
+        )
+        .toBeUndefined()
+    }
+    expect(seen.size).toBeGreaterThan(5)
+  },
+)

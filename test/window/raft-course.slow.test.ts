@@ -11,7 +11,7 @@ import { asWebsite, electron, inChromium } from './support/window-hosts'
 const patiently = { timeout: 60_000 }
 const headline = (page: Page, name: string) => page.getByRole('heading', { name }).waitFor(patiently)
 
-/** The start of the cluster creates each screen anew, which takes the focus from the editor. */
+/** The start of the cluster recreates each screen, which takes the focus from the editor. */
 const clusterRuns = (page: Page) => page.getByText('All stores running').waitFor(patiently)
 
 /** Replaces the part of the step, where the cursor is at first. */

@@ -11,7 +11,7 @@ function allocated(bytes: number, ...start: number[]) {
   return new Map([['log', content]])
 }
 
-it('copies a file that ends with many zeros, and tells it from similar ones', async () => {
+it('copies a file that ends with many zeros, and distinguishes it from similar ones', async () => {
   const disk = new SimulatedDisk({ random: new SeededRandom(1) })
   const trees = [allocated(MEGABYTE), allocated(MEGABYTE, 1), allocated(MEGABYTE, 1, 0, 1), allocated(MEGABYTE + 1, 1)]
   for (const tree of trees) {

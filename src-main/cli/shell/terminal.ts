@@ -109,7 +109,7 @@ class ProcessTerminal implements ShellTerminal {
     if (signal.aborted) end()
     else editor.prompt()
     while (await this.#hasInput(ended.signal)) {
-      // Not through `input`: Node 20 appends characters that arrive together to the line, wherever the cursor is.
+      // Not through `input`: Node 20 appends characters that arrive together to the line, regardless of the cursor position.
       const next = this.#typed.shift() ?? ''
       if (typeof next === 'string') editor.write(next)
       else editor.write(next.sequence.startsWith(ESCAPE) ? '' : next.sequence, next)

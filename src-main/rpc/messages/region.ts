@@ -116,7 +116,7 @@ type EntryFields = Pick<
   'id' | 'epoch' | 'regionType' | 'definition' | 'state' | 'createTimestamp' | 'deletedTimestamp'
 >
 
-/** Stands for a missing definition: it has no keys and no peers. */
+/** A placeholder for a missing definition: it has no keys and no peers. */
 export const NO_DEFINITION: Region = {
   id: 0,
   name: '',

@@ -10,7 +10,7 @@ const INTERVAL_MS = 10_000
 /** Messages between replicas are no requests to the cluster. */
 const isRequest = ({ method }: { readonly method: string }) => !method.startsWith('braft_')
 
-/** What the stores publish, as a sample for the charts. */
+/** Converts the figures that the stores publish into a sample for the charts. */
 export function sampleOfRequests(nodes: readonly NodeRequests[], overview: ClusterOverview): MetricsSample {
   return {
     atMs: overview.takenAtMs,

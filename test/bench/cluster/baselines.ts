@@ -7,8 +7,8 @@ import { RawRocksEngine } from '../../../src-main/raw-engines/rocks/raw-rocks-en
 import { noBytes } from '../../../src-main/shared/bytes'
 import { FILL_KEYS, keyOf } from './dialect'
 
-/** @param underWay the number of calls in flight */
-async function perSecond(underWay: number, measureMs: number, call: () => Promise<void>): Promise<number> {
+/** @param inFlight the number of calls in flight */
+async function perSecond(inFlight: number, measureMs: number, call: () => Promise<void>): Promise<number> {
   let count = 0
   const until = performance.now() + measureMs
   const lane = async () => {
@@ -17,14 +17,14 @@ async function perSecond(underWay: number, measureMs: number, call: () => Promis
       count += 1
     }
   }
-  await Promise.all(Array.from({ length: underWay }, lane))
+  await Promise.all(Array.from({ length: inFlight }, lane))
   return (count * 1000) / measureMs
 }
 
 /** Writes and syncs waiting records together: the disk's limit. */
-export async function bareDisk(directory: string, underWay: number, bytes: number, measureMs: number): Promise<number> {
-  const file = await open(join(directory, `bare-${String(underWay)}`), 'w')
-  const block = randomBytes(bytes * underWay)
+export async function bareDisk(directory: string, inFlight: number, bytes: number, measureMs: number): Promise<number> {
+  const file = await open(join(directory, `bare-${String(inFlight)}`), 'w')
+  const block = randomBytes(bytes * inFlight)
   let position = 0
   try {
     const batches = await perSecond(1, measureMs, async () => {
@@ -32,7 +32,7 @@ export async function bareDisk(directory: string, underWay: number, bytes: numbe
       await file.datasync()
       position += block.length
     })
-    return batches * underWay
+    return batches * inFlight
   } finally {
     await file.close()
   }
@@ -41,11 +41,11 @@ export async function bareDisk(directory: string, underWay: number, bytes: numbe
 /** RocksDB of one node, without log and network. */
 export async function rawEngine(
   directory: string,
-  underWay: number,
+  inFlight: number,
   options: { readonly keyCount: number; readonly valueBytes: number; readonly measureMs: number },
 ): Promise<{ readonly put: number; readonly get: number }> {
   const engine = await RawRocksEngine.open({
-    directory: join(directory, `raw-${String(underWay)}`),
+    directory: join(directory, `raw-${String(inFlight)}`),
     disk: new RealDisk(),
   })
   const value = randomBytes(options.valueBytes)
@@ -56,12 +56,12 @@ export async function rawEngine(
       for (let at = 0; at < FILL_KEYS; at += 1) fill.put(keyOf(noBytes, first + at), randomBytes(options.valueBytes))
       await engine.write(fill)
     }
-    const put = await perSecond(underWay, options.measureMs, async () => {
+    const put = await perSecond(inFlight, options.measureMs, async () => {
       const batch = new RawWriteBatch()
       batch.put(anyKey(), value)
       await engine.write(batch)
     })
-    const get = await perSecond(underWay, options.measureMs, async () => {
+    const get = await perSecond(inFlight, options.measureMs, async () => {
       await engine.get(anyKey())
     })
     return { put, get }

@@ -30,10 +30,10 @@ export async function transactions(): Promise<number> {
     const subjects = await subjectsOf(client)
     const rates = new Map<string, number[]>()
     for (let round = 0; round < ROUNDS; round += 1) {
-      for (const underWay of [1, 64]) {
+      for (const inFlight of [1, 64]) {
         for (const subject of subjects) {
-          const name = `${subject.name}, ${String(underWay)} in flight`
-          rates.set(name, [...(rates.get(name) ?? []), await rateOf(subject, underWay)])
+          const name = `${subject.name}, ${String(inFlight)} in flight`
+          rates.set(name, [...(rates.get(name) ?? []), await rateOf(subject, inFlight)])
         }
       }
     }
@@ -70,7 +70,7 @@ async function subjectsOf(client: ClusterClient): Promise<readonly Subject[]> {
   return subjects
 }
 
-async function rateOf({ run }: Subject, underWay: number): Promise<number> {
+async function rateOf({ run }: Subject, inFlight: number): Promise<number> {
   let done = 0
   const beginsAtMs = performance.now() + WARM_UP_MS
   const endsAtMs = beginsAtMs + MEASURE_MS
@@ -80,6 +80,6 @@ async function rateOf({ run }: Subject, underWay: number): Promise<number> {
       if (performance.now() >= beginsAtMs) done += 1
     }
   }
-  await Promise.all(Array.from({ length: underWay }, work))
+  await Promise.all(Array.from({ length: inFlight }, work))
   return (done / MEASURE_MS) * 1_000
 }

@@ -18,7 +18,7 @@ export async function renderers(page: Page): Promise<ReadonlyMap<number, number>
   )
 }
 
-/** The process of a page and its workers. Chromium also has some for itself, and tells them apart only by their work. */
+/** The process of a page and its workers. Chromium also has some for itself, and they differ only in their work. */
 export async function rendererOf(page: Page): Promise<number> {
   const before = await renderers(page)
   await page.evaluate(burn, BURN_MS)

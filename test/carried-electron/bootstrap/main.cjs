@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-require-imports -- Electron runs this file as it is, long before there is a build or a log. */
 /**
- * What an Electron without an app of its own runs first. Electron's packages bring such a file along; the carried
+ * The first script that an Electron without an app runs. Electron's packages bring such a file along; the carried
  * runtime (docs/launcher.md) does not, and without it `electron <directory>` waits for ever. It makes the app of the
  * command line look as if Electron had been built around it, then hands over.
  */
@@ -34,7 +34,7 @@ const introduce = ({ directory, manifest }) => {
 }
 
 const run = () => {
-  // Apps ask this to tell a command line that names the app from one that does not.
+  // Apps use this to distinguish a command line that names the app from one that does not.
   process.defaultApp = true
   const commandLine = readCommandLine(process.argv.slice(1))
   if (commandLine.wantsVersion) {

@@ -23,7 +23,7 @@ const HOST = '127.0.0.1'
 /** Executes commands that concern several replicas. */
 export interface ReplicaGroups {
   execute(store: FakeStore, command: RegionCmd): Errno
-  /** What the store reports beside the definition of its replica. */
+  /** Returns the metrics that the store reports beside the definition of its replica. */
   reportOf(store: FakeStore, regionId: number): MessageInitShape<typeof RegionMetricsSchema>
 }
 

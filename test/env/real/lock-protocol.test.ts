@@ -51,7 +51,7 @@ class SharedDirectory {
 const isLocked = (error: unknown): boolean => SandboxError.is(error, 'DISK_LOCKED')
 
 describe('lock protocol', () => {
-  it('never has two living holders, in whatever order processes act, die and release', async () => {
+  it('never has two living holders, regardless of the order in which processes act, die and release', async () => {
     let broken = 0
     await fc.assert(
       fc.asyncProperty(
@@ -105,7 +105,7 @@ describe('lock protocol', () => {
           if (startsStale && wins > 0) broken++
           if (directory.dead.size === (startsStale ? 1 : 0)) expect([...directory.files]).toEqual([])
 
-          // The next process gets the lock, whatever dead ones left.
+          // The next process gets the lock, regardless of what dead ones left.
           for (let process = 0; process < processCount; process++) directory.dead.add(process)
           await takeLock(
             directory.world(200, () => Promise.resolve()),

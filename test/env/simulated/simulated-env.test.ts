@@ -62,7 +62,7 @@ describe('a seed', () => {
     expect(await hashOfRun(1, { diskLatency: { sync: 1 } })).not.toBe(first)
   })
 
-  it('gives a node the same random numbers whatever other nodes exist', () => {
+  it('gives a node the same random numbers regardless of which other nodes exist', () => {
     const alone = simulatedEnv({ seed: 5 })
     const accompanied = simulatedEnv({ seed: 5 })
     accompanied.addNode('other')

@@ -78,7 +78,7 @@ describe('the moments of a region', () => {
     expect(live.shown?.lesson?.lessonId).toBe('leads now')
   })
 
-  it('tells how long an elected leader was missing, since the last one was lost', () => {
+  it('reports how long an elected leader was missing, since the last one was lost', () => {
     live.receiveHistory(fault(1, 1_000))
     live.receiveHistory(
       fault(2, 1_000, { by: 'cluster', kind: 'leader-lost', regions: [{ regionId: REGION, term: 2 }] }),

@@ -17,7 +17,7 @@ beforeEach(() => {
   answer = []
   door.answers.set('tables.preview', async ({ name }: TableDescription) => {
     await new Promise<void>((resolve) => answer.push(resolve))
-    if (name === 'broken') throw apiError({ code: 'RPC_UNAVAILABLE', message: 'Nobody answers.', details: {} })
+    if (name === 'broken') throw apiError({ code: 'RPC_UNAVAILABLE', message: 'No node answers.', details: {} })
     return { problems: [], requestJson: name, replicas: 3, regions: [] }
   })
   createApp({}).use(door.plugin())

@@ -185,7 +185,7 @@ it('asks again before a command that does harm', async () => {
   scope.stop()
 })
 
-it('opens a pasted link within the page, whatever site it names', async () => {
+it('opens a pasted link within the page, regardless of the site it names', async () => {
   const [link] = await search('https://evil.example/#/lab?run=abc&event=8&next=//evil.example')
   expect(link?.textContent).toContain('Open this link')
   link?.click()

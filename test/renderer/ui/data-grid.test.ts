@@ -67,7 +67,7 @@ describe('data grid', () => {
     wrapper.unmount()
   })
 
-  it('opens the selected row by Enter, wherever it was selected or sorted to', async () => {
+  it('opens the selected row by Enter, regardless of where it was selected or sorted to', async () => {
     const wrapper = await grid({ selectedKey: 3 })
     const enter = () => wrapper.get('[role=grid]').trigger('keydown', { key: 'Enter' })
     await enter()

@@ -15,7 +15,7 @@ function withTooltip() {
       template: `<div>
         <button id="beside">beside</button>
         <div role="dialog"><input id="typed" /></div>
-        <Tooltip text="What it does"><button id="control">control</button></Tooltip>
+        <Tooltip text="Help text"><button id="control">control</button></Tooltip>
       </div>`,
     },
     { attachTo: document.body },
@@ -35,7 +35,7 @@ describe('tooltip', () => {
     const { mounted, focus } = withTooltip()
     await focus('control', 'beside')
     await vi.waitFor(() => {
-      expect(document.body.textContent).toContain('What it does')
+      expect(document.body.textContent).toContain('Help text')
     })
     mounted.unmount()
   })
@@ -46,7 +46,7 @@ describe('tooltip', () => {
   ])('shows no tooltip when the focus returns from %s', async (_from, id) => {
     const { mounted, focus } = withTooltip()
     await focus('control', id)
-    expect(document.body.textContent).not.toContain('What it does')
+    expect(document.body.textContent).not.toContain('Help text')
     mounted.unmount()
   })
 })

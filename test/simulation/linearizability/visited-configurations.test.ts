@@ -63,7 +63,7 @@ describe('visited configurations whose hashes collide', () => {
 })
 
 describe('OperationSet', () => {
-  test('has the same content and hash whatever order operations were toggled in', () => {
+  test('has the same content and hash regardless of the order in which operations were toggled', () => {
     const straight = new OperationSet(openCount, completedCount)
     for (const operation of completed(0, 70)) straight.toggle(operation)
     const detour = new OperationSet(openCount, completedCount)

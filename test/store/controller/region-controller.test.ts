@@ -301,7 +301,7 @@ describe('commands', () => {
     }
     const store = await startedStore({}, { engine: { before } })
     const told = () => store.coordinators.calls.filter((name) => name === 'UpdateRegionCmdStatus').length
-    store.coordinators.failure = new SandboxError('RPC_UNAVAILABLE', 'Nobody leads.')
+    store.coordinators.failure = new SandboxError('RPC_UNAVAILABLE', 'There is no leader.')
     await store.node.controller.take([createCommand(7)])
     await allDone(store)
     await until(store, () => told() === 1)

@@ -24,7 +24,7 @@ function newHeartbeat(options: { readonly takesMs?: number; readonly regions?: n
       } finally {
         state.underWay -= 1
       }
-      if (state.fails) throw new Error('nobody answers')
+      if (state.fails) throw new Error('no node answers')
     },
     receiver: () => state.receiver,
     onWarning: (error) => warnings.push(error),

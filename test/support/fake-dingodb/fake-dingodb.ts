@@ -210,7 +210,7 @@ export class FakeDingoDB {
     return timestampAt(this.nowMs())
   }
 
-  /** With an address of its own, `host:port`, whatever it announces. */
+  /** With an address of its own, `host:port`, regardless of the one it announces. */
   async start(node: FakeNode): Promise<void> {
     node.stoppedAtMs = undefined
     if (this.#overGrpc) {

@@ -107,7 +107,7 @@ export const indexCounts = (store: FakeStore) => ({
     const ids = index.stored === 0 ? {} : { minId: BigInt(FIRST_ID), maxId: BigInt(FIRST_ID + index.stored - 1) }
     return { metrics: { currentCount: BigInt(index.indexed), deletedCount: BigInt(index.deleted), ...ids } }
   },
-  /** Finds the first vectors, whatever the query. */
+  /** Finds the first vectors, regardless of the query. */
   vectorSearch({ context, parameter }: VectorSearchRequest) {
     const { id, index } = store.regionFor(context, [])
     if (index === undefined || index.state === 'not-ready') {

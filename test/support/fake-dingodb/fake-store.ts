@@ -19,7 +19,7 @@ import { asMapped } from './regions'
 import { versionInfoOf } from './releases'
 import { transactionalReads } from './transactional-reads'
 
-/** What a store says of its replica, where it differs from the coordinators' map. */
+/** The fields in which a store's report of its replica differs from the coordinators' map. */
 export type ReplicaDifference = Partial<Pick<FakeRegion, 'confVersion' | 'version' | 'range' | 'leaderStoreId'>>
 
 const GIB = 1_024n ** 3n
@@ -42,7 +42,7 @@ export class FakeStore extends FakeNode {
    * regions of other stores are extra replicas. `removed`: without its Raft node, as for minutes after a merge or drop.
    */
   readonly differences = new Map<number, ReplicaDifference | 'missing' | 'removed'>()
-  /** What it has too little of, so that the whole cluster refuses writes. */
+  /** The resource that the store is short of, which makes the whole cluster refuse writes. */
   shortage: keyof typeof shortages | undefined
   readonly #cluster: FakeDingoDB
 
@@ -116,7 +116,7 @@ export class FakeStore extends FakeNode {
     throw dingoError(Errno.ERAFT_NOTLEADER, 'Not leader.', leader && { leaderLocation: leader.location })
   }
 
-  /** What the store last reported to the coordinators. */
+  /** Returns the store's last reports to the coordinators. */
   reports() {
     return {
       id: BigInt(this.id),

@@ -20,7 +20,7 @@ export interface ListedEntity {
   readonly regionId: number
 }
 
-/** What the coordinators list besides the built-in schemas and the default tenant. */
+/** The items that the coordinators list besides the built-in schemas and the default tenant. */
 export interface FakeListing {
   readonly tenants: Array<{ readonly id: number; readonly name: string }>
   readonly schemas: Array<{ readonly id: number; readonly name: string; readonly tenantId: number }>

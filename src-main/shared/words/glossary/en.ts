@@ -31,7 +31,7 @@ export const glossary = {
   },
   coordinator: {
     name: 'Coordinator',
-    text: 'Knows all tables and regions, and tells stores what to create, move and delete. It has no rows.',
+    text: 'Knows all tables and regions, and decides what the stores create, move and delete. It has no rows.',
   },
   storeService: {
     name: 'StoreService',

@@ -87,7 +87,7 @@ export const en = {
     answer: {
       title: 'Why did it stop?',
       text: 'The links of the nearest {things} lead to nothing better, so the search never looked at the other {rest}. That makes it fast.',
-      more: 'But it cannot be sure: a nearer {thing} may be among those. Only comparing with all can tell.',
+      more: 'But it cannot be sure: a nearer {thing} may be among those. Only comparing with all would show that.',
     },
     lucky: {
       title: 'Is it always right?',

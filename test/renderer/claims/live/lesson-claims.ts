@@ -179,7 +179,7 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
     'The value is still "blue"': (_named, truth) =>
       hasRead(truth, 'blue') &&
       running(truth).every((id) => !truth.once((then) => then.indexOf(id, 'ada', 'green') > 0)),
-    'A timeout does not tell': EXPLAINS,
+    'A timeout does not show': EXPLAINS,
   },
   'no-stale-reads': {
     'You write the value "old"': ({ leader }, truth) =>

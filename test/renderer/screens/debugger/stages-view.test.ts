@@ -127,7 +127,7 @@ describe('Stages', () => {
     expect(variables(screen)).toContain('StageraftNode.commit')
   })
 
-  it('does not return to Live when the request goes on while another screen is visible', async () => {
+  it('does not return to Live when the request continues while another screen is visible', async () => {
     const [{ nodeId, sequence }] = scene.stages as [TraceView['stages'][number]]
     await door.router.push(`/live?view=stages&trace=${TRACE_ID}&stage=${String(nodeId)}.${String(sequence)}`)
     const route = door.router.currentRoute.value

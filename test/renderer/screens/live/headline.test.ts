@@ -206,7 +206,7 @@ it.each([
   },
 )
 
-it('tells the result of a request, until something else happens', async () => {
+it('shows the result of a request, until something else happens', async () => {
   answer(20_001)
   ended({ state: 'unknown' })
   await settle()
@@ -220,7 +220,7 @@ it('tells the result of a request, until something else happens', async () => {
   expect(headline.text.value).toMatch(/was not confirmed/)
 })
 
-it('tells the result of a change although members have changed since it began', async () => {
+it('shows the result of a change although members have changed since it began', async () => {
   answer(20_001)
   report(20_002, { kind: 'snapshot-installed', index: 5 })
   await settle()

@@ -86,7 +86,7 @@ it('adds a store for the next lesson, and offers challenges after the last one',
   expect(calls().slice(1)).toEqual(['lessons.stop', 'lab.openExample'])
 })
 
-it('lets the user go on after a lesson that has failed', async () => {
+it('lets the user continue after a lesson that has failed', async () => {
   const { page } = await open({ state: 'failed' })
   expect(page.findAll('footer button').map((button) => button.text())).toEqual([
     'Add a store and continue',

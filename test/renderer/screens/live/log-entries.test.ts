@@ -22,7 +22,7 @@ function replicaOf(entries: readonly ShortEntry[], ends: Partial<ReplicaMoment> 
   return { ...all, ...ends } as ReplicaMoment
 }
 
-/** What the tiles of the first replica say. */
+/** Returns the texts on the tiles of the first replica. */
 function tilesOf(replicas: readonly ReplicaMoment[], own: { ownIndex?: number; isSaving?: boolean } = {}) {
   const [replica = replicaOf([])] = replicas
   const columns = logColumns(replicas, 288)

@@ -15,7 +15,7 @@ const replica = (storeId: number, lastIndex: number, given: Partial<ReplicaMomen
     ...given,
   }) as unknown as ReplicaMoment
 
-/** What the cards of these replicas say. */
+/** Returns the texts on the cards of these replicas. */
 function linesOf(replicas: readonly ReplicaMoment[], vote?: VoteRound): readonly string[] {
   let stage: ReturnType<typeof useStage> | undefined
   const byStore = new Map(replicas.map((each) => [each.storeId, each]))

@@ -86,7 +86,7 @@ describe('metrics figures', () => {
     expect(methodsOfWindow([], -1)).toEqual([])
   })
 
-  it('gives each store its colour, whatever its position in the sample', () => {
+  it('gives each store its colour, regardless of its position in the sample', () => {
     const turned = { ...busy, stores: [...busy.stores].reverse() }
     expect(raftFigures([turned], stores)[0]?.lines.map(({ color }) => color)).toEqual([
       'var(--color-store-1)',

@@ -159,7 +159,7 @@ describe('metrics screen', () => {
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 1.6 seconds')
     expect(screen.get('.shortfall').text()).toContain('Only answers from stores count.')
-    // Then nobody could lead.
+    // Then no store could lead.
     useTracingStore().receive(someTracing({ frozenTimes: [{ fromMs: killedMs - 5, toMs: killedMs + 1000 }] }))
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Killing S1 stopped writes to 1 of 2 regions for 0.6 seconds')

@@ -119,7 +119,7 @@ describe('storage screen', () => {
     expect(screen.text()).toContain('none while the store is down')
   })
 
-  it('leaves the address of another screen alone while a lesson goes on', async () => {
+  it('leaves the address of another screen alone while a lesson is running', async () => {
     api.answers.set('lessons.list', () => [])
     await api.router.push('/storage')
     const isShown = ref(true)
