@@ -18,6 +18,9 @@ const withSortedFields = (_name: string, value: unknown): unknown =>
     ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
     : value
 
+/** Returns a command as JSON, in which the order of its fields does not matter. */
+export const sortedCommandJson = (command: unknown): string => JSON.stringify(command ?? null, withSortedFields)
+
 /**
  * The log that a node has shown last, for the checkers. It counts as saved: a restart shows whether that was true. It keeps
  * the entries that the node has moved into a snapshot, because a leader may commit and compact them in one step.
@@ -83,7 +86,7 @@ export class ShownLog implements CheckedLog {
     const lastKept = continues ? same : snapshot.index
     this.#entries.length = lastKept - this.mark.index
     for (const { term, command } of shown.slice(lastKept - snapshot.index)) {
-      const data = encoder.encode(JSON.stringify(command ?? null, withSortedFields))
+      const data = encoder.encode(sortedCommandJson(command))
       const index = this.lastIndex + 1
       this.#entries.push({ term, index, type: 'EntryNormal', data, command, json: JSON.stringify(command) })
     }

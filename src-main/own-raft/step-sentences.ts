@@ -9,6 +9,7 @@ import type { WatchedRequest } from './request-watch'
 import { commandText, requestKeyText } from './request-watch'
 import type { TakenStep } from './running-raft'
 import { reachesOthers } from './running-raft'
+import { sortedCommandJson } from './shown-log'
 
 // Sentences come from what a node shows before and after a step, so they fit any names of messages and timers.
 
@@ -88,10 +89,25 @@ export function forgottenAtStart(before: ShownState, after: ShownState): TextVal
   if (typeof votedFor === 'string' && (hasLostTerm || (after.term === term && after.votedFor !== votedFor))) {
     parts.push(text('ownRaft.step.itsVote', { votedFor }))
   } else if (hasLostTerm) parts.push(text('ownRaft.step.itsTerm', { term }))
-  const had = lastShownIndex(before)
-  const firstLost = replacedIndexes(before, after)[0] ?? lastShownIndex(after) + 1
-  if (firstLost <= had) parts.push(entries(firstLost, had))
+  pushAll(parts, forgottenEntries(before, after))
   return parts.length === 0 ? undefined : inSeries(parts, 'names')
+}
+
+/** A log that has lost its snapshot moves to the front, so an entry may have the right term and still be another one. */
+function forgottenEntries(before: ShownState, after: ShownState): readonly TextValue[] {
+  const { snapshot = NO_SHOWN_SNAPSHOT, log = [] } = before
+  const inSnapshot = after.snapshot?.index ?? 0
+  const hasLostSnapshot = snapshot.index > inSnapshot && shownTermAt(after, snapshot.index) !== snapshot.term
+  const firstLost = log.findIndex(({ term, command }, place) => {
+    const index = snapshot.index + place + 1
+    if (index <= inSnapshot) return false
+    const kept = after.log?.[index - inSnapshot - 1]
+    return kept?.term !== term || sortedCommandJson(kept.command) !== sortedCommandJson(command)
+  })
+  return [
+    ...(hasLostSnapshot ? [text('ownRaft.step.itsSnapshot', { index: snapshot.index })] : []),
+    ...(firstLost === -1 ? [] : [entries(snapshot.index + firstLost + 1, lastShownIndex(before))]),
+  ]
 }
 
 /** `{cause}: it {a} and {b}`, or only the cause. */

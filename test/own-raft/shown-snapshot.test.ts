@@ -136,7 +136,24 @@ it.each([
 
 it('says that a node has forgotten entries only if neither its log nor its snapshot has them', () => {
   expect(forgottenAtStart(holds([3, 2], [2]), holds(NONE, [1, 2, 2, 2]))).toBeUndefined()
-  expect(english(forgottenAtStart(holds([3, 2], [2]), holds([1, 1], []))!)).toBe('entries 2 to 4')
+  expect(english(forgottenAtStart(holds([3, 2], [2, 2]), holds(NONE, [1, 2, 2, 2]))!)).toBe('entry 5')
+})
+
+/** A log that was saved without its snapshot is taken to begin with entry 1. */
+const movedToFront = (show: ShownState): ShownState => ({ ...show, snapshot: undefined })
+
+it.each([
+  ['its snapshot up to entry 3 and entry 4', holds([3, 2], [2]), holds([1, 1], [])],
+  ['its snapshot up to entry 2', holds([2, 1], []), movedToFront(holds([2, 1], [1]))],
+  ['entries 1 to 3', holds(NONE, [1, 1, 1]), movedToFront(holds([2, 1], [1]))],
+])('says that a node has forgotten %s, even if other entries have taken their place', (expected, before, after) => {
+  expect(english(forgottenAtStart(before, after)!)).toBe(expected)
+})
+
+it('does not call an entry forgotten whose fields come from the disk in another order', () => {
+  const holding = (command: object): ShownState => ({ log: [{ term: 1, command }] })
+
+  expect(forgottenAtStart(holding({ op: 'get', key: 'x' }), holding({ key: 'x', op: 'get' }))).toBeUndefined()
 })
 
 it('names the snapshot that a leader sends to one node while it sends entries to another', async () => {
